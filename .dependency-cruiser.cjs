@@ -31,9 +31,10 @@ const GROUPS = {
     'diagnosis',
     'render',
   ],
-  harness: ['scenario', 'run', 'fuzz', 'explore'],
+  harness: ['scenario', 'run'],
+  search: [],
   wire: [],
-  frontends: ['files', 'faults', 'testing', 'serve', 'confirm', 'playground', 'cli'],
+  frontends: ['files', 'testing', 'serve', 'confirm', 'playground', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
@@ -105,7 +106,7 @@ module.exports = {
     // Diagnosis is loaded only when a run needs it: see `Diagnoser` in run/simulation.ts.
     forbid(
       'engine-knows-no-diagnosis',
-      { path: '^src/harness/(scenario|fuzz|run)/', pathNot: ABOVE_ENGINE },
+      { path: '^src/(harness|search)/', pathNot: ABOVE_ENGINE },
       {
         path: ['^src/analysis/diagnosis/', ABOVE_ENGINE],
         pathNot: '^src/analysis/diagnosis/names\\.ts$',

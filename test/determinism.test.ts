@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 
 const SRC = resolve(import.meta.dirname, '../src')
 
-/** Everything that can influence a run. Front ends and `harness/explore` may use real time. */
+/** Everything that can influence a run. Front ends and the loops of `search` may use real time. */
 const DETERMINISTIC_FOLDERS = [
   'base',
   'sim',
@@ -13,7 +13,9 @@ const DETERMINISTIC_FOLDERS = [
   'world',
   'analysis',
   'harness/scenario',
-  'harness/fuzz',
+  'search/clusters',
+  'search/faults',
+  'search/strategies',
   'harness/run',
 ]
 

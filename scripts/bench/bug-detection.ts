@@ -1,13 +1,13 @@
 // Measures the fuzzer itself: how many runs it needs to detect an injected or a known upstream bug.
 
 import type { KnownBugName } from '../../src/analysis/invariants/known-bugs.ts'
-import { attempt, findMainFailure } from '../../src/harness/explore/failure.ts'
-import { type ShrinkResult, shrink } from '../../src/harness/explore/shrink.ts'
-import type { ShrinkerOptions } from '../../src/harness/explore/shrinker.ts'
-import { generateFuzzScenario } from '../../src/harness/fuzz/generate.ts'
-import { formatFuzzName } from '../../src/harness/fuzz/names.ts'
-import { describeViolation, type FailureFacts } from '../../src/harness/run/failure.ts'
+import type { Micros } from '../../src/base/time.ts'
+import type { FailureFacts } from '../../src/harness/run/failure.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
+import { attempt, findMainFailure } from '../../src/search/attempt.ts'
+import { formatFuzzName } from '../../src/search/clusters/names.ts'
+import { createGeneratedSubject } from '../../src/search/generated.ts'
+import { type ShrunkScenario, shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import type { InjectedBug } from '../../src/world/bug-hooks.ts'
 import { BUG_NAMES } from '../../src/world/bugs/registry.ts'
 
@@ -68,10 +68,11 @@ export function detectBug(
 export function shrinkDetectedBug(
   bug: InjectedBug,
   seed: string,
-  options: ShrinkerOptions,
-): ShrinkResult {
-  const bugs = [bug.name]
-  return shrink(generateFuzzScenario(fuzzOptionsFor(bug), seed, { bugs }), { ...options, bugs })
+  maxTimeUs: Micros,
+): Promise<ShrunkScenario> {
+  const extensions = { bugs: [bug.name] }
+  const failing = createGeneratedSubject(fuzzOptionsFor(bug), seed, { extensions }).run()
+  return shrinkScenario(failing, { extensions, maxTimeUs })
 }
 
 /**
@@ -88,7 +89,6 @@ const RUNS_BY_BUG: Readonly<Record<string, Partial<FuzzOptions>>> = {
 
 const fuzzOptionsFor = (bug: SoughtBug): FuzzOptions => ({
   etcdVersion: '3.4',
-  allowQuorumLoss: false,
   ...RUNS_BY_BUG[typeof bug === 'string' ? bug : bug.name],
 })
 
@@ -97,15 +97,17 @@ function fuzzForKnownBug(
   fuzz: FuzzOptions,
   seed: string,
 ): FailureFacts | undefined {
-  const { failures, run } = attempt(generateFuzzScenario(fuzz, seed))
-  const exempted = run.checks.exemptions.map((violation) => describeViolation(violation))
-  return findMainFailure([...failures, ...exempted].filter(({ knownBug }) => knownBug === name))
+  const extensions = { failOnKnownBugs: true }
+  const { run } = createGeneratedSubject(fuzz, seed, { extensions }).run()
+  if (!run.failures.some(({ knownBug }) => knownBug === name)) return undefined
+  const { failures } = attempt(run.scenario, extensions)
+  return findMainFailure(failures.filter(({ knownBug }) => knownBug === name))
 }
 
 function fuzzWithBug(bug: InjectedBug, fuzz: FuzzOptions, seed: string): FailureFacts | undefined {
-  const bugs = [BUG_NAMES.includes(bug.name) ? bug.name : bug]
-  const scenario = generateFuzzScenario(fuzz, seed, { bugs })
-  const { verdict, failures } = attempt(scenario, { bugs })
-  const isNew = verdict.kind === 'failed' && attempt(scenario).failures.length === 0
-  return isNew ? findMainFailure(failures) : undefined
+  const extensions = { bugs: [BUG_NAMES.includes(bug.name) ? bug.name : bug] }
+  const { run } = createGeneratedSubject(fuzz, seed, { extensions }).run()
+  if (run.verdict.kind !== 'failed') return undefined
+  const isNew = attempt({ ...run.scenario, bugs: [] }).failures.length === 0
+  return isNew ? findMainFailure(attempt(run.scenario, extensions).failures) : undefined
 }

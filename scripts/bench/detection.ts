@@ -1,6 +1,7 @@
 import { assertDefined } from '../../src/base/assert.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
+import { DEFAULT_SHRINK_TIME_US } from '../../src/search/shrink/shrink.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import { detectBug, type SoughtBug, shrinkDetectedBug } from './bug-detection.ts'
 import type { Benchmark } from './main.ts'
@@ -11,9 +12,6 @@ import { readTrackRecord } from './track-record.ts'
 /** CPU seconds after which a bug counts as missed. */
 const BUDGET_SECONDS = 120
 
-/** CPU seconds for shrinking a failure, like the default of `--shrink-time`. */
-const SHRINK_SECONDS = 30
-
 interface Detection {
   /** From the first run to the end of the run without the bug that confirms the find. */
   readonly seconds: number
@@ -22,6 +20,8 @@ interface Detection {
   readonly check: string | null
   /** The size of the shrunk scenario, and the command that repeats the run. */
   readonly details: string
+  /** The size of the shrunk scenario, if there is one. */
+  readonly bytes?: number
 }
 
 const readFlag = (flags: readonly string[], name: string): string | undefined =>
@@ -49,7 +49,7 @@ function listSearches(flags: readonly string[]): readonly Search[] {
 }
 
 /** `--from N` selects other seeds than 1, 2, 3 and so on. */
-function measure(name: string, flags: readonly string[]): Detection {
+async function measure(name: string, flags: readonly string[]): Promise<Detection> {
   const firstSeed = Number(readFlag(flags, '--from') ?? 1)
   const start = cpuSeconds()
   const shouldStop = () => cpuSeconds() - start > BUDGET_SECONDS
@@ -65,11 +65,10 @@ function measure(name: string, flags: readonly string[]): Detection {
   // The bugs of the track record have scenarios already, and are not shrunk.
   if (typeof bug === 'string' || fuzz !== undefined)
     return { seconds, runs, check, details: `: ${command}` }
-  const { size, isMinimal } = shrinkDetectedBug(bug, found.seed, {
-    shouldStop: () => cpuSeconds() - start > seconds + SHRINK_SECONDS,
-  })
-  const shrunk = `size ${size}${isMinimal ? '' : ' or less'}`
-  return { seconds, runs, check, details: `, ${shrunk}: ${command}` }
+  const { yaml, isMinimal } = await shrinkDetectedBug(bug, found.seed, DEFAULT_SHRINK_TIME_US)
+  const bytes = Buffer.byteLength(yaml)
+  const shrunk = `${bytes} bytes${isMinimal ? '' : ' or less'}`
+  return { seconds, runs, check, bytes, details: `, ${shrunk}: ${command}` }
 }
 
 /** Prints the CPU time until fuzzing detects each bug. Returns false if it misses one. */
@@ -88,6 +87,8 @@ function run(flags: readonly string[]): boolean {
   console.log(
     `  ${found} of ${results.length} found; median ${medianOf(times).toFixed(1)} s, worst ${Math.max(...times).toFixed(1)} s`,
   )
+  const sizes = results.flatMap(({ bytes }) => bytes ?? [])
+  if (sizes.length > 0) console.log(`  shrunk to a median of ${medianOf(sizes)} bytes`)
   return found === results.length
 }
 

@@ -26,8 +26,8 @@ import {
 import type { Job, JobResult } from './worker.ts'
 
 const CACHE_DIR = fileURLToPath(new URL('../../node_modules/.cache/mutate/', import.meta.url))
-/** Seeds per job. This stays below the first canary, which is meant to fail. */
-const MAX_SEEDS = 999
+/** Seeds per job. */
+const MAX_SEEDS = 1000
 
 const OUTCOMES = {
   found: 'a run fails',

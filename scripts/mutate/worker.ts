@@ -4,9 +4,9 @@
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import type { EtcdVersion } from '../../src/base/version.ts'
-import { attempt, findMainFailure } from '../../src/harness/explore/failure.ts'
-import { generateFuzzScenario } from '../../src/harness/fuzz/generate.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
+import { findMainFailure } from '../../src/search/attempt.ts'
+import { createGeneratedSubject } from '../../src/search/generated.ts'
 import { reached, takeAffecting } from './probes.ts'
 
 export interface Job {
@@ -42,9 +42,8 @@ function cpuSeconds(): number {
 /** Returns the fingerprint of a run, or why `etcdsim fuzz` would report it. */
 function fuzz({ version, seed }: Job['runs'][number]): string | { readonly failure: string } {
   try {
-    const scenario = generateFuzzScenario({ etcdVersion: version, allowQuorumLoss: false }, seed)
-    const { run, verdict, failures } = attempt(scenario)
-    const failure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
+    const { run } = createGeneratedSubject({ etcdVersion: version }, seed).run()
+    const failure = run.verdict.kind === 'failed' ? findMainFailure(run.failures) : undefined
     if (failure === undefined) return run.fingerprint
     return { failure: `${formatCheckName(failure)}: ${failure.message}` }
   } catch (error) {

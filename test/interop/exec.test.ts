@@ -97,6 +97,54 @@ test.each([
   expect(readFileSync(report, 'utf8')).toContain('</testsuites>')
 })
 
+test('saves the failure that it has found if it is interrupted', async () => {
+  const folder = newFolder()
+  const script =
+    'etcdctl --command-timeout 1m get a; mkdir $0/1 && exit 0; mkdir $0/2 && exit 1; touch $0/waiting; sleep 600'
+  const cli = startCli(
+    'exec',
+    '--seeds',
+    '1..9',
+    '--jobs',
+    '1',
+    '--output',
+    folder,
+    '--',
+    'sh',
+    '-c',
+    script,
+    folder,
+  )
+  await expect.poll(() => existsSync(join(folder, 'waiting')), { timeout: 100_000 }).toBe(true)
+
+  cli.kill('SIGINT')
+  const { code, err } = await cli.ended
+
+  expect([code, existsSync(/--replay (\S+)/.exec(err)?.[1] ?? '')]).toEqual([1, true])
+})
+
+test('says that a failure needs a lease to end early, and passes if that is excluded', async () => {
+  const script = `id=$(etcdctl lease grant 600 | cut -d' ' -f2)
+    etcdctl put /svc/a up --lease="$id" || exit 0
+    sleep 1
+    value=$(etcdctl get /svc/a --print-value-only) || exit 0
+    [ "$value" = up ]`
+  const options = [
+    '--kind',
+    'expire lease-of',
+    'duplicate',
+    '--runs',
+    '10',
+    '--output',
+    newFolder(),
+  ]
+  const exec = (...args: string[]) =>
+    startCli('exec', ...args, ...options, '--', 'sh', '-c', script).ended
+
+  expect((await exec()).err).toMatch(/before its TTL.*--exclude 'expire lease-of'/s)
+  expect(await exec('--exclude', 'expire lease-of')).toMatchObject({ code: 0 })
+}, 300_000)
+
 /** A zombie has ended, although its new parent may never collect it. */
 function isRunning(pid: string): boolean {
   try {

@@ -6,9 +6,11 @@ import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { detectBug } from '../../scripts/bench/bug-detection.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
+import { findBugs } from '../../src/world/bugs/registry.ts'
 import { FAILING_SCENARIO } from '../frontends/playground/library.ts'
 import { findAxeViolations } from './axe.ts'
 import { choose, openPage, pickFile, saveBy, settled, shownRun, startBrowser } from './browser.ts'
@@ -144,10 +146,16 @@ test('shows the diagnosis of a lesson, and opens a fuzz run at its failure', asy
   const shown = await diagnosisOf(page)
   for (const text of [diagnosis?.cause, diagnosis?.fix?.text]) expect(shown).toContain(text)
 
-  await page.evaluate("location.hash = '#s=fuzz:3.6&seed=1000'")
+  const [bug] = findBugs(['half-is-a-majority'])
+  const found = bug && detectBug(bug, { maxRuns: 100 }).found
+  await page.evaluate(`location.hash = '#s=${found?.target}&seed=${found?.seed}&b=${bug?.name}'`)
 
-  expect(await page.getByTestId('verdict').textContent()).toBe('Failed as expected')
-  await page.getByTestId('caption').getByText('An assertion fails').waitFor()
+  expect(await page.getByTestId('verdict').textContent()).toBe('✕ Failed')
+  await page
+    .getByTestId('caption')
+    .getByText(/fails|violated/)
+    .first()
+    .waitFor()
   await page.evaluate("location.hash = '#s=fuzz:3.6&b=no-such-bug'")
   expect(await page.getByRole('alert').textContent()).toContain('Unknown bug "no-such-bug"')
   expect(errors).toEqual([])

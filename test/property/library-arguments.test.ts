@@ -144,9 +144,10 @@ const FAULT_OPTIONS = {
 }
 const FUZZ_OPTIONS = {
   etcdVersion: '3.6',
-  seeds: { from: 1, to: 1 },
-  kinds: ['bootstrap'],
-  allowQuorumLoss: false,
+  seed: 1,
+  runs: 1,
+  generate: ['bootstrap'],
+  faults: { max: 1 },
   invariants: [],
   bugs: [],
   failOnKnownBugs: false,
@@ -242,8 +243,8 @@ test('the calls cover every exported function', () => {
 /** Calls `fuzz`, with one seed where valid options would run the default of 100. */
 function fuzzFewSeeds(options: testing.FuzzSearchOptions = {}) {
   const isObject = typeof options === 'object' && options !== null && !Array.isArray(options)
-  const usesDefault = isObject && options.seeds === undefined
-  return testing.fuzz(usesDefault ? { ...options, seeds: FUZZ_OPTIONS.seeds } : options)
+  const usesDefault = isObject && options.runs === undefined
+  return testing.fuzz(usesDefault ? { ...options, runs: 1 } : options)
 }
 
 test('functions', () => {

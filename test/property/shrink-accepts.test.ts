@@ -3,11 +3,9 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { findMainFailure } from '../../src/harness/explore/failure.ts'
-import { shrink } from '../../src/harness/explore/shrink.ts'
-import { parseScenario } from '../../src/harness/scenario/parse.ts'
-import { runScenario } from '../../src/index.ts'
-import { roundTrip } from '../harness/scenario/round-trip.ts'
+import { ms } from '../../src/base/time.ts'
+import { findMainFailure } from '../../src/search/attempt.ts'
+import { runText, shrinkText } from '../search/subjects.ts'
 import { longTest, propertyRuns } from '../support/long-suite.ts'
 
 const CLUSTERS = [
@@ -50,18 +48,14 @@ const scenarioText = fc
     return `cluster: ${cluster}\nsteps: [${steps}]\nexpect: [${expectations}]\nduration: 10s\n`
   })
 
-const MAX_TRIES = 12
-
-function checkAgreement(text: string): void {
-  const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
-  const main = findMainFailure(runScenario(scenario).failures)
+async function checkAgreement(text: string): Promise<void> {
+  const main = findMainFailure(runText(text).failures)
+  const shrinking = shrinkText(text, { maxTimeUs: ms(300) })
   if (main === undefined) {
-    expect(() => shrink(scenario)).toThrow('SHRINK_NO_FAILURE')
+    await expect(shrinking).rejects.toThrow('SHRINK_NO_FAILURE')
     return
   }
-  let tries = 0
-  const shrunk = shrink(scenario, { shouldStop: () => tries++ >= MAX_TRIES }).scenario
-  const { failures } = runScenario(roundTrip(shrunk))
+  const { failures } = runText((await shrinking).yaml)
   expect(failures.map(({ signature }) => signature)).toContain(main.signature)
 }
 
@@ -70,6 +64,6 @@ test.each(['steps: [{ at: 5s, resume: m1 }]', 'steps: [{ at: 5s, crash: [m1, m2,
   (steps) => checkAgreement(`cluster: 3\n${steps}\nduration: 6s\n`),
 )
 
-longTest('the shrinker accepts exactly the runs that fail, and keeps their failure', () => {
-  fc.assert(fc.property(scenarioText, checkAgreement), { numRuns: propertyRuns(60) })
+longTest('the shrinker accepts exactly the runs that fail, and keeps their failure', async () => {
+  await fc.assert(fc.asyncProperty(scenarioText, checkAgreement), { numRuns: propertyRuns(60) })
 })

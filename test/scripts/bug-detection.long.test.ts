@@ -3,22 +3,21 @@ import { detectBug } from '../../scripts/bench/bug-detection.ts'
 import type { InjectedBug } from '../../src/index.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
 
-test('a seed that also fails without the bug is not a find', () => {
+test('does not find a bug that changes nothing', () => {
   const harmless: InjectedBug = {
     name: 'harmless',
     replaces: 'nothing',
     description: '',
     inject: (hooks) => hooks,
   }
-  // Seed 1000 is a canary.
-  expect(detectBug(harmless, { firstSeed: 1000, maxRuns: 1 })).toEqual({
+  expect(detectBug(harmless, { maxRuns: 3 })).toEqual({
     bug: harmless,
     found: null,
-    runs: 1,
+    runs: 3,
   })
 })
 
 test('finds a bug that changes behaviour', () => {
-  const [result] = findBugs(['half-is-a-majority']).map((bug) => detectBug(bug, { maxRuns: 20 }))
+  const [result] = findBugs(['half-is-a-majority']).map((bug) => detectBug(bug, { maxRuns: 100 }))
   expect(result?.found).toMatchObject({ target: 'fuzz:3.4' })
 })

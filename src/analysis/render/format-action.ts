@@ -104,7 +104,8 @@ const OTHER_ACTIONS: {
   expire: {
     shows: 'note',
     format({ target }) {
-      if (target.kind === 'lease') return `the lease of "${decodeUtf8(target.prefix)}" is revoked`
+      if (target.kind === 'lease')
+        return `${target.nth ? `lease ${target.nth}` : 'the lease'} of "${decodeUtf8(target.prefix)}" is revoked`
       return target.kind === 'history' ? 'the history is compacted' : 'the auth tokens expire'
     },
   },

@@ -68,11 +68,18 @@ export function removeYaml(text: string, path: YamlPath, count = 1): string {
   return splice(text, start - comments.length, nextLine(text, last.to))
 }
 
-/** Replaces a scalar, or adds it to the end of the document if the path is a missing top-level key. */
+/** Replaces a value, or adds it to the end of its map if the last key of the path is missing. */
 export function setYaml(text: string, path: YamlPath, value: string): string {
   const node = findYamlNode(text, path)
   if (node !== undefined) return splice(text, node.at.from, endOf(text, node), value)
-  return `${text.trimEnd()}\n${path[0]}: ${value}\n`
+  const parent = findYamlNode(text, path.slice(0, -1))
+  const last = parent?.kind === 'map' ? parent.entries.at(-1) : undefined
+  if (parent === undefined || last === undefined) return text
+  const [end, entry] = [endOf(text, last.value), `${path.at(-1)}: ${value}`]
+  if (isFlow(text, parent)) return splice(text, end, end, `, ${entry}`)
+  const indent = ' '.repeat(last.keyAt.from - lineStart(text, last.keyAt.from))
+  const after = nextLine(text, end)
+  return `${text.slice(0, after).trimEnd()}\n${indent}${entry}\n${text.slice(after)}`
 }
 
 /** Appends an item, given in flow style, to the list under a top-level key, which may be missing. */

@@ -42,11 +42,13 @@ export interface WorkloadConfig {
   readonly lengthUs: Micros
   /** The final audit waits until the cluster has at least this many members. */
   readonly minMembers: number
+  /** The machines whose members the final audit covers. Default: all. */
+  readonly auditedMachines?: readonly string[]
   /** The machines that `membership` operations add to the cluster, in order. */
   readonly joiners: readonly WorkloadJoiner[]
 }
 
-/** A bare machine that a workload may add to the cluster. */
+/** A machine that a workload may add to the cluster. The workload starts its etcd service, if any. */
 export interface WorkloadJoiner {
   /** The name of the machine. */
   readonly machine: string
@@ -54,11 +56,6 @@ export interface WorkloadJoiner {
   readonly peerUrl: string
   /** Whether the member is added as a learner instead of a voter. */
   readonly isLearner: boolean
-  /**
-   * The etcd arguments of the joining member, except `--initial-cluster` and
-   * `--initial-cluster-state`. Null for a member that is added but never started.
-   */
-  readonly args: readonly string[] | null
 }
 
 /** A workload has sent its last request, and every member has passed the final audit. */

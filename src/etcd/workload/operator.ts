@@ -5,6 +5,7 @@ import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
+import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import { withJoinFlags } from '../shared/member-flags.ts'
 import { listAlarms } from './admin.ts'
 import { type Call, type CallContext, type CallOptions, rpc } from './call.ts'
@@ -15,14 +16,21 @@ import { keysCall, readTree } from './v2.ts'
 /** A machine, as the operator of a workload sees it. */
 export interface Host {
   readonly name: string
-  readonly ip: string
+  /** Its IP addresses and DNS names. */
+  readonly addresses: readonly string[]
   readonly isOn: boolean
+  /** True while a fault keeps the machine off or paused. */
+  readonly isHeld: boolean
+  /** True if the machine is up, and its etcd has exited since it booted. */
+  readonly hasExited: boolean
+  /** The arguments of its etcd service, if it has one. */
+  readonly serviceArgs: readonly string[] | undefined
   readonly hasV3Api: boolean
   /** Undefined while etcd is not running. */
   readonly member: MemberView | undefined
 }
 
-/** The command that starts etcd on a machine. */
+/** A machine to boot or reboot, and the new arguments of its etcd service. */
 export interface MemberStart {
   readonly machine: string
   readonly args: readonly string[]
@@ -30,6 +38,9 @@ export interface MemberStart {
 
 const listMembers = (hosts: readonly Host[]) =>
   hosts.flatMap(({ member }) => (member ? { view: member } : []))
+
+const isJoiner = ({ joiners }: WorkloadConfig, { name, serviceArgs }: Host): boolean =>
+  serviceArgs !== undefined && joiners.some(({ machine }) => machine === name)
 
 /**
  * Returns the command for the next joiner, unless one is still starting. Two members that start
@@ -43,8 +54,9 @@ export function nextJoinerStart(
   hosts: readonly Host[],
   round: number,
 ): MemberStart | undefined {
-  const isStarting = ({ name, member }: Host) =>
-    member?.role === 'initialized' && config.joiners.some(({ machine }) => machine === name)
+  const isStarting = (host: Host) =>
+    isJoiner(config, host) &&
+    (host.member ? host.member.role === 'initialized' : host.isOn && !host.hasExited)
   const starts = hosts.some(isStarting) ? [] : listJoinerStarts(config, hosts)
   return starts.length === 0 ? undefined : starts[round % starts.length]
 }
@@ -58,48 +70,86 @@ function listJoinerStarts(
   const nameOf = ({ name, peerUrl }: ListedMember) =>
     joiners.find((joiner) => joiner.peerUrl === peerUrl)?.machine ?? name
   const cluster = listed.map((member) => ({ ...member, name: nameOf(member) }))
-  return joiners.flatMap(({ machine, peerUrl, args }) => {
-    const isIdle = hosts.some(
-      ({ name, isOn, member }) => name === machine && isOn && member === undefined,
-    )
-    if (args === null || !isIdle || !listed.some((member) => member.peerUrl === peerUrl)) return []
-    return [{ machine, args: withJoinFlags(args, cluster) }]
+  return joiners.flatMap(({ machine, peerUrl }) => {
+    const host = hosts.find(({ name }) => name === machine)
+    if (host?.serviceArgs === undefined || host.isHeld || host.member !== undefined) return []
+    const isListed = listed.some((member) => member.peerUrl === peerUrl)
+    return isListed ? { machine, args: withJoinFlags(host.serviceArgs, cluster) } : []
   })
 }
 
 /** A running member that follows the leader, or is the leader. */
 export interface SettledMember {
+  readonly machine: string
   readonly clientUrl: string
   readonly hasV3Api: boolean
   readonly view: MemberView
 }
 
-/**
- * Returns the members if all of them agree on a leader, and otherwise undefined. Ignores members
- * whose machine is off and joiners that are never started.
- */
+/** What keeps an audit from finishing. */
+export interface AuditObstacle {
+  /** A clause such as "m3 is a candidate in term 7 and follows no leader". */
+  readonly text: string
+  /** The machine on which etcd is not running, if that is the obstacle. */
+  readonly stoppedOn?: string
+}
+
+/** Returns the audited members if all of them follow one leader, and otherwise the obstacle. */
 export function listSettledMembers(
   config: WorkloadConfig,
   hosts: readonly Host[],
-): readonly SettledMember[] | undefined {
+): readonly SettledMember[] | AuditObstacle {
+  const covered = hosts.filter(({ name }) => config.auditedMachines?.includes(name) ?? true)
   const status = clusterStatus(listMembers(hosts))
   const leader = status.leader?.view
-  if (leader === undefined || leader.members.length < config.minMembers) return undefined
+  const listed = (leader ?? findNewestMember(listMembers(hosts))?.view)?.members ?? []
+  const awaited = listed.flatMap((entry) => {
+    const host = findHost(hosts, entry)
+    return host && covered.includes(host) && shouldRun(config, host) ? { ...entry, host } : []
+  })
+  const candidates =
+    awaited.length > 0 ? awaited.map(({ host }) => host) : covered.filter(({ isOn }) => isOn)
+  if (leader === undefined || awaited.length === 0) {
+    const host = candidates.find(({ member }) => member === undefined) ?? candidates[0]
+    return host === undefined ? { text: 'no member is running' } : describeState(host)
+  }
+  if (listed.length < config.minMembers)
+    return { text: `the cluster has ${listed.length} of ${config.minMembers} members` }
   const settled: SettledMember[] = []
-  for (const { name, peerUrl, clientUrl } of leader.members) {
-    const host = hosts.find(({ ip, member }) => ip === hostOf(peerUrl) || member?.name === name)
-    const isAbsent = config.joiners.some(
-      (joiner) => joiner.peerUrl === peerUrl && joiner.args === null,
-    )
-    if (host?.isOn === false || isAbsent) continue
-    const view = status.following.find(({ view }) => view === host?.member)?.view
-    if (host === undefined || view === undefined) return undefined
-    // Wait until this member has published its client URL and caught up. Learners must do so too,
-    // although they are not audited.
-    if (clientUrl === '' || view.appliedIndex < leader.commitIndex - MAX_LAG) return undefined
-    settled.push({ clientUrl, hasV3Api: host.hasV3Api, view })
+  for (const { host, clientUrl } of awaited) {
+    const { name: machine, hasV3Api } = host
+    const view = status.following.find(({ view }) => view === host.member)?.view
+    if (view === undefined) return describeState(host)
+    // Learners must also publish a client URL and catch up, although no request is sent to them.
+    if (view.appliedIndex < leader.commitIndex - MAX_LAG)
+      return {
+        text: `${machine} has applied ${view.appliedIndex} of ${leader.commitIndex} entries`,
+      }
+    if (!parseRequestTarget(clientUrl))
+      return { text: `${machine} has published no usable client URL` }
+    settled.push({ machine, clientUrl, hasV3Api, view })
   }
   return settled
+}
+
+const findHost = (hosts: readonly Host[], { name, peerUrl }: ListedMember): Host | undefined =>
+  hosts.find(({ member }) => member?.name === name) ??
+  hosts.find((host) => host.addresses.includes(hostOf(peerUrl)) || host.name === name)
+
+/** Returns false for a machine that stays off, and for a joiner that is never started. */
+function shouldRun(config: WorkloadConfig, host: Host): boolean {
+  if (isJoiner(config, host)) return host.isOn || !host.isHeld
+  const isAdded = config.joiners.some(({ machine }) => machine === host.name)
+  return isAdded ? host.member !== undefined || host.hasExited : host.isOn
+}
+
+function describeState({ name, member }: Host): AuditObstacle {
+  if (member === undefined) return { text: `etcd is not running on ${name}`, stoppedOn: name }
+  const { role, term, leader } = member
+  if (role === 'leader') return { text: `${name} acts as a separate leader in term ${term}` }
+  if (role === 'follower' || role === 'candidate' || role === 'pre-candidate')
+    return { text: `${name} is a ${role} in term ${term} and follows ${leader || 'no leader'}` }
+  return { text: `${name} is in the state "${role}"` }
 }
 
 /**

@@ -1,7 +1,12 @@
 // How the clients of a workload react to a v3 response or error: they record what they learned from
 // it (`Knowledge` in call.ts), and may make a follow-up call.
 
-import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../api/errors.ts'
+import {
+  internalErrorMessage,
+  type RpcErrorName,
+  type RpcStatus,
+  toRpcStatus,
+} from '../api/errors.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 import {
@@ -106,6 +111,10 @@ export function reactToResponse(
  */
 export const isError = (failure: RpcStatus, ...names: readonly RpcErrorName[]): boolean =>
   names.some((name) => toRpcStatus(name).text === failure.text)
+
+/** The Maintenance service of etcd 3.4 returns this error without translating it. */
+export const lacksCredentials = (failure: RpcStatus): boolean =>
+  isError(failure, 'user-name-empty') || failure.text === internalErrorMessage('user-name-empty')
 
 /**
  * Returns the calls with which a client recovers from an error: authenticating again, reclaiming

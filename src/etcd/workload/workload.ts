@@ -33,13 +33,14 @@ import { WORKLOAD_FEATURES, type WorkloadConfig, type WorkloadFeature } from './
 import { HISTORY_CALLS, KV_CALLS, TXN_CALLS, WATCH_CALLS } from './kv.ts'
 import { ELECTION_CALLS, LEASE_CALLS, LOCK_CALLS } from './leases.ts'
 import {
+  type AuditObstacle,
   auditCalls,
   type Host,
   listSettledMembers,
   type MemberStart,
   nextJoinerStart,
 } from './operator.ts'
-import { isError, reactToError, reactToResponse } from './reactions.ts'
+import { isError, lacksCredentials, reactToError, reactToResponse } from './reactions.ts'
 import { learnFromKeysResponse, V2_CALLS, V2_TTL_CALLS, V2_WATCH_CALLS } from './v2.ts'
 
 const GENERATORS: Readonly<Record<WorkloadFeature, CallGenerator>> = {
@@ -95,13 +96,12 @@ export interface Workload {
   /** The number of requests that succeeded, except for those of the audit. */
   completed: number
   serial: number
-  /** Client URLs of the members whose audit has passed. */
+  /** The machines whose audit has passed. */
   audited: readonly string[]
-  /**
-   * The client URL of the member that is being audited. Reset to undefined when an audit call
-   * fails.
-   */
+  /** The machine that is being audited. Reset to undefined when an audit call fails. */
   auditing: string | undefined
+  /** What last held up the audit. Undefined again once a member has passed. */
+  obstacle: AuditObstacle | undefined
   /** The revision at which the audit compares the members' histories. */
   auditRevision: number
   isFinished: boolean
@@ -148,6 +148,7 @@ export function startWorkload(config: WorkloadConfig, env: WorkloadEnv): Workloa
     serial: 0,
     audited: [],
     auditing: undefined,
+    obstacle: undefined,
     auditRevision: 0,
     isFinished: false,
   }
@@ -274,9 +275,14 @@ export function handleRequestEnded(
   if (client === auditorOf(workload.config)) {
     // After a failure, the audit of this member starts again.
     updateClient(workload, client, { plan: isOk ? planOf(workload, client) : next })
-    if (!isOk) workload.auditing = undefined
+    if (!isOk && workload.auditing !== undefined) {
+      const operation = /put$/i.test(call.method) ? 'write' : 'read'
+      workload.obstacle = { text: `a ${operation} through ${workload.auditing} failed` }
+      workload.auditing = undefined
+    }
     if (workload.auditing !== undefined && planOf(workload, client).length === 0) {
       workload.audited = [...workload.audited, workload.auditing]
+      workload.obstacle = undefined
     }
     if (isOk || next.length > 0) continueAudit(workload, env)
   } else if (!call.isBackground) {
@@ -292,20 +298,24 @@ function react(
   call: Call,
   { status, body, grpc }: { readonly status: number | null } & ResponseBody,
 ): { readonly isOk: boolean; readonly next: readonly Call[] } {
+  const { client, config } = context
+  const isAudit = client === auditorOf(config)
+  // If others have enabled auth, the audit has no credentials, and a refusal is the right answer.
+  const acceptsRefusal = isAudit && !config.mix.auth
   if (call.api === 'v2') {
     learnFromKeysResponse(context, call, body)
-    return { isOk: status !== null && status < 300, next: [] }
+    const isRefused = acceptsRefusal && status === 401
+    return { isOk: isRefused || (status !== null && status < 300), next: [] }
   }
-  const { client, config } = context
   const { messages, failure } = parseV3Response(call.method, grpc)
   const last = messages.at(-1)
   if (failure !== undefined) {
     if (isError(failure, 'auth-not-enabled', 'invalid-token'))
       updateClient(workload, client, { token: '' })
-    const isAudit = client === auditorOf(config)
     // The audit accepts a `compacted` error, because a compaction whose client timed out may have
     // succeeded without the workload knowing.
     if (isAudit && isError(failure, 'compacted')) return { isOk: true, next: [] }
+    if (acceptsRefusal && lacksCredentials(failure)) return { isOk: true, next: [] }
     const isFull = isAudit && isError(failure, 'no-space')
     return {
       isOk: false,
@@ -334,13 +344,17 @@ function continueAudit(workload: Workload, env: WorkloadEnv): void {
   let calls = planOf(workload, client)
   if (calls.length === 0) {
     const members = listSettledMembers(config, env.hosts())
-    const member = members?.find(
-      ({ clientUrl, view }) => !view.isLearner && !audited.includes(clientUrl),
+    if ('text' in members) {
+      workload.obstacle = members
+      return
+    }
+    const member = members.find(
+      ({ machine, view }) => !view.isLearner && !audited.includes(machine),
     )
     if (audited.length === 0) workload.auditRevision = workload.known.revision
-    workload.auditing = member?.clientUrl
+    workload.auditing = member?.machine
     if (member !== undefined) calls = auditCalls(context, member, workload.auditRevision)
-    else workload.isFinished = members !== undefined && pending.size === 0
+    else workload.isFinished = pending.size === 0
   }
   const [call, ...plan] = calls
   if (call === undefined) return

@@ -9,9 +9,9 @@ import {
   OTHER_RELEASE_HINT,
   parseEtcdVersion,
 } from '../../base/version.ts'
-import { PLACED_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
 import { FUZZ_KINDS } from '../../harness/scenario/fuzz-options.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
+import { DEFAULT_RUNS } from '../../search/search.ts'
 import {
   bugOption,
   collectValues,
@@ -103,11 +103,11 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
   const command = program
     .command('fuzz')
     .description('search for failures under generated faults, and shrink them')
-    .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.5 --seeds 1..100'))
+    .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.5 --runs 500'))
     .allowExcessArguments(false)
     .argument(
       '[FILE]',
-      'add a fault to this scenario (default: generate a cluster, clients and faults from each seed)',
+      'add faults to this scenario (default: generate a cluster, clients and faults from each seed)',
     )
     .addOption(
       etcdVersionOption(
@@ -115,29 +115,49 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
         `etcd version to simulate (default: the one in FILE, or ${DEFAULT_ETCD_VERSION})`,
       ),
     )
-    .option('--allow-quorum-loss', 'without FILE: let faults affect a majority of the members')
-    .option('--every-step', 'with FILE: try every fault at every step, instead of one per seed')
     .addOption(
-      new Option(
-        '--faults <N>',
-        'with FILE: faults per run. 2 also tries every second fault after the first',
-      ).choices(['1', '2']),
-    )
-    .addOption(
-      new Option(
-        '--kind <KIND...>',
-        `kinds of run: ${FUZZ_KINDS.join(', ')}. With FILE, kinds of fault: ${PLACED_FAULT_KINDS.join(', ')}`,
+      new Option('--generate <KIND...>', 'kinds of scenario to generate without FILE').choices(
+        FUZZ_KINDS,
       ),
     )
-    .option('--duration <TIME>', 'with FILE: how long each fault lasts (default: 10s)', parseTime)
-    .option('--from <TIME>', 'with FILE: use only the steps from this virtual time on', parseTime)
-    .option('--to <TIME>', 'with FILE: use only the steps up to this virtual time', parseTime)
-    .addOption(seedOption('run a single seed (default: the one in FILE, or 1)'))
+    .option('--every-step', 'try every fault at every step of one seed, in shuffled order')
+    .addOption(
+      new Option('--branches', 'place faults by searching branches of each run').conflicts(
+        'everyStep',
+      ),
+    )
+  addSearchOptions(command, `${DEFAULT_RUNS}`)
   addShrinkOptions(addJobOptions(command)).action(async (file: string | undefined, options) => {
     const { fuzzCommand } = await import('./run/fuzz-command.ts')
     setExitCode(await fuzzCommand(file, options, terminal))
   })
 }
+
+/** Adds the options of `SearchCommandOptions` that `run` lacks. */
+function addSearchOptions(command: Command, defaultRuns: string): Command {
+  return command
+    .option(
+      '--kind <KIND...>',
+      'kinds of fault, named like their steps, such as crash or discovery',
+    )
+    .option('--exclude <KIND...>', 'kinds of fault to leave out')
+    .option('--max-faults <N>', 'maximum number of faults in a run', parsePositiveInteger)
+    .option('--after <TIME>', 'earliest start of a fault', parseTime)
+    .option('--within <TIME>', 'latest start of a fault', parseTime)
+    .option('--max-duration <TIME>', 'maximum duration of a fault', parsePositiveTime)
+    .option('--keep-quorum', 'keep a majority of the machines free of faults')
+    .addOption(
+      new Option('--runs <N>', `number of runs (default: ${defaultRuns}, or until --max-time)`)
+        .argParser(parsePositiveInteger)
+        .conflicts('seeds'),
+    )
+    .addOption(seedOption('run only this seed; with --runs or --max-time, start at it'))
+}
+
+const seedsOption = (): Option =>
+  new Option('--seeds <A..B>', 'run once for each seed from A to B')
+    .argParser(parseSeedRange)
+    .conflicts('seed')
 
 function addShrinkOptions(command: Command): Command {
   return command
@@ -173,12 +193,8 @@ const moduleOption = (): Option =>
 
 /** Adds the options that `run` and `fuzz` share. */
 function addJobOptions(command: Command): Command {
-  return command
-    .addOption(
-      new Option('--seeds <A..B>', 'run once for each seed from A to B')
-        .argParser(parseSeedRange)
-        .conflicts('seed'),
-    )
+  command
+    .addOption(seedsOption())
     .option('--shard <I/N>', 'split the runs into N shards and run only shard I', parseShard)
     .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
     .option('--resume <FILE>', 'record finished runs in this file, and skip those already in it')
@@ -198,6 +214,11 @@ function addJobOptions(command: Command): Command {
     )
     .addOption(bugOption())
     .addOption(moduleOption())
+  return addVerdictOptions(command)
+}
+
+function addVerdictOptions(command: Command): Command {
+  return command
     .option('--fail-on-known-bugs', 'fail a run that hits a known upstream bug')
     .option('--strict', 'fail a run that has a warning')
 }
@@ -458,11 +479,8 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
         `etcd version without a scenario (default: ${DEFAULT_ETCD_VERSION})`,
       ),
     )
-    .option(
-      '--seeds <A..B>',
-      'run once for each seed from A to B (default: 1..30, until the first failure)',
-      parseSeedRange,
-    )
+  addSearchOptions(command, '30')
+    .addOption(seedsOption())
     .option('--jobs <N>', 'maximum number of runs at a time (default: 10)', parseJobs)
     .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
     .option(
@@ -475,9 +493,13 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
       new Option(
         '--replay <FILE>',
         'repeat a saved failure ten times, without new faults',
-      ).conflicts(['scenario', 'seeds', 'bail', 'maxTime', 'shrinkTime', 'output']),
+      ).conflicts([
+        ...['scenario', 'runs', 'seed', 'seeds', 'bail', 'maxTime', 'shrinkTime', 'output'],
+        ...['kind', 'exclude', 'maxFaults', 'after', 'within', 'maxDuration', 'keepQuorum'],
+      ]),
     )
     .addOption(reporterOption())
+  addVerdictOptions(command)
   addShrinkOptions(command).action(async (args: string[], options) => {
     const { execCommand } = await import('./exec/command.ts')
     setExitCode(await execCommand(args, options, terminal))

@@ -1,8 +1,8 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import type { Extensions } from '../../harness/explore/failure.ts'
 import { findAssumptions } from '../../harness/scenario/errors/warnings.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Extensions } from '../../search/attempt.ts'
 import { formatWarnings } from './error-handler.ts'
 import type { InvalidFile } from './reporters/reporter.ts'
 import {
@@ -32,7 +32,7 @@ export async function openScenario(
   const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')
   const shown = [...notices, ...findAssumptions(arg, scenario)]
   if (shown.length > 0) terminal?.err(formatWarnings(shown))
-  return seed === undefined ? scenario : (await loadScenarioSource(scenario))(seed, extensions)
+  return (await loadScenarioSource(scenario))(seed ?? scenario.seed, extensions)
 }
 
 /** The result of loading the scenarios named on the command line. */

@@ -7,7 +7,7 @@ import { MAX_SPEED_FACTOR } from '../serve/speed.ts'
 import type { ReporterSpec } from './reporters/open-reporter.ts'
 import { REPORTERS } from './reporters/reporter.ts'
 import type { Shard } from './run/plan.ts'
-import { countSeeds, type SeedRange } from './seed-range.ts'
+import { countSeeds, MAX_SEEDS, type SeedRange } from './seed-range.ts'
 import { MIN_OUTPUT_WIDTH, type Terminal } from './terminal.ts'
 
 /** Returns the hint that is printed after a usage error in `command`. */
@@ -97,8 +97,6 @@ export function parseJournalTime(text: string): JournalTime {
     'Expected a virtual time such as 7s, or a date such as "2014-08-10 00:00:07".',
   )
 }
-
-const MAX_SEEDS = 1_000_000
 
 /** Parses an inclusive seed range: `1..100`, or `1..100/4` for every fourth seed. */
 export function parseSeedRange(text: string): SeedRange {

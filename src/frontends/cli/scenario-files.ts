@@ -4,12 +4,16 @@ import { errorMessage, throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import type { Extensions } from '../../harness/explore/failure.ts'
-import { parseFuzzName } from '../../harness/fuzz/names.ts'
-import type { FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Extensions } from '../../search/attempt.ts'
+import { parseFuzzName } from '../../search/clusters/names.ts'
 import type { LoadedScenario } from '../files/load-scenario.ts'
-import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../files/package.ts'
+import {
+  builtinPath,
+  builtinScenarios,
+  listScenarioFiles,
+  PACKAGE_FOLDER,
+} from '../files/package.ts'
 import { toPortablePath } from '../files/platform.ts'
 import { pathKind } from './path-kind.ts'
 
@@ -21,7 +25,7 @@ export interface ResolvedFile {
 }
 
 /**
- * Loads a scenario file, or generates the scenario for a name such as `fuzz:3.4`.
+ * Loads a scenario file, or a placeholder for a name such as `fuzz:3.4`; see `loadScenarioSource`.
  * @param etcdVersion The version to simulate instead of the scenario's own.
  * @throws {SimError} all codes of `loadScenario`.
  */
@@ -31,11 +35,12 @@ export async function loadResolvedFile(
 ): Promise<LoadedScenario> {
   const fuzzOptions = parseFuzzName(path)
   if (fuzzOptions !== undefined) {
-    const generate = await loadFuzzer({
+    const { describeGenerated } = await import('../../search/generated.ts')
+    const scenario = describeGenerated({
       ...fuzzOptions,
       etcdVersion: etcdVersion ?? fuzzOptions.etcdVersion,
     })
-    return { scenario: generate('1'), warnings: [], includedFiles: new Map() }
+    return { scenario, warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../files/load-scenario.ts')
   return loadScenarioWithWarnings(path, displayName, etcdVersion)
@@ -49,21 +54,16 @@ export type ScenarioSource = (seed: string, extensions?: Extensions) => Scenario
  * whereas the fuzzer generates a different scenario for each seed.
  */
 export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSource> {
-  return scenario.fuzz === undefined ? () => scenario : await loadFuzzer(scenario.fuzz)
-}
-
-async function loadFuzzer(options: FuzzOptions): Promise<ScenarioSource> {
-  const { generateFuzzScenario } = await import('../../harness/fuzz/generate.ts')
-  return (seed, extensions) => generateFuzzScenario(options, seed, extensions)
+  const { fuzz } = scenario
+  if (fuzz === undefined) return () => scenario
+  const { generateFuzzScenario } = await import('../../search/generated.ts')
+  return (seed, extensions) => generateFuzzScenario(fuzz, seed, extensions)
 }
 
 export const builtinScenarioFiles = (): readonly ResolvedFile[] =>
   builtinScenarios().map((name) => ({ path: builtinPath(name), displayName: name }))
 
 const toResolvedFile = (path: string): ResolvedFile => ({ path, displayName: toPortablePath(path) })
-
-export const builtinPath = (name: string): string =>
-  join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
 
 /**
  * Resolves a command-line argument to scenario files. A directory is searched recursively, and the

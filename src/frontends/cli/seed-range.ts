@@ -4,7 +4,11 @@ export interface SeedRange {
   /** Upper bound. It is itself a seed only if a step lands on it. */
   readonly to: number
   readonly step: number
+  /** True if a time limit is meant to end the runs, so that the remaining seeds are not missing. */
+  readonly isOpen?: boolean
 }
+
+export const MAX_SEEDS = 1_000_000
 
 export const countSeeds = ({ from, to, step }: SeedRange): number =>
   Math.floor((to - from) / step) + 1

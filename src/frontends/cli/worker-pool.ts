@@ -1,4 +1,4 @@
-// The worker pool behind `--jobs`, for the runs of `run` and `fuzz` and for shrinking.
+// The worker pool behind `--jobs`, for the runs of `run` and `fuzz`.
 //
 // A command defines a `TaskKind` and submits tasks to a `TaskPool`. With one job, the tasks run in
 // this process. Otherwise they run in child processes (worker.ts), which live until the pool is
@@ -9,26 +9,21 @@ import { setImmediate } from 'node:timers/promises'
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Work that can be sent to a worker process. All four type parameters must be plain JSON data. */
-export interface TaskKind<Settings, Task, Result, Progress = never> {
-  /** Identifies this kind to a worker. worker.ts lists all kinds. */
-  readonly name: string
+/** Work that can be sent to a worker process. All three type parameters must be plain JSON data. */
+export interface TaskKind<Settings, Task, Result> {
   /** Called once in each process, with the settings that all tasks of a pool share. */
-  readonly createHandler: (settings: Settings) => TaskHandler<Task, Result, Progress>
+  readonly createHandler: (settings: Settings) => TaskHandler<Task, Result>
 }
 
-export type TaskHandler<Task, Result, Progress = never> = (
-  task: Task,
-  onProgress: (progress: Progress) => void,
-) => Result | Promise<Result>
+export type TaskHandler<Task, Result> = (task: Task) => Result | Promise<Result>
 
-export interface TaskPool<Task, Result, Progress = never> {
+export interface TaskPool<Task, Result> {
   /**
    * Queues a task. Tasks start in the order in which they were queued.
    * @throws {TaskLostError} if the worker exits or the pool is closed before the task has a result.
    * @throws {SimError} if the task's handler throws one.
    */
-  run(task: Task, onProgress?: (progress: Progress) => void): Promise<Result>
+  run(task: Task): Promise<Result>
   /** Abandons the unfinished tasks and kills the workers. Resolves when they have exited. */
   close(): Promise<void>
 }
@@ -43,15 +38,13 @@ export class TaskLostError extends Error {}
 export type ParentMessage =
   | {
       readonly kind: 'start'
-      readonly taskKind: string
       readonly settings: unknown
       readonly parentPid: number
     }
   | { readonly kind: 'task'; readonly task: unknown }
 
 /** A message from a worker about its current task. */
-export type WorkerMessage<Result = unknown, Progress = unknown> =
-  | { readonly kind: 'progress'; readonly progress: Progress }
+export type WorkerMessage<Result = unknown> =
   | { readonly kind: 'result'; readonly result: Result }
   | { readonly kind: 'invalid-input'; readonly issues: readonly Issue[] }
 
@@ -60,42 +53,42 @@ export type WorkerMessage<Result = unknown, Progress = unknown> =
  * @throws {SimError} if `createHandler` rejects the settings. The settings are checked before any
  *   worker starts.
  */
-export function openTaskPool<Settings, Task, Result, Progress>(
-  { name, createHandler }: TaskKind<Settings, Task, Result, Progress>,
+export function openTaskPool<Settings, Task, Result>(
+  { createHandler }: TaskKind<Settings, Task, Result>,
   settings: Settings,
   jobs: number,
   { forkWorker, err }: Pick<Terminal, 'forkWorker' | 'err'>,
-): TaskPool<Task, Result, Progress> {
+): TaskPool<Task, Result> {
   const handler = createHandler(settings)
   if (jobs === 1 || forkWorker === undefined) return createQueue([createLocalExecutor(handler)])
   const startWorker = (): ChildProcess => {
     const child = forkWorker()
     child.stderr?.setEncoding('utf8').on('data', err)
-    send(child, { kind: 'start', taskKind: name, settings, parentPid: process.pid })
+    send(child, { kind: 'start', settings, parentPid: process.pid })
     return child
   }
   return createQueue(Array.from({ length: jobs }, () => createWorkerExecutor(startWorker)))
 }
 
 /** A pool that can run only one task at a time. */
-type Executor<Task, Result, Progress> = TaskPool<Task, Result, Progress>
+type Executor<Task, Result> = TaskPool<Task, Result>
 
 /** Gives each task to the next executor that is idle. */
-function createQueue<Task, Result, Progress>(
-  executors: readonly Executor<Task, Result, Progress>[],
-): TaskPool<Task, Result, Progress> {
+function createQueue<Task, Result>(
+  executors: readonly Executor<Task, Result>[],
+): TaskPool<Task, Result> {
   const idle = [...executors]
-  const waiting: ((executor: Executor<Task, Result, Progress>) => void)[] = []
+  const waiting: ((executor: Executor<Task, Result>) => void)[] = []
   let isClosed = false
   return {
-    async run(task, onProgress) {
+    async run(task) {
       const executor =
         idle.pop() ?? (await new Promise<(typeof idle)[number]>((resolve) => waiting.push(resolve)))
       try {
         // Yield to the event loop between tasks, so that signals and a closed stdout are noticed.
         await setImmediate()
         if (isClosed) throw new TaskLostError('the worker pool was closed')
-        return await executor.run(task, onProgress)
+        return await executor.run(task)
       } finally {
         const next = waiting.shift()
         if (next === undefined) idle.push(executor)
@@ -109,11 +102,11 @@ function createQueue<Task, Result, Progress>(
   }
 }
 
-function createLocalExecutor<Task, Result, Progress>(
-  handler: TaskHandler<Task, Result, Progress>,
-): Executor<Task, Result, Progress> {
+function createLocalExecutor<Task, Result>(
+  handler: TaskHandler<Task, Result>,
+): Executor<Task, Result> {
   return {
-    run: async (task, onProgress = () => undefined) => handler(task, onProgress),
+    run: async (task) => handler(task),
     close: async () => undefined,
   }
 }
@@ -122,17 +115,17 @@ function createLocalExecutor<Task, Result, Progress>(
  * Creates an executor that runs its tasks in one worker process. The worker starts with the first
  * task, and is replaced for the next task if it exits.
  */
-function createWorkerExecutor<Task, Result, Progress>(
+function createWorkerExecutor<Task, Result>(
   startWorker: () => ChildProcess,
-): Executor<Task, Result, Progress> {
+): Executor<Task, Result> {
   let worker: { readonly child: ChildProcess; readonly exited: Promise<void> } | undefined
-  let onMessage: (message: WorkerMessage<Result, Progress>) => void
+  let onMessage: (message: WorkerMessage<Result>) => void
   let onExit: (reason: string) => void
 
   const start = () => {
     const child = startWorker()
     // The cast is safe because the worker is this same program.
-    child.on('message', (message) => onMessage(message as WorkerMessage<Result, Progress>))
+    child.on('message', (message) => onMessage(message as WorkerMessage<Result>))
     const exited = waitForExit(child).then((reason) => {
       worker = undefined
       onExit(reason)
@@ -141,11 +134,10 @@ function createWorkerExecutor<Task, Result, Progress>(
   }
 
   return {
-    run: (task, onProgress) =>
+    run: (task) =>
       new Promise((resolve, reject) => {
         onMessage = (message) => {
-          if (message.kind === 'progress') onProgress?.(message.progress)
-          else if (message.kind === 'result') resolve(message.result)
+          if (message.kind === 'result') resolve(message.result)
           else reject(new SimError(message.issues))
         }
         onExit = (reason) => reject(new TaskLostError(`the worker process ${reason}`))

@@ -2,15 +2,12 @@
 
 import { on } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { assert, assertDefined } from '../../base/assert.ts'
+import { assert } from '../../base/assert.ts'
 import { SimError } from '../../base/errors.ts'
 import { handleCommandError } from './error-handler.ts'
 import { RUN_TASKS } from './run/run-task.ts'
-import { SHRINK_TASKS } from './run/shrink-failures.ts'
 import { tuneV8 } from './v8-flags.ts'
-import type { ParentMessage, TaskHandler, TaskKind, WorkerMessage } from './worker-pool.ts'
-
-const TASK_KINDS: readonly TaskKind<never, never, unknown, unknown>[] = [RUN_TASKS, SHRINK_TASKS]
+import type { ParentMessage, TaskHandler, WorkerMessage } from './worker-pool.ts'
 
 const PARENT_POLL_INTERVAL_MS = 200
 
@@ -31,24 +28,18 @@ function send(message: WorkerMessage): void {
 }
 
 async function serveTasks(): Promise<void> {
-  let handler: TaskHandler<never, unknown, unknown> | undefined
+  let handler: TaskHandler<never, unknown> | undefined
   for await (const [received] of on(process, 'message')) {
     // The casts are safe because the parent is this same program.
     const message = received as ParentMessage
     if (message.kind === 'start') {
       exitWithParent(message.parentPid)
-      const kind = TASK_KINDS.find(({ name }) => name === message.taskKind)
-      handler = assertDefined(kind, 'the kind of task is listed').createHandler(
-        message.settings as never,
-      )
+      handler = RUN_TASKS.createHandler(message.settings as never)
       continue
     }
     assert(handler !== undefined, 'the settings arrive before the first task')
     try {
-      const result = await handler(message.task as never, (progress) =>
-        send({ kind: 'progress', progress }),
-      )
-      send({ kind: 'result', result })
+      send({ kind: 'result', result: await handler(message.task as never) })
     } catch (thrown) {
       if (!(thrown instanceof SimError)) throw thrown
       send({ kind: 'invalid-input', issues: thrown.issues })

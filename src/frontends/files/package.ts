@@ -26,6 +26,9 @@ export function packageVersion(): string {
   return version ?? '0.0.0'
 }
 
+export const builtinPath = (name: string): string =>
+  join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
+
 /** Returns the names of the built-in scenarios, sorted. */
 export function builtinScenarios(): readonly string[] {
   const names = listScenarioFiles(join(PACKAGE_FOLDER, 'scenarios')).map((file) =>

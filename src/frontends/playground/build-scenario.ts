@@ -1,15 +1,15 @@
 import { SimError } from '../../base/errors.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
-import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
-import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
 import type { Scenario, ScenarioStep } from '../../harness/scenario/scenario.ts'
 import { decodeDocument, encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
-import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { mapTimes } from '../../harness/scenario/timing.ts'
+import { parseFuzzName } from '../../search/clusters/names.ts'
+import { formatDocument } from '../../search/document.ts'
+import { createGeneratedSubject } from '../../search/generated.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import { ADDED_STEPS_LABEL, type AddedStep, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { SCENARIO_FILE } from './documents.ts'
@@ -46,14 +46,23 @@ export function readScenarioText(spec: RunSpec, library: ScenarioLibrary): strin
   if (trace !== undefined) return readSavedRun(spec)?.replay.yaml ?? ''
   const sandbox = sandboxOf(spec)
   if (sandbox !== undefined) return formatSandboxScenario(sandbox, spec.steps)
-  const generated = generateScenario(spec)
-  if (generated !== undefined) return serializeScenario(generated).yaml
-  return library.scenarios[scenarioName] ?? ''
+  return generate(spec)?.yaml ?? library.scenarios[scenarioName] ?? ''
 }
 
-function generateScenario({ scenarioName, seed = '1', bugs = [] }: RunSpec): Scenario | undefined {
+/** The most recently generated scenario. Placing its faults takes two runs. */
+let lastGenerated:
+  | { readonly key: string; readonly scenario: Scenario; readonly yaml: string }
+  | undefined
+
+function generate({ scenarioName, seed = '1', bugs = [] }: RunSpec) {
   const options = parseFuzzName(scenarioName)
-  return options === undefined ? undefined : generateFuzzScenario(options, seed, { bugs })
+  if (options === undefined) return undefined
+  const key = JSON.stringify([scenarioName, seed, bugs])
+  if (lastGenerated?.key !== key) {
+    const { run, document } = createGeneratedSubject(options, seed, { extensions: { bugs } }).run()
+    lastGenerated = { key, scenario: run.scenario, yaml: formatDocument(document).yaml }
+  }
+  return lastGenerated
 }
 
 /**
@@ -64,7 +73,8 @@ function generateScenario({ scenarioName, seed = '1', bugs = [] }: RunSpec): Sce
 export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
   const { edits, bugs = [] } = spec
   findBugs(bugs)
-  const base = (SCENARIO_FILE in edits ? undefined : generateScenario(spec)) ?? parse(spec, library)
+  const base =
+    (SCENARIO_FILE in edits ? undefined : generate(spec)?.scenario) ?? parse(spec, library)
   const seed = spec.seed ?? base.seed
   return withSteps({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.steps)
 }
@@ -80,11 +90,7 @@ function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
     return text === undefined ? undefined : encodeDocument(text)
   }
   const file = spec.file ?? spec.scenarioName
-  const scenario = parseScenario(readScenarioText(spec, library), { file, read, readBytes })
-  // Restore the fuzz options of a saved fuzz run. Only in a fuzz run can a known upstream bug make
-  // a failure expected.
-  const fuzz = parseFuzzName(saved?.scenario.file ?? '')
-  return fuzz === undefined ? scenario : { ...scenario, fuzz }
+  return parseScenario(readScenarioText(spec, library), { file, read, readBytes })
 }
 
 /**
@@ -94,8 +100,8 @@ function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
 function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   if (steps.length === 0) return scenario
   // A run that has been changed is no longer the one that the fuzzer generated.
-  const { fuzz: _, ...fixed } = scenario
-  let result: Scenario = fixed
+  const { fuzz, ...fixed } = scenario
+  let result: Scenario = fuzz === undefined ? fixed : { ...fixed, expectedFailure: null }
   for (const [position, step] of steps.entries()) {
     const at = timeOf(step)
     result = { ...result, endsAt: Math.max(result.endsAt, at + MIN_RUN_AFTER_STEP_US) }

@@ -1,4 +1,4 @@
-import { parseFuzzName } from '../../harness/fuzz/names.ts'
+import { parseFuzzName } from '../../search/clusters/names.ts'
 import { parseSandboxName } from './sandbox.ts'
 
 /** The key of the scenario file in `RunSpec.edits`. All other keys are paths of user-data files. */

@@ -31,6 +31,8 @@ export interface BridgeOptions {
   readonly from: SimTime
   /** Whether to retain all external actions, so that the session can be saved as a scenario. */
   readonly isRecording: boolean
+  /** See `SimulationOptions`. Default: false. */
+  readonly failOnKnownBugs?: boolean | undefined
   /** Where to listen. See `Addressing`. */
   readonly binding:
     | { readonly kind: 'ports'; readonly first: RealPort; readonly advertiseHost: string }
@@ -116,6 +118,7 @@ export class Bridge {
     this.session = new Session(scenario, {
       from,
       isRecording,
+      failOnKnownBugs: options.failOnKnownBugs,
       onError,
       // The simulation has a connection for each request, and so knows nothing of an idle client.
       onResetConnections: (action) => {

@@ -38,6 +38,8 @@ export interface SessionOptions {
   readonly from?: SimTime
   /** Whether to retain all external actions, so that the session can be saved as a scenario. */
   readonly isRecording: boolean
+  /** See `SimulationOptions`. Default: false. */
+  readonly failOnKnownBugs?: boolean | undefined
   /** Called when the simulation throws. The session continues. */
   readonly onError: (error: Error) => void
   /** Called just before a `reset-connections` action takes effect, if clients have their own hosts. */
@@ -195,12 +197,12 @@ export class Session {
   private startSimulation(seed: string): Simulation {
     // A served scenario runs until the server stops.
     const endless = { ...this.scenario, seed, endsAt: MAX_DURATION_US }
-    const { isRecording, from } = this.options
+    const { isRecording, from, failOnKnownBugs = false } = this.options
     // Matching the narration needs the whole trace, which a session does not retain.
     const narration = { ...endless.narration, steps: [] }
     const run = Simulation.start(
       { ...endless, narration },
-      { retainEvents: RETAINED_EVENTS, keepSteps: isRecording },
+      { retainEvents: RETAINED_EVENTS, keepSteps: isRecording, failOnKnownBugs },
     )
     if (from !== undefined) run.runUntil(from)
     return run

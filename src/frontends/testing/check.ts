@@ -2,27 +2,17 @@ import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
 import {
   FUNCTION,
-  integer,
   OBJECT,
   type OptionRules,
   objectWith,
-  oneOf,
   requireArgument,
   validateOptions,
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import { Random } from '../../base/random.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { ms } from '../../base/time.ts'
-import {
-  createPlacedFaults,
-  enumerateFaults,
-  type InjectionPoint,
-  PLACED_FAULT_KINDS,
-  type SubjectResult,
-} from '../../harness/explore/enumerate.ts'
-import { listInjectionPoints } from '../../harness/explore/enumerate-scenario.ts'
-import { SearchTally } from '../../harness/explore/search.ts'
+import { type Micros, ms } from '../../base/time.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -30,17 +20,33 @@ import {
   collectClientCoverage,
   formatCoverage,
   listClientCoveragePoints,
-} from '../faults/coverage.ts'
+} from '../../search/client-coverage.ts'
+import { profileCluster } from '../../search/faults/cluster-profile.ts'
+import { createProfile } from '../../search/faults/profile.ts'
 import {
-  createFaultArbitrary,
-  FAULT_OPTIONS,
+  createFaultSpace,
   type FaultOptions,
-  listFaultsAtCall,
-  selectSpecs,
-} from '../faults/generate.ts'
-import { outlastingDurationMs } from '../faults/placement.ts'
-import { createProfile, type Profile } from '../faults/profile.ts'
+  type FaultSpace,
+  readTimes,
+  toMicros,
+  validateFaultOptions,
+} from '../../search/faults/space.ts'
+import { type Baseline, observeBaseline } from '../../search/recovery.ts'
+import { listFaultPasses } from '../../search/shrink/faults.ts'
+import { type Shrinkable, shrink } from '../../search/shrink/shrink.ts'
+import { drawFaults, listFaultsAtCall } from '../../search/strategies/clients.ts'
+import { listEveryStep } from '../../search/strategies/every-step.ts'
+import { SearchTally } from '../../search/tally.ts'
+import type { Failure } from './failure.ts'
+import { type DrawnFaults, drawFromArbitrary } from './faults/arbitrary.ts'
 import { findReplay, identifyTest } from './replay.ts'
+import {
+  findFailure,
+  formatOutcome,
+  readLimits,
+  SEARCH_OPTIONS,
+  type SearchOptions,
+} from './search-options.ts'
 import {
   type Outcome,
   replayWorld,
@@ -51,45 +57,33 @@ import {
 } from './simulate.ts'
 import type { TestResult, World } from './world.ts'
 
-/** Options of `check`. */
-export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
-  /** The number of runs with generated faults. Default: fast-check's `numRuns`, which is 100. */
-  readonly runs?: number
+/** Options of `check`. If fast-check has a global `numRuns`, that is the default of `runs`. */
+export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, SearchOptions {
   /**
    * The seed from which each run's faults and world seed are generated. Default: fast-check's seed,
    * which is random.
    */
   readonly seed?: number
   /**
-   * Options for the `faults` arbitrary, or a custom arbitrary. By default, faults are placed and
+   * The faults to generate, or an arbitrary of your own. By default, faults are placed and
    * sized by the run without faults: its length, and its applications' calls, leases, watches and
    * auth tokens.
    */
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
-  /**
-   * If true, faults are enumerated instead of generated, and `runs` is ignored: there is one run
-   * for each combination of a call of the fault-free run and a kind of fault that can be injected
-   * at a call. If no application makes a call, the steps of the cluster take their place, as in
-   * `etcdsim fuzz --every-step`. Each fault lasts for `faults.maxDuration`, by default 20 s or longer than the longest TTL.
-   * With `pairs`, each run is
-   * repeated with a second fault at each later call or step.
-   * Default: false.
-   */
-  readonly everyStep?: boolean | 'pairs'
 }
 
-const ARBITRARY = objectWith({ generate: FUNCTION })
+const isArbitrary = (value: unknown): value is fc.Arbitrary<readonly Step[]> =>
+  objectWith({ generate: FUNCTION }).accepts(value)
 
 const CHECK_OPTIONS: OptionRules<CheckOptions> = {
   ...WORLD_OPTIONS,
-  runs: integer(1),
+  ...SEARCH_OPTIONS,
   seed: { expected: 'an integer', accepts: Number.isSafeInteger },
   faults: {
     ...OBJECT,
     expected:
       'options such as { kinds: [...] } or an arbitrary. To run one list of faults, use simulate()',
   },
-  everyStep: oneOf(true, false, 'pairs'),
 }
 
 /** The result of a `check` that passed. */
@@ -105,35 +99,28 @@ export interface CheckResult {
    * `a lease expired`. Empty for a replay.
    */
   readonly coverage: Readonly<Record<string, number>>
+  /** The number of runs whose failure was excused, by the name of a known upstream bug or `own-step`. */
+  readonly excused: Readonly<Record<string, number>>
   /** The evidence of the run without faults, or of the replay. */
   readonly evidence: TestResult['evidence']
   /** The warnings of that run. */
   readonly warnings: TestResult['warnings']
 }
 
-type Run = (faults: readonly Step[], seed: number) => Promise<Outcome<unknown>>
-
-interface Counterexample {
-  readonly outcome: Outcome<unknown>
-  readonly runs: number
-  /** A note for the error message if repeating the run gave a different result. */
-  readonly note: string | undefined
-}
-
-interface FailedWorld {
-  readonly outcome: Outcome<unknown>
-  readonly faultCount: number
+interface Case extends DrawnFaults {
+  /** The seed of the world. */
   readonly seed: number
 }
 
-const SEEDS_PER_REMOVAL = 5
 /** A shorter search is extended to this many runs before it fails because no fault had an effect. */
 const MIN_RUNS_WITHOUT_EFFECT = 30
 
 /**
  * Checks that `body` passes in many worlds, with generated faults. The first run has no faults. A
  * run that fails is repeated, to make sure that it is deterministic, and then shrunk to the fewest
- * and mildest faults that fail in the same way. Prints the number of runs and of effective
+ * and shortest faults that fail in the same way. A run also fails if its history is not
+ * linearizable, if etcd exits with an error that no fault explains, or if the cluster does not
+ * recover once the faults have ended. Prints the number of runs and of effective
  * faults to standard error. A search in which no fault had an effect fails.
  *
  * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
@@ -160,22 +147,20 @@ export async function check(
   validateOptions('check', options, CHECK_OPTIONS)
   requireArgument('body of check', body, FUNCTION)
   const defaults = fc.readConfigureGlobal()
-  const {
-    runs = defaults.numRuns ?? 100,
-    seed = defaults.seed ?? randomInt(2 ** 31),
-    faults: _,
-    everyStep,
-    ...shared
-  } = options
-  if (options.faults !== undefined && !ARBITRARY.accepts(options.faults))
-    validateOptions('faults', options.faults as FaultOptions, FAULT_OPTIONS)
+  const { seed = defaults.seed ?? randomInt(2 ** 31), faults: given = {}, ...shared } = options
+  const { runs, maxTimeUs, shrinkTimeUs } = readLimits(options, defaults.numRuns)
+  const arbitrary = isArbitrary(given) ? given : undefined
+  const faultOptions = isArbitrary(given) ? {} : { appHosts: shared.hosts ?? [], ...given }
+  validateFaultOptions(faultOptions)
+  if (arbitrary && options.everyStep) throwNoSteps()
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) {
-    const { evidence, warnings } = requirePass(
-      await replayWorld(cluster, shared, body, { test, replay }),
-    )
-    return { runs: 1, seed, faults: evidence.faults.generated, coverage: {}, evidence, warnings }
+    const outcome = await replayWorld(cluster, shared, body, { test, replay })
+    const { evidence, warnings } = requirePass(outcome)
+    const excused = outcome.excuse === undefined ? {} : { [outcome.excuse]: 1 }
+    const faults = evidence.faults.generated
+    return { runs: 1, seed, faults, coverage: {}, excused, evidence, warnings }
   }
   const idle = new Set(shared.invariants)
   const invariants = [...idle].map((invariant): typeof invariant => ({
@@ -185,51 +170,57 @@ export async function check(
       return invariant.onEvent(...args)
     },
   }))
-  const runOnce: Run = (list, worldSeed) => {
-    const worldOptions = { echo: false, ...shared, invariants, faults: list, seed: worldSeed }
-    const settings = { test, isSearch: true }
-    return runWorld(cluster, worldOptions, body, settings)
+  const run = (one: Case, baseline?: Baseline) => {
+    const world = { echo: false, ...shared, invariants, faults: one.faults.flat(), seed: one.seed }
+    return runWorld(cluster, world, body, { test, isSearch: true, baseline })
   }
-  const baseline = await runOnce([], seed)
-  const difference = findDifference(baseline, await runOnce([], seed))
-  const { evidence, warnings } = requirePass(baseline, difference ?? 'Failed without any fault.')
+  const first = await run({ faults: [], seed })
+  const difference = findDifference(first, await run({ faults: [], seed }))
+  const { evidence, warnings } = requirePass(first, difference ?? 'Failed without any fault.')
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
-  const { timeline, faultsEndAt } = baseline
-  const profile = createProfile({ ...baseline, origin: timeline.origin, end: faultsEndAt })
-  const createTally = () => new SearchTally({}, listClientCoveragePoints(profile))
-  let tally = createTally()
-  const run: Run = async (list, worldSeed) => {
-    const outcome = await runOnce(list, worldSeed)
-    const coverage = collectClientCoverage(outcome.simulation, profile)
-    const generatedFaults = outcome.result?.evidence.faults.generated
-    tally.add({ totals: null, evidence: null, generatedFaults, coverage })
-    return outcome
+  const baseline = observeBaseline(first.simulation)
+  const space = createSpace(first, faultOptions)
+  const tally = new SearchTally({}, listClientCoveragePoints(space.profile))
+  let latest = first
+  function* listCases() {
+    const cases = options.everyStep
+      ? listEveryStepCases(() => latest, faultOptions, seed)
+      : drawCases(arbitrary ?? space, seed)
+    for (const one of cases) {
+      yield one
+      const isUndecided = tally.faults.effective === 0 && tally.runs < MIN_RUNS_WITHOUT_EFFECT
+      if (tally.runs >= runs && !isUndecided) return
+    }
   }
-  const search = (count: number) =>
-    tryGeneratedFaults(run, createArbitrary(baseline, profile, options), { runs: count, seed })
-  let result = await (everyStep
-    ? tryEveryStep(run, baseline, profile, { ...options, seed })
-    : search(runs))
-  const isIdle = tally.faults.effective === 0
-  if (!everyStep && result === runs && isIdle && runs < MIN_RUNS_WITHOUT_EFFECT) {
-    tally = createTally()
-    result = await search(MIN_RUNS_WITHOUT_EFFECT)
+  const runCase = async (one: Case) => {
+    latest = await run(one, baseline)
+    const { simulation, result, excuse, failure } = latest
+    const coverage = collectClientCoverage(simulation, space.profile)
+    tally.add({ totals: null, evidence: result?.evidence ?? null, coverage, excuse })
+    return failure && { original: one, failure }
   }
-  const { faults, coverage } = tally
-  if (typeof result !== 'number') {
-    const note = result.note ?? `Failed in run ${result.runs} of check with seed ${seed}.`
-    throw result.outcome.failure?.annotate(note)
+  const failed = await findFailure(listCases(), runCase, { test, maxTimeUs })
+  if (failed !== undefined) {
+    const rerun = (one: Case) => run(one, baseline)
+    const change = findDifference(latest, await rerun(failed.original))
+    if (change !== undefined) throw failed.failure.annotate(change)
+    const { failure, isMinimal } = await shrinkCase(failed, rerun, space, shrinkTimeUs)
+    const caveat = isMinimal
+      ? ''
+      : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
+    throw failure.annotate(`Failed in run ${tally.runs} of check with seed ${seed}.${caveat}`)
   }
-  if (faults.effective === 0) throw new Error(describeIdleSearch(baseline, result, faults, seed))
+  const { faults, coverage, excused } = tally
+  if (faults.effective === 0) throw new Error(describeIdleSearch(first, tally.runs, faults, seed))
   for (const { name, kinds } of idle) {
     console.error(
       `etcdsim: the invariant "${name}" checked nothing: no run had ${kinds.join(' or ')}.`,
     )
   }
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${tally.formatFaults()} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
+    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${formatOutcome(tally)} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
   )
-  return { runs: result, seed, faults, coverage, evidence, warnings }
+  return { runs: tally.runs, seed, faults, coverage, excused, evidence, warnings }
 }
 
 function describeIdleSearch(
@@ -248,107 +239,61 @@ function describeIdleSearch(
   ].join('\n')
 }
 
-function createArbitrary(
-  { machines, simulation }: Outcome<unknown>,
-  profile: Profile,
-  { faults: given = {}, hosts = [] }: CheckOptions,
-) {
-  if ('generate' in given) return given
-  const options = { appHosts: hosts, etcdVersion: simulation.scenario.etcdVersion, ...given }
-  return createFaultArbitrary(machines, options, { profile, isRealTime: false })
+function createSpace(outcome: Outcome<unknown>, given: FaultOptions): FaultSpace {
+  const { simulation, machines, calls, faultsEndAt } = outcome
+  const { origin } = outcome.timeline
+  const profile = createProfile({ simulation, calls, origin, end: faultsEndAt })
+  const cluster = profileCluster(simulation, { origin, end: origin + ms(profile.lengthMs) })
+  const options = { etcdVersion: simulation.scenario.etcdVersion, ...given }
+  return createFaultSpace(machines, options, { profile, isRealTime: false }, cluster)
 }
 
-/**
- * Runs the test with generated faults. Returns the number of runs if all of them pass, or else the
- * shrunk counterexample.
- */
-async function tryGeneratedFaults(
-  run: Run,
-  arbitrary: fc.Arbitrary<readonly Step[]>,
-  { runs, seed }: Pick<CheckResult, 'runs' | 'seed'>,
-): Promise<number | Counterexample> {
-  let smallest: FailedWorld | undefined
-  let difference: string | undefined
-  // Shrinking the seed would only try unrelated runs.
-  const worldSeeds = fc.noShrink(fc.noBias(fc.nat()))
-  const property = fc.asyncProperty(arbitrary, worldSeeds, async (list, worldSeed) => {
-    if (difference !== undefined) return true
-    if (smallest !== undefined) {
-      const smaller = await reproduce(run, smallest, list)
-      smallest = smaller ?? smallest
-      return smaller === undefined
-    }
-    const outcome = await run(list, worldSeed)
-    if (outcome.failure === undefined) return true
-    difference = findDifference(outcome, await run(list, worldSeed))
-    smallest = { outcome, faultCount: list.length, seed: worldSeed }
-    return false
+function* drawCases(
+  source: FaultSpace | fc.Arbitrary<readonly Step[]>,
+  searchSeed: number,
+): Generator<Case> {
+  const seeds = new Random(`check ${searchSeed}`)
+  for (;;) {
+    const seed = seeds.between(0, 2 ** 31 - 1)
+    yield isArbitrary(source)
+      ? { ...drawFromArbitrary(source, seed), seed }
+      : { faults: drawFaults(source, new Random(`faults ${seed}`)), seed }
+  }
+}
+
+/** @param getLatest Returns the run of the last case that was yielded, or at first the baseline. */
+function* listEveryStepCases(
+  getLatest: () => Outcome<unknown>,
+  options: FaultOptions,
+  seed: number,
+): Generator<Case> {
+  const singles = listFaultsAtSteps(getLatest(), options, seed)
+  if (singles.length === 0) throwNoSteps()
+  for (const first of singles) {
+    yield { faults: [first.steps], seed }
+    if ((options.max ?? 1) === 1) continue
+    for (const { at, steps } of listFaultsAtSteps(getLatest(), options, seed))
+      if (at > first.at) yield { faults: [first.steps, steps], seed }
+  }
+}
+
+function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, seed: number) {
+  const { calls, timeline } = outcome
+  if (calls.length === 0) {
+    const faults = listEveryStep(createSpace(outcome, { ...options, appHosts: [] }), seed)
+    return faults.map((steps) => ({ at: toMicros(steps[0]?.at), steps }))
+  }
+  const space = createSpace(outcome, options)
+  const { afterUs, withinUs } = readTimes(options)
+  const atCalls = calls.flatMap((call, index) => {
+    const at = call.at - timeline.origin
+    if (at < afterUs || at > withinUs) return []
+    return listFaultsAtCall(space, calls.slice(0, index + 1)).map((steps) => ({ at, steps }))
   })
-  const { numRuns, interrupted } = await fc.check(property, { numRuns: runs, seed })
-  if (smallest !== undefined && interrupted)
-    console.error(
-      "etcdsim: fast-check's time limit ended shrinking, so some faults may be unnecessary.",
-    )
-  if (smallest !== undefined) return { outcome: smallest.outcome, runs: numRuns, note: difference }
-  if (interrupted)
-    throw new Error(`fast-check's time limit ended the check after ${numRuns} of ${runs} runs.`)
-  return numRuns
+  return new Random(`every step ${seed}`).shuffle(atCalls)
 }
 
-/**
- * Tries to reproduce a known failure with a simpler list of faults. A removed fault may have
- * mattered only because it shifted the timing of a race. Changing the seed shifts the timing too,
- * so a shorter list is tried with several seeds.
- */
-async function reproduce(
-  run: Run,
-  known: FailedWorld,
-  list: readonly Step[],
-): Promise<FailedWorld | undefined> {
-  const attempts = list.length > 0 && list.length < known.faultCount ? SEEDS_PER_REMOVAL : 1
-  for (let seed = known.seed; seed < known.seed + attempts; seed += 1) {
-    const outcome = await run(list, seed)
-    // A simpler run that fails for another reason does not explain this failure.
-    if (outcome.failure?.signature === known.outcome.failure?.signature)
-      return { outcome, faultCount: list.length, seed }
-  }
-  return undefined
-}
-
-async function tryEveryStep(
-  run: Run,
-  baseline: Outcome<unknown>,
-  profile: Profile,
-  { faults: given = {}, everyStep, seed }: CheckOptions & { readonly seed: number },
-): Promise<number | Counterexample> {
-  const maxDuration = formatDuration(ms(outlastingDurationMs(profile))) as Duration
-  const options = 'generate' in given ? { kinds: [] } : { maxDuration, ...given }
-  const listSteps = baseline.calls.length > 0 ? listCallSteps : listClusterSteps
-  const faultsAt = new WeakMap<InjectionPoint, TestStep['faults']>()
-  const maxFaults = everyStep === 'pairs' ? 2 : 1
-  let failed: Omit<Counterexample, 'runs'> | undefined
-  const toResult = (outcome: Outcome<unknown>, faultCount: number): SubjectResult => {
-    const { failure } = outcome
-    if (failure)
-      return { outcome: { kind: 'failed', name: failure.signature, message: '' }, steps: [] }
-    const steps = faultCount < maxFaults ? listSteps(outcome, options) : []
-    for (const step of steps) faultsAt.set(step, step.faults)
-    return { outcome: { kind: 'passed' }, steps }
-  }
-  const { runs } = await enumerateFaults<{ readonly steps: readonly Step[] }>(
-    {
-      async run(injected) {
-        const list = injected.flatMap(({ steps }) => steps)
-        const outcome = list.length === 0 ? baseline : await run(list, seed)
-        if (outcome.failure)
-          failed = { outcome, note: findDifference(outcome, await run(list, seed)) }
-        return toResult(outcome, injected.length)
-      },
-      faultsAt: (step) => (faultsAt.get(step) ?? []).map((steps) => ({ steps })),
-    },
-    { maxFaults, shouldStop: () => failed !== undefined },
-  )
-  if (runs > 0) return failed === undefined ? runs : { ...failed, runs }
+function throwNoSteps(): never {
   return throwIssue({
     code: 'TESTING_NO_STEPS',
     message:
@@ -357,42 +302,34 @@ async function tryEveryStep(
   })
 }
 
-/**
- * A point in a test's run at which faults can be injected, with the faults to try there. Each fault
- * is a list of scenario steps.
- */
-interface TestStep extends InjectionPoint {
-  readonly faults: readonly (readonly Step[])[]
-}
-
-function listCallSteps({ calls }: Outcome<unknown>, options: FaultOptions): readonly TestStep[] {
-  return calls.map(({ at, caller, callee, path }, index) => ({
-    at,
-    machine: caller,
-    description: path,
-    targets: [caller, callee],
-    faults: listFaultsAtCall(calls.slice(0, index + 1), options),
-  }))
-}
-
-function listClusterSteps(
-  { simulation, machines, timeline: { origin } }: Outcome<unknown>,
-  options: FaultOptions,
-): readonly TestStep[] {
-  const { within, maxDuration = '20s' } = options
-  const allowed = selectSpecs(options).map(({ kind }) => kind)
-  const faultOptions = {
-    scenario: simulation.scenario,
-    kinds: PLACED_FAULT_KINDS.filter((kind) => allowed.includes(kind)),
-    durationUs: requireDuration(maxDuration, 'maxDuration'),
-    origin,
+/** Returns the failure of the simplest case that fails in the same way. */
+async function shrinkCase(
+  { original, failure }: { readonly original: Case; readonly failure: Failure },
+  run: (one: Case) => Promise<Outcome<unknown>>,
+  space: FaultSpace,
+  maxTimeUs: Micros | undefined,
+) {
+  const target = { key: failure.signature, at: 0 }
+  let simplest = failure
+  const subject: Shrinkable<Case> = {
+    passes: original.listSimpler
+      ? [({ listSimpler, seed }) => listSimpler?.().map((one) => ({ ...one, seed })) ?? []]
+      : listFaultPasses(space).map(
+          (pass) => (one) => pass(one.faults).map((faults) => ({ ...one, faults })),
+        ),
+    async run(candidate) {
+      const found = (await run(candidate)).failure
+      if (found?.signature !== target.key) return []
+      simplest = found
+      return [target]
+    },
+    reseed: (one, { faults }) =>
+      one.faults.length > 0 && one.faults.length < faults.length
+        ? [1, 2, 3, 4].map((offset) => ({ ...one, seed: one.seed + offset }))
+        : [],
   }
-  const to = within === undefined ? simulation.now : origin + requireDuration(within, 'within')
-  return listInjectionPoints(simulation, origin, to).map((step) => {
-    const targets = step.targets.filter((name) => machines.includes(name))
-    const faults = createPlacedFaults({ ...step, targets }, faultOptions).map(({ steps }) => steps)
-    return { ...step, targets, faults }
-  })
+  const { isMinimal } = await shrink(original, [target], subject, { maxTimeUs })
+  return { failure: simplest, isMinimal }
 }
 
 /** Describes how two runs of the same world differ, if they do. */

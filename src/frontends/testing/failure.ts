@@ -89,7 +89,11 @@ const isArgumentError = (error: Error): boolean =>
 const listFrames = ({ stack }: Pick<Error, 'stack'>): readonly string[] =>
   stack?.match(/^ {4}at .*/gm) ?? []
 
-const OWN_FOLDER = toPortablePath(dirname(fileURLToPath(import.meta.url)))
+/** The folder of the bundle, or of all sources. */
+const OWN_FOLDER = toPortablePath(dirname(fileURLToPath(import.meta.url))).replace(
+  /\/frontends\/testing$/,
+  '',
+)
 
 const isUserFrame = (frame: string): boolean =>
   /:\d+:\d+\)?$/.test(frame) &&
@@ -100,7 +104,10 @@ const isUserFrame = (frame: string): boolean =>
 export class VerdictError extends Error {
   readonly #signature: string
 
-  constructor({ verdict, failures }: Decision, simulation: Simulation) {
+  constructor(
+    { verdict, failures }: Pick<Decision, 'verdict' | 'failures'>,
+    simulation: Simulation,
+  ) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
     const described = addLeadingEvents(failures, simulation).map((one) => ({
       ...one,

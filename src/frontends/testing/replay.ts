@@ -4,6 +4,7 @@ import { relative } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import type { Baseline } from '../../search/recovery.ts'
 import { toPortablePath } from '../files/platform.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */
@@ -21,6 +22,8 @@ export interface Replay {
   readonly faults: readonly Step[]
   /** True for a run of `check`. */
   readonly isSearch: boolean
+  /** For a run of `check` with faults, what the run without them has shown. */
+  readonly baseline?: Baseline | undefined
   /** For `fuzz`, the shrunk scenario, which has its own seed and faults. */
   readonly scenarioFile?: string
 }

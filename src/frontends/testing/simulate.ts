@@ -21,14 +21,15 @@ import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/si
 import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { type Baseline, checkAfterFaults, OWN_STEP } from '../../search/recovery.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { violatedInvariants } from '../faults/format.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
 import { describeBadResult } from './condition.ts'
-import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
+import { createFailure, type Failure, InvariantViolationError, VerdictError } from './failure.ts'
+import { violatedInvariants } from './faults/arbitrary.ts'
 import { extendStepsToApps } from './faults/effects.ts'
 import { FaultSchedule } from './faults/schedule.ts'
 import type { Call } from './network/calls.ts'
@@ -137,6 +138,8 @@ export interface RunSettings {
   readonly isReplay?: boolean
   /** True for a run of `check`. */
   readonly isSearch?: boolean
+  /** If given, the run must also pass `checkAfterFaults`. */
+  readonly baseline?: Baseline | undefined
 }
 
 /** The result of one run, whether or not it passed. */
@@ -145,6 +148,8 @@ export interface Outcome<T> {
   /** Undefined if the run failed. */
   readonly result: TestResult | undefined
   readonly failure: Failure | undefined
+  /** See `checkAfterFaults`. */
+  readonly excuse: string | undefined
   readonly fingerprint: string
   readonly timeline: Timeline
   readonly simulation: Simulation
@@ -208,8 +213,8 @@ export function replayWorld<T>(
   body: (world: World) => T | Promise<T>,
   { test, replay }: { readonly test: TestIdentity; readonly replay: Replay },
 ): Promise<Outcome<T>> {
-  const { seed, faults, isSearch } = replay
-  const settings = { test, isReplay: true, isSearch }
+  const { seed, faults, isSearch, baseline } = replay
+  const settings = { test, isReplay: true, isSearch, baseline }
   return runWorld(cluster, { ...options, seed, faults }, body, settings)
 }
 
@@ -233,7 +238,7 @@ export async function runWorld<T>(
   settings: RunSettings,
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
-  const { test, isReplay = false, isSearch = false } = settings
+  const { test, isReplay = false, isSearch = false, baseline } = settings
   const hasGeneratedFaults = faults.length > 0
   validateAllowedViolations(options)
   requireNodeInternals()
@@ -261,6 +266,7 @@ export async function runWorld<T>(
   scheduler.observers.add(createInvariantObserver(run, options))
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
+  let excuse: string | undefined
   let bodyEndedAt = 0
   try {
     if (options.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
@@ -271,6 +277,8 @@ export async function runWorld<T>(
     if (problem !== undefined) throw new Error(`The body of the test ${problem}`)
     bodyEndedAt = scheduler.now
     await world.finish({ hasGeneratedFaults, isSearch, allowViolations })
+    if (baseline !== undefined)
+      excuse = requireRecovery(world.simulation, baseline, allowViolations)
   } catch (thrown) {
     scheduler.fail(thrown)
   }
@@ -283,7 +291,7 @@ export async function runWorld<T>(
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
   printWarnings(test.name, world.result?.warnings.map(({ message }) => message) ?? run.warnings)
-  const replay = { test: test.name, seed: run.seed, faults, isSearch }
+  const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline }
   const failed = {
     run,
     name,
@@ -301,6 +309,7 @@ export async function runWorld<T>(
     value,
     result: world.result,
     failure,
+    excuse,
     fingerprint,
     timeline,
     simulation: run,
@@ -308,6 +317,20 @@ export async function runWorld<T>(
     calls: network.calls.all,
     faultsEndAt: parts.faults.cancelledAt ?? bodyEndedAt,
   }
+}
+
+/** Throws the failures of `checkAfterFaults`, or returns their excuse. */
+function requireRecovery(
+  run: Simulation,
+  baseline: Baseline,
+  allowViolations: readonly string[],
+): string | undefined {
+  const { failures, excuse } = checkAfterFaults(run, baseline)
+  if (failures.length === 0) return excuse
+  // A test that allows a violation, such as a split cluster, also allows its consequences.
+  if (run.violations().some(({ invariant }) => allowViolations.includes(invariant))) return OWN_STEP
+  const ofTest = failures.map((failure) => ({ ...failure, kind: 'test' as const }))
+  throw new VerdictError({ verdict: { kind: 'failed', reasons: [] }, failures: ofTest }, run)
 }
 
 /** The lines that have been printed, so that a test that runs many worlds warns only once. */

@@ -5,8 +5,8 @@
  * `simulate` boots a cluster and passes a `World` to the test, which runs ordinary Node code on the
  * simulated hosts. node/ redirects that code's sockets, timers, clocks and randomness to its
  * simulated process. runtime/ interleaves the processes deterministically with the simulation, and
- * network/ carries their connections. faults/ injects the test's faults, which check.ts draws from
- * ../faults/ and shrinks. When a test fails, failure.ts reports the timeline and saves the run for replay.
+ * network/ carries their connections. faults/ injects the test's faults, which check.ts gets from
+ * the search. When a test fails, failure.ts reports the timeline and saves the run for replay.
  * fuzz.ts runs the fuzzer of etcd itself, without application code.
  *
  * @module etcdsim/testing
@@ -17,14 +17,16 @@ export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export type { RequestStep } from '../../harness/run/step-runner.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
 export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
-export { type FaultOptions, faults } from '../faults/generate.ts'
-export type { FaultKind } from '../faults/kinds.ts'
+export type { FaultKind } from '../../search/faults/catalogue.ts'
+export type { FaultOptions } from '../../search/faults/space.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export type { AppEvidence } from './app-evidence.ts'
 export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Condition, passes } from './condition.ts'
 export { type Coverage, coverage } from './coverage.ts'
+export { faults } from './faults/arbitrary.ts'
 export { type FuzzResult, type FuzzSearchOptions, fuzz } from './fuzz.ts'
+export type { SearchOptions } from './search-options.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export {
   type Compare,

@@ -1,9 +1,9 @@
 import type { SimTime } from '../../base/time.ts'
 import { METHODS, type MethodName } from '../../etcd/api/methods.ts'
+import { type ClientCall, parseBody, rpcOf } from '../../search/faults/profile.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { type ClientCall, parseBody, rpcOf } from '../faults/profile.ts'
 
 /** The fields of KV requests and responses that identify the written keys and the revision. */
 interface KvMessage {

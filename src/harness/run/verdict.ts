@@ -39,7 +39,7 @@ import type { Simulation } from './simulation.ts'
 export type Verdict = (
   | { readonly kind: 'passed' }
   | { readonly kind: 'failed'; readonly reasons: readonly string[] }
-  /** The scenario has `expected-failure`, or known upstream bugs explain a failed fuzz run. */
+  /** The scenario has `expected-failure`, which a search adds to a run that it excuses. */
   | { readonly kind: 'expected-failure'; readonly reasons: readonly string[] }
 ) & {
   /** The names of the known upstream bugs that the run hit. Absent if there are none. */
@@ -158,7 +158,7 @@ function withSeedHint({ scenario, seed }: Simulation, failure: FailureFacts): Fa
 
 /**
  * Returns the verdict on a run whose failures are already known, such as a saved run.
- * @param simulation Provides the known bugs that invariants exempted, and `failOnKnownBugs`.
+ * @param simulation Provides the known bugs that invariants exempted.
  */
 export function toVerdict(
   scenario: Scenario,
@@ -176,13 +176,7 @@ export function toVerdict(
     return { kind, reasons: [...reasons, mismatch ?? remark], ...known }
   }
   if (failures.length === 0) return { kind: 'passed', ...known }
-  // Known upstream bugs excuse only fuzz runs. A hand-written scenario asserts what must hold in
-  // spite of them.
-  const isExcused =
-    scenario.fuzz !== undefined &&
-    simulation?.options.failOnKnownBugs !== true &&
-    failures.every(({ knownBug }) => knownBug !== undefined)
-  return { kind: isExcused ? 'expected-failure' : 'failed', reasons, ...known }
+  return { kind: 'failed', reasons, ...known }
 }
 
 /**

@@ -2,16 +2,14 @@ import type { EtcdVersion } from '../../base/version.ts'
 import { WORKLOAD_FEATURES } from '../../etcd/workload/config.ts'
 
 /**
- * The kinds of fuzz run, as described in docs/guide/fuzzing.md. A group of workload operations, such
+ * The kinds of generated scenario, as described in docs/guide/fuzzing.md. A group of workload operations, such
  * as `membership`, stands for the `traffic` runs whose clients use that group.
  */
 export const FUZZ_KINDS = [
   'bootstrap',
   'traffic',
-  'branches',
+  'operations',
   'upgrade',
-  'single-fault',
-  'no-faults',
   ...WORKLOAD_FEATURES,
 ] as const
 
@@ -22,8 +20,8 @@ export type FuzzKind = (typeof FUZZ_KINDS)[number]
 export interface FuzzOptions {
   /** The etcd version of the generated cluster. */
   readonly etcdVersion: EtcdVersion
-  /** If true, faults may affect more than a minority of the machines at once. */
-  readonly allowQuorumLoss: boolean
+  /** If true, every run searches branches for its faults. Default: a share of the runs does. */
+  readonly branches?: boolean | undefined
   /** The kinds of run to generate, each equally often. Default: a mix of all kinds. */
   readonly kinds?: readonly FuzzKind[]
 }

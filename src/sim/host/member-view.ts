@@ -52,8 +52,8 @@ export interface KeyRevision {
 export type Expirable =
   | { readonly kind: 'history' }
   | { readonly kind: 'auth-tokens' }
-  /** The lease of the oldest leased key that starts with `prefix`, which is a byte string. */
-  | { readonly kind: 'lease'; readonly prefix: string }
+  /** The nth lease (default: 1) of the keys with `prefix`, a byte string, by the age of those keys. */
+  | { readonly kind: 'lease'; readonly prefix: string; readonly nth?: number }
 
 /** A read-only view of a running etcd member, for expectations and tests. */
 export interface MemberView {

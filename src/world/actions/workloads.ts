@@ -18,18 +18,19 @@ import {
   type Workload,
   type WorkloadEnv,
 } from '../../etcd/workload/workload.ts'
+import { INIT_PROGRAM } from '../../machine/init/boot.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
-import { addressOf } from '../config.ts'
 import type { Core } from '../core.ts'
 import { membersOn } from '../view.ts'
 import type { Action } from './action.ts'
+import { keepsPoweredOff } from './active-faults.ts'
 
 /** Schedules an action. A null action schedules a call of `Workloads.wake`. */
 type Schedule = (at: SimTime, action: Action | null) => void
 
 export type WorkloadProgress = Readonly<
-  Pick<Workload, 'config' | 'endsAt' | 'completed' | 'isFinished'>
+  Pick<Workload, 'config' | 'endsAt' | 'completed' | 'isFinished' | 'obstacle'>
 >
 
 /**
@@ -100,8 +101,12 @@ export class Workloads {
       seed: core.worldConfig.seed,
       hosts: () => listHosts(core),
       send: (request) => schedule(request.at, toAction(request)),
-      start: (member) =>
-        schedule(core.now + 1, { kind: 'start', program: 'etcd', env: {}, ...member }),
+      start({ machine, args }) {
+        const { power, config } = core.machineByName(machine)
+        const etcd = { ...assertDefined(config?.etcd, 'a joiner has a service'), args }
+        const kind = power === 'off' ? 'boot' : 'reboot'
+        schedule(core.now + 1, { kind, machine, change: { etcd } })
+      },
     }
   }
 }
@@ -109,13 +114,19 @@ export class Workloads {
 const isClientEvent = (event: DomainEvent): event is ClientEvent => event.kind.startsWith('client.')
 
 const listHosts = (core: Core): readonly Host[] =>
-  core.machines.flatMap(({ name, number, config, power, etcdVersion }) => {
+  core.machines.flatMap(({ name, number, config, power, paused, exits, etcdVersion }) => {
     if (config === null) return []
     const [member] = membersOn(core, number)
+    const lastExit = exits.findLast(
+      ({ program }) => program === 'etcd' || program === INIT_PROGRAM.name,
+    )
     return {
       name,
-      ip: addressOf(config),
+      addresses: [config.privateIpv4, config.publicIpv4, config.names].flatMap((one) => one ?? []),
       isOn: power !== 'off',
+      isHeld: paused || core.faults.some((fault) => keepsPoweredOff(fault, name)),
+      hasExited: power === 'on' && lastExit?.program === 'etcd',
+      serviceArgs: config.etcd?.args,
       hasV3Api: hasV3Api(etcdVersion),
       member,
     }

@@ -43,6 +43,70 @@ test('the audit does not pass while one member is cut off', () => {
   expect([run.verdict.kind, run.end.at]).toEqual(['failed', 12_000_000])
 })
 
+const runAudit = (steps: Steps, workload: object = {}, more: Partial<ScenarioInput> = {}) =>
+  runScenario(
+    threeMembers([...steps, { at: '9s', workload: { for: '0s', clients: 0, ...workload } }], {
+      expect: [],
+      ...more,
+    }),
+  )
+
+test.each<[RegExp, Steps, object?]>([
+  [/m3 is a candidate in term \d+ and follows no leader/, [{ at: '5s', isolate: 'm3' }]],
+  [
+    /etcd is not running on m2: .*already been bootstrapped/,
+    [{ at: '5s', crash: { machine: 'm2', disk: 'wiped' }, duration: '100ms' }],
+  ],
+  [/the cluster has 3 of 4 members/, [], { 'min-members': 4 }],
+  [/a write through m1 failed/, [{ at: '5s', partition: [['operator'], ['m1']] }]],
+])('an unfinished audit reports %s', (message, steps, workload) => {
+  expect(runAudit(steps, workload).failures).toContainEqual(
+    expect.objectContaining({
+      signature: 'step workload unfinished',
+      message: expect.stringMatching(message),
+    }),
+  )
+})
+
+test.each<[string, Steps, object?]>([
+  ['a member outside `to` is cut off', [{ at: '5s', isolate: 'm3' }], { to: ['m1', 'm2'] }],
+  [
+    'a member has no machine',
+    [{ at: '8.5s', etcdctl: 'member add m9 --learner --peer-urls=http://10.9.9.9:2380' }],
+  ],
+  [
+    'it has no credentials',
+    [
+      { at: '5s', etcdctl: 'user add root:secret' },
+      { at: '6s', etcdctl: 'auth enable' },
+    ],
+  ],
+])('an audit passes although %s', (_, steps, workload) => {
+  expect(runAudit(steps, workload).verdict).toEqual({ kind: 'passed' })
+})
+
+test('an audit passes if clients must use TLS', () => {
+  const url = 'https://10.10.10.1:2379'
+  const tls = ['--auto-tls', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
+
+  expect(runAudit([], {}, { cluster: { size: 1, flags: tls } }).verdict).toEqual({ kind: 'passed' })
+})
+
+test('the operator boots a spare that a client has added, and reboots it if its etcd exits', () => {
+  const joiners = [{ machine: 'm4', learner: true }]
+  const workload = { for: '6s', clients: 1, mix: { membership: 1 }, joiners, 'min-members': 3 }
+  const steps: Steps = [
+    { at: '5s', workload },
+    // The client would otherwise remove the member again.
+    { at: '5s', when: { kind: 'member.added' }, isolate: 'operator', duration: '6s' },
+    { at: '5s', when: { kind: 'raft.applied', machine: 'm4' }, kill: 'm4' },
+  ]
+  const cluster = { size: 3, spares: 1, flags: [...flags, '--strict-reconfig-check=false'] }
+  const run = runScenario(threeMembers(steps, { cluster, expect: [], duration: '15s' }))
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
 longTest('with small limits, a follower that was cut off briefly needs a snapshot', () => {
   const steps: Steps = [
     { at: '5s', workload: { for: '1s', pause: '20ms' } },

@@ -1,13 +1,13 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
+import type { RunReport } from '../../../src/frontends/cli/reporters/run-report.ts'
 import { longTest } from '../../support/long-suite.ts'
-import { etcdsim, writeTempFile } from './run-cli.ts'
+import { etcdsim, normalizeOutput, writeTempFile } from './run-cli.ts'
 
 const folder = dirname(writeTempFile('fuzz-file', ''))
 
-/** Runs a command line in which no argument has a space. */
 /** Splits a command line at its spaces, except those in the path of the temporary directory. */
 const run = (line: string) =>
   etcdsim(
@@ -17,40 +17,113 @@ const run = (line: string) =>
       .map((word) => word.replace('$TMPDIR', tmpdir)),
   )
 const everyStep = (options: string) => run(`fuzz new-cluster --every-step ${options}`)
-const CRASHES = '--kind crash --to 1200ms'
+const CRASHES = '--kind crash --within 1200ms'
+const single = writeTempFile('single.yaml', 'cluster: 1\nduration: 3s\n')
+const three = writeTempFile('three.yaml', 'cluster: 3\nduration: 4s\n')
+/** A single member sends no message that could be lost. */
+const IDLE = '--kind packet-loss'
 
-test('lists the faults that leave the bootstrap stuck, and prints a command for one', async () => {
-  const { code, out } = await everyStep(CRASHES)
-  const [, head = '', command = ''] =
-    /^(xfail .*)\n(?:.*\n)*? {2}Reproduce: etcdsim (.*)/m.exec(out) ?? []
+const reportOf = async (line: string) => JSON.parse((await run(`${line} --reporter json`)).out)
 
-  expect(head).toMatch(/seed 1, fault \d+ {2}crash m1 after http\.\w+ on m1 at /)
-  expect(out).toMatch(/^stuck \(token-state-without-cluster\) with \d+ faults?: \d/m)
-  expect(out).toContain('not a proof')
-  expect(code).toBe(0)
-  const again = await run(command)
-  expect(again.out).toContain(`${head}\n`)
-  expect(again.out).toMatch(/^xfail .* 1 of 1 as expected/s)
+test.each([
+  ['', 100, '1'],
+  ['--runs 7', 7, '1'],
+  ['--seed word', 1, 'word'],
+  ['--seed 5 --runs 3', 3, '5'],
+  ['--seed 5 --max-time 1h', null, '5'],
+])('fuzz %s plans %s runs from seed %s', async (options, planned, seed) => {
+  const file = writeTempFile(
+    'false.yaml',
+    'cluster: 1\nexpect: [{ at: 3s, leader: none }]\nduration: 3s',
+  )
+
+  const report = await reportOf(`fuzz ${file} --bail 1 --shrink-time 0s ${options}`.trim())
+
+  expect(report).toMatchObject({ planned, runs: [{ seed }] })
 })
 
-test('counts the faults that had an effect, and fails if none had', async () => {
-  const file = writeTempFile('single.yaml', 'cluster: 1\nduration: 5s\n')
+test('a search that only --max-time ends is complete', async () => {
+  const part = join(folder, 'timed.ndjson')
 
-  expect(await run(`fuzz ${file} --kind pause`)).toMatchObject({
-    code: 0,
-    out: expect.stringContaining('1 of 1 generated fault had an effect'),
-  })
-  expect(await run(`fuzz ${file} --every-step --kind partition-oneway`)).toMatchObject({
-    code: 1,
-    out: expect.stringMatching(/^0 of \d+ generated faults had an effect/m),
-    err: expect.stringContaining('none of its faults had an effect'),
-  })
+  const { code, out } = await run(
+    `fuzz ${single} --kind stop --after 2s --max-time 300ms --reporter tap --resume ${part}`,
+  )
+
+  expect([code, out]).toEqual([0, expect.stringMatching(/ok (\d+) .*\n1\.\.\1$/m)])
+  expect(out).not.toContain('Bail out')
+  expect(await run(`merge-reports ${part}`)).toMatchObject({ code: 0 })
 })
 
 test.each([
-  ['--seeds 1..2', /^FAILED {2}idle +2 runs, inconclusive\n0 of 2 /],
-  ['--seeds 1..26 --max-time 1h', /^FAILED {2}idle +26 runs, inconclusive\n.*, inconclusive /],
-  ['--seed 2', /^FAILED {2}idle +1 run, inconclusive\n0 of 1 /],
+  'new-cluster --kind packet-loss',
+  'new-cluster --kind discovery',
+  '--generate bootstrap --kind crash',
+])('fuzz %s injects that kind of fault', async (options) => {
+  const { runs } = await reportOf(`fuzz ${options} --runs 2 --shrink-time 0s`)
+
+  expect(runs.flatMap(({ injected }: RunReport) => injected).join()).toContain(
+    ` ${options.split(' ').at(-1)}: `,
+  )
+})
+
+test.each([
+  '--kind crash pause --exclude pause --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
+  '--kind pause --every-step',
+])('the command that reproduces a run repeats %s', async (options) => {
+  const [, { reproCommand, stats }] = (await reportOf(`fuzz ${three} ${options} --runs 2`)).runs
+
+  expect(reproCommand).toContain(options)
+  expect((await reportOf(reproCommand.replace(/^etcdsim |'/g, ''))).runs).toMatchObject([
+    { stats: { fingerprint: stats.fingerprint } },
+  ])
+})
+
+test('writes and compares a trace for each fault, and checks determinism', async () => {
+  const traces = join(folder, 'traces')
+  const search = `fuzz ${single} --every-step --kind crash --runs 2`
+
+  expect(await run(`${search} --trace ${traces} --check-determinism`)).toMatchObject({ code: 0 })
+  expect(readdirSync(traces)).toEqual(['single-1-fault-1.ndjson', 'single-1-fault-2.ndjson'])
+  expect((await run(`${search} --baseline ${traces}`)).out).toContain('2 unchanged, 0 changed')
+})
+
+longTest('fails a cluster that never recovers, and saves a scenario that fails too', async () => {
+  const text =
+    'etcd-version: "3.4"\ncluster: 3\nexpect: [{ at: 8s, healthy: true }]\nduration: 8s\n'
+  const search = `fuzz ${writeTempFile('stuck.yaml', text)} --bail 1 --output ${folder} --shrink-time 2s`
+
+  const { code, err } = await run(`${search} --bug stale-term-ignored`)
+
+  expect(code).toBe(1)
+  expect(await etcdsim('run', /^.*shrunk\.yaml(?=:)/m.exec(err)?.[0] ?? '')).toMatchObject({
+    code: 1,
+  })
+  expect(await run(`${search} --runs 20`)).toMatchObject({ code: 0 })
+})
+
+test('counts the excused runs, and shows the faults of one', async () => {
+  const { code, out } = await everyStep(CRASHES)
+
+  expect(out).toMatch(/^xfail .*seed 1, fault \d+ .*Generated faults:.*crash: /s)
+  expect(out).toMatch(/as expected, \d+ excused.*not a proof/s)
+  expect(code).toBe(0)
+})
+
+longTest('merged shards of generated scenarios equal one sweep', async () => {
+  const search = 'fuzz --generate bootstrap --runs 6 --shrink-time 0s'
+  const sweep = await run(`${search} --resume ${folder}/sweep.ndjson`)
+  for (const shard of [1, 2])
+    await run(`${search} --shard ${shard}/2 --resume ${folder}/shards/${shard}.ndjson`)
+
+  const merged = await run(`merge-reports ${folder}/shards`)
+
+  expect(merged).toEqual(await run(`merge-reports ${folder}/sweep.ndjson`))
+  expect(merged.out).toContain(/^coverage: .*/ms.exec(sweep.out)?.[0])
+})
+
+test.each([
+  ['--seeds 1..2', /^FAILED {2}idle +2 runs, inconclusive\n0 of \d+ /],
+  ['--seed 2', /^FAILED {2}idle +1 run, inconclusive\n0 of \d+ /],
   ['--seed 2 --reporter tap', /^Bail out! The search failed/m],
   ['--seed 2 --reporter junit', /<error message="The search failed/],
   ['--seed 2 --reporter json', /"problems": \[\s+"The search failed/],
@@ -58,7 +131,7 @@ test.each([
 ])('the report of a search without an effective fault says so, with %s', async (options, text) => {
   const file = writeTempFile('idle.yaml', 'cluster: 1\nduration: 5s\n')
 
-  const { code, out } = await run(`fuzz ${file} --kind partition-oneway ${options}`)
+  const { code, out } = await run(`fuzz ${file} ${IDLE} ${options}`)
 
   expect([code, out]).toEqual([1, expect.stringMatching(text)])
 })
@@ -66,7 +139,7 @@ test.each([
 test('merge-reports does not call a search without an effective fault ok', async () => {
   const file = writeTempFile('idle.yaml', 'cluster: 1\nduration: 5s\n')
   const part = join(folder, 'idle.ndjson')
-  await run(`fuzz ${file} --kind partition-oneway --seeds 1..2 --resume ${part}`)
+  await run(`fuzz ${file} ${IDLE} --seeds 1..2 --resume ${part}`)
 
   const { code, out } = await run(`merge-reports ${part} --reporter junit=${part}.xml`)
 
@@ -81,17 +154,19 @@ longTest('shards try every fault once, and merge-reports writes them as JUnit', 
   const merge = () => run(`merge-reports ${parts} --reporter junit=${merged}`)
   await everyStep(`${CRASHES} --reporter junit=${whole}`)
 
-  await everyStep(`${CRASHES} --shard 1/2 --resume ${parts}/1.ndjson`)
+  await everyStep(`${CRASHES} --shard 1/2 --resume ${parts}/1.ndjson --reporter junit`)
   expect(await merge()).toMatchObject({ code: 1, out: expect.stringContaining('INCOMPLETE') })
   expect(readFileSync(`${merged}`, 'utf8')).toMatch(
     /<error message="INCOMPLETE.*Missing shards of 2: 2/,
   )
-  await everyStep(`${CRASHES} --shard 2/2 --resume ${parts}/2.ndjson`)
+  await everyStep(`${CRASHES} --shard 2/2 --resume ${parts}/2.ndjson --reporter junit`)
   expect(await merge()).toMatchObject({
     code: 0,
     out: expect.stringMatching(/^\d+ of \d+ generated faults had an effect/m),
   })
-  expect(readFileSync(`${merged}`, 'utf8')).toBe(readFileSync(`${whole}`, 'utf8'))
+  expect(normalizeOutput(readFileSync(`${merged}`, 'utf8'))).toBe(
+    normalizeOutput(readFileSync(`${whole}`, 'utf8')),
+  )
   expect(readFileSync(`${merged}`, 'utf8')).toContain('name="seed 1, fault 2"')
 })
 
@@ -99,54 +174,47 @@ longTest(
   'exits with 1, prints the fault and shrinks the run if it creates a second cluster',
   async () => {
     const { code, out, err } = await everyStep(
-      `--kind crash --from 4s --to 7s --shard 1/16 --bug assume-dead-means-new --output ${folder} --shrink-time 2s`,
+      `--kind crash --after 4s --within 7s --bail 1 --bug assume-dead-means-new --output ${folder} --shrink-time 2s`,
     )
-    const shrunk = await run(`run ${folder}/new-cluster-1/shrunk.yaml`)
+    const shrunk = await etcdsim('run', /^.*shrunk\.yaml(?=:)/m.exec(err)?.[0] ?? '')
 
-    expect(out).toMatch(/^FAILED .* crash m\d .*\n {2}second-cluster: /m)
-    expect(out).toMatch(/- \{ at: .*, crash: m\d/)
+    expect(out).toMatch(/- \{ at: .*, crash: /)
     expect(code).toBe(1)
     expect(err).toContain('Shrinking the failure for up to 2s.')
     expect(shrunk.out).toContain('Invariant one-bootstrap-per-token was violated')
   },
 )
 
-longTest('--faults 2 reports the second fault of a stuck run', async () => {
-  const { out } = await everyStep('--faults 2 --kind pause crash --to 6s --shard 1/999')
-
-  expect(out).toMatch(/fault 1 {2}pause m1 after .*, then crash m\d after /)
-})
-
-longTest('without --every-step, each seed draws one fault', async () => {
+longTest('without --every-step, each seed draws its own faults', async () => {
   const json = join(folder, 'drawn.json')
   const { code } = await run(`fuzz new-cluster --seeds 1..2 --reporter json=${json}`)
   const [first, second] = JSON.parse(readFileSync(json, 'utf8')).runs
 
   expect(code).toBe(0)
-  expect(first.injected).toMatch(/^\S+ .*m\d.* after /)
-  expect(second.injected).not.toBe(first.injected)
+  expect(second.injected).not.toEqual(first.injected)
   expect(second.reproCommand).toBe('etcdsim fuzz new-cluster --seed 2')
   // `run` would repeat the seeds without their faults, and pass.
   expect(await run(`run --failed ${json}`)).toMatchObject({ code: 2 })
 })
 
 test.each([
-  ['fuzz new-cluster --every-step --to 1ms', 'No member takes a step'],
-  ['fuzz new-cluster --every-step --from 5s --to 1s', 'before it starts'],
-  ['fuzz --every-step', 'accepts --every-step only with a scenario'],
-  ['fuzz new-cluster --check-determinism', 'accepts --check-determinism only without a scenario'],
+  ['fuzz new-cluster --every-step --within 1ms', 'No member takes a step'],
+  ['fuzz --after 5s --within 1s', 'cannot start both'],
+  ['fuzz --kind bootstrap', 'Cannot generate steps'],
+  ['fuzz --seed word --runs 2', 'Pass an integer'],
+  ['fuzz new-cluster --generate traffic', 'accepts --generate only without a scenario'],
 ])('%s is an error, not a pass', async (line, message) => {
   expect(await run(line)).toEqual({ code: 2, out: '', err: expect.stringContaining(message) })
 })
 
 test('a shard without faults claims nothing', async () => {
-  const { out } = await everyStep('--to 2s --shard 999/999')
+  const { out } = await everyStep('--within 2s --shard 99999/99999')
 
   expect(out).toMatch(/^0 passed, 0 failed \(etcdsim .*\)\n$/)
 })
 
 longTest('no single fault gives the three-machine timeline a second cluster', async () => {
-  expect(await everyStep('--shard 1/7')).toMatchObject({
+  expect(await everyStep('--runs 40')).toMatchObject({
     code: 0,
     out: expect.stringMatching(/^ok .* [1-9]\d+ of \d+ as expected/m),
   })
@@ -158,5 +226,7 @@ test('prints the warnings about the scenario as it is written', async () => {
     'cluster: 1\nexpect: [{ at: 5s, store: { /a: null }, on: m1 }]\nduration: 5s',
   )
 
-  expect((await run(`fuzz ${file} --kind pause`)).out).toMatch(/warning.*unwritten: .*\/a/i)
+  expect((await run(`fuzz ${file} --kind pause --runs 2`)).out).toMatch(
+    /warning.*unwritten: .*\/a/i,
+  )
 })

@@ -39,7 +39,7 @@ test.each([
 test.each([
   ['walk', '--explain'],
   ['run', '--check-determinism'],
-  ['fuzz'],
+  ['fuzz', '--runs=3', '--kind=pause'],
   ['validate'],
   ['inspect trace'],
   ['inspect state'],

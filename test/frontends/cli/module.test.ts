@@ -40,7 +40,17 @@ test.each([
 test('the events before a violation without data prefer the machine of its cause', async () => {
   const module = writeModule('no-truncation', `event.kind === 'raft.truncated'`)
 
-  const { out } = await etcdsim('run', 'fuzz:3.6:kv', '--seed', '2', '--module', module)
+  const file = writeTempFile(
+    'truncation.yaml',
+    `cluster: 3
+steps:
+  - { at: 5s, isolate: leader, duration: 5s }
+  - { at: 5100ms, etcdctl: { run: put k v, from: leader }, allow-failure: true }
+duration: 20s
+`,
+  )
+
+  const { out } = await etcdsim('run', file, '--module', module)
 
   const machine = /(m\d) truncates its log/.exec(out)?.[1]
   expect(out).toContain(`${machine} becomes leader`)

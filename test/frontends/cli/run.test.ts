@@ -409,10 +409,10 @@ describe('fuzz', () => {
   }
 
   longTest('gives the same run as the fuzz scenario in its reproduce command', async () => {
-    const report = await reportOf('fuzz', '--etcd-version', '0.4', '--allow-quorum-loss')
+    const report = await reportOf('fuzz', '--etcd-version', '0.4', '--generate', 'bootstrap')
 
-    expect(report.reproCommand).toBe('etcdsim run fuzz:0.4:allow-quorum-loss --seed 3')
-    expect(await reportOf('run', 'fuzz:0.4:allow-quorum-loss')).toEqual(report)
+    expect(report.reproCommand).toBe('etcdsim run fuzz:0.4:bootstrap --seed 3')
+    expect(await reportOf('run', 'fuzz:0.4:bootstrap')).toEqual(report)
   })
 
   test('rejects an unsupported etcd version', async () => {

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
@@ -50,14 +51,36 @@ test('a directory that cannot be written does not hide the failure', async () =>
 })
 
 longTest('fuzz shrinks by itself, shows progress and stops at the time limit', async () => {
-  const args = ['fuzz', '--etcd-version', '3.4', '--bug', 'half-is-a-majority', '--seeds', '1..4']
+  const args = ['fuzz', '--etcd-version', '3.4', '--bug', 'half-is-a-majority', '--bail', '1']
   const output = ['--output', outputFolder('fuzz')]
   const stopped = await etcdsim(...args, ...output, '--shrink-time', '1us')
-  const { code, err } = await runCli([...args, ...output, '--bail', '1'], { isErrTerminal: true })
+  const { code, err } = await runCli([...args, ...output], { isErrTerminal: true })
 
   expect(stopped.err).toContain('time limit reached, may not be minimal')
   expect(code).toBe(1)
-  expect(err).toMatch(/fuzz:3\.4, seed \d: size \d+ after \d+ attempts/)
+  expect(err).toMatch(/fuzz:3\.4, seed \d+: \d+ of \d+ steps? after \d+ attempts/)
+})
+
+test.each([
+  ['searching', ['--runs', '100000'], /FAILED/],
+  ['shrinking', ['--seed', '1'], / after \d+ attempts/],
+])('a search that is interrupted while %s saves its failure', async (name, args, cue) => {
+  const [events, output] = [new EventEmitter(), outputFolder(name)]
+  let printed = ''
+  const print = (text: string) => {
+    printed += text
+    if (cue.test(text)) events.emit('signal')
+  }
+
+  const { code } = await runCli(['fuzz', bad, ...args, '--output', output], {
+    out: print,
+    err: print,
+    isErrTerminal: true,
+    interrupted: async () => void (await once(events, 'signal')),
+  })
+
+  expect([code, printed]).toEqual([1, expect.stringContaining('interrupted, may not be minimal')])
+  expect(await etcdsim('run', join(output, 'shrink-bad-1/shrunk.yaml'))).toMatchObject({ code: 1 })
 })
 
 /** Shrinks a scenario, checks that the result fails by itself, and returns its text. */
@@ -99,7 +122,7 @@ duration: 20s
       - { at: 10s, isolate: follower, duration: 6s }
     expect:
       - { at: 16s, store: { /a: "1" }, on: leader }
-    duration: 16s
+    duration: 17s
     "
   `)
 })
@@ -117,7 +140,13 @@ duration: 3s
 test('fuzz reports and shrinks the own failure of a scenario that fails without faults', async () => {
   const text = 'cluster: 1\nexpect: [{ at: 5s, leader: none }]\nduration: 5s\n'
   const output = outputFolder('own')
-  const { out } = await etcdsim('fuzz', writeTempFile('own.yaml', text), '--output', output)
+  const { out } = await etcdsim(
+    'fuzz',
+    writeTempFile('own.yaml', text),
+    '--runs=2',
+    '--output',
+    output,
+  )
 
   expect(out).toMatch(/Received: leader: "m1".*fails without any fault/s)
   expect(readFileSync(join(output, 'own-1/shrunk.yaml'), 'utf8')).toBe(text)

@@ -22,8 +22,8 @@ const EVERY_STEP = [
   '--kind',
   'crash',
   'pause',
-  '--to',
-  '1200ms',
+  '--runs',
+  '12',
 ]
 
 interface WorkerSetup {
@@ -72,7 +72,7 @@ describe('--jobs 1 and --jobs 3 give the same report', () => {
       ],
       '1..4',
     ],
-    ['--every-step', [...EVERY_STEP, '--shard', '2/3'], 'token-state-without-cluster'],
+    ['--every-step', [...EVERY_STEP, '--shard', '2/3'], 'faults 2..12/3'],
   ])('%s', async (_, args, text) => {
     const single = await runWithWorkers([...args, '--jobs', '1'])
     const parallel = await runWithWorkers([...args, '--jobs', '3'])
@@ -98,7 +98,7 @@ test('workers write traces, and a resumed job starts none', async () => {
 })
 
 test('invalid input that a worker finds is reported as it is without workers', async () => {
-  const args = ['fuzz', 'new-cluster', '--to', '1ms']
+  const args = ['fuzz', good, '--kind', 'discovery']
   const { code, err } = await runWithWorkers([...args, '--jobs', '2'])
 
   expect([code, err]).toEqual([2, (await runCli(args)).err])
@@ -177,16 +177,6 @@ describe.skipIf(IS_WINDOWS)('a killed worker', () => {
     expect(code).toBe(1)
     expect(out).toMatch(/^failed with 1 of \d+ faults: 1$/m)
   })
-
-  test('leaves a failure unshrunk', async () => {
-    const { code, err } = await runWithWorkers(['run', bad, '--shrink'], {
-      ...killFirst,
-      io: { cores: 2 },
-    })
-
-    expect(code).toBe(1)
-    expect(err).toContain('was not shrunk: the worker process was killed by SIGKILL')
-  })
 })
 
 test.skipIf(IS_WINDOWS)(
@@ -200,7 +190,7 @@ test.skipIf(IS_WINDOWS)(
     const worker = fork(${JSON.stringify(join(dist, 'worker.js'))}, { execArgv: [] })
     const scenario = loadScenario('scenarios/new-cluster.yaml')
     const settings = { scenarios: [scenario, { ...scenario, endsAt: 1e15 }], bugs: [], extensions: {} }
-    worker.send({ kind: 'start', taskKind: 'run', settings, parentPid: process.pid })
+    worker.send({ kind: 'start', settings, parentPid: process.pid })
     for (const scenario of [0, 1]) worker.send({ kind: 'task', task: { scenario, seed: '1' } })
     worker.on('message', () => process.kill(process.pid, 'SIGKILL'))`
     const parent = spawn(process.execPath, ['--input-type=module', '-e', script], {

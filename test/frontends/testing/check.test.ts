@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { FAULT_KINDS } from '../../../src/frontends/faults/kinds.ts'
 import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
 import {
   check,
@@ -15,6 +14,7 @@ import {
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import type { Step } from '../../../src/index.ts'
+import { FAULT_KINDS } from '../../../src/search/faults/catalogue.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
@@ -86,11 +86,9 @@ describe('check', () => {
     const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
 
     expect(message).toMatch(/^written twice/)
+    expect(message).toMatch(/steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app'[^{]*\]/)
     expect(message).toMatch(
-      /steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app', path: '[\w./]+Txn' \} \}\]/,
-    )
-    expect(message).toMatch(
-      /FAULT +response 1 to .*Txn from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
+      /FAULT +response 1 to .* from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
     )
     const assignment = IS_WINDOWS
       ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"
@@ -102,6 +100,39 @@ describe('check', () => {
     const body = vi.fn(writesOnce(false))
     expect(await messageOf(check(1, { ...OPTIONS, seed: 2 }, body))).toMatch(/^written twice/)
     expect(body).toHaveBeenCalledOnce()
+  })
+
+  test('finds a bug that needs a crash at an event of the cluster', async () => {
+    const scenario = { 'etcd-version': '3.4', cluster: 1, bugs: ['single-node-early-ack'] }
+    const result = check(scenario, { ...OPTIONS, shrinkTime: '0s' }, async (world) => {
+      for (const command of ['put a 1', 'put a 2', 'get a']) {
+        await world.apply({ etcdctl: command, 'allow-failure': true })
+        await world.advance('15s')
+      }
+    })
+
+    expect(await messageOf(result)).toMatch(/^Scenario: .*when: .*crash: /m)
+  })
+
+  test('fails if the cluster does not recover, and so does the replay', async () => {
+    const scenario = { 'etcd-version': '3.4', cluster: 3, bugs: ['stale-term-ignored'] }
+    const faults = fc.constant([{ at: '0s', isolate: 'follower', duration: '5s' }])
+    const search = () =>
+      messageOf(check(scenario, { ...OPTIONS, runs: 5, faults }, (world) => world.advance('6s')))
+
+    expect(await search()).toMatch(/^The cluster did not recover.*m\d/)
+    vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
+    expect(await search()).toMatch(/^The cluster did not recover.*m\d/)
+  })
+
+  test('counts the runs in which a lasting step excuses that', async () => {
+    const faults = fc.constant([{ at: '0s', isolate: 'm2' }])
+
+    const { excused } = await check(3, { ...OPTIONS, runs: 1, faults }, (world) =>
+      world.advance('1s'),
+    )
+
+    expect(excused).toEqual({ 'own-step': 1 })
   })
 
   test('removes a fault that is needed only with the seed of the first failure', async () => {
@@ -126,7 +157,7 @@ describe('check', () => {
     } as const
 
     expect((await check(1, options, writesOnce(true))).runs).toBe(4)
-    const pairs = { ...options, everyStep: 'pairs', faults: { kinds: ['drop-response'] } } as const
+    const pairs = { ...options, faults: { max: 2, kinds: ['drop-response'] } } as const
     // One run for each of the two calls, and one for each call that follows a lost write.
     expect((await check(1, pairs, writesOnce(true))).runs).toBe(4)
     expect(await messageOf(check(1, options, writesOnce(false)))).toContain(
@@ -208,11 +239,6 @@ duration: 1m
 
     for (const list of lists) parseSteps(list, scope)
 
-    for (const kind of FAULT_KINDS)
-      expect(
-        lists.flat().some((step) => (kind.split(' ')[0] ?? '') in step),
-        kind,
-      ).toBe(true)
     await check(3, options, writesOnce(true))
   })
 

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
 import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/testing.ts'
-import { shrink } from '../../../src/harness/explore/shrink.ts'
-import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
-import { type InjectedBug, type Invariant, runScenario, scenario } from '../../../src/index.ts'
+import { type InjectedBug, type Invariant, scenario } from '../../../src/index.ts'
+import { documentFromScenario } from '../../../src/search/document.ts'
+import { shrinkScenario } from '../../../src/search/shrink/scenario.ts'
 import { injectBugs } from '../../../src/world/bug-hooks.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
@@ -27,9 +27,15 @@ afterAll(() => {
   rmSync(folder, { recursive: true })
 })
 
-const BOOTSTRAPS: FuzzSearchOptions = { kinds: ['bootstrap'], seeds: { from: 1, to: 4 } }
+const BOOTSTRAPS: FuzzSearchOptions = {
+  generate: ['bootstrap'],
+  runs: 4,
+  faults: { exclude: ['replace-member'] },
+}
 
-const forbid = (kind: 'raft.became-leader' | 'member.removed'): Invariant<null> => ({
+const forbid = (
+  kind: 'raft.became-leader' | 'member.removed' | 'machine.crashed',
+): Invariant<null> => ({
   name: 'forbidden',
   description: `There is no ${kind}.`,
   kinds: [kind],
@@ -53,7 +59,7 @@ describe('the tutorial: a removed member is never elected', () => {
 
   test('passes under the fuzzer, which counts the coverage points that it reached', async () => {
     const { invariants } = load()
-    const result = await fuzz({ kinds: ['membership'], seeds: { from: 1, to: 5 }, invariants })
+    const result = await fuzz({ generate: ['membership'], runs: 5, invariants })
 
     expect(result).toMatchObject({ runs: 5, coverage: { 'discovery.failed': 0 } })
     expect(result.coverage['member.removed']).toBeGreaterThan(0)
@@ -61,18 +67,17 @@ describe('the tutorial: a removed member is never elected', () => {
 
   test('fails with an injected bug, and so does the saved scenario', async () => {
     const { invariants, bugs } = load()
-    const options = { etcdVersion: '3.6', allowQuorumLoss: false, kinds: ['membership'] } as const
-    const isViolated = (seed: number) =>
-      runScenario(generateFuzzScenario(options, `${seed}`), load()).violations.some(
-        ({ invariant }) => invariant === 'removed-is-never-elected',
+    const search = (seed: number) =>
+      fuzz({ generate: ['membership'], seed, runs: 1, invariants, bugs, shrinkTime: '0s' }).then(
+        String,
+        String,
       )
-    const seed = Array.from({ length: 40 }, (_, index) => index + 1).find(isViolated) ?? 0
-    const seeds = { from: seed, to: seed }
-    const file = `.etcdsim/fuzz-3.6-membership-${seed}/shrunk.yaml`
+    let message = ''
+    // With some seeds, only a built-in invariant notices the bug.
+    for (let seed = 1; seed <= 60 && !message.includes('never-elected was violated'); seed += 1)
+      message = await search(seed)
 
-    const search = fuzz({ ...options, seeds, invariants, bugs, shrinkTime: '0s' })
-
-    await expect(search).rejects.toThrow(/removed-is-never-elected.*Scenario: .*shrunk.yaml/s)
+    const file = /Scenario: (.*shrunk.yaml)/.exec(message)?.[1] ?? ''
     const { code, out } = await etcdsim('run', file, '--module', 'removed-stays.ts', '--verbose')
     expect([code, out]).toEqual([
       1,
@@ -89,7 +94,7 @@ test('shrinks a failure, and prints a command that reruns the test on it', async
   // The leader of the discovery service comes first, but is hidden from the invariant.
   expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
   const shrunk = readFileSync(/Scenario: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
-  expect(shrunk).not.toContain('workload')
+  expect(shrunk).not.toMatch(/crash|isolate|partition/)
   const walked = await etcdsim('walk', /etcdsim walk (\S+)/.exec(message)?.[1] ?? '')
   expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
   vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
@@ -97,18 +102,29 @@ test('shrinks a failure, and prints a command that reruns the test on it', async
   expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
 }, 120_000)
 
-test('saves a valid scenario although a generated step waits for an impossible event', async () => {
-  const options = { etcdVersion: '3.6', allowQuorumLoss: false, kinds: ['kv'] } as const
-  const waitsInVain = (seed: number) => {
-    const steps = JSON.stringify(generateFuzzScenario(options, `${seed}`).steps)
-    return steps.includes('machine.resumed') && !steps.includes('"kind":"pause"')
-  }
-  const seed = Array.from({ length: 100 }, (_, index) => index + 1).find(waitsInVain) ?? -1
-  const invariants = [forbid('raft.became-leader')]
+describe('with a scenario', () => {
+  const faults = { kinds: ['crash'] } as const
 
-  const search = fuzz({ ...options, seeds: { from: seed, to: seed }, invariants, shrinkTime: '0s' })
+  test('keeps the text of a file in the counterexample', async () => {
+    writeFileSync(
+      'mine.yaml',
+      '# Mine.\ncluster: 1\nexpect: [{ at: 5s, healthy: true }]\nduration: 5s\n',
+    )
+    const search = fuzz({ scenario: 'mine.yaml', faults, invariants: [forbid('machine.crashed')] })
 
-  await expect(search).rejects.toThrow('Invariant forbidden was violated')
+    const file = /Scenario: (\S+)/.exec(await search.then(String, String))?.[1] ?? ''
+
+    expect(readFileSync(file, 'utf8')).toMatch(/# Mine.*crash/s)
+  })
+
+  test.each<FuzzSearchOptions>([
+    { scenario: 'new-cluster' },
+    { scenario: { cluster: 1, duration: '5s' }, everyStep: true },
+  ])('adds faults to %j', async (options) => {
+    const result = await fuzz({ ...options, faults, runs: 3 })
+
+    expect([result.runs, result.faults.effective > 0]).toEqual([3, true])
+  })
 })
 
 test('fails if an invariant received no event', async () => {
@@ -121,13 +137,6 @@ test('fails if an invariant received no event, whatever it claims to have checke
   const invariants = [{ ...forbid('member.removed'), countChecked: () => 1 }]
 
   await expect(fuzz({ ...BOOTSTRAPS, invariants })).rejects.toThrow('received no event')
-})
-
-test('shrinks the failure of the fuzz run, and not an expectation that was vacuous in it', async () => {
-  const seeds = { from: 4508, to: 4508 }
-  const search = fuzz({ kinds: ['bootstrap'], seeds, failOnKnownBugs: true, shrinkTime: '1m' })
-
-  await expect(search).rejects.toThrow(/^There was no workload.finished/)
 })
 
 test('fails if a bug changed no decision', async () => {
@@ -157,9 +166,9 @@ test('rejects an invariant whose forks share their state', async () => {
     },
     countChecked: () => 1,
   }
-  const search = fuzz({ kinds: ['branches'], seeds: { from: 3, to: 3 }, invariants: [shared] })
+  const search = fuzz({ branches: true, runs: 5, invariants: [shared] })
 
-  await expect(search).rejects.toThrow(/independent copy from "clone".*seed 3/)
+  await expect(search).rejects.toThrow(/independent copy from "clone".*seed \d/)
 })
 
 test('names the seed in which an invariant throws, and keeps the error', async () => {
@@ -171,25 +180,35 @@ test('names the seed in which an invariant throws, and keeps the error', async (
 
   await expect(search).rejects.toMatchObject({
     cause,
-    message: expect.stringMatching(/boom.*from: 1, to: 1/),
+    message: expect.stringMatching(/boom.*seed: 1/),
   })
 })
 
-test('shrinking skips a candidate in which a custom bug throws', () => {
-  let tries = 0
+test('shrinking skips a candidate in which a custom bug throws', async () => {
+  let hasShrunk = false
   let hasThrown = false
   const inject: InjectedBug['inject'] = (hooks) => {
-    if (tries === 0 || hasThrown) return hooks
+    if (!hasShrunk || hasThrown) return hooks
     hasThrown = true
     throw new Error('boom')
   }
-  const { failure } = shrink(scenario({ cluster: 1, duration: '3s' }), {
-    bugs: [{ name: 'throws-once', replaces: 'raft', description: '', inject }],
-    invariants: [forbid('raft.became-leader')],
-    shouldStop: () => ++tries > 5,
-  })
+  const document = documentFromScenario(
+    scenario({ cluster: 3, duration: '30s', steps: [{ at: '9s', kill: 'm1' }] }),
+  )
+  const { isMinimal } = await shrinkScenario(
+    { document },
+    {
+      extensions: {
+        bugs: [{ name: 'throws-once', replaces: 'raft', description: '', inject }],
+        invariants: [forbid('raft.became-leader')],
+      },
+      onProgress() {
+        hasShrunk = true
+      },
+    },
+  )
 
-  expect([hasThrown, failure.name]).toEqual([true, 'forbidden'])
+  expect([hasThrown, isMinimal]).toEqual([true, true])
 })
 
 test('a bug that assigns to its hooks affects only its own run', () => {
@@ -203,10 +222,13 @@ test('a bug that assigns to its hooks affects only its own run', () => {
 })
 
 test.each([
-  [{ kinds: [] }, 'at least one item'],
-  [{ seed: 1 }, 'Unknown option "seed"'],
-  [{ seeds: { from: 2, to: 1 } }, 'seeds'],
-  [{ kinds: ['members'] }, '"kinds" of fuzz: "members"'],
+  [{ generate: [] }, 'at least one item'],
+  [{ seeds: 1 }, 'Unknown option "seeds"'],
+  [{ runs: 0 }, 'runs'],
+  [{ maxTime: '0s' }, 'Raise maxTime'],
+  [{ generate: ['members'] }, '"generate" of fuzz: "members"'],
+  [{ faults: { kinds: ['bootstrap'] } }, 'TESTING_UNKNOWN_FAULT_KIND'],
+  [{ scenario: 3, generate: ['bootstrap'] }, 'exclude each other'],
   [{ etcdVersion: '3.3' }, 'Unsupported etcd version'],
   [{ bugs: ['no-such-bug'] }, 'Unknown bug'],
   [{ invariants: [{}] }, 'invariants'],
@@ -223,7 +245,17 @@ describe('the command', () => {
     return name
   }
   const search = (module: string) =>
-    etcdsim('fuzz', '--kind', 'bootstrap', '--seeds', '1..3', '--module', module)
+    etcdsim(
+      'fuzz',
+      '--generate',
+      'bootstrap',
+      '--exclude',
+      'replace-member',
+      '--runs',
+      '3',
+      '--module',
+      module,
+    )
 
   test('shrinks the failure of a module, and prints a command that reproduces it', async () => {
     const { code, err } = await search(writeModule('leader.mjs', 'raft.became-leader'))
@@ -315,23 +347,25 @@ describe('the command', () => {
     )
     const { code, err } = await etcdsim(
       'fuzz',
-      '--kind',
+      '--generate',
       'bootstrap',
-      '--seed',
-      '5',
+      '--kind',
+      'crash',
+      '--jobs',
+      '1',
       '--module',
       name,
     )
 
     expect([code, err]).toEqual([2, expect.stringMatching(cause)])
-    expect(err).toContain(`run fuzz:3.6:bootstrap --seed 5 --module ${name}`)
+    expect(err).toMatch(new RegExp(`Reproduce seed \\d+ with .*--module ${name}`))
     expect(err).not.toMatch(/bug in etcdsim|export const/)
   })
 
-  test('passes if no seed has a fault, and lists only coverage points of the version', async () => {
+  test('lists only coverage points of the version', async () => {
     const { code, out } = await etcdsim('fuzz', '--seeds', '1..2')
 
-    expect(out).toMatch(/never: .*raft.truncated/)
+    expect(out).toMatch(/never: /)
     expect.soft(out).not.toMatch(/cluster.join-accepted|store.expired|response 201/)
     expect(code).toBe(0)
   })

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import { ETCD_VERSIONS, hasV3Api } from '../../../src/base/version.ts'
-import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { listBootstraps } from '../../../src/harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
@@ -278,19 +277,6 @@ describe('join', () => {
     replay.runToEnd()
     expect(fork.members()).toHaveLength(4)
     expect([fork.fingerprint, replay.fingerprint]).toEqual(Array(2).fill(simulation.fingerprint))
-  })
-
-  test('stays one step when the shrinker replaces roles', () => {
-    const simulation = run({
-      machines: [{ ...m4, bare: true }],
-      steps: [
-        { at: '10s', join: 'm4' },
-        { at: '20s', 'replace-member': 'leader', duration: '1s' },
-      ],
-      duration: '30s',
-    })
-    const { steps } = withFixedSteps(simulation.scenario, simulation)
-    expect(steps.map(({ actions }) => actions[0]?.kind)).toEqual(['join', 'replace-member'])
   })
 
   test('names spares for an unknown machine of a running simulation', () => {

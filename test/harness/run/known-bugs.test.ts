@@ -7,12 +7,12 @@ import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
 import { ms } from '../../../src/base/time.ts'
 import { V3_VERSIONS } from '../../../src/base/version.ts'
 import type { ServerProfile } from '../../../src/etcd/server/profile.ts'
-import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
-import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
+import { loadScenario } from '../../../src/frontends/files/load-scenario.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
 import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
+import { createGeneratedSubject } from '../../../src/search/generated.ts'
 import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 
@@ -29,6 +29,14 @@ function runEdited(name: string, edits: readonly Edit[] = [], options: RunOption
   }, original)
   return runScenario(parseScenario(text, { file: `${name}.yaml`, read: () => undefined }), options)
 }
+
+/** Loads a rare variant of a bug. Those with a `seed` are saved fuzz runs, and depend on exact timing. */
+const loadFixture = (name: string) => loadScenario(`test/fixtures/known-bugs/${name}.yaml`)
+
+/** Returns the known bugs that explain the failures of a fixture, and undefined for any other cause. */
+const explainFixture = (name: string) => [
+  ...new Set(runScenario(loadFixture(name)).failures.map(({ knownBug }) => knownBug)),
+]
 
 const NOT_EXPECTED: Edit = [/^expected-failure:.*\n/m, '']
 const onVersion = (version: string): Edit => [/^etcd-version:.*/m, `etcd-version: "${version}"`]
@@ -68,40 +76,15 @@ test.each<[string, Edit, string]>([
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
-test('removed-before-commit-spread: the removed member may restart, and refuse its vote', () => {
-  const options = { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['membership'] } as const
-
-  expect(runScenario(generateFuzzScenario(options, '4509')).verdict).toMatchObject({
-    kind: 'expected-failure',
-    knownBugs: expect.arrayContaining(['removed-before-commit-spread']),
-  })
-})
-
-test('stuck-snapshotting: the leader may take the next snapshot before its next heartbeat', () => {
-  const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8101996')
-
-  expect(runScenario(scenario).verdict).toMatchObject({
-    kind: 'expected-failure',
-    knownBugs: ['stuck-snapshotting'],
-  })
-})
-
-test('told-it-was-removed: the peer may learn of the candidate after its reply', () => {
-  const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8301891')
-
-  expect(runScenario(scenario).verdict).toMatchObject({
-    kind: 'expected-failure',
-    knownBugs: ['told-it-was-removed'],
-  })
-})
-
-test('logs-block-election: a third running member does not help if it takes three votes', () => {
-  const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8601081')
-
-  expect(runScenario(scenario).verdict).toMatchObject({
-    kind: 'expected-failure',
-    knownBugs: ['logs-block-election'],
-  })
+test.each([
+  ['removed-before-commit-spread', 'removed-member-restarts'],
+  ['removed-before-commit-spread', 'unwritten-commit-index'],
+  ['removed-before-commit-spread', 'removal-blocks-joiner'],
+  ['stuck-snapshotting', 'snapshot-before-heartbeat'],
+  ['told-it-was-removed', 'candidate-learned-late'],
+  ['logs-block-election', 'three-votes-needed'],
+])('%s is recognized in the variant %s', (name, fixture) => {
+  expect(explainFixture(fixture)).toEqual([name])
 })
 
 describe('snapshot-from-deposed-leader: a fork of the log', () => {
@@ -131,7 +114,7 @@ describe('snapshot-from-deposed-leader: a fork of the log', () => {
   }
 
   test('explains a panic, that members differ, and that clients see both branches', () => {
-    const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8300616')
+    const scenario = loadFixture('forked-log')
 
     expect(listCauses(runScenario(scenario))).toEqual([
       ['linearizable', BUG],
@@ -196,12 +179,16 @@ test('a known bug is not presented as the cause of a failure that it does not ex
 })
 
 test('failing on known bugs names all of them, even if they violate the same invariant', () => {
-  const scenario = generateFuzzScenario(
-    { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['traffic'] },
-    '38',
-  )
+  const body = '{"create_request":{"key":"aw==","start_revision":2}}{"progress_request":{}}'
+  const watch = `{ to: 10.10.10.1:2379, method: POST, path: /v3/watch, body: '${body}' }`
+  const edits = [
+    NOT_EXPECTED,
+    addStep('{ at: 5s, etcdctl: put k 1 }'),
+    addStep(`{ at: 6s, raw-request: ${watch}, allow-failure: true }`),
+  ]
+  const run = runEdited('progress-before-start-revision', edits, { failOnKnownBugs: true })
 
-  expect(runScenario(scenario, { failOnKnownBugs: true }).verdict.knownBugs).toEqual(
+  expect(run.verdict.knownBugs).toEqual(
     expect.arrayContaining(['progress-overtakes-events', 'progress-before-start-revision']),
   )
 })
@@ -314,9 +301,10 @@ describe('another cause with the same symptom is not excused', () => {
 
   test('token-state-without-cluster: no fuzz run is excused if no machine may bootstrap', () => {
     const bugs = [defect('discovery', { mayBootstrap: () => false })]
-    const options = { etcdVersion: '0.4', allowQuorumLoss: false } as const
     const kinds = ['1', '2', '3'].map(
-      (seed) => runScenario(generateFuzzScenario(options, seed), { bugs }).verdict.kind,
+      (seed) =>
+        createGeneratedSubject({ etcdVersion: '0.4' }, seed, { extensions: { bugs } }).run().run
+          .verdict.kind,
     )
 
     expect(kinds).toEqual(['failed', 'failed', 'failed'])
@@ -327,31 +315,32 @@ describe('another cause with the same symptom is not excused', () => {
       grantsVote: (vote) =>
         CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index <= vote.ownLast.index,
     })
-    const options = { etcdVersion: '3.6', allowQuorumLoss: false, kinds: ['membership'] } as const
-    const { verdict } = runScenario(generateFuzzScenario(options, '4500001'), { bugs: [bug] })
+    const { verdict } = runScenario(loadFixture('electable-after-removal'), { bugs: [bug] })
 
+    expect(explainFixture('electable-after-removal')).toEqual([])
     expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
   })
 
-  // The defect acts in 7 of the first 700 bootstrap runs.
-  test.each(['9', '80', '244'])(
-    'a defect that leaves few bootstrap runs stuck: seed %s',
-    (seed) => {
-      const { selectMembers } = CORRECT_HOOKS.discovery
-      const bug = defect('discovery', {
-        selectMembers: (all, size, ownId) =>
-          size === 4 && all.length === 6 && all[3]?.id === ownId
-            ? null
-            : selectMembers(all, size, ownId),
-      })
-      const options = { etcdVersion: '3.5', allowQuorumLoss: false, kinds: ['bootstrap'] } as const
-      const scenario = generateFuzzScenario(options, seed)
-      const { verdict } = runScenario(scenario, { bugs: [bug] })
+  test('a defect that turns away the last member of a token with surplus machines', () => {
+    const { selectMembers } = CORRECT_HOOKS.discovery
+    const bug = defect('discovery', {
+      selectMembers: (all, size, ownId) =>
+        all[size - 1]?.id === ownId ? null : selectMembers(all, size, ownId),
+    })
+    const text = `etcd-version: "3.5"
+allow-etcd-failure: true
+discovery: { size: 4 }
+cluster: { size: 6, bootstrap: discovery }
+steps:
+  - { at: 0s, when: { kind: discovery.registered }, pause: m1, duration: 100ms, allow-failure: true }
+  - { at: 10s, workload: { for: 0s, clients: 0, min-members: 4 } }
+duration: 30s`
+    const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
+    const { verdict } = runScenario(scenario, { bugs: [bug] })
 
-      expect(runScenario(scenario).verdict.kind).not.toBe('failed')
-      expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
-    },
-  )
+    expect(runScenario(scenario).verdict).toEqual({ kind: 'passed' })
+    expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
+  })
 
   test('snapshot-from-deposed-leader: a later violation of another invariant', () => {
     const late: Invariant<null, TraceRecord> = {
@@ -642,17 +631,10 @@ describe('an invariant does not exempt the symptom of a bug without its cause', 
   })
 })
 
-test('a known bug excuses a fuzz run, unless told not to, and never a written expectation', () => {
-  const { scenario, verdict } = runEdited('wal-without-members', [NOT_EXPECTED])
-  const { fuzz } = generateFuzzScenario({ etcdVersion: '3.6', allowQuorumLoss: false }, '1')
-  const asFuzzRun = (options: RunOptions) =>
-    runScenario({ ...scenario, ...(fuzz && { fuzz }) }, options).verdict.kind
+test('a known bug does not excuse a written expectation', () => {
+  const { verdict } = runEdited('wal-without-members', [NOT_EXPECTED])
 
   expect(verdict).toMatchObject({ kind: 'failed', knownBugs: ['wal-without-members'] })
-  expect([asFuzzRun({}), asFuzzRun({ failOnKnownBugs: true })]).toEqual([
-    'expected-failure',
-    'failed',
-  ])
 })
 
 test.each([
@@ -718,6 +700,18 @@ test('a read before the first commit is not excused if the leader has followers'
   expect(verdict.knownBugs).toBeUndefined()
 })
 
+const SHORT_LOG_USER_DATA = `#cloud-config
+coreos:
+  etcd:
+    discovery: ${DEFAULT_DISCOVERY_URL}
+    addr: $private_ipv4:4001
+    peer-addr: $private_ipv4:7001
+    snapshot-count: 4
+  units:
+    - name: etcd.service
+      command: start
+`
+
 /** Runs three members of etcd 0.4 that take a snapshot every few entries. m1 is the first leader. */
 function runWithShortLogs(steps: readonly object[]) {
   const scenario = {
@@ -728,7 +722,7 @@ function runWithShortLogs(steps: readonly object[]) {
       name: `m${number}`,
       'private-ipv4': `10.10.10.${number}`,
       'boot-at': `${2 * (number - 1)}s`,
-      'user-data': createUserData(4),
+      'user-data': SHORT_LOG_USER_DATA,
     })),
     steps,
     expect: [{ at: '40s', event: { kind: 'process.exited', program: 'etcd' }, count: 0 }],
@@ -756,25 +750,5 @@ longTest(
 )
 
 test('a transfer that a slow disk delays until after the next election violates nothing', () => {
-  const options = { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['membership'] } as const
-
-  expect(runScenario(generateFuzzScenario(options, '308')).violations).toEqual([])
-})
-
-test('a fuzz run waits for a member whose publish request a snapshot has overtaken', () => {
-  const options = { etcdVersion: '3.4', allowQuorumLoss: false } as const
-
-  expect(runScenario(generateFuzzScenario(options, '52710156')).verdict.kind).toBe('passed')
-})
-
-test.each([
-  ['whose commit index a killed member had not written yet', '3.5', '52720855'],
-  ['that keeps a new member from joining', '3.7', '63840850'],
-] as const)('recognizes a removal %s', (_, etcdVersion, seed) => {
-  const options = { etcdVersion, allowQuorumLoss: false }
-
-  expect(runScenario(generateFuzzScenario(options, seed)).verdict).toMatchObject({
-    kind: 'expected-failure',
-    knownBugs: ['removed-before-commit-spread'],
-  })
+  expect(runScenario(loadFixture('delayed-transfer')).violations).toEqual([])
 })

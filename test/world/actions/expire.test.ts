@@ -25,7 +25,10 @@ const ENABLE_AUTH: readonly Step[] = [
 ]
 
 describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
-  it('revokes only the lease of the oldest key with the prefix, without credentials', () => {
+  it.each([
+    ['holder', {}, ['/lock/a', '/other']],
+    ['waiter', { nth: 2 }, ['/lock/z']],
+  ])('revokes only the lease of the %s, without credentials', (_, which, remaining) => {
     const steps: readonly Step[] = [
       { etcdctl: 'lease grant 60', as: 'waiter' },
       { etcdctl: 'lease grant 60', as: 'holder' },
@@ -33,11 +36,11 @@ describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
       { etcdctl: 'put /lock/z 1 --lease=$holder' },
       { etcdctl: 'put /lock/a 1 --lease=$waiter' },
       ...ENABLE_AUTH,
-      { expire: { 'lease-of': '/lock/' } },
+      { expire: { 'lease-of': '/lock/', ...which } },
     ]
     const result = run(version, steps, { etcdctl: 'get / --prefix --keys-only --user root:secret' })
 
-    expect(result.output.split(/\s+/).filter(Boolean)).toEqual(['/lock/a', '/other'])
+    expect(result.output.split(/\s+/).filter(Boolean)).toEqual(remaining)
     expect(result.violations).toEqual([])
   })
 

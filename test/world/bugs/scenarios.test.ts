@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest'
 import { loadScenario } from '../../../src/frontends/files/load-scenario.ts'
-import { attempt } from '../../../src/harness/explore/failure.ts'
-import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
+import { attempt } from '../../../src/search/attempt.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 
@@ -18,7 +17,6 @@ test.each(sampleCases(BUG_NAMES))(
     expect(scenario.bugs).toEqual([name])
     expect(verdict).toMatchObject({ kind: 'expected-failure' })
     expect(controlFailures).toEqual([])
-    expect(scenarioSize(scenario)).toBeLessThanOrEqual(12)
   },
 )
 

@@ -4,8 +4,7 @@ import { truncateToWidth } from '../../../analysis/render/line.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
 import { LESSONS } from '../../../harness/scenario/lessons.ts'
 import { BUGS } from '../../../world/bugs/registry.ts'
-import { builtinScenarios } from '../../files/package.ts'
-import { builtinPath } from '../scenario-files.ts'
+import { builtinPath, builtinScenarios } from '../../files/package.ts'
 import { type ExitCode, resolveOutputStyle, type Terminal } from '../terminal.ts'
 
 interface Entry {

@@ -2,14 +2,18 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { compareStrings } from '../../../base/sorted.ts'
-import { SearchTally } from '../../../harness/explore/search.ts'
+import { parseFuzzName } from '../../../search/clusters/names.ts'
+import { listCoveragePoints } from '../../../search/coverage.ts'
+import { SearchTally } from '../../../search/tally.ts'
 import { packageVersion } from '../../files/package.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
 import { openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { formatInconclusive } from '../reporters/pretty.ts'
+import { formatShare } from '../reporters/reporter.ts'
 import {
   failureKey,
+  formatExcused,
   formatGeneratedFaults,
   formatKnownCauses,
   hasExpectedOutcome,
@@ -60,8 +64,8 @@ export function mergeReportsCommand(
   const expectedFailures = all.filter(({ verdict }) => verdict === 'expected-failure').length
   const tally = new SearchTally()
   for (const run of all) tally.add(run)
-  const isSearch = tally.faults.applied > 0
-  const searchProblems = isSearch ? tally.listProblems() : []
+  const isSearch = tally.faults.applied > 0 || all.some(({ injected }) => injected !== undefined)
+  const searchProblems = isSearch && failed.length === 0 ? tally.listProblems() : []
   const lines = [
     ...formatSummaries(all, searchProblems.length > 0),
     ...formatKnownCauses(all),
@@ -132,18 +136,20 @@ function formatMissingRuns({ plan, shards, runs }: MergedJob): readonly string[]
   // Remove duplicate batches. A scenario that was named twice on the command line has two batches,
   // but only one result for each seed.
   const batches = [...new Map(plan.batches.map((batch) => [JSON.stringify(batch), batch])).values()]
-  const planned = batches.reduce((sum, batch) => sum + countRuns(batch), 0)
+  const isOpen = batches.some(({ seeds }) => typeof seeds !== 'string' && seeds.isOpen)
+  const planned = isOpen ? Infinity : batches.reduce((sum, batch) => sum + countRuns(batch), 0)
   if (runs.length >= planned) return []
   const { total } = plan.shard
   const missing = Array.from({ length: total }, (_, index) => index + 1).filter(
     (number) => !shards.some((shard) => shard.index === number && shard.total === total),
   )
+  if (isOpen && missing.length === 0 && runs.length > 0) return []
   const name = batches.length === 1 ? batches[0]?.file : `${batches.length} scenarios`
   const cause =
     missing.length === 0
       ? 'Repeat the command with the same --resume file to finish them.'
       : `Missing shards of ${total}: ${formatSeedList(missing.map(String), MAX_SEEDS)}. All shards must run with the same options, scenario files and etcdsim version.`
-  return [`INCOMPLETE  ${name}: ${runs.length} of ${planned} runs have a result. ${cause}`]
+  return [`INCOMPLETE  ${name}: ${formatShare(runs.length, planned)} runs have a result. ${cause}`]
 }
 
 function findResultFiles(path: string): readonly string[] {
@@ -182,7 +188,7 @@ function formatSummaries(all: readonly RunReport[], isInconclusive: boolean): re
   return [...files].map(([file, runs]) => {
     const okCount = runs.filter(hasExpectedOutcome).length
     if (isInconclusive && okCount === runs.length) return formatInconclusive(file, runs.length)
-    return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected`
+    return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExcused(runs)}`
   })
 }
 
@@ -205,11 +211,12 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
 }
 
 /**
- * Summarizes fuzz coverage: the points that were reached in under 2% of the runs, and those never
+ * Summarizes fuzz coverage: the points that were rarely reached, and those never
  * reached.
  */
 function formatCoverage(all: readonly RunReport[]): readonly string[] {
-  const tally = new SearchTally()
+  const versions = new Set(all.flatMap(({ file }) => parseFuzzName(file)?.etcdVersion ?? []))
+  const tally = new SearchTally({}, [...versions].flatMap(listCoveragePoints))
   for (const report of all) if (report.coverage?.length) tally.add(report)
   return tally.formatCoverage()
 }

@@ -1,19 +1,19 @@
 // `etcdsim exec`: searches for faults under which a command fails, as `check` does for a test.
 //
-// The command first runs without faults, which gives the profile for the generator in ../../faults/.
-// Each seed then gives one list of faults and one run (execution.ts) of real processes
-// (process-tree.ts), which report.ts describes. The first failure is shrunk (shrink.ts), saved as a
-// scenario and replayed.
+// The command first runs without faults, which gives the search its baseline. Each seed then gives
+// one list of faults and one run (execution.ts) of real processes (process-tree.ts), which report.ts
+// describes. The first failure is shrunk, saved as a scenario and replayed.
 
+import { setMaxListeners } from 'node:events'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { hashToHexId } from '../../../base/hash.ts'
-import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
+import { Random } from '../../../base/random.ts'
+import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { DEFAULT_SHRINK_TIME_US, SearchTally } from '../../../harness/explore/search.ts'
 import { markGenerated } from '../../../harness/run/evidence/faults.ts'
 import { Simulation } from '../../../harness/run/explain/library.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
@@ -24,9 +24,21 @@ import {
   collectClientCoverage,
   formatCoverage,
   listClientCoveragePoints,
-} from '../../faults/coverage.ts'
-import { createFaultArbitrary } from '../../faults/generate.ts'
-import { createProfile, type Profile } from '../../faults/profile.ts'
+} from '../../../search/client-coverage.ts'
+import { profileCluster } from '../../../search/faults/cluster-profile.ts'
+import { createProfile, type Profile } from '../../../search/faults/profile.ts'
+import {
+  createFaultSpace,
+  type FaultOptions,
+  type FaultSpace,
+  toMicros,
+} from '../../../search/faults/space.ts'
+import { type Baseline, observeBaseline } from '../../../search/recovery.ts'
+import { search } from '../../../search/search.ts'
+import { type FaultList, removeFaults } from '../../../search/shrink/faults.ts'
+import { DEFAULT_SHRINK_TIME_US, type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
+import { drawFaults } from '../../../search/strategies/clients.ts'
+import { SearchTally } from '../../../search/tally.ts'
 import { packageVersion } from '../../files/package.ts'
 import { toPortablePath } from '../../files/platform.ts'
 import { addClientHosts } from '../../serve/clients.ts'
@@ -35,32 +47,43 @@ import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
 import type { Reporter } from '../reporters/reporter.ts'
-import { JobLimits } from '../run/limits.ts'
+import { ProgressLogger } from '../run/progress-logger.ts'
 import type { ShrinkOptions } from '../run/shrink-failures.ts'
-import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
+import {
+  chooseSeeds,
+  formatFaultArgs,
+  type SearchCommandOptions,
+  toFaultOptions,
+} from '../search-options.ts'
+import { countSeeds, iterateSeeds } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { checkWritable, createOutputDirectory, writeScenario } from '../write-file.ts'
-import { type Execution, execute, hasFailed, overlap, type Pool } from './execution.ts'
+import { type Execution, execute, hasFailed, waitForSpareTime } from './execution.ts'
 import { OTHER_FATAL_SIGNALS } from './process-tree.ts'
-import { createReport, failAsIdle, formatFaults, formatOutput, formatSteps } from './report.ts'
-import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
+import {
+  createReport,
+  failAsIdle,
+  formatFaults,
+  formatLeaseNote,
+  formatOutput,
+  formatSteps,
+} from './report.ts'
 
-export interface ExecCommandOptions extends ShrinkOptions {
+export interface ExecCommandOptions extends ShrinkOptions, SearchCommandOptions {
   /** The scenario to which faults are added. */
   readonly scenario?: string
   /** A saved scenario to rerun without adding faults. */
   readonly replay?: string
   readonly etcdVersion?: EtcdVersion | undefined
-  readonly seeds?: SeedRange
   /** The limit on one run, in microseconds of real time. */
   readonly timeout?: Micros
-  /** Start no new run after this many microseconds of real time. */
-  readonly maxTime?: Micros
+  readonly strict?: boolean
+  readonly failOnKnownBugs?: boolean
   readonly bail?: number
   readonly reporter?: readonly ReporterSpec[]
 }
 
-const DEFAULT_SEEDS: SeedRange = { from: 1, to: 30, step: 1 }
+const DEFAULT_RUNS = 30
 const DEFAULT_JOBS = 10
 const REPLAYS = 10
 /**
@@ -93,7 +116,8 @@ export async function execCommand(
     interruption.abort()
   })
   const { signal } = interruption
-  const job = new ExecJob(addClientHosts(opened, CLIENTS), command, options, terminal, signal)
+  const base = { ...addClientHosts(opened, CLIENTS), ...(options.strict && { strict: true }) }
+  const job = new ExecJob(base, command, options, terminal, signal)
   const hasPassed = await (options.replay === undefined ? job.search() : job.replay(options.replay))
   if (signal.aborted) terminal.err('Interrupted.\n')
   return hasPassed && !signal.aborted ? 0 : 1
@@ -104,8 +128,11 @@ class ExecJob {
   private readonly command: readonly string[]
   private readonly options: ExecCommandOptions
   private readonly terminal: Terminal
-  private readonly pool: Pool
+  private readonly pool: { readonly jobs: number; readonly signal: AbortSignal }
   private timeoutUs: Micros
+  private baseline: Baseline | undefined
+  /** Resolves when the latest run may start. */
+  private turn = Promise.resolve()
 
   constructor(
     base: Scenario,
@@ -125,36 +152,33 @@ class ExecJob {
   /** Returns true if every run passed, and some fault had an effect. */
   async search(): Promise<boolean> {
     const { base, options, terminal, pool } = this
-    const { seeds = DEFAULT_SEEDS, bail = options.seeds === undefined ? 1 : Infinity } = options
+    const { bail = options.seeds === undefined ? 1 : Infinity, maxTime = Infinity } = options
+    const faultOptions = toFaultOptions(options)
+    const seeds = chooseSeeds(options, DEFAULT_RUNS)
     if (options.output !== undefined) checkWritable(prepareShrunkFile(options.output))
-    const count = countSeeds(seeds)
+    const count = seeds.isOpen ? Infinity : countSeeds(seeds)
     const reporter = this.openReporter(count)
-    const limits = new JobLimits({ maxTimeMs: (options.maxTime ?? Infinity) / 1000, bail })
-    const baseline = await this.run(base, pool.signal)
-    if (baseline === undefined) return endWithoutRuns(reporter)
-    requirePassWithoutFaults(baseline)
-    const profile = createProfile({
-      ...baseline,
-      origin: bootstrapTimeOf(base),
-      end: baseline.endedAt,
-    })
-    this.timeoutUs = options.timeout ?? chooseTimeout(baseline, profile)
-    const arbitrary = createFaultArbitrary(
-      [...new Set(baseline.simulation.members().map(({ machine }) => machine))],
-      { etcdVersion: base.etcdVersion },
-      { profile, isRealTime: true },
-    )
-
-    function* listSeeds() {
-      for (const seed of iterateSeeds(seeds)) if (!limits.shouldStop) yield seed
-    }
-    const runs = overlap(listSeeds(), pool, async (seed, signal, abortOthers) => {
-      const faults = drawFaults(arbitrary, Number(seed))
-      const scenario = addFaults(base, seed, faults.value)
-      const execution = await this.run(scenario, signal)
-      if (execution !== undefined && hasFailed(execution)) limits.countFailure()
-      if (limits.hasBailed) abortOthers()
+    const deadline = Date.now() + maxTime / 1000
+    const remainingMs = () => Math.max(0, deadline - Date.now())
+    const first = await this.runBaseline(base)
+    if (first === undefined) return endWithoutRuns(reporter)
+    requirePassWithoutFaults(first)
+    const space = createSpace(base, first, faultOptions)
+    const { profile } = space
+    this.timeoutUs = options.timeout ?? chooseTimeout(first, profile)
+    const write = (line: string) => terminal.err(line)
+    const progress = new ProgressLogger({ total: count, write, now: Date.now, remainingMs })
+    const runSeed = async (seed: string, signal: AbortSignal) => {
+      const faults = drawFaults(space, new Random(`faults ${seed}`))
+      const execution = await this.run(addFaults(base, seed, faults.flat()), signal)
+      if (execution !== undefined) progress.recordRun()
       return execution && { execution, faults }
+    }
+    const runs = search(iterateSeeds(seeds), runSeed, {
+      ...pool,
+      bail,
+      maxTimeUs: 1000 * remainingMs(),
+      isFailure: ({ execution }) => hasFailed(execution),
     })
     const tally = new SearchTally({}, listClientCoveragePoints(profile))
     const group = {
@@ -165,35 +189,37 @@ class ExecJob {
       count,
       note: null,
     } as const
-    let failure: { execution: Execution; faults: Faults } | undefined
+    let failure: { execution: Execution; faults: FaultList } | undefined
     const hasNoEffect = () => failure === undefined && tally.faults.effective === 0
     reporter.begin?.(group)
     for await (const finished of runs) {
       const { execution, faults } = finished
       const { seed } = execution.run
-      const repro = this.formatCommand(['--seeds', `${seed}..${seed}`, ...this.clusterArgs()])
+      const repro = this.formatCommand(
+        ['--seed', seed, ...this.clusterArgs()],
+        formatFaultArgs(options),
+      )
       const report = createReport(
         execution,
         repro,
-        formatFaults(execution, toScenarioTimes(base, faults.value)),
+        formatFaults(execution, toScenarioTimes(base, faults.flat())),
       )
       tally.add({ ...report, coverage: collectClientCoverage(execution.simulation, profile) })
       if (hasFailed(execution)) failure ??= finished
       reporter.add(report, hasNoEffect())
     }
     const isIdle = hasNoEffect() && !pool.signal.aborted
-    const advice = tally.runs < count ? 'Raise --max-time.' : 'Run more seeds.'
+    const advice = tally.runs < count ? 'Raise --max-time.' : 'Allow more runs, or other faults.'
     const idleMessage = `The search failed, because none of its faults had an effect. ${advice}`
     reporter.close?.(group)
     reporter.end({
       completed: tally.runs,
       problems: isIdle ? [idleMessage] : [],
-      stoppedEarly: tally.runs < count,
+      stoppedEarly: seeds.isOpen ? pool.signal.aborted : tally.runs < count,
       generatedFaults: tally.faults,
       coverage: tally.runs === 0 ? [] : [`Reached: ${formatCoverage(tally)}.`],
     })
 
-    if (pool.signal.aborted) return false
     if (failure !== undefined) await this.shrink(failure.execution, failure.faults)
     if (isIdle) terminal.err(`${idleMessage}\n`)
     return failure === undefined && !isIdle
@@ -202,6 +228,9 @@ class ExecJob {
   /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */
   async replay(file: string): Promise<boolean> {
     const reporter = this.openReporter(1)
+    // A saved scenario gives `allow-failure` to the faults that were generated.
+    const steps = this.base.steps.filter(({ written }) => written?.step['allow-failure'] !== true)
+    await this.runBaseline({ ...this.base, steps })
     const executions = await this.repeat(this.base)
     const shown = executions.find(hasFailed) ?? executions[0]
     if (shown === undefined) return endWithoutRuns(reporter)
@@ -224,54 +253,76 @@ class ExecJob {
     return !isIdle && !hasFailed(shown)
   }
 
-  private async shrink({ run: { seed, failures } }: Execution, faults: Faults): Promise<void> {
+  private async shrink(failed: Execution, faults: FaultList): Promise<void> {
     const { base, terminal, pool } = this
     const { shrinkTime = DEFAULT_SHRINK_TIME_US, output = '.etcdsim' } = this.options
-    if (shrinkTime > 0)
+    if (shrinkTime > 0 && !pool.signal.aborted)
       terminal.err(`Shrinking the failure for up to ${formatDuration(shrinkTime)}.\n`)
-    const limits = new JobLimits({ maxTimeMs: shrinkTime / 1000 })
-    const steps = await shrinkFaults(faults, pool, {
-      isOutOfTime: () => limits.shouldStop,
-      fails: async (candidate, signal) => {
-        const execution = await this.run(addFaults(base, seed, candidate), signal)
-        if (execution === undefined) return false
-        if (candidate.length === 0) requirePassWithoutFaults(execution, OVERLAP_HINT)
-        return execution.run.failures.some(({ signature }) => signature === failures[0]?.signature)
-      },
+    const { seed } = failed.run
+    const toKeyed = ({ run }: Execution) => ({
+      key: run.failures[0]?.signature ?? 'verdict',
+      at: 0,
     })
+    const subject: Shrinkable<FaultList> = {
+      // A fault that is only just long or early enough would not reproduce the failure reliably.
+      passes: [removeFaults],
+      isDeterministic: false,
+      run: async (candidate, signal) => {
+        const execution = await this.run(addFaults(base, seed, candidate.flat()), signal)
+        if (execution === undefined || !hasFailed(execution)) return []
+        if (candidate.length === 0) requirePassWithoutFaults(execution, OVERLAP_HINT)
+        return [toKeyed(execution)]
+      },
+    }
+    const limits = { ...pool, maxTimeUs: shrinkTime }
+    const { smallest, isMinimal } = await shrink(faults, [toKeyed(failed)], subject, limits)
+    const steps = smallest.flat()
     const scenario = addFaults(base, seed, steps)
     // The hash keeps the failures of different commands and clusters apart.
     const hash = hashToHexId(JSON.stringify([this.clusterArgs(), this.command])).slice(0, 8)
     const file = prepareShrunkFile(join(output, `exec-${hash}-${seed}`))
     const { path } = file
     writeScenario(file, serializeScenario(scenario))
-    const isCutShort = steps.length > 1 && (limits.shouldStop || pool.signal.aborted)
+    const isCutShort = smallest.length > 1 && !isMinimal
     const caveat = isCutShort ? ' Shrinking stopped early, so some may be unnecessary.' : ''
-    const size = `${steps.length} of ${formatCount(faults.value.length, 'step')}`
-    terminal.err(
-      `${[`${path}: ${size}.${caveat}`, ...formatSteps(toScenarioTimes(base, steps))].join('\n  ')}\n`,
-    )
-    terminal.err(
-      `  Replay: ${withProgramName(this.formatCommand(['--replay', path]), terminal.name)}\n`,
-    )
+    const size = `${steps.length} of ${formatCount(faults.flat().length, 'step')}`
+    const lines = [
+      `${path}: ${size}.${caveat}`,
+      ...formatSteps(toScenarioTimes(base, steps)),
+      ...formatLeaseNote(steps, !isCutShort),
+      `Replay: ${withProgramName(this.formatCommand(['--replay', path]), terminal.name)}`,
+    ]
+    terminal.err(`${lines.join('\n  ')}\n`)
     const executions = await this.repeat(scenario)
     if (executions.length > 0) terminal.err(`  ${formatReplays(executions)}.\n`)
   }
 
   private async repeat(scenario: Scenario): Promise<readonly Execution[]> {
     const executions: Execution[] = []
-    const replays = overlap(Array(REPLAYS).keys(), this.pool, (_, signal) =>
-      this.run(scenario, signal),
+    const replays = search(
+      Array(REPLAYS).keys(),
+      (_, signal) => this.run(scenario, signal),
+      this.pool,
     )
     for await (const execution of replays) executions.push(execution)
     return executions
   }
 
-  private run(scenario: Scenario, signal: AbortSignal): Promise<Execution | undefined> {
-    const { command, terminal, timeoutUs, options } = this
-    const hasGeneratedFaults =
-      options.replay !== undefined || scenario.steps.some(({ isGenerated }) => isGenerated)
-    return execute(scenario, { command, env: terminal.env, timeoutUs, hasGeneratedFaults }, signal)
+  private async runBaseline(scenario: Scenario): Promise<Execution | undefined> {
+    const execution = await this.run(scenario, this.pool.signal)
+    this.baseline = execution && observeBaseline(execution.simulation)
+    return execution
+  }
+
+  /** Runs mostly wait, so they all share this process. */
+  private async run(scenario: Scenario, signal: AbortSignal): Promise<Execution | undefined> {
+    const { command, terminal, timeoutUs, baseline } = this
+    const { failOnKnownBugs = false } = this.options
+    setMaxListeners(this.pool.jobs + 1, signal)
+    this.turn = this.turn.then(() => waitForSpareTime(signal))
+    await this.turn
+    const settings = { command, env: terminal.env, timeoutUs, failOnKnownBugs, baseline }
+    return signal.aborted ? undefined : execute(scenario, settings, signal)
   }
 
   private openReporter(count: number) {
@@ -286,12 +337,33 @@ class ExecJob {
     return etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]
   }
 
-  private formatCommand(args: readonly string[]): string {
-    const { jobs } = this.options
-    const limits = ['--timeout', formatDuration(this.timeoutUs)]
-    if (jobs !== undefined) limits.push('--jobs', String(jobs))
-    return ['etcdsim', 'exec', ...args, ...limits, '--', ...this.command].map(shellQuote).join(' ')
+  private formatCommand(args: readonly string[], quotedArgs: readonly string[] = []): string {
+    const { jobs, strict, failOnKnownBugs } = this.options
+    const all = [...args, '--timeout', formatDuration(this.timeoutUs)]
+    if (jobs !== undefined) all.push('--jobs', String(jobs))
+    if (strict) all.push('--strict')
+    if (failOnKnownBugs) all.push('--fail-on-known-bugs')
+    return ['etcdsim exec', ...quotedArgs, ...[...all, '--', ...this.command].map(shellQuote)].join(
+      ' ',
+    )
   }
+}
+
+function createSpace(base: Scenario, baseline: Execution, options: FaultOptions): FaultSpace {
+  const origin = bootstrapTimeOf(base)
+  const profile = createProfile({ ...baseline, origin, end: baseline.endedAt })
+  const cluster = profileCluster(baseline.simulation, {
+    origin,
+    end: origin + ms(profile.lengthMs),
+  })
+  const machines = [...new Set(baseline.simulation.members().map(({ machine }) => machine))]
+  const { etcdVersion } = base
+  return createFaultSpace(
+    machines,
+    { ...options, etcdVersion },
+    { profile, isRealTime: true },
+    cluster,
+  )
 }
 
 /** Completes the reports of a job that was interrupted before any run had ended. */
@@ -346,8 +418,8 @@ function chooseTimeout(baseline: Execution, { leases }: Profile): Micros {
 
 /** Converts times that count from the command's first request to times from power-on. */
 const toScenarioTimes = (base: Scenario, faults: readonly Step[]): readonly Step[] =>
-  faults.map(({ at = '0s', ...step }) => ({
-    at: formatDuration(bootstrapTimeOf(base) + requireDuration(at as Duration, 'at')),
+  faults.map(({ at, ...step }) => ({
+    at: formatDuration(bootstrapTimeOf(base) + toMicros(at)),
     ...step,
   }))
 

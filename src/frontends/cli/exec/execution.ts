@@ -1,6 +1,5 @@
 // One run of `etcdsim exec`: the command against a fresh served cluster, and the verdict on both.
 
-import { setMaxListeners } from 'node:events'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatDuration } from '../../../base/text/duration.ts'
@@ -9,7 +8,8 @@ import type { FailureFacts } from '../../../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import type { ClientCall } from '../../faults/profile.ts'
+import type { ClientCall } from '../../../search/faults/profile.ts'
+import { type Baseline, checkAfterFaults } from '../../../search/recovery.ts'
 import { Bridge } from '../../serve/bridge.ts'
 import { runToEnd } from '../../serve/controller.ts'
 import { bootstrapTimeOf, describeEndpoints } from '../../serve/server.ts'
@@ -20,12 +20,15 @@ export interface ExecutionSettings {
   readonly env: Readonly<Record<string, string | undefined>>
   /** The command is killed after this much real time. */
   readonly timeoutUs: Micros
-  /** See `VerdictOptions`. */
-  readonly hasGeneratedFaults: boolean
+  readonly failOnKnownBugs: boolean
+  /** Undefined for the run without generated faults. */
+  readonly baseline: Baseline | undefined
 }
 
 export interface Execution extends ProcessEnd {
   readonly run: Run
+  /** See `checkAfterFaults`. */
+  readonly excuse: string | undefined
   readonly simulation: Simulation
   readonly calls: readonly ClientCall[]
   /** The virtual time at which the command ended. */
@@ -46,7 +49,7 @@ export const hasFailed = ({ run }: Execution): boolean => run.verdict.kind === '
  */
 export async function execute(
   scenario: Scenario,
-  { command, env, timeoutUs, hasGeneratedFaults }: ExecutionSettings,
+  { command, env, timeoutUs, failOnKnownBugs, baseline }: ExecutionSettings,
   signal: AbortSignal,
 ): Promise<Execution | undefined> {
   const calls: ClientCall[] = []
@@ -55,6 +58,7 @@ export async function execute(
     speed: { kind: 'manual' },
     from: bootstrapTimeOf(scenario),
     isRecording: false,
+    failOnKnownBugs,
     binding: { kind: 'ports', first: { address: LOOPBACK, port: 0 }, advertiseHost: LOOPBACK },
     tls: undefined,
     sharesPorts: true,
@@ -82,8 +86,13 @@ export async function execute(
   await runToEnd(simulation)
   simulation.decideExpectations()
   const stop = { kind: 'time-reached', at: simulation.now, events: simulation.eventCount } as const
-  const run = evaluateRun(simulation, stop, { appFailures, hasGeneratedFaults })
-  return { ...end, run, simulation, calls, endedAt, seconds }
+  const after = baseline && checkAfterFaults(simulation, baseline)
+  const run = evaluateRun(simulation, stop, {
+    appFailures: [...appFailures, ...(after?.failures ?? [])],
+    hasGeneratedFaults: baseline !== undefined,
+  })
+  const excuse = run.verdict.kind === 'failed' ? undefined : after?.excuse
+  return { ...end, run, excuse, simulation, calls, endedAt, seconds }
 }
 
 function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], timeoutUs: Micros) {
@@ -107,58 +116,10 @@ const MAX_UTILIZATION = 0.5
  * Resolves once the event loop is idle for more than half of the time. Starting another run on a
  * busy event loop would slow down all clusters, until their clients time out without any fault.
  */
-async function waitForSpareTime(signal: AbortSignal): Promise<void> {
+export async function waitForSpareTime(signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const before = performance.eventLoopUtilization()
     await sleep(IDLE_CHECK_MS)
     if (performance.eventLoopUtilization(before).utilization < MAX_UTILIZATION) return
-  }
-}
-
-export interface Pool {
-  /** The maximum number of tasks that run at once. */
-  readonly jobs: number
-  /** Aborts all tasks. */
-  readonly signal: AbortSignal
-}
-
-/**
- * Runs up to `jobs` tasks at once, and yields their results in order. The tasks mostly wait, so
- * they all run in this process. When the caller stops early, the remaining tasks are aborted and
- * awaited.
- * @param items Read only when there is room for another task.
- */
-export async function* overlap<I, R>(
-  items: Iterable<I>,
-  { jobs, signal }: Pool,
-  task: (item: I, signal: AbortSignal, abortAll: () => void) => Promise<R | undefined>,
-): AsyncGenerator<R> {
-  const controller = new AbortController()
-  setMaxListeners(jobs + 1, controller.signal)
-  const abort = (): void => controller.abort()
-  signal.addEventListener('abort', abort)
-  const iterator = items[Symbol.iterator]()
-  const results: Promise<R | undefined>[] = []
-  let turn = Promise.resolve()
-  const startNext = (): void => {
-    const next = signal.aborted || controller.signal.aborted ? undefined : iterator.next()
-    if (next === undefined || next.done === true) return
-    turn = turn.then(() => waitForSpareTime(controller.signal))
-    const result = turn.then(() =>
-      controller.signal.aborted ? undefined : task(next.value, controller.signal, abort),
-    )
-    result.then(startNext, abort)
-    results.push(result)
-  }
-  try {
-    for (let job = 0; job < jobs; job += 1) startNext()
-    while (results.length > 0) {
-      const result = await results.shift()
-      if (result !== undefined) yield result
-    }
-  } finally {
-    abort()
-    signal.removeEventListener('abort', abort)
-    await Promise.allSettled(results)
   }
 }

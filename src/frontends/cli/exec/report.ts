@@ -24,6 +24,15 @@ export function formatFaults({ run }: Execution, steps: readonly Step[]): readon
   ]
 }
 
+/** Explains a shrunk failure that has a revoked lease among its faults. */
+export function formatLeaseNote(steps: readonly Step[], isMinimal: boolean): readonly string[] {
+  if (!steps.some(({ expire }) => typeof expire === 'object')) return []
+  return [
+    `The failure ${isMinimal ? 'needs' : 'may need'} a lease to end before its TTL, which stands in for a long pause of its client.`,
+    "If the command may rely on the TTL, pass --exclude 'expire lease-of'.",
+  ]
+}
+
 /** Formats the last lines that the command printed. */
 export function formatOutput({ output }: Execution): readonly string[] {
   const lines = output.split(/\r?\n/).filter((line) => line !== '')
@@ -46,6 +55,7 @@ export function createReport(
     seed,
     bugs: [],
     verdict: verdict.kind,
+    excuse: execution.excuse,
     ...(verdict.knownBugs === undefined ? {} : { knownBugs: verdict.knownBugs }),
     stats: { endedAt, events, fingerprint, traceHash: null, seconds: execution.seconds },
     reasons: verdict.kind === 'passed' ? [] : verdict.reasons,

@@ -1,5 +1,5 @@
 import { formatIssue, unlessInvalid } from '../../../base/errors.ts'
-import { parseFuzzName } from '../../../harness/fuzz/names.ts'
+import { parseFuzzName } from '../../../search/clusters/names.ts'
 import type {
   CustomScenario,
   ReportedFailure,
@@ -62,15 +62,17 @@ class HtmlReport {
       failure: failures.toSorted((a, b) => a.at - b.at)[0] ?? null,
       remarks: [
         ...reasons.slice(failures.length),
-        ...(report.injected === undefined ? [] : [`Faults: ${report.injected}.`]),
+        ...(report.injected ?? []).map((step) => `Fault: ${step}`),
       ],
       failureCount: failures.length,
       reproCommand,
       fingerprint: stats?.fingerprint ?? '',
       // The page reruns the scenario file unchanged, so a run whose version was overridden with
-      // `--etcd-version` gets no link.
+      // `--etcd-version`, or to which faults were added, gets no link.
       link:
-        failures.length === 0 || report.etcdVersion !== undefined ? null : this.createLink(report),
+        failures.length === 0 || (report.etcdVersion ?? report.injected) !== undefined
+          ? null
+          : this.createLink(report),
     })
   }
 

@@ -3,11 +3,12 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
-import { formatEarlyStop, formatVersions } from './reporter.ts'
+import { formatEarlyStop, formatShare, formatVersions } from './reporter.ts'
 import {
   CheckTally,
   failureKey,
   formatChecked,
+  formatExcused,
   formatGeneratedFaults,
   formatKnownCauses,
   formatOutcome,
@@ -70,16 +71,15 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const isNewFailure = !hasExpectedOutcome(report) && !failureKeys.has(failureKey(report))
       if (isNewFailure) failureKeys.add(failureKey(report))
       const [cause] = listKnownCauses(report)
-      // For each cause of a stuck cluster, show the first such run in detail, so that the user sees
-      // the steps that lead to it.
-      const isFirstStuck =
-        cause !== undefined &&
-        report.problem !== undefined &&
-        !known.some(({ problem }) => problem === report.problem)
+      // Show the first run with each excuse in detail, so that the user sees the faults that lead to it.
+      const isNewExcuse =
+        report.excuse !== undefined &&
+        report.injected !== undefined &&
+        !known.some(({ excuse }) => excuse === report.excuse)
       if (cause !== undefined) known.push(report)
       const isShown =
         progress === undefined ||
-        isFirstStuck ||
+        isNewExcuse ||
         (isNewFailure && failureKeys.size <= MAX_DETAILED_FAILURES)
       const changed = baseline.add(report)
       if (isShown || changed !== undefined) progress?.clear()
@@ -98,10 +98,11 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
         out(`failed with ${failed.length} of ${total}: ${formatSeedList(failed, MAX_SEEDS)}\n`)
       }
       const label = failed.length === 0 ? 'ok    ' : 'FAILED'
-      const runs = `${unit}s ${formatSeedRange(range)}`
+      const to = range.isOpen ? range.from + (done - 1) * range.step : range.to
+      const runs = `${unit}s ${formatSeedRange({ ...range, to })}`
       const { totals } = groupChecks
-      const skipped = done < planned ? `, ${planned - done} not run` : ''
-      const result = `${done - failed.length} of ${done} as expected${skipped}`
+      const skipped = done < planned && !range.isOpen ? `, ${planned - done} not run` : ''
+      const result = `${done - failed.length} of ${done} as expected${formatExcused(known)}${skipped}`
       const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
       outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n`)
       if (note !== null) outVerdict(`  With ${note}.\n`)
@@ -226,14 +227,17 @@ const MAX_PROGRESS_UPDATES = 200
 
 function startProgress({ progress }: ReportOutput, { name, count: all, unit }: RunGroup): Progress {
   if (progress === undefined) return NO_PROGRESS
-  const interval = Math.ceil(all / MAX_PROGRESS_UPDATES)
+  const interval = all === Infinity ? 1 : Math.ceil(all / MAX_PROGRESS_UPDATES)
   const startedAt = Date.now()
   return {
     show: (done) => {
       if (done % interval !== 0) return
       const rate = (done * 1000) / Math.max(1, Date.now() - startedAt)
-      const left = formatDuration(Math.ceil((all - done) / rate) * 1_000_000)
-      progress(`${name}: ${done} of ${all} ${unit}s, ${rate.toFixed(1)} per second, ${left} left`)
+      const left =
+        all === Infinity
+          ? ''
+          : `, ${formatDuration(Math.ceil((all - done) / rate) * 1_000_000)} left`
+      progress(`${name}: ${formatShare(done, all)} ${unit}s, ${rate.toFixed(1)} per second${left}`)
     },
     clear: () => progress(''),
   }

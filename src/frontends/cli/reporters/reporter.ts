@@ -18,7 +18,7 @@ export interface RunGroup {
   readonly range: SeedRange | null
   /** Whether `range` holds seeds or fault numbers. */
   readonly unit: 'seed' | 'fault'
-  /** Number of runs. */
+  /** Number of runs. Infinity if only a time limit ends them. */
   readonly count: number
   /** A remark on all the runs, such as why the requested seeds were not used. */
   readonly note: string | null
@@ -33,7 +33,7 @@ export interface InvalidFile {
 
 /** The facts about a job that are known before its first run. */
 export interface JobInfo {
-  /** Number of planned runs. */
+  /** Number of planned runs. Infinity if only a time limit ends them. */
   readonly count: number
   readonly invalidFiles: readonly InvalidFile[]
   readonly versions: { readonly etcdsim: string; readonly node: string }
@@ -88,8 +88,12 @@ export const REPORTERS = ['pretty', 'tap', 'junit', 'github', 'json', 'ndjson', 
 export const formatVersions = ({ versions: { etcdsim, node } }: JobInfo): string =>
   `etcdsim ${etcdsim}, Node ${node}`
 
+/** Formats `3 of 10`, or just `3` if the total is infinite. */
+export const formatShare = (done: number, total: number): string =>
+  total === Infinity ? `${done}` : `${done} of ${total}`
+
 /** Returns the message for a job that stopped early, or '' if it completed. */
 export const formatEarlyStop = (
   { count }: JobInfo,
   { completed, stoppedEarly }: JobResult,
-): string => (stoppedEarly ? `stopped after ${completed} of ${count} runs` : '')
+): string => (stoppedEarly ? `stopped after ${formatShare(completed, count)} runs` : '')

@@ -30,27 +30,22 @@ export interface RunReport {
   readonly extensions?: ExtensionOptions | undefined
   /** With `--every-step`, the number of the fault, from 1. */
   readonly fault?: number | undefined
-  /** For `fuzz FILE`, the faults that were added, such as `crash m1 after raft.voted on m2 at 1s`. */
-  readonly injected?: string
-  /** For `fuzz FILE`, the counts of those faults. Other runs have theirs in `evidence`. */
-  readonly generatedFaults?: FaultCounts | undefined
-  /** For `fuzz FILE`, the invariants of `--module` that had nothing to check. */
-  readonly idleInvariants?: readonly string[]
-  /** The results of the invariants of `--module`. Absent without any, and for `fuzz FILE`. */
+  /** The generated steps, in YAML. Present only if `run` cannot repeat the run from `file` and `seed`. */
+  readonly injected?: readonly string[]
+  /** The results of the invariants of `--module`. Absent without any. */
   readonly customChecks?: readonly RunCheck[]
   /** The bugs of `--module` that had changed no decision in this run's process. Absent without such bugs. */
   readonly idleBugs?: readonly string[]
-  /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
-  readonly problem?: string
+  /** Why a search does not count the run's failure: a known upstream bug, or `own-step`. */
+  readonly excuse?: string | undefined
   /**
-   * `expected-failure`: either the run failed and the scenario or a known upstream bug predicts
-   * that failure, or the faults of `fuzz FILE` left the cluster stuck. `crashed`: the worker
-   * process exited before reporting the run.
+   * `expected-failure`: the run failed as its scenario predicts, or has an `excuse`. `crashed`: the
+   * worker process exited before reporting the run.
    */
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
   /** See `Verdict.knownBugs`. */
   readonly knownBugs?: readonly string[]
-  /** Null if the worker crashed, and for `fuzz FILE`. */
+  /** Null if the worker crashed. */
   readonly stats: RunStats | null
   /**
    * Failure reasons, as full sentences: one for each of `failures`, in order, then any remarks on
@@ -64,7 +59,7 @@ export interface RunReport {
   readonly evidence: Run['evidence'] | null
   /** See `Run.warnings`. */
   readonly warnings: readonly RunWarning[]
-  /** Additional lines about a failure: diverging events, or the steps of an added fault. */
+  /** Additional lines about a failure: diverging events, or the generated faults. */
   readonly details: readonly string[]
   /** Empty if the run had the expected outcome. */
   readonly diagnoses: readonly DiagnosisText[]
@@ -321,17 +316,16 @@ export const runUnit = ({ fault }: RunReport): 'seed' | 'fault' =>
  * fail the same check. If no check is named, their first failure reasons must differ only in
  * numbers.
  */
-export function failureKey({ file, problem, failures: [first], reasons }: RunReport): string {
+export function failureKey({ file, failures: [first], reasons }: RunReport): string {
   const check = first && `${first.kind} ${first.name} ${first.location?.line}`
-  return `${file} ${problem ?? check ?? reasons[0]?.replace(/\d+/g, '#')}`
+  return `${file} ${check ?? reasons[0]?.replace(/\d+/g, '#')}`
 }
 
 export function formatRunStats(report: RunReport): string {
-  const { seed, stats, injected } = report
-  if (injected !== undefined) return `${formatRunName(report)}  ${injected}`
+  const { stats } = report
   if (stats === null) return formatRunName(report)
   const { endedAt, fingerprint } = stats
-  return `seed ${seed}  ${formatDuration(endedAt)}  ${fingerprint}`
+  return `${formatRunName(report)}  ${formatDuration(endedAt)}  ${fingerprint}`
 }
 
 /** Returns true if the run passed, or failed as expected. */
@@ -340,10 +334,18 @@ export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
 
 const MAX_KNOWN_BUG_SEEDS = 10
 
-/** Names the known upstream bugs of a run, or why it was stuck. */
-export function listKnownCauses({ verdict, knownBugs, problem }: RunReport): readonly string[] {
-  if (knownBugs !== undefined) return knownBugs.map((name) => `known upstream bug ${name}`)
-  return verdict === 'expected-failure' && problem !== undefined ? [`stuck (${problem})`] : []
+/** Names the known upstream bugs of a run, and any other excuse. */
+export function listKnownCauses({ knownBugs = [], excuse }: RunReport): readonly string[] {
+  const causes = knownBugs.map((name) => `known upstream bug ${name}`)
+  return excuse === undefined || knownBugs.includes(excuse)
+    ? causes
+    : [...causes, "excused by the scenario's own steps"]
+}
+
+/** Returns a suffix such as `, 3 excused`, or '' if no run has an excuse. */
+export function formatExcused(reports: readonly RunReport[]): string {
+  const count = reports.filter(({ excuse }) => excuse !== undefined).length
+  return count === 0 ? '' : `, ${count} excused`
 }
 
 /**

@@ -21,7 +21,8 @@ import {
 export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   let number = 0
   const checks = new CheckTally()
-  out(`TAP version 14\n# ${formatVersions(job)}\n1..${job.count + job.invalidFiles.length}\n`)
+  out(`TAP version 14\n# ${formatVersions(job)}\n`)
+  if (job.count < Infinity) out(`1..${job.count + job.invalidFiles.length}\n`)
   for (const { file, issues } of job.invalidFiles) {
     number += 1
     const comments = issues.map((issue) => `  # ${escapeDescription(formatIssue(issue))}`)
@@ -34,6 +35,7 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
       out(`${formatTestPoint(report, number, name).join('\n')}\n`)
     },
     end(end) {
+      if (job.count === Infinity) out(`1..${number}\n`)
       for (const warning of checks.warnings) out(`# warning: ${escapeDescription(warning)}\n`)
       if (checks.totals !== null) out(`# ${formatChecked(checks.totals)}\n`)
       const reasons = [...(end.problems ?? []), formatEarlyStop(job, end)].join(' ').trim()

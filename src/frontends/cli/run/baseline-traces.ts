@@ -6,7 +6,7 @@ import type { Run } from '../../../harness/run/run.ts'
 import { serializeRecord, type TraceFile } from '../../../world/trace/ndjson.ts'
 import { readTrace } from '../../../world/trace/ndjson-reader.ts'
 import { quotePath } from '../../files/platform.ts'
-import type { BaselineComparison } from '../reporters/run-report.ts'
+import type { BaselineComparison, RunReport } from '../reporters/run-report.ts'
 import { readNdjsonFile } from '../saved-trace.ts'
 import { toFileName } from './trace-folder.ts'
 
@@ -33,8 +33,8 @@ export class BaselineTraces {
   }
 
   /** Compares a run's trace with its baseline and describes the first difference. */
-  compare(run: Run): BaselineComparison {
-    const name = `${toFileName(run.scenario, run.seed)}.ndjson`
+  compare(run: Run, report: RunReport): BaselineComparison {
+    const name = `${toFileName(report)}.ndjson`
     const found = [name, `${name}.gz`].find((candidate) => this.names.has(candidate))
     if (found === undefined) return { kind: 'missing', version: '' }
     const { header, events } = this.read(found)

@@ -7,29 +7,29 @@
 
 import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { listCoveragePoints } from '../../../harness/explore/coverage.ts'
-import { SearchTally } from '../../../harness/explore/search.ts'
+import { listCoveragePoints } from '../../../search/coverage.ts'
+import { SearchTally } from '../../../search/tally.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { packageVersion } from '../../files/package.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { builtinScenarioFiles } from '../scenario-files.ts'
-import type { SeedRange } from '../seed-range.ts'
+import { iterateSeeds, type SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { openTaskPool } from '../worker-pool.ts'
 import { executePlan } from './execute-plan.ts'
 import { type ExtensionOptions, loadExtensions } from './extensions.ts'
 import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
-import { type FaultSettings, requestEveryStep } from './fault-runs.ts'
-import { JobLimits } from './limits.ts'
 import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
 import { ProgressLogger } from './progress-logger.ts'
 import { reportRuns } from './report-results.ts'
 import { ResumeFile } from './resume-file.ts'
-import { RUN_TASKS, type RunSettings } from './run-task.ts'
-import { FailureShrinker, type ShrinkOptions } from './shrink-failures.ts'
+import { RUN_TASKS, type RunSettings, type SearchSettings } from './run-task.ts'
+import type { ShrinkOptions } from './shrink-failures.ts'
 
 export interface RunCommandOptions extends ShrinkOptions, ExtensionOptions {
   /** Simulate this version instead of each scenario's own. */
@@ -56,8 +56,8 @@ export interface RunCommandOptions extends ShrinkOptions, ExtensionOptions {
   readonly shard?: Shard
   /** Stop after this many failures. */
   readonly bail?: number
-  /** Start no new run after this many microseconds of real time. */
-  readonly maxTime?: number
+  /** Start no new run after this much real time. */
+  readonly maxTime?: Micros
   /** File that records finished runs. Runs already recorded there are skipped. */
   readonly resume?: string
   /** Run again whenever an input file changes. */
@@ -66,12 +66,10 @@ export interface RunCommandOptions extends ShrinkOptions, ExtensionOptions {
   readonly update?: boolean
   /** Shrink the failures after the last run. */
   readonly shrink?: boolean
-  /** True for `fuzz`. */
-  readonly isSearch?: boolean
-  /** The faults that `fuzz FILE` adds. */
-  readonly addedFaults?: FaultSettings
-  /** Try every possible fault of `addedFaults`, instead of one fault for each seed. */
-  readonly everyStep?: boolean
+  /** Set by `fuzz`. */
+  readonly search?: SearchSettings
+  /** With `--every-step`, the maximum number of faults to try. */
+  readonly runs?: number
 }
 
 /** Implements `etcdsim run`: runs scenarios and reports whether each met its expectations. */
@@ -101,19 +99,14 @@ async function runOnce(
     terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
   terminal.err(formatWarnings(loaded.warnings))
-  const { seed, seeds, shard, bail } = options
+  const { seed, seeds, shard, bail, maxTime, search } = options
+  const isSearch = search !== undefined
   const settings = createRunSettings(inputs, options)
   const extensions = loadExtensions(settings.extensions, bugs)
-  const search = { ...options.addedFaults?.search, ...extensions }
   const requests =
-    options.everyStep === true
-      ? await requestEveryStep(loaded.scenarios, search, options)
-      : inputs.requests
-  const plan = planRuns(requests, { seed, seeds, shard, inRounds: options.maxTime !== undefined })
-  const limits = new JobLimits({
-    ...(options.maxTime === undefined ? {} : { maxTimeMs: options.maxTime / 1000 }),
-    ...(bail === undefined ? {} : { bail }),
-  })
+    search?.strategy === 'every-step' ? await requestEveryStep(settings, options) : inputs.requests
+  const plan = planRuns(requests, { seed, seeds, shard, isSearch, inRounds: maxTime !== undefined })
+  const deadline = Date.now() + (maxTime ?? Infinity) / 1000
   const resumeFile = options.resume === undefined ? null : new ResumeFile(options.resume, settings)
   const jobs = chooseJobCount(plan, settings, options.jobs, terminal)
   const pool = openTaskPool(RUN_TASKS, settings, jobs, terminal)
@@ -125,7 +118,7 @@ async function runOnce(
     total: plan.count,
     write: terminal.isErrTerminal ? () => undefined : terminal.err,
     now: Date.now,
-    remainingMs: () => limits.remainingMs,
+    remainingMs: () => Math.max(0, deadline - Date.now()),
   })
   const reporter = openReporters(options.reporter ?? [], terminal, {
     count: plan.count,
@@ -135,20 +128,27 @@ async function runOnce(
     isVerbose: options.verbose === true,
   })
   const shrinker =
-    options.shrink === true ? new FailureShrinker(plan, settings, options, terminal) : null
+    options.shrink === true
+      ? new (await import('./shrink-failures.ts')).FailureShrinker(
+          plan,
+          settings,
+          options,
+          terminal,
+        )
+      : null
+  const interruption = new AbortController()
+  const { signal } = interruption
+  const handleSignals = () => void terminal.interrupted?.().then(() => interruption.abort())
   // A signal handler cannot run while this process is simulating. A job of one run has no partial
-  // results to report, so it installs no handler and a signal ends it at once.
-  if (plan.count > 1) {
-    void terminal.interrupted?.().then(() => {
-      limits.interrupt()
-      return Promise.all([pool.close(), shrinker?.stop()])
-    })
-  }
-  const reports = executePlan(plan, { pool, jobs, settings, limits, progress, resumeFile })
+  // results to report, so a signal ends it at once, unless it is already shrinking.
+  if (plan.count > 1) handleSignals()
+  const limits = { jobs, maxTimeUs: maxTime, signal }
+  const reports = executePlan(plan, { pool, settings, limits, progress, resumeFile })
   const succeeded = await reportRuns(plan, reports, {
     reporter,
-    limits,
-    isSearch: options.isSearch === true,
+    bail,
+    signal,
+    isSearch,
     tally: new SearchTally(
       extensions,
       loaded.scenarios.flatMap(({ etcdVersion }) => listCoveragePoints(etcdVersion)),
@@ -156,9 +156,31 @@ async function runOnce(
     err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)
-  await shrinker?.run()
+  if (plan.count === 1 && shrinker !== null) handleSignals()
+  await shrinker?.run(signal)
   if (loaded.invalidFiles.length > 0) return 2
-  return succeeded && !limits.isInterrupted ? 0 : 1
+  return succeeded && !signal.aborted ? 0 : 1
+}
+
+/**
+ * Runs each scenario with each seed, to count its faults.
+ * @throws {SimError} ENUMERATION_NO_STEPS.
+ */
+async function requestEveryStep(
+  settings: RunSettings,
+  { seed: only, seeds, runs = Infinity }: RunCommandOptions,
+): Promise<readonly ScenarioRequest[]> {
+  const subjects = new (await import('./subjects.ts')).Subjects(settings)
+  const extensions = loadExtensions(settings.extensions, settings.bugs)
+  const requests: ScenarioRequest[] = []
+  for (const scenario of settings.scenarios) {
+    const diagnoser = await loadDiagnoserIfAsserted(scenario)
+    for (const seed of seeds === undefined ? [only ?? scenario.seed] : iterateSeeds(seeds)) {
+      const { count } = subjects.open(scenario, seed, { ...extensions, diagnoser })
+      requests.push({ scenario, seed, faultCount: Math.min(count, runs) })
+    }
+  }
+  return requests
 }
 
 /** Fewer runs than this finish before worker processes have started. */
@@ -245,10 +267,10 @@ function createRunSettings(
     bugs,
     etcdVersion,
     extensions,
-    faults: options.addedFaults,
+    search: options.search,
     checkDeterminism,
     needsTraceHash: reporter.some(({ name }) => /json|junit/.test(name)),
-    needsCoverage: options.resume !== undefined || options.isSearch === true,
+    needsCoverage: options.resume !== undefined || options.search !== undefined,
     trace,
     traceOn,
     baseline,

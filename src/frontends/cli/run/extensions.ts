@@ -8,10 +8,10 @@ import type * as Sucrase from 'sucrase'
 import { startChecks } from '../../../analysis/invariants/registry.ts'
 import { SimError, throwIssue } from '../../../base/errors.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
-import type { Extensions } from '../../../harness/explore/failure.ts'
-import { describeExtensionError } from '../../../harness/explore/search.ts'
 import { createWorldExtensions } from '../../../harness/run/compile.ts'
 import { SIMULATION_OPTIONS } from '../../../harness/run/simulation-options.ts'
+import type { Extensions } from '../../../search/attempt.ts'
+import { describeExtensionError } from '../../../search/tally.ts'
 import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/bug-hooks.ts'
 
 /** The options that change how every run of a job is checked. Plain JSON data. */

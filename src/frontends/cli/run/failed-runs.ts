@@ -42,7 +42,7 @@ export function readFailedRuns(path: string): FailedRuns {
   return throwIssue({
     code: 'CLI_NO_REPORT',
     message: `"${path}" is not a JSON report of an earlier run.`,
-    hint: 'Pass a file written by `--reporter json=run.json`. To repeat a run of `fuzz FILE`, use its `reproCommand`.',
+    hint: 'Pass a file written by `--reporter json=run.json`. To repeat a run of `fuzz` with a file or with fault options, use its `reproCommand`.',
   })
 }
 

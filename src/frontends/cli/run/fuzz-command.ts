@@ -1,98 +1,63 @@
 import { throwIssue } from '../../../base/errors.ts'
-import { formatDuration } from '../../../base/text/duration.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import { PLACED_FAULT_KINDS } from '../../../harness/explore/enumerate.ts'
-import { formatFuzzName } from '../../../harness/fuzz/names.ts'
-import { FUZZ_KINDS } from '../../../harness/scenario/fuzz-options.ts'
+import type { FuzzKind } from '../../../harness/scenario/fuzz-options.ts'
+import { formatFuzzName } from '../../../search/clusters/names.ts'
+import { DEFAULT_RUNS } from '../../../search/search.ts'
+import {
+  chooseSeeds,
+  formatFaultArgs,
+  type SearchCommandOptions,
+  toFaultOptions,
+} from '../search-options.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { type RunCommandOptions, runCommand } from './command.ts'
-import type { FaultSettings } from './fault-runs.ts'
+import type { SearchSettings } from './run-task.ts'
 
-export interface FuzzCommandOptions extends RunCommandOptions {
-  readonly allowQuorumLoss?: boolean
-  readonly faults?: '1' | '2'
-  readonly kind?: readonly string[]
-  /** `duration`, `from` and `to` are in microseconds of virtual time. */
-  readonly duration?: number
-  readonly from?: number
-  readonly to?: number
+export interface FuzzCommandOptions extends RunCommandOptions, SearchCommandOptions {
+  readonly generate?: readonly FuzzKind[]
+  readonly everyStep?: boolean
+  readonly branches?: boolean
 }
 
-type OptionNames = readonly (keyof FuzzCommandOptions)[]
-
-const NEED_FILE: OptionNames = ['everyStep', 'faults', 'duration', 'from', 'to']
-const NEED_NO_FILE: OptionNames = ['allowQuorumLoss', 'checkDeterminism', 'trace', 'baseline']
-
 /**
- * Implements `etcdsim fuzz`, which is `etcdsim run --shrink` on a generated scenario such as
- * `fuzz:3.4`, or on a file with added faults (fault-runs.ts).
- * @throws {SimError} CLI_BAD_COMMAND for an option that does not apply.
+ * Implements `etcdsim fuzz`, which is `etcdsim run --shrink` with generated faults. Its subject is a
+ * file, or a generated scenario such as `fuzz:3.4`.
+ * @throws {SimError} CLI_BAD_COMMAND, and the codes of `validateFaultOptions`.
  */
 export function fuzzCommand(
   file: string | undefined,
   options: FuzzCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const unusable = (file === undefined ? NEED_FILE : NEED_NO_FILE).find((name) => name in options)
-  if (unusable !== undefined) {
-    const flag = `--${unusable.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+  const { seed, runs, maxTime, everyStep, branches, generate: kinds = [] } = options
+  if (file !== undefined && kinds.length > 0)
     throwIssue({
       code: 'CLI_BAD_COMMAND',
-      message: `\`fuzz\` accepts ${flag} only ${file === undefined ? 'with' : 'without'} a scenario.`,
-      hint: file === undefined ? 'Name one, as in `fuzz new-cluster`.' : 'Leave the option out.',
+      message: '`fuzz` accepts --generate only without a scenario.',
+      hint: 'To choose the kinds of fault, use --kind.',
     })
+  // The runs of `--every-step` differ in their faults, and a single seed need not be a number.
+  const keepsSeeds = everyStep || (seed !== undefined && (runs ?? maxTime) === undefined)
+  const job = {
+    ...options,
+    ...(!keepsSeeds && { seeds: chooseSeeds(options, DEFAULT_RUNS) }),
+    shrink: true,
   }
-  if (file !== undefined) {
-    const addedFaults = toFaultSettings(options)
-    return runCommand([file], { ...options, addedFaults, shrink: true, isSearch: true }, terminal)
-  }
-  const {
-    etcdVersion = DEFAULT_ETCD_VERSION,
-    allowQuorumLoss = false,
-    kind = [],
-    ...rest
-  } = options
-  const name = formatFuzzName({
-    etcdVersion,
-    allowQuorumLoss,
-    kinds: parseKinds(kind, FUZZ_KINDS, 'without'),
-  })
-  return runCommand([name], { ...rest, shrink: true, isSearch: true }, terminal)
-}
-
-function parseKinds<K extends string>(
-  names: readonly string[],
-  choices: readonly K[],
-  scenario: 'with' | 'without',
-): readonly K[] {
-  return names.map(
-    (name) =>
-      choices.find((choice) => choice === name) ??
-      throwIssue({
-        code: 'CLI_BAD_COMMAND',
-        message: `\`fuzz\` does not accept --kind ${name} ${scenario} a scenario.`,
-        hint: `Use one of: ${choices.join(', ')}.`,
-      }),
+  if (file !== undefined)
+    return runCommand([file], { ...job, search: toSearchSettings(options) }, terminal)
+  // The name holds the version and `--branches`, so that other commands can repeat the run.
+  const { etcdVersion = DEFAULT_ETCD_VERSION, ...rest } = job
+  const search = toSearchSettings({ ...options, branches: false })
+  return runCommand(
+    [formatFuzzName({ etcdVersion, kinds, branches })],
+    { ...rest, search },
+    terminal,
   )
 }
 
-function toFaultSettings(options: FuzzCommandOptions): FaultSettings {
-  const { faults, kind, duration, from, to } = options
-  const times = Object.entries({ duration, from, to }).flatMap(([name, time]) =>
-    time === undefined ? [] : [`--${name}`, formatDuration(time)],
-  )
-  return {
-    search: {
-      maxFaults: faults === '2' ? 2 : 1,
-      kinds: kind && parseKinds(kind, PLACED_FAULT_KINDS, 'with'),
-      durationUs: duration,
-      from,
-      to,
-    },
-    args: [
-      ...(faults === undefined ? [] : ['--faults', faults]),
-      ...(kind === undefined ? [] : ['--kind', ...kind]),
-      ...times,
-    ],
-  }
+function toSearchSettings(options: FuzzCommandOptions): SearchSettings {
+  const settings = { faults: toFaultOptions(options), args: formatFaultArgs(options) }
+  if (!options.everyStep && !options.branches) return settings
+  const strategy = options.everyStep ? 'every-step' : 'branches'
+  return { ...settings, strategy, args: [...settings.args, `--${strategy}`] }
 }

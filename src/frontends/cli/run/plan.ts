@@ -24,7 +24,7 @@ export interface RunTask {
 export interface RunPlan {
   readonly groups: readonly RunGroup[]
   readonly runs: () => Iterable<PlannedRun>
-  /** Total number of runs. */
+  /** Total number of runs. Infinity if only a time limit ends them. */
   readonly count: number
   /** The shard that this plan is for: 1 of 1 without `--shard`. */
   readonly shard: Shard
@@ -53,6 +53,8 @@ export interface PlanOptions {
   readonly shard?: Shard | undefined
   /** Run seeds in rounds, so that every scenario gets some runs even if the job stops early. */
   readonly inRounds?: boolean
+  /** True for `fuzz`, whose seeds vary the faults even of a scenario with a fixed seed. */
+  readonly isSearch?: boolean
 }
 
 /** The number of seeds of each scenario in the first round; see `PlanOptions.inRounds`. */
@@ -88,17 +90,20 @@ export function countRuns(batch: BatchRuns): number {
 export function planRuns(requests: readonly ScenarioRequest[], options: PlanOptions): RunPlan {
   const unsharded = requests.map((request) => toBatch(request, options))
   const all = selectShard(unsharded, options.shard)
-  const batches = options.inRounds === true ? splitIntoRounds(all, FIRST_ROUND_SIZE) : all
+  const batches =
+    options.inRounds === true && all.length > 1 ? splitIntoRounds(all, FIRST_ROUND_SIZE) : all
   const groups = batches.map((batch): RunGroup => {
     const { scenario, faults, note } = batch
     const { name, file } = scenario
     const unit = faults === undefined ? 'seed' : 'fault'
-    return { name, file: file ?? name, range: rangeOf(batch), unit, count: countRuns(batch), note }
+    const range = rangeOf(batch)
+    const count = range?.isOpen ? Infinity : countRuns(batch)
+    return { name, file: file ?? name, range, unit, count, note }
   })
   return {
     groups,
     runs: () => iterateRuns(batches),
-    count: groups.reduce((sum, { count }) => sum + count, 0),
+    count: options.seeds?.isOpen ? Infinity : groups.reduce((sum, { count }) => sum + count, 0),
     shard: options.shard ?? { index: 1, total: 1 },
     unsharded,
   }
@@ -113,7 +118,7 @@ function toBatch({ scenario, seed, faultCount }: ScenarioRequest, options: PlanO
   if (seeds === undefined || seed !== undefined) {
     return { scenario, seeds: seed ?? options.seed ?? scenario.seed, note: null }
   }
-  if (!scenario.fixedSeed && scenario.expectedFailure === null)
+  if (options.isSearch || (!scenario.fixedSeed && scenario.expectedFailure === null))
     return { scenario, seeds, note: null }
   const reason = scenario.fixedSeed
     ? 'fixed-seed: true'
@@ -136,8 +141,8 @@ function selectShard(batches: readonly Batch[], shard: Shard | undefined): reado
     if (first >= count) return []
     const range = rangeOf(batch)
     if (range === null) return [batch]
-    const { from, to, step } = range
-    return [withRange(batch, { from: from + first * step, to, step: step * total })]
+    const { from, step } = range
+    return [withRange(batch, { ...range, from: from + first * step, step: step * total })]
   })
 }
 

@@ -1,10 +1,11 @@
 import { formatDuration } from '../../../base/text/duration.ts'
+import { formatShare } from '../reporters/reporter.ts'
 
 /** Often enough to show in a CI log that the job is still running. */
 export const LOG_INTERVAL_MS = 10_000
 
 export interface ProgressOptions {
-  /** Number of planned runs. */
+  /** Number of planned runs, or Infinity. */
   readonly total: number
   readonly write: (line: string) => unknown
   /** Returns the wall-clock time in milliseconds. */
@@ -38,6 +39,8 @@ export class ProgressLogger {
     const rate = (this.completed * 1000) / (at - this.startedAt)
     const seconds = Math.min((total - this.completed) / rate, remainingMs() / 1000)
     const left = formatDuration(Math.ceil(seconds) * 1_000_000)
-    write(`${this.completed} of ${total} runs, ${rate.toFixed(1)} per second, ${left} left\n`)
+    write(
+      `${formatShare(this.completed, total)} runs, ${rate.toFixed(1)} per second, ${left} left\n`,
+    )
   }
 }

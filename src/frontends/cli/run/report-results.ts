@@ -1,7 +1,6 @@
-import type { SearchTally } from '../../../harness/explore/search.ts'
+import type { SearchTally } from '../../../search/tally.ts'
 import type { Reporter, RunGroup } from '../reporters/reporter.ts'
 import { hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
-import type { JobLimits } from './limits.ts'
 import type { PlannedRun, RunPlan } from './plan.ts'
 
 export interface FinishedRun {
@@ -11,7 +10,9 @@ export interface FinishedRun {
 
 interface ReportContext {
   readonly reporter: Reporter
-  readonly limits: JobLimits
+  /** The number of failures that ends the job. They are counted after `excuseIdleFaults`. */
+  readonly bail: number | undefined
+  readonly signal: AbortSignal
   /** True for `fuzz`, whose faults must have an effect. */
   readonly isSearch: boolean
   readonly tally: SearchTally
@@ -29,10 +30,10 @@ interface ReportContext {
 export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<FinishedRun>,
-  { reporter, limits, isSearch, tally, err, onRun }: ReportContext,
+  { reporter, bail, signal, isSearch, tally, err, onRun }: ReportContext,
 ): Promise<boolean> {
   let current: RunGroup | undefined
-  let succeeded = true
+  let failures = 0
   let problems: readonly string[] = []
   for await (const { run, report } of excuseIdleFaults(finished)) {
     const group = groups[run.group]
@@ -42,24 +43,22 @@ export async function reportRuns(
       current = group
     }
     tally.add(report)
-    succeeded &&= hasExpectedOutcome(report)
-    problems = isSearch && succeeded ? tally.listProblems() : []
+    if (!hasExpectedOutcome(report)) failures += 1
+    problems = isSearch && failures === 0 ? tally.listProblems() : []
     reporter.add(report, problems.length > 0)
     onRun({ run, report })
-    if (hasExpectedOutcome(report)) continue
-    limits.countFailure()
-    if (limits.hasBailed) break
+    if (failures === bail) break
   }
   if (current !== undefined) reporter.close?.(current)
   const completed = tally.runs
   reporter.end({
     completed,
-    stoppedEarly: completed < count,
+    stoppedEarly: count === Infinity ? signal.aborted || completed === 0 : completed < count,
     problems,
     generatedFaults: isSearch ? tally.faults : undefined,
     coverage: isSearch && completed > 1 ? tally.formatCoverage() : [],
   })
-  if (!succeeded || completed === 0) return succeeded && count === 0
+  if (failures > 0 || completed === 0) return failures === 0 && count === 0
   const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)
   for (const line of [...problems, ...warnings]) err(`${line}\n`)
   return problems.length === 0

@@ -9,8 +9,8 @@ import type { RunReport } from '../reporters/run-report.ts'
 import type { SeedRange } from '../seed-range.ts'
 import { appendToFile, writeOrThrow } from '../write-file.ts'
 import type { ExtensionOptions } from './extensions.ts'
-import type { FaultSettings } from './fault-runs.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
+import type { SearchSettings } from './run-task.ts'
 
 /** The line in a resume file that records a finished run. */
 export interface RunRecord extends RunReport {
@@ -50,7 +50,7 @@ export interface ResumeOptions {
   readonly bugs: readonly string[]
   readonly extensions?: ExtensionOptions
   readonly checkDeterminism: boolean
-  readonly faults: FaultSettings | undefined
+  readonly search: SearchSettings | undefined
 }
 
 /**
@@ -120,7 +120,7 @@ export class ResumeFile {
    * contains their content.
    */
   private inputOf(scenario: Scenario): string {
-    const { bugs, checkDeterminism, faults, extensions = {} } = this.options
+    const { bugs, checkDeterminism, search, extensions = {} } = this.options
     const { module, failOnKnownBugs, strict } = extensions
     const input =
       this.inputs.get(scenario) ??
@@ -129,7 +129,7 @@ export class ResumeFile {
         scenario,
         bugs,
         checkDeterminism,
-        faults,
+        search,
         failOnKnownBugs,
         strict,
         module && readFileSync(module, 'utf8'),

@@ -1,19 +1,26 @@
 import { assertDefined } from '../../../base/assert.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { collectCoverage } from '../../../harness/explore/coverage.ts'
-import { rethrowWithSeed, watchBugs } from '../../../harness/explore/search.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
+import { collectCoverage } from '../../../search/coverage.ts'
+import type { CaseOptions, CaseResult } from '../../../search/scenario-subject.ts'
+import { rethrowWithSeed, watchBugs } from '../../../search/tally.ts'
 import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
-import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
 import { type ExtensionOptions, formatExtensionArgs, loadExtensions } from './extensions.ts'
-import { FaultRunner, type FaultSettings, NO_FAULT_INJECTED } from './fault-runs.ts'
 import type { PlannedRun, RunTask } from './plan.ts'
+import type { Subjects } from './subjects.ts'
 import { TraceFolder } from './trace-folder.ts'
+
+/** How `fuzz` generates faults. */
+export interface SearchSettings extends Pick<CaseOptions, 'faults' | 'strategy'> {
+  /** The command-line arguments that repeat these settings. */
+  readonly args: readonly string[]
+}
 
 /** Settings shared by all runs of a job. */
 export interface RunSettings {
@@ -22,8 +29,8 @@ export interface RunSettings {
   /** The value of `--etcd-version`. It has already been applied to `scenarios`. */
   readonly etcdVersion: EtcdVersion | undefined
   readonly extensions: ExtensionOptions
-  /** The faults that `fuzz FILE` adds. Undefined if the scenarios run as they are. */
-  readonly faults: FaultSettings | undefined
+  /** Undefined for `run`. */
+  readonly search: SearchSettings | undefined
   /** Run everything twice and compare the two runs. */
   readonly checkDeterminism: boolean
   readonly needsTraceHash: boolean
@@ -34,6 +41,10 @@ export interface RunSettings {
   /** Directory of traces to compare against. */
   readonly baseline: string | undefined
 }
+
+/** Whether a scenario gets generated faults. A generated one gets them under `run` too. */
+export const isSearched = ({ fuzz }: Scenario, { search }: RunSettings): boolean =>
+  (fuzz ?? search) !== undefined
 
 export const toTask = (
   { scenario, group: _, ...rest }: PlannedRun,
@@ -49,18 +60,19 @@ export const toTask = (
  */
 export function createBareReport(
   { scenario, seed, fault }: Omit<PlannedRun, 'group'>,
-  { bugs, etcdVersion, extensions, faults }: RunSettings,
+  { bugs, etcdVersion, extensions, search }: RunSettings,
 ): RunReport {
   const extensionArgs = formatExtensionArgs(extensions)
   const args = [
     ...extensionArgs,
     ...(etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]),
-    ...(faults?.args ?? []),
+    ...(search?.args ?? []),
     // Select the single fault with `--shard`: if there are more shards than faults, shard N
     // consists of fault N alone.
-    ...(fault === undefined ? [] : ['--every-step', '--shard', `${fault}/${MAX_SHARDS}`]),
+    ...(fault === undefined ? [] : ['--shard', `${fault}/${MAX_SHARDS}`]),
   ]
-  const command = formatReproCommand(scenario, seed, bugs, faults === undefined ? 'run' : 'fuzz')
+  const needsFuzz = search !== undefined && (scenario.fuzz === undefined || search.args.length > 0)
+  const command = formatReproCommand(scenario, seed, bugs, needsFuzz ? 'fuzz' : 'run')
   return {
     name: scenario.name,
     file: scenario.file ?? scenario.name,
@@ -69,6 +81,7 @@ export function createBareReport(
     etcdVersion,
     ...(extensionArgs.length === 0 ? {} : { extensions }),
     fault,
+    ...(needsFuzz && { injected: [] }),
     verdict: 'passed',
     stats: null,
     reasons: [],
@@ -86,23 +99,8 @@ export function createBareReport(
 /** The most shards that `--shard` accepts. A scenario has far fewer faults. */
 const MAX_SHARDS = 999_999
 
-/** Returns a function that gives the scenario of a task, as generated for its seed if necessary. */
-export function createScenarioLookup({
-  scenarios,
-  bugs,
-  extensions,
-}: RunSettings): (task: RunTask) => Promise<Scenario> {
-  const loaded = loadExtensions(extensions, bugs)
-  const sources = scenarios.map(loadScenarioSource)
-  return async ({ scenario, seed }) =>
-    (await assertDefined(sources[scenario], 'the task names a scenario of the job'))(seed, loaded)
-}
-
 /** Each task is one run of one scenario. */
-export const RUN_TASKS: TaskKind<RunSettings, RunTask, RunReport> = {
-  name: 'run',
-  createHandler,
-}
+export const RUN_TASKS: TaskKind<RunSettings, RunTask, RunReport> = { createHandler }
 
 /** @throws {SimError} if the directory of `--trace` or `--baseline` is unusable. */
 function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
@@ -112,34 +110,71 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
   const loaded = loadExtensions(settings.extensions, bugs)
   const watched = watchBugs(loaded.bugs)
   const extensions = { ...loaded, bugs: watched.bugs }
-  const faults = settings.faults === undefined ? null : new FaultRunner(settings.faults, extensions)
-  const findScenario = createScenarioLookup(settings)
-  const runTask = async (task: RunTask): Promise<RunReport> => {
-    const scenario = await findScenario(task)
-    const bare = createBareReport({ ...task, scenario }, settings)
-    const withFaults = await faults?.report(scenario, task)
-    if (withFaults !== undefined) return { ...bare, ...withFaults }
-    const diagnoser = await loadDiagnoserIfAsserted(scenario)
-    const options = { ...extensions, diagnoser, seed: task.seed }
+  let subjects: Subjects | undefined
+  const runTask = async (
+    scenario: Scenario,
+    task: RunTask,
+    bare: RunReport,
+  ): Promise<RunReport> => {
+    const options = { ...extensions, diagnoser: await loadDiagnoserIfAsserted(scenario) }
     const startedAt = performance.now()
-    const run = runScenario(scenario, options)
+    let found: CaseResult | undefined
+    if (isSearched(scenario, settings)) {
+      subjects ??= new (await import('./subjects.ts')).Subjects(settings)
+      found = subjects.run({ ...task, scenario }, options)
+    }
+    const run = found?.run ?? runScenario(scenario, { ...options, seed: task.seed })
     const seconds = (performance.now() - startedAt) / 1000
     const report = await createRunReport(run, bare, {
-      determinism: settings.checkDeterminism ? checkDeterminism(run, options) : null,
-      comparison: baseline?.compare(run) ?? null,
+      determinism: settings.checkDeterminism
+        ? checkDeterminism(run, { ...options, seed: run.seed })
+        : null,
+      comparison: baseline?.compare(run, bare) ?? null,
       seconds,
       needsTraceHash,
     })
-    if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run)
-    const details = faults === null ? report.details : [...report.details, NO_FAULT_INJECTED]
-    return { ...report, details, ...(needsCoverage ? { coverage: collectCoverage(run) } : {}) }
+    if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run, report)
+    return {
+      ...report,
+      ...(found && describeFaults(found, report)),
+      ...(found && describeExcuse(found, report)),
+      ...(needsCoverage && { coverage: collectCoverage(run) }),
+    }
   }
   const hasCustomBugs = loaded.bugs.some((bug) => typeof bug !== 'string')
   return async (task) => {
-    const report = await runTask(task).catch((thrown) => {
-      const scenario = assertDefined(settings.scenarios[task.scenario], 'the task names a scenario')
-      return rethrowWithSeed(thrown, createBareReport({ ...task, scenario }, settings), loaded)
-    })
+    const scenario = assertDefined(settings.scenarios[task.scenario], 'the task names a scenario')
+    const bare = createBareReport({ ...task, scenario }, settings)
+    const report = await runTask(scenario, task, bare).catch((thrown) =>
+      rethrowWithSeed(thrown, bare, loaded),
+    )
     return hasCustomBugs ? { ...report, idleBugs: watched.listIdleBugs() } : report
+  }
+}
+
+function describeFaults(
+  { faults, failsWithoutFaults }: CaseResult,
+  report: RunReport,
+): Partial<RunReport> {
+  if (report.injected === undefined) return {}
+  const injected = faults.map((step) => `{ ${formatFields(step)} }`)
+  if (report.verdict === 'passed') return { injected }
+  const lines = failsWithoutFaults
+    ? ['The scenario fails without any fault, so none was injected.']
+    : ['Generated faults:', ...injected.map((step) => `  - ${step}`)]
+  return { injected, details: [...report.details, ...lines] }
+}
+
+function describeExcuse({ excuse }: CaseResult, report: RunReport): Partial<RunReport> {
+  if (excuse === undefined || report.verdict !== 'expected-failure') return {}
+  // The last reason refers to the key `expected-failure`, which the user has not written.
+  const reasons = report.reasons.slice(0, -1)
+  if (report.knownBugs?.includes(excuse)) return { excuse, reasons }
+  return {
+    excuse,
+    reasons: [
+      ...reasons,
+      "The run is excused: one of the scenario's own steps explains its failure.",
+    ],
   }
 }

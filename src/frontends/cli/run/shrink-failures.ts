@@ -3,20 +3,27 @@
 // its cost does not depend on the number of failed runs. It writes to stderr, because its result
 // depends on the speed of the computer and stdout may be a report.
 
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { DEFAULT_SHRINK_TIME_US } from '../../../harness/explore/search.ts'
+import { parseScenario } from '../../../harness/scenario/parse.ts'
+import type { SerializedScenario } from '../../../harness/scenario/serialize/serialize.ts'
+import type { ScenarioDocument } from '../../../search/document.ts'
+import { shrinkScenario } from '../../../search/shrink/scenario.ts'
+import { DEFAULT_SHRINK_TIME_US } from '../../../search/shrink/shrink.ts'
+import { IncludedFiles } from '../../files/load-scenario.ts'
 import { quotePath, toPortablePath } from '../../files/platform.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { failureKey, formatRunName } from '../reporters/run-report.ts'
+import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
-import { openTaskPool, type TaskKind, TaskLostError, type TaskPool } from '../worker-pool.ts'
-import { formatExtensionArgs } from './extensions.ts'
+import { writeWithDirectory } from '../write-file.ts'
+import { formatExtensionArgs, loadExtensions } from './extensions.ts'
 import type { RunPlan } from './plan.ts'
 import { LOG_INTERVAL_MS } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
-import { createScenarioLookup, type RunSettings, toTask } from './run-task.ts'
-import type { ShrinkTask } from './shrink-task.ts'
+import { isSearched, type RunSettings } from './run-task.ts'
+import { Subjects } from './subjects.ts'
 import { toFileName } from './trace-folder.ts'
 
 export interface ShrinkOptions {
@@ -33,22 +40,6 @@ export interface ShrinkOptions {
  */
 const MAX_FAILURES = 3
 
-/**
- * Each task shrinks one run and writes the resulting scenario. The task's result and progress
- * reports are short texts to print.
- */
-export const SHRINK_TASKS: TaskKind<RunSettings, ShrinkTask, string, string> = {
-  name: 'shrink',
-  createHandler(settings) {
-    const findScenario = createScenarioLookup(settings)
-    return async (task, onProgress) => {
-      // Import the shrinker on demand, because it loads the fuzzer, which most jobs do not need.
-      const { shrinkToFile } = await import('./shrink-task.ts')
-      return shrinkToFile(await findScenario(task), task, settings, onProgress)
-    }
-  },
-}
-
 /** Collects the distinct failures of a job, and shrinks the first few. */
 export class FailureShrinker {
   private readonly plan: RunPlan
@@ -57,8 +48,6 @@ export class FailureShrinker {
   private readonly terminal: Terminal
   /** The first run of each failure, by `failureKey`. */
   private readonly failures = new Map<string, FinishedRun>()
-  private pool: TaskPool<ShrinkTask, string, string> | undefined
-  private isStopped = false
 
   constructor(plan: RunPlan, settings: RunSettings, options: ShrinkOptions, terminal: Terminal) {
     this.plan = plan
@@ -79,63 +68,100 @@ export class FailureShrinker {
     if (!this.failures.has(key)) this.failures.set(key, finished)
   }
 
-  async stop(): Promise<void> {
-    this.isStopped = true
-    await this.pool?.close()
-  }
-
   /**
-   * Shrinks the failures. A failure that cannot be shrunk is mentioned, and is not an error.
+   * Shrinks and saves the failures. Once `signal` has aborted, they are saved as they are. A failure
+   * that cannot be shrunk is mentioned, and is not an error.
    * @throws {SimError} CLI_CANNOT_WRITE.
    */
-  async run(): Promise<void> {
-    const { terminal, failures } = this
-    const { shrinkTime = DEFAULT_SHRINK_TIME_US, jobs = terminal.cores ?? 1 } = this.options
+  async run(signal: AbortSignal): Promise<void> {
+    const { terminal, failures, settings } = this
+    const { shrinkTime = DEFAULT_SHRINK_TIME_US, output = '.etcdsim' } = this.options
     const chosen = [...failures.values()].slice(0, MAX_FAILURES)
-    if (chosen.length === 0 || shrinkTime === 0 || this.isStopped) return
+    if (chosen.length === 0 || shrinkTime === 0) return
     const subject =
       failures.size === 1
         ? 'the failure'
         : `${chosen.length} of ${failures.size} different failures`
-    terminal.err(`Shrinking ${subject} for up to ${formatDuration(shrinkTime)}.\n`)
-    const pool = openTaskPool(SHRINK_TASKS, this.settings, jobs, terminal)
-    this.pool = pool
-    const timeoutMs = shrinkTime / 1000 / Math.ceil(chosen.length / jobs)
+    terminal.err(
+      signal.aborted
+        ? `Saving ${subject}.\n`
+        : `Shrinking ${subject} for up to ${formatDuration(shrinkTime)}.\n`,
+    )
+    const deadline = Date.now() + shrinkTime / 1000
     const folders = new Set<string>()
-    const tasks = chosen.map(({ run, report }, index): ShrinkTask => {
-      // Number the directory if its name is taken. Scenarios in different directories, and
-      // different faults with one seed, can produce the same name.
-      const name = toFileName(run.scenario, run.seed)
+    for (const [index, failure] of chosen.entries()) {
+      const maxTimeUs = (1000 * Math.max(0, deadline - Date.now())) / (chosen.length - index)
+      const shrunk = await this.shrinkOne(failure, { maxTimeUs, signal })
+      if (shrunk === undefined) continue
+      // Scenarios in different directories can have the same name.
+      const name = toFileName(failure.report)
       const folder = folders.has(name) ? `${name}-${index + 1}` : name
       folders.add(folder)
-      const path = toPortablePath(join(this.options.output ?? '.etcdsim', folder, 'shrunk.yaml'))
-      const label = `${report.file}, ${formatRunName(report)}`
-      return { ...toTask(run, this.settings), label, path, timeoutMs }
-    })
-    await Promise.all(tasks.map((task) => this.shrinkOne(pool, task))).finally(pool.close)
+      const path = toPortablePath(join(output, folder, 'shrunk.yaml'))
+      const example = '--output out'
+      writeWithDirectory({ path, example }, shrunk.yaml)
+      for (const [file, bytes] of shrunk.files)
+        writeWithDirectory(
+          { path: join(dirname(path), file), example },
+          Buffer.from(bytes, 'latin1'),
+        )
+      const limit = signal.aborted ? 'interrupted' : 'time limit reached'
+      const state = shrunk.isMinimal ? 'minimal' : `${limit}, may not be minimal`
+      const args = [quotePath(path), ...formatExtensionArgs(settings.extensions)]
+      terminal.err(`${path}: ${shrunk.size}; ${state} (${shrunk.attempts} attempts).\n`)
+      terminal.err(`  Reproduce: ${terminal.name} run ${args.join(' ')}\n`)
+    }
   }
 
-  private async shrinkOne(pool: TaskPool<ShrinkTask, string, string>, task: ShrinkTask) {
-    const { err, status, isErrTerminal, name } = this.terminal
+  private async shrinkOne(
+    { run, report }: FinishedRun,
+    limits: { maxTimeUs: number; signal: AbortSignal },
+  ) {
+    const { settings } = this
+    const { err, status, isErrTerminal } = this.terminal
+    const { scenario, seed } = run
+    const label = `${report.file}, ${formatRunName(report)}`
     let loggedAt = Date.now()
-    const showProgress = (progress: string): void => {
-      status(`${task.label}: ${progress}`)
+    const onProgress = (progress: string): void => {
+      status(`${label}: ${progress}`)
       if (isErrTerminal || Date.now() - loggedAt < LOG_INTERVAL_MS) return
       loggedAt = Date.now()
-      err(`${task.label}: ${progress}\n`)
+      err(`${label}: ${progress}\n`)
     }
+    const diagnoser = await loadDiagnoserIfAsserted(scenario)
+    const extensions = { ...loadExtensions(settings.extensions, settings.bugs), diagnoser }
     try {
-      const result = await pool.run(task, showProgress).finally(() => status(''))
-      const args = [quotePath(task.path), ...formatExtensionArgs(this.settings.extensions)]
-      err(`${task.path}: ${result}.\n  Reproduce: ${name} run ${args.join(' ')}\n`)
+      const subjects = new Subjects(settings)
+      const found = isSearched(scenario, settings) ? subjects.run(run, extensions) : undefined
+      const failing = found?.baseline ? found : { document: subjects.documentOf(scenario) }
+      const options = { ...limits, seed: found?.run.seed ?? seed, extensions, onProgress }
+      const shrunk = await shrinkScenario(failing, options).finally(() => status(''))
+      return { ...shrunk, ...copyIncludedFiles(shrunk, failing.document) }
     } catch (thrown) {
-      if (!(thrown instanceof SimError || thrown instanceof TaskLostError)) throw thrown
-      if (
-        thrown instanceof SimError &&
-        thrown.issues.some(({ code }) => code === 'CLI_CANNOT_WRITE')
-      )
-        throw thrown
-      if (!this.isStopped) err(`${task.label} was not shrunk: ${thrown.message}\n`)
+      if (!(thrown instanceof SimError)) throw thrown
+      err(`${label} was not shrunk: ${thrown.message}\n`)
+      return undefined
     }
   }
+}
+
+/** Adds the user's files that a shrunk scenario still includes. */
+function copyIncludedFiles(
+  shrunk: SerializedScenario,
+  { source }: ScenarioDocument,
+): SerializedScenario {
+  if (source === undefined) return shrunk
+  const { file } = source.options
+  const { read, readBytes, paths } = new IncludedFiles(resolveScenarioFile(file).path)
+  let { yaml } = shrunk
+  parseScenario(yaml, { file, read, readBytes })
+  const files = new Map(shrunk.files)
+  for (const name of [...paths.keys()]) {
+    // A file from outside the scenario's directory is copied into the output directory too.
+    const copy = name.replace(/^(?:[a-z]:)?[/\\]|\.\.[/\\]/gi, '_')
+    const bytes = readBytes(name)
+    if (bytes !== undefined) files.set(copy, bytes)
+    yaml = yaml.replaceAll(name, () => copy)
+  }
+  return { yaml, files }
 }

@@ -3,6 +3,7 @@ import type { Run } from '../../../harness/run/run.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../files/package.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
+import type { RunReport } from '../reporters/run-report.ts'
 import { createOutputDirectory, writeAtomically } from '../write-file.ts'
 
 const EXAMPLE = '--trace traces'
@@ -11,8 +12,11 @@ const EXAMPLE = '--trace traces'
 const MAX_SEED_LENGTH = 64
 
 /** Returns the name of a file or directory for one run of a scenario, without an extension. */
-export const toFileName = ({ name }: Run['scenario'], seed: string): string =>
-  `${name}-${seed.slice(0, MAX_SEED_LENGTH)}`.replace(/[^\w.-]/g, '_')
+export const toFileName = ({ name, seed, fault }: RunReport): string =>
+  `${name}-${seed.slice(0, MAX_SEED_LENGTH)}${fault === undefined ? '' : `-fault-${fault}`}`.replace(
+    /[^\w.-]/g,
+    '_',
+  )
 
 /** The output directory of `--trace`. */
 export class TraceFolder {
@@ -27,8 +31,8 @@ export class TraceFolder {
   }
 
   /** @throws {SimError} CLI_CANNOT_WRITE. */
-  write(run: Run): void {
-    const path = join(this.folder, `${this.reserveName(run)}.ndjson`)
+  write(run: Run, report: RunReport): void {
+    const path = join(this.folder, `${this.reserveName(report)}.ndjson`)
     const lines = serializeTrace(run, { version: this.version })
     writeAtomically({ path, example: EXAMPLE }, joinIntoBlocks(lines))
   }
@@ -37,8 +41,8 @@ export class TraceFolder {
    * Adds a numeric suffix if the name is in use, as happens when scenarios in different directories
    * share a name.
    */
-  private reserveName(run: Run): string {
-    const baseName = toFileName(run.scenario, run.seed)
+  private reserveName(report: RunReport): string {
+    const baseName = toFileName(report)
     let name = baseName
     for (let count = 2; this.usedNames.has(name); count += 1) name = `${baseName}-${count}`
     this.usedNames.add(name)

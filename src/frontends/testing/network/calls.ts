@@ -1,10 +1,10 @@
 import type { Micros } from '../../../base/time.ts'
+import type { ClientCall } from '../../../search/faults/profile.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import type { ArmedTrigger } from '../../../world/actions/triggers.ts'
 import { type AppCallEvent, isAppCall } from '../../../world/app-call.ts'
 import { formatPattern } from '../../../world/pattern.ts'
-import type { ClientCall } from '../../faults/profile.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
 /** An application's request that has reached its server, which is on the host `callee`. */

@@ -26,7 +26,6 @@ interface Subject {
 export function findVacuity(subject: Subject, view: RunView): string | undefined {
   const { assertion, timing, operations, wasObservable } = subject
   // A fuzz run generates its expectations along with its faults.
-  if (view.scenario.fuzz !== undefined) return undefined
   if ((timing.from ?? 0) > view.now)
     return `the run ended at ${formatTimeMs(view.now)}, before the window`
   if (timing.kind === 'never' && !wasObservable)

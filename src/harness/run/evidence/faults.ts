@@ -2,10 +2,12 @@
 // (world/actions/effects.ts), and this file attributes those counts to the steps of a run.
 
 import { formatAction } from '../../../analysis/render/format-action.ts'
+import { hasSucceeded, type RequestOutcome } from '../../../analysis/requests/outcome.ts'
 import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../../world/actions/effects.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import type { FailureFacts, RunWarning } from '../failure.ts'
@@ -31,6 +33,7 @@ interface RunWithEffects {
   readonly effects: { readonly all: readonly Effect[] }
   readonly steps: readonly ScenarioStep[]
   readonly reportedSteps: ReadonlySet<string>
+  outcomeOf(name: string): RequestOutcome | null | undefined
 }
 
 /** A group of effects. At least one of them must have touched something. */
@@ -61,7 +64,11 @@ export function examineFaults(input: {
   const { effects, steps, reportedSteps } = input.simulation
   const groups = groupEffects(effects.all, steps)
   const faults = groups.filter(({ effects: [{ action }] }) => isHarmful(action))
-  const generated = countFaults(faults.filter(({ step }) => step?.isGenerated === true))
+  const removals = countGeneratedRemovals(input.simulation)
+  const generated = addFaultCounts(
+    countFaults(faults.filter(({ step }) => step?.isGenerated === true)),
+    removals,
+  )
   const generatedTimes = steps.flatMap(({ at, isGenerated }) => (isGenerated === true ? at : []))
   const excusedFrom = generatedTimes.length === 0 ? 0 : Math.min(...generatedTimes)
   const isExcused = ({ isFinal, at }: Effect): boolean =>
@@ -81,7 +88,7 @@ export function examineFaults(input: {
       }),
     )
   return {
-    counts: { ...countFaults(faults), generated },
+    counts: { ...addFaultCounts(countFaults(faults), removals), generated },
     failures: failures.filter(({ message }) => !reportedSteps.has(message)),
     warnings,
   }
@@ -95,6 +102,18 @@ export function findFinalFailures(run: RunWithEffects, from: number): readonly F
   const effects = run.effects.all.slice(from)
   if (effects.every(isEffective)) return []
   return groupEffects(effects, run.steps).filter(isFinalGroup).flatMap(describeNoEffect)
+}
+
+/** A `member remove` is a request and has no `Effect`, but a search injects it as a fault. */
+function countGeneratedRemovals(run: RunWithEffects): FaultCounts {
+  const outcomes = run.steps
+    .flatMap(({ actions, isGenerated }) => (isGenerated ? actions.map(withoutTrigger) : []))
+    .flatMap((action) =>
+      action.kind === 'etcdctl' && action.args.join(' ').includes('member remove')
+        ? (run.outcomeOf(action.id) ?? [])
+        : [],
+    )
+  return { applied: outcomes.length, effective: outcomes.filter(hasSucceeded).length }
 }
 
 const isFinalGroup = ({ effects }: EffectGroup): boolean => effects.every(({ isFinal }) => isFinal)

@@ -9,6 +9,7 @@ import { type FailureFacts, failureNameOf } from '../failure.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
+import { listErrorExits } from './system.ts'
 
 /** Evidence that nothing was pending at the end of a run. */
 export interface PendingEvidence {
@@ -57,6 +58,14 @@ function explainPending(step: ScenarioStep, simulation: Simulation): string | un
     : `it waited ${formatDuration(trigger.withinUs)} for ${events}`
 }
 
+/** Returns a clause that says what keeps the audit of the workload `id` from finishing. */
+export function describeAudit(simulation: Simulation, id: string): string {
+  const obstacle = simulation.workloads.find(({ config }) => config.id === id)?.obstacle
+  if (obstacle === undefined) return 'its audit had not yet written and read through every member'
+  const exit = listErrorExits(simulation).findLast(({ machine }) => machine === obstacle.stoppedOn)
+  return exit === undefined ? obstacle.text : `${obstacle.text}: ${exit.reason.replace(/\.$/, '')}`
+}
+
 /** Reports each workload that must succeed, and is unfinished or completed no request. */
 function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly FailureFacts[] {
   const isEndAsserted = expectations.some(({ expectation }) =>
@@ -71,7 +80,7 @@ function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly F
     const unfinished =
       simulation.now <= endsAt
         ? 'its clients were still running'
-        : 'its audit had not yet written and read through every member'
+        : describeAudit(simulation, config.id)
     const received = isFinished ? 'none of its requests succeeded' : unfinished
     const remedy = isFinished
       ? 'Run it while the cluster is available'

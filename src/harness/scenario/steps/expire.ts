@@ -12,6 +12,13 @@ const expire = z
       'lease-of': stringSchema.describe(
         'A key or prefix. The lease of the oldest leased key with it is revoked: in a lock or an election, that of the holder. This ends the lease before its TTL, as `etcdctl lease revoke` does. To test a holder that relies on its TTL, isolate or pause it for longer than that instead.',
       ),
+      nth: z
+        .int()
+        .min(1)
+        .optional()
+        .describe(
+          'Which of the leases to revoke, in the order of their oldest keys with the prefix: 2 is that of the first waiter. Default: 1.',
+        ),
     }),
   ])
   .describe(
@@ -25,9 +32,15 @@ export const EXPIRE_STEPS = {
       if (!hasV3Api(context.etcdVersion))
         context.errors.push(createIssue('SCENARIO_NO_V3_API', path, { step: 'expire' }, 'key'))
       if (typeof value === 'string') return { kind: 'expire', target: { kind: value } }
-      return { kind: 'expire', target: { kind: 'lease', prefix: encodeUtf8(value['lease-of']) } }
+      const prefix = encodeUtf8(value['lease-of'])
+      return {
+        kind: 'expire',
+        target: { kind: 'lease', prefix, ...(value.nth && { nth: value.nth }) },
+      }
     },
     serialize: ({ target }: ActionOfKind<'expire'>) =>
-      target.kind === 'lease' ? { 'lease-of': decodeUtf8(target.prefix) } : target.kind,
+      target.kind === 'lease'
+        ? { 'lease-of': decodeUtf8(target.prefix), ...(target.nth && { nth: target.nth }) }
+        : target.kind,
   }),
 }

@@ -6,7 +6,7 @@ import { WORKLOAD_FEATURES } from '../../../etcd/workload/config.ts'
 import { addressOf, type MachineConfig } from '../../../world/config.ts'
 import { createIssue } from '../errors/issues.ts'
 import { resolveDuration, validateMachineName } from '../resolve/context.ts'
-import { durationSchema, machineNameSchema, stringSchema } from '../schema-primitives.ts'
+import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
 import {
   type ActionOfKind,
   defineInstantStep,
@@ -23,10 +23,6 @@ const MIN_TIMEOUT_US = ms(1)
 const joiner = z.strictObject({
   machine: machineNameSchema.describe('The machine to add.'),
   learner: z.boolean().optional().describe('Adds it as a learner. Default: false.'),
-  args: z
-    .array(stringSchema)
-    .optional()
-    .describe('Arguments of its etcd, without the initial cluster. Default: it is never started.'),
 })
 
 const workload = z
@@ -36,7 +32,9 @@ const workload = z
       .array(machineNameSchema)
       .min(1)
       .optional()
-      .describe('The members to call. Default: all machines but the joiners.'),
+      .describe(
+        'The members to call. With `clients: 0`, the only ones to audit. Default: all machines but the joiners.',
+      ),
     clients: z.int().min(0).max(100).optional().describe('Default: 3.'),
     mix: z
       .partialRecord(z.enum(WORKLOAD_FEATURES), z.int().min(1))
@@ -59,7 +57,10 @@ const workload = z
       .min(1)
       .optional()
       .describe('Members that the cluster must have at the end. Default: 1.'),
-    joiners: z.array(joiner).optional().describe('Bare machines that membership operations add.'),
+    joiners: z
+      .array(joiner)
+      .optional()
+      .describe('Spare machines that membership operations add. Each boots once it is a member.'),
   })
   .describe(
     'Starts clients that send random requests, and finally write and read through every member. Ends with the event workload.finished.',
@@ -119,8 +120,9 @@ function resolveWorkload(
     timeoutUs,
     lengthUs: resolveDuration(context, [...path, 'for'], input.for),
     minMembers: input['min-members'] ?? 1,
-    joiners: joiners.map(({ machine, learner = false, args = null }) => {
-      return { machine, peerUrl: urlOf(machines.get(machine), peerPort), isLearner: learner, args }
+    ...(clients === 0 && input.to && { auditedMachines: input.to }),
+    joiners: joiners.map(({ machine, learner = false }) => {
+      return { machine, peerUrl: urlOf(machines.get(machine), peerPort), isLearner: learner }
     }),
   }
 }
@@ -131,14 +133,13 @@ function serializeWorkload(
 ): z.input<typeof workload> {
   const { endpoints, clients, mix, keys, pauseUs, timeoutUs, lengthUs, minMembers } = action
   const { clientPort } = capabilitiesOf(etcdVersion)
-  const joiners = action.joiners.map(({ machine, isLearner, args }) => {
-    return { machine, learner: isLearner, ...(args === null ? {} : { args: [...args] }) }
-  })
+  const joiners = action.joiners.map(({ machine, isLearner }) => ({ machine, learner: isLearner }))
+  const to = endpoints.map(
+    (url) => machines.find((machine) => urlOf(machine, clientPort) === url)?.name ?? url,
+  )
   return {
     for: formatDuration(lengthUs),
-    to: endpoints.map(
-      (url) => machines.find((machine) => urlOf(machine, clientPort) === url)?.name ?? url,
-    ),
+    ...((clients > 0 || action.auditedMachines) && { to }),
     clients,
     mix,
     keys,

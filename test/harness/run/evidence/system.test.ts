@@ -2,12 +2,13 @@
 
 import { describe, expect, test } from 'vitest'
 import { simulate } from '../../../../src/frontends/testing/testing.ts'
-import { ScenarioSearch } from '../../../../src/harness/explore/enumerate-scenario.ts'
 import { describeEtcdFailures } from '../../../../src/harness/run/etcd-errors.ts'
 import { signatureOf } from '../../../../src/harness/run/failure.ts'
 import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { type Assertions, runScenario, Simulation, scenario } from '../../../../src/index.ts'
+import { documentFromScenario } from '../../../../src/search/document.ts'
+import { ScenarioSubject } from '../../../../src/search/scenario-subject.ts'
 import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
 import { sampleCases } from '../../../support/long-suite.ts'
 
@@ -190,10 +191,10 @@ test('a step that was applied for a time after the end is pending', () => {
   expect(decideVerdict(simulation).failures.map(signatureOf)).toEqual(['step pending'])
 })
 
-test.each(sampleCases(FAILING))('a search for faults fails at once if %s', async (_, keys) => {
-  const { faults, outcome } = await new ScenarioSearch(parse(keys)).try(0)
+test.each(sampleCases(FAILING))('a search for faults fails at once if %s', (_, keys) => {
+  const { faults, run } = new ScenarioSubject(documentFromScenario(parse(keys)), '1').run()
 
-  expect([faults, outcome.kind]).toEqual([[], 'failed'])
+  expect([faults, run.verdict.kind]).toEqual([[], 'failed'])
 })
 
 test.each([

@@ -13,7 +13,7 @@ import { proposeInternal } from './propose.ts'
 export function canExpire(backend: Backend, target: Expirable): boolean {
   switch (target.kind) {
     case 'lease':
-      return findLeaseOfOldestKey(backend, target.prefix) !== undefined
+      return findLease(backend, target.prefix, target.nth) !== undefined
     case 'history':
       return backend.keys.revision > Math.max(1, backend.keys.compacted)
     case 'auth-tokens':
@@ -28,7 +28,7 @@ export function expire(server: ApiMember, target: Expirable, system: System): vo
     const request = { revision: backend.keys.revision, physical: false }
     proposeInternal(server, { kind: 'compaction', request }, system)
   } else {
-    const id = findLeaseOfOldestKey(backend, target.prefix)
+    const id = findLease(backend, target.prefix, target.nth)
     if (id === undefined) return
     emitLeaseExpired(server, id, system)
     proposeRevoke(server, id, system)
@@ -36,8 +36,9 @@ export function expire(server: ApiMember, target: Expirable, system: System): vo
 }
 
 /** In etcd's locks and elections, the oldest key with the prefix belongs to the holder. */
-function findLeaseOfOldestKey({ keys, leases }: Backend, prefix: string): string | undefined {
+function findLease({ keys, leases }: Backend, prefix: string, nth = 1): string | undefined {
   const createdAt = (key: string) => keys.latest.get(key)?.change.createRevision ?? 0
   const leased = [...leases.byKey].filter(([key]) => key.startsWith(prefix))
-  return leased.sort(([a], [b]) => createdAt(a) - createdAt(b))[0]?.[1]
+  leased.sort(([a], [b]) => createdAt(a) - createdAt(b))
+  return [...new Set(leased.map(([, id]) => id))][nth - 1]
 }

@@ -1,0 +1,80 @@
+// The options that `fuzz` and `exec` share.
+
+import { throwIssue } from '../../base/errors.ts'
+import { type Duration, formatDuration } from '../../base/text/duration.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
+import type { Micros } from '../../base/time.ts'
+import type { FaultKind } from '../../search/faults/catalogue.ts'
+import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
+import { MAX_SEEDS, type SeedRange } from './seed-range.ts'
+
+/** See `FaultOptions` for the options that select faults. */
+export interface SearchCommandOptions {
+  readonly kind?: readonly FaultKind[]
+  readonly exclude?: readonly FaultKind[]
+  readonly maxFaults?: number
+  readonly after?: Micros
+  readonly within?: Micros
+  readonly maxDuration?: Micros
+  readonly keepQuorum?: boolean
+  readonly runs?: number
+  readonly seed?: string
+  readonly seeds?: SeedRange
+  /** The real time after which no run starts. */
+  readonly maxTime?: Micros
+}
+
+const formatTime = (time: Micros) => formatDuration(time) as Duration
+
+/** @throws {SimError} The codes of `validateFaultOptions`. */
+export function toFaultOptions(options: SearchCommandOptions): FaultOptions {
+  const { kind, exclude, maxFaults, after, within, maxDuration, keepQuorum } = options
+  const faults = {
+    ...(kind && { kinds: kind }),
+    ...(exclude && { exclude }),
+    ...(maxFaults !== undefined && { max: maxFaults }),
+    ...(after !== undefined && { after: formatTime(after) }),
+    ...(within !== undefined && { within: formatTime(within) }),
+    ...(maxDuration !== undefined && { maxDuration: formatTime(maxDuration) }),
+    ...(keepQuorum && { keepQuorum }),
+  }
+  validateFaultOptions(faults)
+  return faults
+}
+
+/** Returns the arguments that repeat the options which select faults, quoted for a shell. */
+export function formatFaultArgs(options: SearchCommandOptions): string[] {
+  const { kinds, exclude, max, after, within, maxDuration, keepQuorum } = toFaultOptions(options)
+  const values = {
+    kind: kinds,
+    exclude,
+    'max-faults': max,
+    after,
+    within,
+    'max-duration': maxDuration,
+  }
+  const args = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, ...[value].flat().map((one) => shellQuote(`${one}`))],
+  )
+  return keepQuorum ? [...args, '--keep-quorum'] : args
+}
+
+/**
+ * Returns the seeds of a search. `--seed` alone is one run. With `--runs` or `--max-time`, it is the
+ * first seed.
+ * @throws {SimError} CLI_BAD_COMMAND if the seed is not a number.
+ */
+export function chooseSeeds(options: SearchCommandOptions, defaultRuns: number): SeedRange {
+  const { seed, seeds, runs, maxTime } = options
+  if (seeds !== undefined) return seeds
+  if (seed !== undefined && !/^(0|[1-9]\d{0,14})$/.test(seed))
+    throwIssue({
+      code: 'CLI_BAD_COMMAND',
+      message: `A search cannot count its seeds from "${seed}".`,
+      hint: 'Pass an integer, as in `--seed 1`.',
+    })
+  const from = Number(seed ?? 1)
+  if (runs === undefined && maxTime !== undefined)
+    return { from, to: from + MAX_SEEDS - 1, step: 1, isOpen: true }
+  return { from, to: from + (runs ?? (seed === undefined ? defaultRuns : 1)) - 1, step: 1 }
+}

@@ -1,0 +1,45 @@
+import type { FailureFacts } from '../harness/run/failure.ts'
+import { type EngineOptions, Simulation } from '../harness/run/simulation.ts'
+import { type Decision, decideVerdict } from '../harness/run/verdict.ts'
+import type { Scenario } from '../harness/scenario/scenario.ts'
+
+/** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
+const MAX_EVENTS = 1_000_000
+
+/** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
+export type Extensions = Pick<
+  EngineOptions,
+  'invariants' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'allowIdleInvariants' | 'diagnoser'
+>
+
+/** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
+export function extensionsOf(options: Extensions): Extensions {
+  const { invariants = [], bugs = [], failOnKnownBugs = false, diagnoser } = options
+  const custom = bugs.filter((bug) => typeof bug !== 'string')
+  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true, diagnoser }
+}
+
+/** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */
+export function attempt(
+  scenario: Scenario,
+  extensions: Extensions = {},
+): Decision & { readonly run: Simulation } {
+  const run = Simulation.start(scenario, { ...extensions, keepSteps: false })
+  const end = run.runToEnd({ maxEvents: MAX_EVENTS })
+  return { ...decideVerdict(run, { end }), run }
+}
+
+/**
+ * Returns the earliest invariant violation, or else the first failure of etcd or of an expectation,
+ * or else the first failure. A failure that a known upstream bug explains is chosen only if there
+ * is no other.
+ */
+export function findMainFailure(all: readonly FailureFacts[]): FailureFacts | undefined {
+  const unexplained = all.filter(({ knownBug }) => knownBug === undefined)
+  const failures = unexplained.length > 0 ? unexplained : all
+  return (
+    failures.toSorted((a, b) => a.at - b.at).find(({ kind }) => kind === 'invariant') ??
+    failures.find(({ kind }) => kind === 'system' || kind === 'expectation') ??
+    failures[0]
+  )
+}

@@ -1,0 +1,171 @@
+// Generates an ordinary scenario from a seed, as a user would write it: a `cluster` (cluster.ts) that
+// bootstraps, serves a `workload` (workload.ts), is upgraded, or is maintained by an operator
+// (operations.ts). The scenario must pass as it is. The search then adds the faults.
+
+import { throwIssue } from '../../base/errors.ts'
+import { Random } from '../../base/random.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../base/version.ts'
+import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
+import { listBootstraps } from '../../harness/scenario/resolve/cluster.ts'
+import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import { DISCOVERY_HOST } from '../../world/host-roles.ts'
+import { drawCluster } from './cluster.ts'
+import { generateOperations } from './operations.ts'
+import {
+  drawFlagsFor,
+  drawMix,
+  drawMixWith,
+  drawWorkload,
+  hasExpiry,
+  type Mix,
+} from './workload.ts'
+
+export interface Generated {
+  readonly input: ScenarioInput
+  /** The time from which faults are most useful. */
+  readonly faultsFrom: Micros
+  /** True if the scenario has the few requests and the slow elections that suit a search of branches. */
+  readonly isForBranches?: boolean
+}
+
+/** The default weight of each kind of scenario. */
+const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
+  [25, 'bootstrap'],
+  [38, 'traffic'],
+  [14, 'membership'],
+  [20, 'operations'],
+  [3, 'upgrade'],
+]
+
+/** The share of the scenarios with a workload that are searched by branches, which costs several runs. */
+const BRANCHES_PERCENT = 6
+
+/** The time that the last workload of a scenario gets for its audit. */
+const AUDIT_US = seconds(60)
+
+/** @throws {SimError} FUZZ_KIND_UNAVAILABLE. */
+export function generateScenario(options: FuzzOptions, seed: string): Generated {
+  const { etcdVersion: version } = options
+  const random = new Random(`fuzz ${seed}`)
+  const kind = drawKind(random, options)
+  const isForBranches = options.branches === true
+  if (kind === 'bootstrap') return { ...generateBootstrap(random, version), isForBranches }
+  if (kind === 'operations') return { ...generateOperations(random, version), isForBranches }
+  if (kind === 'upgrade') return { ...generateUpgrade(random, version), isForBranches }
+  const mix = kind === 'traffic' ? drawMix(random, version) : drawMixWith(random, version, kind)
+  return generateTraffic(
+    random,
+    version,
+    mix,
+    isForBranches ||
+      (options.kinds === undefined && 'kv' in mix && random.chance(BRANCHES_PERCENT)),
+  )
+}
+
+const previousVersionOf = (version: EtcdVersion): EtcdVersion | undefined =>
+  V3_VERSIONS[V3_VERSIONS.indexOf(version) - 1]
+
+function drawKind(random: Random, { etcdVersion, kinds = [], branches }: FuzzOptions): FuzzKind {
+  const available = FUZZ_KINDS.filter((kind) => {
+    if (kind === 'upgrade') return previousVersionOf(etcdVersion) !== undefined
+    if (kind.startsWith('v2')) return capabilitiesOf(etcdVersion).hasV2Api
+    return hasV3Api(etcdVersion) || kind === 'bootstrap' || kind === 'traffic'
+  })
+  const missing = kinds.find((kind) => !available.includes(kind))
+  if (missing !== undefined) {
+    throwIssue({
+      code: 'FUZZ_KIND_UNAVAILABLE',
+      message: `There are no fuzz runs of the kind "${missing}" for etcd ${etcdVersion}.`,
+      hint: `Choose another version, or one of these kinds: ${available.join(', ')}.`,
+    })
+  }
+  if (kinds.length > 0) return random.pick(available.filter((kind) => kinds.includes(kind)))
+  return branches
+    ? 'traffic'
+    : random.weighted(SHARES.filter(([, kind]) => available.includes(kind)))
+}
+
+/** Machines boot at about the same time, and there may be more of them than the cluster needs. */
+function generateBootstrap(random: Random, version: EtcdVersion): Generated {
+  const size = random.pick([1, 3, 3, 3, 4, 5])
+  const bootstrap = random.pick(listBootstraps(version).filter((method) => method !== 'static'))
+  const hasSize = hasV3Api(version) && bootstrap !== 'dns'
+  const count = size + (hasSize ? random.pick([0, 0, 1, 1, 2]) : 0)
+  const spreadUs = random.pick([ms(1), ms(500), seconds(4)])
+  // Delaying packets to the discovery service makes the requests of different machines interleave.
+  const distance = {
+    at: '0s',
+    delay: { from: '*', to: DISCOVERY_HOST, by: `${random.between(1, 4) * 100}ms` },
+    duration: '5s',
+  }
+  const input: ScenarioInput = {
+    'etcd-version': version,
+    // A surplus machine exits, and so does one of etcd 0.4 that finds no running peer yet.
+    ...((count > size || !hasV3Api(version)) && { 'allow-etcd-failure': true }),
+    ...(count > size && { discovery: { size } }),
+    cluster: { size: count, bootstrap, 'boot-at': `0s..${formatDuration(spreadUs)}` },
+    steps: [
+      ...(bootstrap !== 'dns' && random.chance(50) ? [distance] : []),
+      {
+        at: '0s',
+        workload: { for: formatDuration(spreadUs + seconds(2)), clients: 0, 'min-members': size },
+      },
+    ],
+    duration: formatDuration(AUDIT_US),
+    'end-with-workload': true,
+  }
+  return { input, faultsFrom: 0 }
+}
+
+function generateTraffic(random: Random, version: EtcdVersion, mix: Mix, isForBranches: boolean) {
+  const cluster = drawCluster(random, version, {
+    // With membership changes, two members are common, because a removal then leaves one voter.
+    size: random.pick(
+      mix.membership ? [1, 2, 2, 3, 3, 3, 4] : [1, 1, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5],
+    ),
+    spares: mix.membership ? random.between(1, 2) : 0,
+    flags: hasV3Api(version) ? drawFlagsFor(random, mix, version) : [],
+    // Auth, alarms and membership change rarely, so only frequent snapshots include such a change.
+    shortLogsPercent: mix.auth || mix.alarm || mix.membership ? 40 : 25,
+    // With a short timeout, an election always ends before etcd's fixed timers fire.
+    ...(isForBranches && random.chance(70) && { electionMs: 1000 }),
+  })
+  const { hosts, electionUs, formedAt } = cluster
+  const lengthUs = Math.max(
+    hasExpiry(mix) ? seconds(2) : 0,
+    (isForBranches ? 12 : random.between(10, 30)) * electionUs,
+  )
+  const workload = drawWorkload(random, cluster, mix, lengthUs, isForBranches ? 50 : undefined)
+  const duration = formatDuration(formedAt + lengthUs + AUDIT_US)
+  const input = {
+    ...hosts,
+    // A joiner exits if the member list changes while it starts.
+    ...(mix.membership && { 'allow-etcd-failure': true }),
+    // A short workload can end before split votes do, so only its audit has to succeed.
+    steps: [{ at: formatDuration(formedAt), workload, 'allow-failure': true }],
+    expect: [{ at: duration, event: { kind: 'workload.finished' } }],
+    duration,
+    'end-with-workload': true,
+  }
+  return { input, faultsFrom: formedAt, isForBranches, cluster, lengthUs }
+}
+
+/** A cluster of the previous version is upgraded under load. Some upgrades stay unfinished. */
+function generateUpgrade(random: Random, to: EtcdVersion): Generated {
+  const previous = previousVersionOf(to) ?? to
+  // Leave out the features that do not work across versions in real etcd: members can diverge over
+  // auth and alarms, 3.6 refuses v2 data, and an old member cannot join once the cluster version
+  // has been raised.
+  const { auth, alarm, membership, ...mix } = drawMix(random, previous, false)
+  const { input, faultsFrom, cluster, lengthUs } = generateTraffic(random, previous, mix, false)
+  const names = random.shuffle(cluster.members)
+  const upgraded = random.chance(70) ? names : names.slice(0, random.between(1, names.length))
+  const intervalUs = ms(Math.floor(lengthUs / 1000 / (upgraded.length + 1)))
+  const upgrades = upgraded.map((machine, index) => ({
+    at: formatDuration(faultsFrom + (index + 1) * intervalUs),
+    upgrade: { machine, to },
+  }))
+  return { input: { ...input, steps: [...input.steps, ...upgrades] }, faultsFrom }
+}

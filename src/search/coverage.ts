@@ -1,0 +1,55 @@
+import { capabilitiesOf, type EtcdVersion } from '../base/version.ts'
+import type { Run } from '../harness/run/run.ts'
+import type { Action } from '../world/actions/action.ts'
+import { EVENT_KINDS, eventNeedsOf } from '../world/trace/event-schema.ts'
+
+/** Fault kinds that fuzzing is expected to cover. */
+const FAULTS: readonly Action['kind'][] = [
+  'partition',
+  'partition-oneway',
+  'firewall',
+  'delay',
+  'hold',
+  'packet-loss',
+  'duplicate',
+  'reorder',
+  'host',
+  'stop',
+  'crash',
+  'kill',
+  'pause',
+  'slow-disk',
+  'clock-skew',
+  'full-disk',
+  'discovery',
+]
+const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
+const PROTOCOL = /^(raft|store|cluster|membership|member|discovery|link)\./
+
+/** All coverage points of fuzzing, in report order. */
+export const COVERAGE_POINTS: readonly string[] = [
+  ...FAULTS.map((kind) => `fault ${kind}`),
+  ...RESPONSES,
+  ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind)),
+]
+
+/** Returns the coverage points without those that need an API or a server that a version lacks. */
+export function listCoveragePoints(version: EtcdVersion): readonly string[] {
+  const { hasV2Api, hasV3Api } = capabilitiesOf(version)
+  const lacking = [hasV3Api ? 'etcd-0.4' : 'etcd-3', ...(hasV2Api ? [] : ['v2-api'])]
+  const needsOf = (name: string) => (/^response \d/.test(name) ? ['v2-api'] : eventNeedsOf(name))
+  return COVERAGE_POINTS.filter((name) => !needsOf(name).some((need) => lacking.includes(need)))
+}
+
+/** Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios. */
+export function collectCoverage({ scenario, trace }: Run): readonly string[] {
+  if (scenario.fuzz === undefined) return []
+  const reached = new Set<string>()
+  for (const { event } of trace) {
+    if (event.kind === 'action.applied') reached.add(`fault ${event.action.kind}`)
+    else if (event.kind === 'client.responded') reached.add(`response ${event.status}`)
+    else if (event.kind === 'client.failed') reached.add('no response')
+    else reached.add(event.kind)
+  }
+  return COVERAGE_POINTS.filter((name) => reached.has(name)).sort()
+}

@@ -1,0 +1,177 @@
+// A scenario as it is written. The search adds its faults to a document and shrinks that document,
+// so the result is always an ordinary scenario, and a file keeps its spelling and its comments.
+
+import { stringify } from 'yaml'
+import { createSourceText } from '../base/text/source.ts'
+import { decodeUtf8 } from '../base/text/utf8.ts'
+import { parseYaml, toPlainValue, type YamlPath } from '../base/text/yaml.ts'
+import { appendYaml, removeYaml, setYaml } from '../base/text/yaml-edit.ts'
+import { toSimError } from '../harness/scenario/build.ts'
+import { type ParseOptions, parseScenario, stripByteOrderMark } from '../harness/scenario/parse.ts'
+import { getRegistryNames } from '../harness/scenario/registry-names.ts'
+import type { Scenario, ScenarioStep } from '../harness/scenario/scenario.ts'
+import { type ScenarioInput, scenarioSchema } from '../harness/scenario/schema.ts'
+import {
+  type SerializedScenario,
+  serializeScenario,
+} from '../harness/scenario/serialize/serialize.ts'
+import { validateScenario } from '../harness/scenario/validate.ts'
+import { toMicros } from './faults/space.ts'
+export type Edit =
+  | { readonly kind: 'set'; readonly path: YamlPath; readonly value: unknown }
+  | { readonly kind: 'remove'; readonly path: YamlPath; readonly count: number }
+  | { readonly kind: 'append'; readonly path: readonly [string]; readonly items: readonly object[] }
+
+export const set = (path: YamlPath, value: unknown): Edit => ({ kind: 'set', path, value })
+export const remove = (path: YamlPath, count = 1): Edit => ({ kind: 'remove', path, count })
+export const append = (key: 'steps' | 'expect', items: readonly object[]): Edit => ({
+  kind: 'append',
+  path: [key],
+  items,
+})
+
+export interface ScenarioDocument {
+  readonly input: ScenarioInput
+  /** The names of the resolved scenario. */
+  readonly identity: Pick<Scenario, 'name' | 'file' | 'fuzz'>
+  /** The text that the user wrote, which `edits` turn into `input`. Absent for other documents. */
+  readonly source?: { readonly text: string; readonly options: ParseOptions }
+  readonly edits: readonly Edit[]
+  /** The files that a document without a source includes, with one character per byte. */
+  readonly files: ReadonlyMap<string, string>
+}
+
+const readYaml = (text: string) =>
+  toPlainValue(parseYaml(createSourceText('', text)).document) as ScenarioInput
+
+/** @throws {SimError} The codes of `parseScenario`. */
+export function documentFromText(written: string, options: ParseOptions): ScenarioDocument {
+  const text = stripByteOrderMark(written)
+  const parsed = parseScenario(text, options)
+  const input = readYaml(text)
+  if ('steps-file' in input) return documentFromScenario(parsed)
+  const { name, file, etcdVersion } = parsed
+  const document = {
+    input,
+    identity: { name, file },
+    source: { text, options },
+    edits: [],
+    files: new Map(),
+  }
+  return edit(
+    document,
+    options.etcdVersion === undefined ? [] : [set(['etcd-version'], etcdVersion)],
+  )
+}
+
+export function documentFromScenario(resolved: Scenario): ScenarioDocument {
+  const { yaml, files } = serializeScenario(resolved)
+  const { 'steps-file': stepsFile, ...input } = readYaml(yaml)
+  const included = new Map(files)
+  const lines = decodeUtf8(files.get(String(stepsFile)) ?? '').match(/.+/g) ?? []
+  included.delete(String(stepsFile))
+  const document = {
+    input,
+    identity: { name: resolved.name, file: resolved.file },
+    edits: [],
+    files: included,
+  }
+  return edit(document, [
+    append(
+      'steps',
+      lines.map((line) => JSON.parse(line)),
+    ),
+  ])
+}
+
+export const edit = (document: ScenarioDocument, edits: readonly Edit[]): ScenarioDocument => ({
+  ...document,
+  input: edits.reduce(
+    (input, one) => editValue(input, one.path, one) as ScenarioInput,
+    document.input,
+  ),
+  edits: document.source === undefined ? [] : [...document.edits, ...edits],
+})
+
+function editValue(value: unknown, [key, ...rest]: YamlPath, one: Edit): unknown {
+  if (key === undefined) {
+    if (one.kind === 'append')
+      return one.items.length === 0 ? value : [value ?? [], one.items].flat()
+    return one.kind === 'set' ? one.value : undefined
+  }
+  const child = editValue(Object(value)[key], rest, one)
+  if (Array.isArray(value))
+    return one.kind === 'remove' && rest.length === 0
+      ? value.toSpliced(Number(key), one.count)
+      : value.with(Number(key), child)
+  if (child !== undefined) return { ...Object(value), [key]: child }
+  const { [key]: _, ...others } = Object(value)
+  return typeof value === 'object' ? others : value
+}
+
+/**
+ * @param ownSteps The number of steps that precede those which a search has generated. Default: all.
+ * @throws {SimError} The `SCENARIO_*` codes.
+ */
+export function resolveDocument(
+  { input, identity, source, files }: ScenarioDocument,
+  ownSteps = Infinity,
+): Scenario {
+  const readBytes = (path: string) => files.get(path)
+  const read = (path: string) => (files.has(path) ? decodeUtf8(readBytes(path) ?? '') : undefined)
+  const options = source?.options ?? { file: identity.name, read, readBytes }
+  const result = validateScenario(input, {
+    ...options,
+    locate: () => null,
+    known: getRegistryNames(),
+  })
+  if (result.kind === 'invalid') throw toSimError(result.errors)
+  // The resolver sorts the steps by time.
+  const order = (input.steps ?? [])
+    .map(({ at }, index) => ({ at: toMicros(at), index }))
+    .sort((a, b) => a.at - b.at)
+  const steps = result.scenario.steps.map(
+    (step, position): ScenarioStep =>
+      (order[position]?.index ?? 0) < ownSteps ? step : { ...step, isGenerated: true },
+  )
+  return { ...result.scenario, ...identity, steps }
+}
+
+export function formatDocument({
+  input,
+  source,
+  edits,
+  files,
+}: ScenarioDocument): SerializedScenario {
+  const text = source && edits.reduce(editText, source.text)
+  // An edit of an unusual layout, such as one with anchors, may not have the intended result.
+  if (text !== undefined && JSON.stringify(readYaml(text)) === JSON.stringify(input))
+    return { yaml: text, files }
+  const lines = Object.keys(scenarioSchema.shape).flatMap((key) => {
+    const value = Object(input)[key]
+    if (Array.isArray(value) && typeof value[0] === 'object')
+      return [`${key}:`, ...value.map((item) => `  - ${formatValue(item)}`)]
+    return value === undefined ? [] : `${key}: ${formatValue(value)}`
+  })
+  return { yaml: `${lines.join('\n')}\n`, files }
+}
+
+const formatValue = (value: unknown): string =>
+  stringify(value, {
+    collectionStyle: 'flow',
+    lineWidth: 0,
+    blockQuote: false,
+    doubleQuotedAsJSON: true,
+    aliasDuplicateObjects: false,
+    defaultKeyType: 'PLAIN',
+    defaultStringType: JSON.stringify(value).includes('\\') ? 'QUOTE_DOUBLE' : 'PLAIN',
+  }).trimEnd()
+
+function editText(text: string, one: Edit): string {
+  if (one.kind === 'remove') return removeYaml(text, one.path, one.count)
+  if (one.kind === 'set') return setYaml(text, one.path, formatValue(one.value))
+  return one.items.reduce<string>(
+    (result, item) => appendYaml(result, one.path[0], formatValue(item)),
+    text,
+  )
+}

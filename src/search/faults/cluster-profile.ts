@@ -1,0 +1,83 @@
+// Reads from a baseline when the cluster does something at which a fault may matter.
+
+import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import { recordsOf } from '../../harness/run/run-view.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
+
+/** An event of the baseline, after which a fault can be injected. */
+export interface InjectionPoint {
+  /** Microseconds since the origin of the faults' times. */
+  readonly at: Micros
+  readonly machine: string
+  /** Matches the event. An entry that changes more than keys is matched by its command. */
+  readonly pattern: { readonly kind: string; readonly command?: string }
+}
+
+export interface ClusterProfile {
+  readonly points: readonly InjectionPoint[]
+  readonly lengthUs: Micros
+  readonly electionUs: Micros
+  /** The machines on which etcd has run. */
+  readonly machines: readonly string[]
+  /** The machines without systemd. */
+  readonly bareMachines: readonly string[]
+  readonly hasDiscovery: boolean
+  readonly takesSnapshots: boolean
+}
+
+const POINT_KINDS: ReadonlySet<string> = new Set(
+  EVENT_KINDS.filter((kind) =>
+    /^(raft|member|membership|cluster|discovery|standby|proxy|server)\.|^http\.re|\.expired$/.test(
+      kind,
+    ),
+  ),
+)
+
+const RARE_COMMAND = /member|auth|user|role|alarm|compaction|lease-revoke/
+
+/** @param period The time from which the faults' times count, and the last at which one may start. */
+export function profileCluster(
+  simulation: Simulation,
+  { origin, end }: { readonly origin: SimTime; readonly end: SimTime },
+): ClusterProfile {
+  const { machines, discovery } = simulation.scenario
+  const starts = recordsOf(simulation, 'etcd.configured').filter(
+    ({ machine }) => !isDiscoveryHost(machine),
+  )
+  const used = machines.filter(({ name }) => starts.some(({ machine }) => machine === name))
+  const names = used.map(({ name }) => name)
+  const points: InjectionPoint[] = []
+  for (const { t, machine, event } of simulation.eventsOfKind(POINT_KINDS)) {
+    if (machine === null || !names.includes(machine) || t < origin || t > end) continue
+    const command = event.kind === 'raft.appended' ? event.command : ''
+    const pattern = { kind: event.kind, ...(RARE_COMMAND.test(command) && { command }) }
+    points.push({ at: t - origin, machine, pattern })
+  }
+  return {
+    points,
+    lengthUs: end - origin,
+    electionUs: starts[0]?.event.electionUs ?? seconds(1),
+    machines: names,
+    bareMachines: used.flatMap(({ name, bare }) => (bare ? name : [])),
+    hasDiscovery: discovery !== null,
+    takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),
+  }
+}
+
+/** Returns the targets that a scenario's own requests offer to the faults that expire something. */
+export function profileScenario(simulation: Simulation): Profile {
+  const commands = new Set(recordsOf(simulation, 'raft.appended').map(({ event }) => event.command))
+  const login = { client: 'operator', path: '', nth: 1, atMs: 0 }
+  return {
+    ...UNKNOWN_CLIENTS.profile,
+    logins: commands.has('authenticate') ? [login] : [],
+    // Only the number of leases matters. Every member appends a grant, so this is an upper bound.
+    leases: recordsOf(simulation, 'raft.appended').flatMap(({ event }) =>
+      event.command === 'lease-grant' ? { ...login, ttlMs: 0 } : [],
+    ),
+    leasedPrefixes: commands.has('lease-grant') ? [''] : [],
+  }
+}

@@ -1,0 +1,251 @@
+// Selects the faults of the catalogue that the options allow, and that have a target in a subject.
+
+import {
+  BOOLEAN,
+  CHECKED_LATER,
+  integer,
+  listOf,
+  type OptionRules,
+  oneOf,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { throwIssue } from '../../base/errors.ts'
+import {
+  type Duration,
+  formatDuration,
+  parseDuration,
+  requireDuration,
+} from '../../base/text/duration.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import {
+  DEFAULT_ETCD_VERSION,
+  ETCD_VERSIONS,
+  type EtcdVersion,
+  hasV3Api,
+} from '../../base/version.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { DISCOVERY_HOST } from '../../world/host-roles.ts'
+import {
+  type Choice,
+  FAULT_KINDS,
+  FAULT_SPECS,
+  type FaultKind,
+  type FaultSpec,
+  type SubjectKind,
+} from './catalogue.ts'
+import type { ClusterProfile } from './cluster-profile.ts'
+import { type Clients, type Profile, UNKNOWN_CLIENTS } from './profile.ts'
+
+/** The faults that a search may inject. The commands `fuzz` and `exec` have the same options. */
+export interface FaultOptions {
+  /**
+   * The types of step to generate. Default: all but `wipe` and `etcdctl member remove`; `clock-skew`
+   * only in `fuzz`, and `expire lease-of` only in `exec`.
+   */
+  readonly kinds?: readonly FaultKind[]
+  /** The kinds to leave out. Default: none. */
+  readonly exclude?: readonly FaultKind[]
+  /** Hosts that run applications and no etcd (see `WorldOptions.hosts`). Default: none. */
+  readonly appHosts?: readonly string[]
+  /** The cluster's version, so that only steps that it supports are generated. Default: 3.6. */
+  readonly etcdVersion?: EtcdVersion
+  /** Maximum number of faults in a run. Default: 3; 1 with `everyStep`; `fuzz` also injects longer sequences. */
+  readonly max?: number
+  /** Earliest start time of a fault. Default: 0 s. */
+  readonly after?: Duration
+  /** Latest start time of a fault. Default: the length of the run without faults, or 30 s in `faults`. */
+  readonly within?: Duration
+  /** Maximum duration of a fault. Default: adapted to the election timeout, the test and its TTLs. */
+  readonly maxDuration?: Duration
+  /** If true, a majority of the machines is free of generated faults at all times. Default: false. */
+  readonly keepQuorum?: boolean
+}
+
+export const FAULT_OPTIONS: OptionRules<FaultOptions> = {
+  kinds: listOf(STRING),
+  exclude: listOf(STRING),
+  appHosts: listOf(STRING),
+  etcdVersion: oneOf(...ETCD_VERSIONS),
+  max: integer(1, 1000),
+  after: CHECKED_LATER,
+  within: CHECKED_LATER,
+  maxDuration: CHECKED_LATER,
+  keepQuorum: BOOLEAN,
+}
+
+export interface FaultSpace extends Clients {
+  readonly options: FaultOptions
+  /** The machines that run etcd. */
+  readonly machines: readonly string[]
+  /** The entries of the catalogue that the options allow. */
+  readonly specs: readonly FaultSpec[]
+  /** Each of `specs` with each of its targets. Never empty. */
+  readonly choices: readonly Choice[]
+  /** Undefined if there is no baseline, as in `faults`. */
+  readonly cluster: ClusterProfile | undefined
+  readonly subject: SubjectKind
+}
+
+const ROLES: readonly string[] = ['leader', 'follower']
+/** Hosts that are not machines, and so get only network faults. */
+const NON_MACHINE_HOSTS: readonly string[] = [DISCOVERY_HOST, 'operator']
+
+/** Returns the options that are times, in microseconds. Those without a limit are infinite. */
+export function readTimes({ after = '0s', within, maxDuration }: FaultOptions) {
+  return {
+    afterUs: requireDuration(after, 'after'),
+    withinUs: within === undefined ? Infinity : requireDuration(within, 'within'),
+    maxDurationUs:
+      maxDuration === undefined
+        ? Infinity
+        : Math.max(ms(1), requireDuration(maxDuration, 'maxDuration')),
+  }
+}
+
+/** @throws {SimError} UNKNOWN_OPTION, BAD_ARGUMENT, BAD_DURATION, TESTING_UNKNOWN_FAULT_KIND. */
+export function validateFaultOptions(options: FaultOptions): void {
+  validateOptions('faults', options, FAULT_OPTIONS)
+  const { kinds = [], exclude = [], after, within } = options
+  const { afterUs, withinUs } = readTimes(options)
+  if (afterUs > withinUs)
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: `Faults cannot start both after ${after} and within ${within}.`,
+      hint: 'Swap the two times.',
+    })
+  const unknown = [...kinds, ...exclude].find((kind) => !FAULT_KINDS.includes(kind))
+  if (unknown !== undefined)
+    throwIssue({
+      code: 'TESTING_UNKNOWN_FAULT_KIND',
+      message: `Cannot generate steps of the type "${unknown}".`,
+      hint: `Use one of ${FAULT_KINDS.join(', ')}.`,
+    })
+}
+
+/**
+ * @param hosts Machines, roles, `discovery` or `operator`.
+ * @throws {SimError} TESTING_NO_APPLICABLE_FAULT, and the codes of `validateFaultOptions`.
+ */
+export function createFaultSpace(
+  hosts: readonly string[],
+  options: FaultOptions,
+  clients = UNKNOWN_CLIENTS,
+  cluster?: ClusterProfile,
+  subject: SubjectKind = clients.isRealTime ? 'command' : 'test',
+): FaultSpace {
+  validateFaultOptions(options)
+  const { kinds, exclude = [], etcdVersion = DEFAULT_ETCD_VERSION } = options
+  const specs = FAULT_SPECS.filter(
+    ({ kind, needsV3, defaultFor }) =>
+      (kinds?.includes(kind) ?? defaultFor?.includes(subject) ?? true) &&
+      !exclude.includes(kind) &&
+      (hasV3Api(etcdVersion) || !needsV3),
+  )
+  const machines = hosts.filter(
+    (name) => !NON_MACHINE_HOSTS.includes(name) && !ROLES.includes(name),
+  )
+  const space = { ...clients, options, machines, specs, choices: [], cluster, subject }
+  const choices = specs.flatMap((spec) => listChoices(space, spec, hosts))
+  if (choices.length > 0) return { ...space, choices }
+  return throwIssue({
+    code: 'TESTING_NO_APPLICABLE_FAULT',
+    message: `None of the fault kinds [${[...new Set(kinds ?? specs.map(({ kind }) => kind))].join(', ')}] applies to the hosts [${hosts.join(', ')}].`,
+    hint: 'Add what the kind needs, such as more machines, a discovery service or a lease, or allow another kind.',
+  })
+}
+
+function listChoices(
+  space: FaultSpace,
+  spec: FaultSpec,
+  names: readonly string[],
+): readonly Choice[] {
+  const {
+    profile,
+    isRealTime,
+    options: { appHosts = [] },
+  } = space
+  const clientsOf = (calls: Profile['calls']) => [...new Set(calls.map(({ client }) => client))]
+  const callers = clientsOf(profile.calls)
+  const machines = names.filter((name) => !NON_MACHINE_HOSTS.includes(name))
+  const app = appHosts.length > 0 ? appHosts : machines
+  const hasDiscovery = space.cluster?.hasDiscovery ?? names.includes(DISCOVERY_HOST)
+  const hosts = {
+    network: [...new Set([...names, ...appHosts, ...(isRealTime ? callers : [])])],
+    machine: [...machines, ...appHosts],
+    etcd: machines,
+    app: space.subject === 'test' ? app : [],
+    caller: callers.length > 0 ? callers : [...app, 'operator'],
+    watcher: clientsOf(profile.watches),
+    user: clientsOf(profile.logins),
+    'leased-prefix': profile.leasedPrefixes,
+    discovery: hasDiscovery ? [DISCOVERY_HOST] : [],
+    registrant: hasDiscovery ? machines : [],
+  }[spec.on]
+  // A single machine has no other machine to be isolated from.
+  if (spec.kind === 'isolate' && hosts.length === 1 && machines.length === 1) return []
+  return hosts
+    .map((host) => ({ host, spec }))
+    .filter((choice) => createSteps(space, choice, 1, seconds(1)).length > 0)
+}
+
+/** Returns the steps of a fault without their times; see `FaultSpec.create`. */
+export function createSteps(
+  space: FaultSpace,
+  { spec, host }: Choice,
+  strength: number,
+  durationUs: Micros,
+): readonly Step[] {
+  const { profile, isRealTime, machines, cluster } = space
+  const peers = machines.filter((machine) => machine !== host)
+  const duration = formatDuration(durationUs)
+  const steps = spec.create({ host, peers, strength, duration, profile, isRealTime })
+  const needsStart = spec.stopsEtcd && cluster?.bareMachines.includes(host)
+  return needsStart ? [...steps, { after: formatDuration(durationUs + ms(1)), start: host }] : steps
+}
+
+/** When a fault starts: at a time, or `afterUs` after the events that it waits for from that time on. */
+export interface Start extends Pick<Step, 'when' | 'nth'> {
+  readonly at: Micros
+  readonly afterUs?: Micros
+  readonly withinUs?: Micros
+}
+
+/** Gives steps their times. A step's own `after` adds to the start. */
+export const startSteps = (
+  { at, when, nth = 1, afterUs = 0, withinUs }: Start,
+  steps: readonly Step[],
+): readonly Step[] =>
+  steps.map(({ after, ...step }) => {
+    const delayUs = afterUs + toMicros(after)
+    if (when === undefined) return { at: formatDuration(at + delayUs), ...step }
+    return {
+      at: formatDuration(at),
+      when,
+      ...(nth > 1 && { nth }),
+      ...(delayUs > 0 && { after: formatDuration(delayUs) }),
+      ...(withinUs !== undefined && { within: formatDuration(withinUs) }),
+      ...step,
+    }
+  })
+
+/** Parses a time of a valid step. An absent one is 0. */
+export const toMicros = (time: unknown): Micros => parseDuration(String(time)) ?? 0
+
+/** Returns the latest time at which one of the steps can end. */
+export const endOfSteps = (steps: readonly Step[]): Micros =>
+  steps.reduce(
+    (latest, { at, within, after, duration }) =>
+      Math.max(latest, toMicros(at) + toMicros(within) + toMicros(after) + toMicros(duration)),
+    0,
+  )
+
+/** Returns the cluster's profile, limited to the period in which the options let a fault start. */
+export function selectPeriod({ cluster, options }: FaultSpace) {
+  const whole = assertDefined(cluster, 'the subject has a baseline')
+  const { afterUs: from, withinUs, maxDurationUs } = readTimes(options)
+  const until = Math.max(from, Math.min(withinUs, whole.lengthUs))
+  const points = whole.points.filter(({ at }) => at >= from && at <= until)
+  return { ...whole, points, from, until, maxDurationUs }
+}

@@ -1,0 +1,200 @@
+// The passes that shrink a scenario as it is written. Each yields lists of edits. The driver discards
+// a candidate that is invalid, so a pass need not know which keys depend on each other.
+
+import { formatDuration, parseDuration } from '../../base/text/duration.ts'
+import type { YamlPath } from '../../base/text/yaml.ts'
+import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
+import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import { type Edit, edit, remove, type ScenarioDocument, set } from '../document.ts'
+import { toMicros } from '../faults/space.ts'
+import { listChunks, type ShrinkPass } from './shrink.ts'
+
+type Pass = (input: ScenarioInput, failedAt: SimTime) => Iterable<readonly Edit[]>
+
+const valueAt = (input: unknown, path: YamlPath): unknown =>
+  path.reduce((value, key) => Object(value)[key], input)
+
+const keysAt = (input: unknown, path: YamlPath): readonly string[] => {
+  const value = valueAt(input, path)
+  return typeof value === 'object' && !Array.isArray(value) ? Object.keys(value ?? {}) : []
+}
+
+const setTime = (path: YamlPath, timeUs: Micros): Edit =>
+  set(path, formatDuration(Math.round(timeUs)))
+
+const roundUp = (timeUs: Micros, unitUs: Micros): Micros => unitUs * Math.ceil(timeUs / unitUs)
+
+function* removeItems(input: ScenarioInput, path: YamlPath) {
+  const list = valueAt(input, path)
+  if (!Array.isArray(list)) return
+  if (list.length === 0) yield [remove(path)]
+  for (const [from, count] of listChunks(list.length))
+    yield [count === list.length ? remove(path) : remove([...path, from], count)]
+}
+
+function* removeKeys(path: YamlPath, keys: readonly string[]) {
+  if (keys.length > 1) yield keys.map((key) => remove([...path, key]))
+  for (const key of keys) yield [remove([...path, key])]
+}
+
+/** Ends the run and its workloads soon after the failure. */
+const shortenRun: Pass = function* ({ steps = [], duration }, failedAt) {
+  for (const margin of [0.1, 1.5, 5, 15]) {
+    const end = roundUp(failedAt + seconds(margin), seconds(1))
+    if (end >= toMicros(duration)) return
+    const edits = steps.flatMap(({ at, workload }, index) => {
+      const lengthUs = roundUp(failedAt - toMicros(at), ms(500))
+      if (toMicros(at) > failedAt) return remove(['steps', index])
+      return toMicros(workload?.for) > lengthUs
+        ? setTime(['steps', index, 'workload', 'for'], lengthUs)
+        : []
+    })
+    yield [...edits.reverse(), setTime(['duration'], end), remove(['end-with-workload'])]
+    yield [setTime(['duration'], end)]
+  }
+}
+
+const removeFromLists: Pass = function* (input) {
+  for (const key of ['expect', 'steps', 'machines']) yield* removeItems(input, [key])
+}
+
+/** The top-level keys whose defaults would change a run without making it any simpler. */
+const KEPT_KEYS = [
+  'etcd-version',
+  'seed',
+  'bugs',
+  'cluster',
+  'duration',
+  'steps',
+  'expect',
+  'allow-etcd-failure',
+]
+
+const removeSettings: Pass = function* (input) {
+  yield* removeKeys(
+    [],
+    keysAt(input, []).filter((key) => !KEPT_KEYS.includes(key)),
+  )
+  for (const key of ['cluster', 'limits', 'network'])
+    yield* removeKeys(
+      [key],
+      keysAt(input, [key]).filter((name) => name !== 'size'),
+    )
+  yield* removeItems(input, ['cluster', 'flags'])
+}
+
+/** Returns the edits that change each point in time, and multiply each length of time by `factor`. */
+function changeTimes(
+  input: ScenarioInput,
+  change: (time: SimTime) => SimTime,
+  factor = 1,
+): readonly Edit[] {
+  const map = (path: YamlPath, to: (time: SimTime) => SimTime) => {
+    const time = parseDuration(String(valueAt(input, path)))
+    return time === undefined || to(time) === time ? [] : [setTime(path, to(time))]
+  }
+  const lengths = [['duration'], ['within'], ['workload', 'for'], ['workload', 'pause']]
+  return [
+    ...(input.steps ?? []).flatMap((_, index) => [
+      ...map(['steps', index, 'at'], change),
+      ...lengths.flatMap((path) => map(['steps', index, ...path], (time) => time * factor)),
+    ]),
+    ...(input.expect ?? []).flatMap((_, index) =>
+      ['at', 'by', 'since', 'until'].flatMap((key) => map(['expect', index, key], change)),
+    ),
+    ...map(['duration'], change),
+  ]
+}
+
+/** Removes the settings that make a cluster quick, and gives the steps the time that they then need. */
+const useDefaultTiming: Pass = function* (input) {
+  const flags = [valueAt(input, ['cluster', 'flags']) ?? []].flat().map(String)
+  const electionMs = Number(/--election-timeout=(\d+)/.exec(flags.join())?.[1] ?? 1000)
+  const others = flags.filter((flag) => !/^--(election-timeout|heartbeat-interval)=/.test(flag))
+  const slowElections = electionMs < 1000 ? [set(['cluster', 'flags'], others)] : []
+  const slowBoot = input.network?.['boot-time'] === undefined ? [] : [remove(['network'])]
+  for (const edits of [[...slowBoot, ...slowElections], slowBoot]) {
+    if (edits.length === 0) continue
+    const factors = edits.length > slowBoot.length ? [1, Math.round(1000 / electionMs)] : [1]
+    for (const factor of factors)
+      yield [...edits, ...changeTimes(input, (time) => time * factor + seconds(2), factor)]
+  }
+}
+
+const reduceCluster: Pass = function* (input) {
+  const { cluster = 0 } = input
+  const size = typeof cluster === 'number' ? cluster : cluster.size
+  const bootTimes = valueAt(input, ['cluster', 'boot-at'])
+  if (keysAt(input, ['cluster']).length === 1) yield [set(['cluster'], size)]
+  for (const smaller of [1, 3, 5].filter((count) => count < size)) {
+    const path = typeof cluster === 'number' ? ['cluster'] : ['cluster', 'size']
+    yield [
+      set(path, smaller),
+      ...(Array.isArray(bootTimes)
+        ? [remove(['cluster', 'boot-at', smaller], size - smaller)]
+        : []),
+    ]
+  }
+}
+
+const OPTIONAL_KEYS = ['when', 'nth', 'after', 'within', 'as']
+
+const simplifySteps: Pass = function* (input) {
+  for (const [index, step] of (input.steps ?? []).entries()) {
+    const path = ['steps', index]
+    yield* removeKeys(
+      path,
+      keysAt(step, []).filter((key) => OPTIONAL_KEYS.includes(key)),
+    )
+    for (const key of keysAt(step, [])) yield* removeItems(input, [...path, key])
+    for (const key of ['crash', 'kill'])
+      if (keysAt(step, [key]).length > 0)
+        yield [set([...path, key], valueAt(step, [key, 'machine']))]
+    const isAudit = step.workload?.clients === 0
+    yield* removeKeys(
+      [...path, 'workload'],
+      keysAt(step, ['workload']).filter((key) => key !== 'for' && !(isAudit && key === 'clients')),
+    )
+    yield* removeKeys([...path, 'workload', 'mix'], keysAt(step, ['workload', 'mix']))
+    yield* removeItems(input, [...path, 'workload', 'joiners'])
+  }
+}
+
+/** Rounds the times that have a fraction of a second. */
+const roundTimes: Pass = function* ({ steps = [] }) {
+  for (const [index, step] of steps.entries()) {
+    for (const path of [['at'], ['duration'], ['workload', 'for']]) {
+      const time = toMicros(valueAt(step, path))
+      for (const unit of [seconds(1), ms(100), ms(1)])
+        if (time % unit !== 0)
+          yield [setTime(['steps', index, ...path], unit * Math.round(time / unit))]
+    }
+  }
+}
+
+/** Keeps `allow-failure` and `allow-etcd-failure` only where they are needed. */
+const removeWaivers: Pass = function* (input) {
+  const paths = [
+    ['allow-etcd-failure'],
+    ...(input.steps ?? []).map((_, index) => ['steps', index, 'allow-failure']),
+  ]
+  const edits = paths.flatMap((path) => (valueAt(input, path) === undefined ? [] : remove(path)))
+  for (const [from, count] of listChunks(edits.length)) yield edits.slice(from, from + count)
+}
+
+const toShrinkPass =
+  (pass: Pass): ShrinkPass<ScenarioDocument> =>
+  (document, { at }) =>
+    [...pass(document.input, at)].map((edits) => edit(document, edits))
+
+export const REDUCING_PASSES = [
+  shortenRun,
+  removeFromLists,
+  reduceCluster,
+  useDefaultTiming,
+  removeSettings,
+  simplifySteps,
+].map(toShrinkPass)
+
+/** These come last, because a step that may not fail keeps other steps from being removed. */
+export const TIDYING_PASSES = [removeWaivers, roundTimes].map(toShrinkPass)

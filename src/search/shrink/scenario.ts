@@ -1,0 +1,186 @@
+// Shrinks a failing scenario, given or generated, to a file that fails in the same way under `run`.
+
+import { type Baseline, findExcuse, listSearchFailures } from '../recovery.ts'
+import { DEFAULT_SHRINK_TIME_US, type KeyedFailure, type ShrinkLimits, type Shrinkable, type Shrunk, shrink } from './shrink.ts'
+import { type Extensions, extensionsOf, findMainFailure } from '../attempt.ts'
+import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
+import { REDUCING_PASSES, TIDYING_PASSES } from './passes.ts'
+import { type ScenarioDocument, append, edit, formatDocument, remove, resolveDocument, set } from '../document.ts'
+import { type SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
+import { SimError, throwIssue } from '../../base/errors.ts'
+import { Simulation } from '../../harness/run/simulation.ts'
+import { decideVerdict } from '../../harness/run/verdict.ts'
+import { findLastChange } from '../../harness/run/failure-events.ts'
+import { formatCount } from '../../base/text/format-count.ts'
+import { isDisruptive } from '../../world/actions/action-properties.ts'
+import { stateFailures } from '../scenario-subject.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
+
+
+
+export interface ScenarioShrinkOptions extends Pick<ShrinkLimits<unknown>, 'maxTimeUs' | 'signal'> {
+  /** The seed of a document that is not the case of a search. Default: its own. */
+  readonly seed?: string | undefined
+  readonly extensions?: Extensions | undefined
+  readonly onProgress?: ((text: string) => void) | undefined
+}
+
+export interface ShrunkScenario extends SerializedScenario, Omit<Shrunk<unknown>, 'smallest'> {
+  /** A phrase such as "2 of 14 steps". */
+  readonly size: string
+}
+
+/** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
+const MAX_EVENTS = 1_000_000
+const OTHER_SEEDS = ['1', '2', '3']
+/** The share of the time that is kept for the tidying passes. */
+const TIDYING_SHARE = 0.2
+
+type Candidate = ScenarioDocument & { readonly without?: 'bugs' | 'faults' }
+
+/**
+ * Removes everything that the main failure does not need. If the original fails in that way only
+ * with its faults or its injected bugs, so does the result.
+ *
+ * @param failing With a `baseline`, the case of a search, which may also get another seed.
+ * @throws {SimError} SHRINK_NO_FAILURE.
+ */
+export async function shrinkScenario(
+  failing: { readonly document: ScenarioDocument; readonly baseline?: Baseline | undefined },
+  options: ScenarioShrinkOptions = {},
+): Promise<ShrunkScenario> {
+  const { baseline } = failing
+  const { signal, maxTimeUs = DEFAULT_SHRINK_TIME_US } = options
+  const extensions = extensionsOf(options.extensions ?? {})
+  const original = includeOverrides(failing.document, baseline !== undefined, options)
+  const run = (candidate: Candidate) => runCandidate(candidate, extensions, baseline)
+  const first = run(original)
+  // Prefer the violation of a custom invariant, since the user is searching for it.
+  const main =
+    first.failures.find(({ name }) => extensions.invariants?.some((own) => own.name === name)) ??
+    findMainFailure(first.failures)
+  if (main === undefined)
+    return throwIssue({
+      code: 'SHRINK_NO_FAILURE',
+      message: `Nothing fails with seed ${first.simulation.seed}, so there is nothing to shrink.`,
+      hint: 'Choose a seed that fails, or add an expectation that fails.',
+    })
+  const subject: Omit<Shrinkable<Candidate>, 'passes'> = {
+    identify: ({ input }) => JSON.stringify(input),
+    async run(candidate) {
+      // A signal is handled only between two turns of the event loop.
+      if (signal !== undefined) await new Promise((resolve) => setTimeout(resolve))
+      try {
+        const { failures, toKeyed } = run(candidate)
+        const keyed = failures.map(toKeyed)
+        // Without its faults, a scenario's other steps and expectations may fail for lack of them.
+        return candidate.without === 'faults'
+          ? keyed.filter(({ key }) => key === target.key)
+          : keyed
+      } catch (thrown) {
+        // A custom bug that makes the simulator throw is a different failure.
+        if (thrown instanceof SimError || extensions.bugs?.length) return []
+        throw thrown
+      }
+    },
+    controls: (main.kind === 'invariant' ? (['bugs'] as const) : (['bugs', 'faults'] as const)).map(
+      (without) => (candidate) => ({ ...candidate, without }),
+    ),
+  }
+  const target = first.toKeyed(main)
+  const failures = [target, ...first.failures.map(first.toKeyed)] as const
+  const describe = ({ input }: ScenarioDocument) =>
+    `${input.steps?.length ?? 0} of ${formatCount(original.input.steps?.length ?? 0, 'step')}`
+  const limit = (share: number): ShrinkLimits<Candidate> => ({
+    signal,
+    maxTimeUs: share * maxTimeUs,
+    onProgress: (smallest, attempts) =>
+      options.onProgress?.(`${describe(smallest)} after ${attempts} attempts`),
+  })
+  const reseed = (candidate: Candidate) =>
+    baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
+  const reduced = await shrink(
+    original,
+    failures,
+    { ...subject, passes: REDUCING_PASSES, reseed },
+    limit(1 - TIDYING_SHARE),
+  )
+  const { smallest, attempts } = await shrink(
+    reduced.smallest,
+    failures,
+    { ...subject, passes: TIDYING_PASSES },
+    limit(TIDYING_SHARE),
+  )
+  const last = run(smallest)
+  const stated = last.found.filter((one) => signatureOf(one) === signatureOf(main))
+  return {
+    ...formatDocument(edit(smallest, [stateFailures(stated, last.simulation)])),
+    size: describe(smallest),
+    attempts: reduced.attempts + attempts,
+    isMinimal: reduced.isMinimal,
+  }
+}
+
+/** Writes the seed and the built-in bugs into a document, so that it alone reproduces the run. */
+function includeOverrides(
+  document: ScenarioDocument,
+  isCase: boolean,
+  { seed, extensions }: ScenarioShrinkOptions,
+): ScenarioDocument {
+  const { bugs: own = [], seed: ownSeed = '1', expect = [] } = document.input
+  const bugs = [
+    ...new Set([...own, ...(extensions?.bugs ?? []).filter((bug) => typeof bug === 'string')]),
+  ]
+  // The search finds these failures by itself, at whatever time they occur in a candidate.
+  const kept = expect.filter(
+    (one) => !isCase || !('linearizable' in one || 'exit-code' in Object(one.never)),
+  )
+  return edit(document, [
+    remove(['expected-failure']),
+    ...(kept.length < expect.length ? [remove(['expect']), append('expect', kept)] : []),
+    ...(isCase || seed === undefined || seed === String(ownSeed) ? [] : [set(['seed'], seed)]),
+    ...(bugs.length > own.length ? [set(['bugs'], bugs)] : []),
+  ])
+}
+
+function runCandidate(
+  candidate: Candidate,
+  extensions: Extensions,
+  baseline: Baseline | undefined,
+) {
+  const resolved = resolveDocument(candidate)
+  const noBugs = candidate.without === 'bugs' && { bugs: [] }
+  const steps = resolved.steps.filter(
+    ({ actions }) =>
+      candidate.without !== 'faults' || !actions.map(withoutTrigger).some(isDisruptive),
+  )
+  const simulation = Simulation.start(
+    { ...resolved, steps, ...noBugs },
+    { ...extensions, ...noBugs, keepSteps: false },
+  )
+  const end = simulation.runToEnd({ maxEvents: MAX_EVENTS })
+  const found = baseline === undefined ? [] : listSearchFailures(simulation, baseline)
+  const { failures } = decideVerdict(simulation, { end, appFailures: found })
+  const toKeyed = (facts: FailureFacts): KeyedFailure => {
+    const { kind, received = '', expectation, hint = '', at, knownBug } = facts
+    const signature = signatureOf(facts).replace(/step-\d+/, '')
+    const isSymptom = kind === 'invariant' || found.some((one) => one.signature === facts.signature)
+    if (baseline !== undefined || isSymptom)
+      return {
+        key: `${signature} ${knownBug ?? (baseline && findExcuse(simulation, [facts], baseline))}`,
+        at,
+        isSymptom,
+      }
+    // A key that has expired and one that was never written give the same value, so the last change
+    // of an asserted value is part of the failure. So is a failure of etcd that may have caused it.
+    const detail =
+      expectation === undefined
+        ? received.replace(/\d+/g, '')
+        : `${expectation.text} ${hint} ${findLastChange(expectation.assertions, at, simulation)}`
+    return {
+      key: `${signature} ${detail} ${failures.find((one) => one.kind === 'system')?.signature}`,
+      at,
+    }
+  }
+  return { simulation, found, failures, toKeyed }
+}

@@ -1,0 +1,191 @@
+// Places faults at the calls of clients, which run in the sandbox of `check` or as real processes.
+// client-aims.ts draws faults that fit the profile of the baseline, and this file turns them into
+// steps.
+
+import type { Random } from '../../base/random.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { matchesRequest } from '../../sim/network/deliver.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
+import type { Choice, FaultSpec } from '../faults/catalogue.ts'
+import { type ClientCall, type Profile, withoutQuery } from '../faults/profile.ts'
+import { createSteps, type FaultSpace, readTimes, startSteps } from '../faults/space.ts'
+import type { FaultList } from '../shrink/faults.ts'
+import {
+  outlastingDurationMs,
+  type PlacedFault,
+  placeFaults,
+  REAL_TIME_SCALE_MS,
+} from './client-aims.ts'
+import { drawClusterFaults } from './random.ts'
+
+/**
+ * The time allowed for a member to rejoin the cluster after a fault, and for systemd to restart
+ * etcd.
+ */
+const RECOVERY_US = seconds(5)
+const RESTART_US = seconds(10)
+
+/** The percentage of the runs whose faults are placed at the events of the cluster instead. */
+const CLUSTER_SHARE = { withoutCalls: 75, inVirtualTime: 20, inRealTime: 10 }
+
+/** Draws the faults of one run of a test or a command. Their times count from its start. */
+export function drawFaults(space: FaultSpace, random: Random): FaultList {
+  const { cluster, profile, isRealTime, options } = space
+  const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : CLUSTER_SHARE.inVirtualTime
+  const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
+  if (cluster === undefined || !random.chance(share)) return drawClientFaults(space, random)
+  if (!isRealTime) return drawClusterFaults(space, random)
+  const { maxDuration = `${REAL_TIME_SCALE_MS}ms` } = options
+  return drawClusterFaults({ ...space, options: { ...options, maxDuration } }, random)
+}
+
+function drawClientFaults(space: FaultSpace, random: Random): FaultList {
+  const { options, profile, isRealTime, choices } = space
+  const { afterUs, withinUs, maxDurationUs } = readTimes(options)
+  const placed = placeFaults({
+    random,
+    isRealTime,
+    profile: withinUs === Infinity ? profile : limitProfile(profile, withinUs / 1000),
+    choices: choices.map((choice) => ({ ...choice, weight: weigh(space, choice) })),
+    max: options.max ?? 3,
+    afterMs: Math.ceil(afterUs / 1000),
+    maxDurationMs: Math.floor(maxDurationUs / 1000),
+  })
+  // An operator replaces one member at a time.
+  const replacement = placed.find(({ spec }) => spec.kind === 'replace-member')
+  const allowed = placed.filter((one) => one.spec !== replacement?.spec || one === replacement)
+  const kept = options.keepQuorum ? limitToMinority(space, allowed) : allowed
+  return kept.map((fault) => toSteps(space, fault))
+}
+
+/**
+ * Returns a host's share of a kind's weight, in thousandths. Half goes to the application hosts and
+ * half to the others, if the kind applies to both groups.
+ */
+function weigh(
+  { choices, options: { appHosts = [] } }: FaultSpace,
+  { host, spec }: Choice,
+): number {
+  const all = choices.filter((other) => other.spec === spec)
+  const group = all.filter((other) => appHosts.includes(other.host) === appHosts.includes(host))
+  return Math.ceil((1000 * spec.weight) / (group.length === all.length ? 1 : 2) / group.length)
+}
+
+/** Returns a profile with another length, and without the calls that come later. */
+function limitProfile(profile: Profile, lengthMs: number): Profile {
+  const limit = <C extends { readonly atMs: number }>(calls: readonly C[]) =>
+    calls.filter(({ atMs }) => atMs <= lengthMs)
+  const { calls, writes, localReads, pinnedReads, leases, holderCalls, watches, logins } = profile
+  return {
+    ...profile,
+    lengthMs,
+    calls: limit(calls),
+    writes: limit(writes),
+    localReads: limit(localReads),
+    pinnedReads: limit(pinnedReads),
+    leases: limit(leases),
+    holderCalls: limit(holderCalls),
+    watches: limit(watches),
+    logins: limit(logins),
+  }
+}
+
+/** Returns the faults that `everyStep` injects at the last of the calls. */
+export function listFaultsAtCall(space: FaultSpace, calls: readonly ClientCall[]): FaultList {
+  const call = calls.at(-1)
+  const { maxDurationUs } = readTimes(space.options)
+  const durationUs = maxDurationUs < Infinity ? maxDurationUs : ms(outlastingDurationMs(space))
+  return space.specs.flatMap((spec): FaultList => {
+    if (call === undefined || spec.atCall === undefined) return []
+    if (spec.kind === 'drop-response')
+      return [[{ at: '0s', 'drop-response': selectResponse(call, calls) }]]
+    const steps = createSteps(space, { spec, host: targetAtCall(spec) }, 0.5, durationUs)
+    return [startSteps({ at: 0, when: { kind: spec.atCall }, nth: calls.length }, steps)]
+  })
+}
+
+/** Returns the value of a `drop-response` step that selects the last of the calls. */
+function selectResponse({ caller: from, path: target }: ClientCall, calls: readonly ClientCall[]) {
+  const path = withoutQuery(target)
+  const matching = calls.filter((call) => call.caller === from && matchesRequest(call, { path }))
+  return { from, path, nth: matching.length }
+}
+
+/** Returns which side of the triggering call is the target of a fault. */
+const targetAtCall = ({ on }: FaultSpec): string => (on === 'etcd' ? EVENT_PEER : EVENT_MACHINE)
+
+/**
+ * The values of `FaultSpec.on` for which a triggered fault targets the client or the server of the
+ * triggering call, instead of a named host.
+ */
+const FOLLOWS_CALL: readonly FaultSpec['on'][] = ['network', 'machine', 'etcd', 'app']
+
+function toSteps(space: FaultSpace, fault: PlacedFault): readonly Step[] {
+  const { isRealTime, cluster, options, profile } = space
+  const { spec, call, strength, durationMs } = fault
+  const create = (host: string) => createSteps(space, { spec, host }, strength, ms(durationMs))
+  if (fault.trigger === undefined) return startSteps({ at: ms(fault.atMs) }, create(fault.host))
+  const at = call === undefined ? ms(fault.atMs) : readTimes(options).afterUs
+  const uncounted = profile.calls.filter(
+    ({ client, path, atMs }) => client === call?.client && path === call.path && ms(atMs) < at,
+  )
+  const nth = (fault.nth ?? 1) - uncounted.length
+  // `drop-response` selects the nth call by itself. With `when`, the fault would start only after
+  // that call, too late to drop its response.
+  if (spec.kind === 'drop-response') {
+    const which = { ...(call?.path && { path: call.path }), ...(nth > 1 && { nth }) }
+    return startSteps({ at }, [{ 'drop-response': { from: call?.client ?? fault.host, ...which } }])
+  }
+  // The server of a call may be an application, whose host must not become a member. The step that
+  // restarts etcd on a bare machine has to name that machine.
+  const needsName =
+    spec.kind === 'replace-member' || (spec.stopsEtcd && cluster?.bareMachines.includes(fault.host))
+  const followsCall = FOLLOWS_CALL.includes(spec.on) && !needsName && !isRealTime
+  const steps = create(followsCall ? targetAtCall(spec) : fault.host)
+  return startSteps({ at, when: toPattern(fault, isRealTime), nth }, steps)
+}
+
+function toPattern({ trigger, call }: PlacedFault, isRealTime: boolean) {
+  const from = call && { machine: call.client }
+  if (isRealTime) {
+    const url = call && { url: { contains: call.path } }
+    return { kind: 'client.requested', ...from, ...url } as const
+  }
+  if (trigger === 'stream') return { kind: 'app.responded', type: 'stream' } as const
+  // The path in the event includes the query.
+  const path = call && call.path !== '' && { path: { contains: call.path } }
+  return {
+    kind: trigger === 'request' ? 'app.requested' : 'app.responded',
+    ...from,
+    ...path,
+  } as const
+}
+
+/** Drops each fault that would leave no majority of the members free of faults. */
+function limitToMinority(
+  space: FaultSpace,
+  faults: readonly PlacedFault[],
+): readonly PlacedFault[] {
+  const minority = Math.floor((Math.max(3, space.machines.length) - 1) / 2)
+  const affectsQuorum = ({ spec, host }: PlacedFault) =>
+    !spec.keepsQuorum && !space.options.appHosts?.includes(host)
+  const kept: PlacedFault[] = []
+  for (const fault of faults) {
+    const concurrent = kept.filter(
+      (other) => ms(fault.atMs) <= recoveredAt(other) && ms(other.atMs) <= recoveredAt(fault),
+    )
+    const hosts = new Set([fault, ...concurrent].filter(affectsQuorum).map(({ host }) => host))
+    if (!affectsQuorum(fault) || hosts.size <= minority) kept.push(fault)
+  }
+  // The time of a triggered fault is unknown, so it could overlap any other.
+  return kept.map((fault) => (fault.spec.keepsQuorum ? fault : { ...fault, trigger: undefined }))
+}
+
+function recoveredAt({ atMs, durationMs, spec }: PlacedFault): Micros {
+  if (spec.isPermanent || spec.kind === 'replace-member') return Infinity
+  const durationUs = spec.isInstant ? 0 : ms(durationMs)
+  const delayUs = spec.stopsEtcd ? RESTART_US : maxStallAfter(durationUs)
+  return ms(atMs) + durationUs + delayUs + RECOVERY_US
+}

@@ -1,0 +1,141 @@
+// Places random faults at the events of the cluster. clients.ts does the same for the calls of
+// applications.
+
+import type { Random } from '../../base/random.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
+import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
+import type { FaultSpec } from '../faults/catalogue.ts'
+import type { InjectionPoint } from '../faults/cluster-profile.ts'
+import {
+  createSteps,
+  endOfSteps,
+  type FaultSpace,
+  type Start,
+  selectPeriod,
+  startSteps,
+} from '../faults/space.ts'
+import type { FaultList } from '../shrink/faults.ts'
+
+type Period = ReturnType<typeof selectPeriod>
+
+/** Events that a baseline rarely has, but that an earlier fault can cause. */
+const REACTIONS = [
+  'raft.became-candidate',
+  'raft.voted',
+  'raft.became-leader',
+  'raft.truncated',
+  'raft.snapshot-sent',
+]
+
+/** The time for systemd to restart etcd, and for the member to rejoin its cluster. */
+const REJOIN_US = seconds(15)
+
+/** Long enough for etcd 0.4 to give up joining, and for discovery to back off several times. */
+const LONG_FAULT_US = seconds(24)
+
+/**
+ * Draws the faults of one run. Each run uses only a few kinds.
+ *
+ * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
+ * use all of them.
+ */
+export function drawClusterFaults(space: FaultSpace, random: Random): FaultList {
+  const { max = 3, keepQuorum = false } = space.options
+  const period = selectPeriod(space)
+  const specs = [...new Set(space.choices.map(({ spec }) => spec))]
+  const basic = specs.filter(({ atStep, on }) => atStep !== undefined || on === 'registrant')
+  const mix = [
+    ...random.shuffle(basic).slice(0, 2),
+    ...random.shuffle(specs).slice(0, random.between(1, 2)),
+  ]
+  const groups = groupPoints(period.points)
+  const minority = keepQuorum ? Math.floor((space.machines.length - 1) / 2) : Infinity
+  const faults: { spec: FaultSpec; at: Micros; recoveredAt: Micros; steps: readonly Step[] }[] = []
+  for (let count = random.between(1, max); count > 0; count -= 1) {
+    const spec = random.pick(mix)
+    const start = drawStart(random, period, groups, faults.at(-1)?.at)
+    const isLong = period.hasDiscovery && random.chance(50)
+    const [minUs, maxUs] = isLong
+      ? [seconds(2), LONG_FAULT_US]
+      : [period.electionUs / (spec.stopsEtcd ? 8 : 2), 12 * period.electionUs]
+    const durationUs = Math.min(random.duration(minUs, maxUs), period.maxDurationUs)
+    const host = drawHost(random, space, spec, start)
+    const steps = startSteps(
+      start,
+      createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs),
+    )
+    // An operator replaces or removes only one member at a time.
+    const changesMembers = spec.isPermanent || spec.kind === 'replace-member'
+    if (changesMembers && faults.some((other) => other.spec === spec)) continue
+    const recoveredAt = changesMembers
+      ? Infinity
+      : endOfSteps(steps) + maxStallAfter(durationUs) + REJOIN_US
+    const concurrent = faults.filter(
+      (other) =>
+        !other.spec.keepsQuorum && other.at <= recoveredAt && start.at <= other.recoveredAt,
+    )
+    if (spec.keepsQuorum || concurrent.length < minority)
+      faults.push({ spec, at: start.at, recoveredAt, steps })
+  }
+  return faults.sort((a, b) => a.at - b.at).map(({ steps }) => steps)
+}
+
+/** Groups points by their kind of event, so that a rare kind can get as many faults as a frequent one. */
+export function groupPoints(
+  points: readonly InjectionPoint[],
+): readonly (readonly InjectionPoint[])[] {
+  const groups = new Map<string, InjectionPoint[]>()
+  for (const point of points) {
+    const key = `${point.pattern.kind} ${point.pattern.command}`
+    const group = groups.get(key) ?? []
+    group.push(point)
+    groups.set(key, group)
+  }
+  return [...groups.values()]
+}
+
+/**
+ * Most faults wait for an event instead of a time. They then still hit it after an earlier fault,
+ * another seed or shrinking has shifted it.
+ */
+function drawStart(
+  random: Random,
+  period: Period,
+  groups: readonly (readonly InjectionPoint[])[],
+  previousAt: Micros | undefined,
+): Start {
+  const { from, until, electionUs, hasDiscovery, machines } = period
+  if (groups.length === 0 || random.chance(30))
+    return { at: from + ms(random.between(0, Math.floor((until - from) / 1000))) }
+  const wait = (at: Micros, pattern: InjectionPoint['pattern']): Start => {
+    const withinUs = Math.max(1, Math.min(4 * electionUs, until - at))
+    const delayUs = random.chance(65) ? 0 : random.duration(ms(1), 2 * electionUs)
+    // The discovery service's own etcd emits the same events, and any client those of HTTP.
+    const needsFilter = hasDiscovery || pattern.kind.startsWith('http.')
+    const when = { ...pattern, ...(needsFilter && { machine: [...machines] }) }
+    return { at, when, withinUs, afterUs: Math.max(0, Math.min(delayUs, until - at - withinUs)) }
+  }
+  if (previousAt !== undefined && random.chance(20))
+    return wait(previousAt, { kind: random.pick(REACTIONS) })
+  const group = random.pick(groups)
+  const point = random.pick(group)
+  const at = Math.max(from, point.at - (point.at % ms(100)))
+  const nth = group.filter((other) => other.at >= at && other.at < point.at).length + 1
+  return { ...wait(at, point.pattern), nth }
+}
+
+function drawHost(
+  random: Random,
+  { choices, cluster }: FaultSpace,
+  spec: FaultSpec,
+  { when }: Start,
+): string {
+  const { host } = random.pick(choices.filter((choice) => choice.spec === spec))
+  // The step that restarts etcd on a bare machine has to name that machine.
+  const needsName = spec.isPermanent || (spec.stopsEtcd && cluster?.bareMachines.length !== 0)
+  if (needsName || !['network', 'machine', 'etcd', 'registrant'].includes(spec.on)) return host
+  if (when !== undefined && random.chance(80)) return EVENT_MACHINE
+  return random.pick([host, host, host, 'leader', 'leader', 'follower'])
+}

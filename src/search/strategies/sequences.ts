@@ -1,0 +1,233 @@
+// Sequences of faults and requests that put a cluster of etcd 3.x into a state which independent
+// faults rarely reach. They wait for events, because the critical windows last only one round trip.
+
+import { assertDefined } from '../../base/assert.ts'
+import type { Random } from '../../base/random.ts'
+import { ms } from '../../base/time.ts'
+import { DEFAULT_ETCD_VERSION, hasV3Api } from '../../base/version.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
+import { FAULT_SPECS, type FaultKind, type FaultSpec } from '../faults/catalogue.ts'
+import { createSteps, type FaultSpace, selectPeriod, startSteps } from '../faults/space.ts'
+
+interface Context {
+  readonly random: Random
+  readonly machines: readonly string[]
+  /** Returns an alias that no other sequence uses. */
+  readonly alias: (name: string) => string
+  /** Returns a fault of the catalogue. Its length is in election timeouts. */
+  readonly fault: (kind: (typeof KINDS)[number], host: string, length: number) => readonly Step[]
+  /** Starts steps after a number of election timeouts. */
+  readonly after: (length: number, steps: readonly Step[]) => readonly Step[]
+  /** Starts steps at an event, if that occurs within a number of election timeouts. */
+  readonly on: (
+    when: Step['when'],
+    within: number,
+    steps: readonly Step[],
+    nth?: number,
+  ) => readonly Step[]
+}
+
+type Sequence = (context: Context) => readonly Step[]
+
+const KINDS = ['crash', 'isolate', 'pause', 'slow-disk'] as const
+
+const ELECTED = { kind: 'raft.became-leader' }
+const APPENDED = { kind: 'raft.appended' }
+const APPLIED = { kind: 'raft.applied' }
+const SNAPSHOT_SENT = { kind: 'raft.snapshot-sent' }
+
+/** A key that the clients of a workload use too. */
+export const PROBED_KEY = 'k/a'
+
+const select = (role: 'leader' | 'follower' | 'followers', as: string): Step => ({
+  select: { role, as },
+})
+
+const etcdctl = (run: string, to: string): Step => ({ etcdctl: { run, to } })
+
+const sendPuts = (to: string, count: number): readonly Step[] =>
+  Array.from({ length: count }, (_, index) => ({
+    put: { key: PROBED_KEY, value: `v${index}`, to },
+  }))
+
+/**
+ * Deposes several leaders in a row, each just after its election or its first commit, and at that
+ * moment brings back the previous one. This leaves uncommitted entries of different terms in the logs.
+ *
+ * Source: Raft paper, figures 7 and 8.
+ */
+const deposeLeaders: Sequence = ({ random, alias, fault, on }) => {
+  const kind = random.pick(['crash', 'crash', 'isolate'] as const)
+  const as = alias('deposed')
+  const depose = fault(kind, EVENT_MACHINE, 4).map((step) => ({ ...step, as }))
+  const rounds = Array.from({ length: random.between(2, 4) }, (_, round) => {
+    const elections = Array.from({ length: round + 1 }, () => ELECTED)
+    const when = random.chance(round % 2 === 0 ? 10 : 85) ? [...elections, APPLIED] : elections
+    return on(when, 5 + 3 * round, [{ heal: as }, ...depose])
+  })
+  return [...on(random.pick([APPENDED, APPENDED, APPLIED]), 2, depose), ...rounds.flat()]
+}
+
+/**
+ * Stops the leader, and then the followers as soon as they have elected a new one. The old leader
+ * restarts first. Having missed the election, it asks for their votes in the same term.
+ *
+ * Source: Raft paper, figure 2: term and vote are persistent state.
+ */
+const restartVoters: Sequence = ({ alias, fault, after, on }) => {
+  const [old, voters] = [alias('old'), alias('voters')]
+  return [
+    ...after(0, [select('leader', old), select('followers', voters), ...fault('crash', old, 6)]),
+    ...on(ELECTED, 5, [{ boot: old }, ...fault('crash', voters, 0.5)]),
+  ]
+}
+
+/** Cuts the power of all members right after a commit, and brings them back in any order. */
+const crashAllMembers: Sequence = ({ random, machines, fault, after, on }) => {
+  const slow = machines.flatMap((name) => (random.chance(40) ? fault('slow-disk', name, 2) : []))
+  const crashes = machines.flatMap((name) => fault('crash', name, random.pick([0.1, 4])))
+  const when = random.pick([APPLIED, { kind: 'client.responded' }])
+  return [...after(0, slow), ...on(when, 2, crashes, random.between(1, 8))]
+}
+
+/** Pauses the leader until it has been replaced, and reads from it while it is still cut off. */
+const freezeLeader: Sequence = ({ random, alias, fault, after }) => {
+  const [old, length] = [alias('old'), random.between(2, 4)]
+  return [
+    ...after(0, [
+      select('leader', old),
+      ...fault('isolate', old, length + 2),
+      ...fault('pause', old, length),
+    ]),
+    ...after(length, [{ get: { key: PROBED_KEY, to: old, from: 'operator' } }]),
+  ]
+}
+
+/** Cuts the leader off and sends it many writes, so that it rejoins with entries that never commit. */
+const strandWrites: Sequence = ({ random, alias, fault, after }) => {
+  const old = alias('old')
+  return after(0, [
+    select('leader', old),
+    ...fault('isolate', old, random.between(3, 6)),
+    ...sendPuts(old, random.scaled(4, 24)),
+  ])
+}
+
+/**
+ * Disconnects a follower until it needs a snapshot, and sometimes disturbs the transfer. Meanwhile
+ * it has watchers that are synced, wait for a future revision or are catching up.
+ */
+const leaveFollowerBehind: Sequence = ({ random, alias, fault, after, on }) => {
+  const [lagging, length] = [alias('lagging'), random.between(3, 8)]
+  const watch = (revision: number) =>
+    random.chance(60) ? [etcdctl(`watch k --prefix --rev=${revision}`, lagging)] : []
+  const disturbance = fault(
+    random.pick(['crash', 'isolate']),
+    random.pick([lagging, lagging, EVENT_MACHINE]),
+    1,
+  )
+  const when = random.pick([SNAPSHOT_SENT, { kind: 'raft.snapshot-restored' }])
+  return [
+    ...after(0, [
+      select('follower', lagging),
+      ...fault(random.pick(['isolate', 'isolate', 'crash']), lagging, length),
+      ...watch(0),
+      ...watch(random.scaled(10, 160)),
+    ]),
+    ...after(2, sendPuts('leader', 6)),
+    ...on(SNAPSHOT_SENT, length + 5, watch(random.scaled(1, 64))),
+    ...(random.chance(50) ? on(when, length + 5, disturbance) : []),
+  ]
+}
+
+/** Cuts off a follower whose client waits for a lock, so that it learns of the release from a snapshot. */
+const leaveWaiterBehind: Sequence = ({ random, alias, fault, after }) => {
+  const lagging = alias('lagging')
+  return [
+    ...after(0, [select('follower', lagging), etcdctl(`put ${lagging}/holder 1`, 'leader')]),
+    ...after(0.5, [etcdctl(`lock ${lagging}`, lagging)]),
+    ...after(2, [
+      ...fault('isolate', lagging, random.between(3, 6)),
+      etcdctl(`del ${lagging}/holder`, 'leader'),
+    ]),
+    ...after(3, sendPuts('leader', 6)),
+  ]
+}
+
+/** Reads from a member right after the events at which it may not know that its state is stale. */
+const probeStaleReads: Sequence = ({ random, on }) =>
+  [
+    ELECTED,
+    ELECTED,
+    random.pick([{ kind: 'raft.snapshot-restored' }, { kind: 'raft.leader-changed' }]),
+  ].flatMap((when, index) =>
+    on(when, 8, [{ get: { key: PROBED_KEY, to: EVENT_MACHINE } }], 1 + (index % 2)),
+  )
+
+const SEQUENCES = [
+  deposeLeaders,
+  deposeLeaders,
+  restartVoters,
+  crashAllMembers,
+  freezeLeader,
+  strandWrites,
+]
+const SNAPSHOT_SEQUENCES = [
+  leaveFollowerBehind,
+  leaveFollowerBehind,
+  leaveFollowerBehind,
+  leaveFollowerBehind,
+  leaveWaiterBehind,
+]
+
+/** Draws a few sequences. Returns none if the options limit the faults, which sequences cannot obey. */
+export function drawSequences(space: FaultSpace, random: Random): readonly Step[] {
+  const { etcdVersion = DEFAULT_ETCD_VERSION, after: _, ...limits } = space.options
+  const { from, until, electionUs, machines, bareMachines, hasDiscovery, takesSnapshots } =
+    selectPeriod(space)
+  if (
+    Object.values(limits).some(Boolean) ||
+    !hasV3Api(etcdVersion) ||
+    bareMachines.length > 0 ||
+    hasDiscovery
+  )
+    return []
+  const available =
+    machines.length === 1
+      ? [crashAllMembers]
+      : [...SEQUENCES, ...(takesSnapshots ? SNAPSHOT_SEQUENCES : [])]
+  const toUs = (length: number) => Math.round(length * electionUs)
+  const steps: Step[] = []
+  let next = from + ms(random.between(0, Math.floor((until - from) / 3000)))
+  for (let count = 1; count <= 3 && next < until; count += 1) {
+    const at = next
+    const context: Context = {
+      random,
+      machines,
+      alias: (name) => (count === 1 ? name : `${name}-${count}`),
+      fault: (kind, host, length) =>
+        createSteps(
+          space,
+          { spec: findSpec(kind), host },
+          random.between(1, 100) / 100,
+          toUs(length),
+        ),
+      after: (length, list) => startSteps({ at: at + toUs(length) }, list),
+      on: (when, within, list, nth) => startSteps({ at, when, nth, withinUs: toUs(within) }, list),
+    }
+    steps.push(
+      ...random.pick(available)(context),
+      ...(random.chance(50) ? probeStaleReads(context) : []),
+    )
+    next += toUs(random.between(6, 12))
+  }
+  return steps
+}
+
+/** Returns the entry of the catalogue that applies a kind of fault to a member. */
+export const findSpec = (kind: FaultKind): FaultSpec =>
+  assertDefined(
+    FAULT_SPECS.find((spec) => spec.kind === kind && spec.on !== 'app'),
+    'the catalogue has every kind',
+  )

@@ -1,0 +1,183 @@
+// Adds up the runs of `fuzz`, `exec` and `check`, and decides whether they have tested anything.
+
+import { AssertionError } from '../base/assert.ts'
+import { errorMessage, type Issue, SimError } from '../base/errors.ts'
+import { formatCount } from '../base/text/format-count.ts'
+import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/run/evidence/faults.ts'
+import type { Run } from '../harness/run/run.ts'
+import type { RunTotals } from '../harness/run/totals.ts'
+import type { Evidence } from '../harness/run/verdict.ts'
+import { wrapHooks } from '../world/bug-hooks.ts'
+import type { Extensions } from './attempt.ts'
+import { COVERAGE_POINTS } from './coverage.ts'
+
+/** The parts of a run, or of its report, that a search adds up. */
+interface SearchedRun {
+  readonly totals: RunTotals | null
+  readonly evidence: Evidence | null
+  /** The faults that the search added to a scenario. Default: the generated faults in `evidence`. */
+  readonly generatedFaults?: FaultCounts | undefined
+  /** The invariants that had nothing to check. Default: those in `totals`. */
+  readonly idleInvariants?: readonly string[]
+  /** The custom bugs that changed no decision in the run. */
+  readonly idleBugs?: readonly string[]
+  /** Why a failure of the run does not count: the name of a known upstream bug, or `own-step`. */
+  readonly excuse?: string | undefined
+  /** The result of `collectCoverage`. */
+  readonly coverage?: readonly string[]
+}
+
+/** A coverage point is rare if less than this fraction of the runs reach it. */
+const RARE_SHARE = 0.2
+
+const listCustomBugs = (bugs: Extensions['bugs'] = []): readonly string[] =>
+  bugs.flatMap((bug) => (typeof bug === 'string' ? [] : bug.name))
+
+/**
+ * Wraps the custom bugs to observe their hooks. `listIdleBugs` returns those whose hooks have so
+ * far always decided as correct etcd would. A bug that overrides a constant is never idle, because
+ * reads of a constant cannot be observed.
+ */
+export function watchBugs(given: Extensions['bugs'] = []) {
+  const idle = new Set(listCustomBugs(given))
+  const bugs = given.map((bug) => {
+    if (typeof bug === 'string') return bug
+    return wrapHooks(
+      bug,
+      (faulty, correct) =>
+        (...args) => {
+          const decision = faulty(...args)
+          if (idle.has(bug.name) && decision !== correct(...args)) idle.delete(bug.name)
+          return decision
+        },
+      () => idle.delete(bug.name),
+    )
+  })
+  return { bugs, listIdleBugs: (): readonly string[] => [...idle] }
+}
+
+/** Describes an error that a custom invariant or bug has caused, with its stack. */
+export function describeExtensionError(subject: string, thrown: unknown): Issue {
+  const text = thrown instanceof AssertionError ? thrown.summary : errorMessage(thrown)
+  const reason = text.replace(/\.$/, '')
+  const frames = String(Object(thrown).stack).match(/^ +at .*/gm)
+  return {
+    severity: 'error',
+    code: 'EXTENSION_FAILED',
+    message: `An error in ${subject} stopped the run: ${reason}.`,
+    hint: 'See the stack for the cause.',
+    ...(frames && { excerpt: frames.join('\n') }),
+  }
+}
+
+/**
+ * Rethrows the error of one run of a search, with its seed and how to reproduce it. Custom bugs can
+ * break the simulator's own assertions, which then do not indicate a defect in etcdsim.
+ */
+export function rethrowWithSeed(
+  thrown: unknown,
+  { seed, reproCommand }: Pick<Run, 'seed' | 'reproCommand'>,
+  { bugs, invariants = [] }: Extensions,
+): never {
+  const note = `Reproduce seed ${seed} with \`${reproCommand}\`.`
+  const suspects = [
+    ...listCustomBugs(bugs),
+    ...(thrown instanceof AssertionError ? [] : invariants.map(({ name }) => name)),
+  ]
+  const [issue] =
+    thrown instanceof SimError
+      ? thrown.issues
+      : [describeExtensionError(`the simulation with "${suspects.join('", "')}"`, thrown)]
+  if (issue?.code !== 'EXTENSION_FAILED') throw thrown
+  if (suspects.length === 0) throw new Error(`${note}\n${Object(thrown).stack}`)
+  throw Object.assign(new SimError([{ ...issue, hint: `${issue.hint} ${note}` }]), {
+    cause: thrown,
+  })
+}
+
+/** Adds up the runs of a search, and decides whether it has tested anything. */
+export class SearchTally {
+  runs = 0
+  faults = NO_FAULTS
+  /** For each excuse, the number of runs that had it. */
+  readonly excused: Record<string, number> = {}
+  /** For each coverage point, the number of runs that reached it. */
+  readonly coverage: Record<string, number>
+  private idleInvariants: readonly string[]
+  private idleBugs: readonly string[]
+
+  /**
+   * @param extensions The custom invariants and bugs, each of which some run must exercise.
+   * @param points The coverage points to count. Default: those of the fuzzer.
+   */
+  constructor({ invariants = [], bugs }: Extensions = {}, points = COVERAGE_POINTS) {
+    this.idleInvariants = invariants.map(({ name }) => name)
+    this.idleBugs = listCustomBugs(bugs)
+    this.coverage = Object.fromEntries(points.map((name) => [name, 0]))
+  }
+
+  add(run: SearchedRun): void {
+    const {
+      evidence,
+      excuse,
+      generatedFaults,
+      coverage = [],
+      idleInvariants = run.totals?.idleInvariants,
+    } = run
+    this.runs += 1
+    if (excuse !== undefined) this.excused[excuse] = (this.excused[excuse] ?? 0) + 1
+    this.idleBugs = this.idleBugs.filter((name) => run.idleBugs?.includes(name) ?? true)
+    this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
+    for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
+    this.idleInvariants = this.idleInvariants.filter(
+      (name) => idleInvariants?.includes(name) ?? true,
+    )
+  }
+
+  /** Returns a phrase such as "12 of 14 faults took effect". */
+  formatFaults(): string {
+    return `${this.faults.effective} of ${formatCount(this.faults.applied, 'fault')} took effect`
+  }
+
+  /** Returns a sentence for each of the user's invariants and bugs that no run has used. */
+  describeIdleExtensions(): readonly string[] {
+    const bugs = this.idleBugs.map(
+      (name) =>
+        `The bug "${name}" changed no decision in any run. Check that this etcd version uses its hook, or choose runs that reach it.`,
+    )
+    const invariants = this.idleInvariants.map(
+      (name) =>
+        `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events.`,
+    )
+    return [...invariants, ...bugs]
+  }
+
+  /** Returns the reasons why the search fails although no run has failed, as full sentences. */
+  listProblems(): readonly string[] {
+    const { applied, effective } = this.faults
+    // A single run may have no fault, as when it repeats one seed of a larger search.
+    const isIdle = effective === 0 && (applied > 0 || this.runs > 1)
+    return [...(isIdle ? [IDLE_FAULTS] : []), ...this.describeIdleExtensions()]
+  }
+
+  /**
+   * Returns lines that say how many runs reached each rare coverage point. Empty without fuzz runs.
+   */
+  formatCoverage(): readonly string[] {
+    const counts = Object.entries(this.coverage)
+    const reached = counts.filter(([, runs]) => runs > 0)
+    if (reached.length === 0) return []
+    const rare = reached.filter(([, runs]) => runs < RARE_SHARE * this.runs)
+    const never = counts.flatMap(([name, runs]) => (runs === 0 ? name : []))
+    return [
+      `coverage: the fuzz runs reached ${reached.length} of ${counts.length} coverage points`,
+      ...(rare.length === 0
+        ? []
+        : [`  rare, with the number of runs: ${rare.map((entry) => entry.join(' ')).join(', ')}`]),
+      ...(never.length === 0 ? [] : [`  never: ${never.join(', ')}`]),
+    ]
+  }
+}
+
+const IDLE_FAULTS =
+  'The search failed, because none of its faults had an effect. Allow more runs, or other faults.'

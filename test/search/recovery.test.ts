@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest'
+import { runScenario, Simulation, seconds } from '../../src/index.ts'
+import { formatDocument } from '../../src/search/document.ts'
+import { checkAfterFaults, observeBaseline } from '../../src/search/recovery.ts'
+import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
+import { createSubject, findCase, hasFailed, parseText, runText } from './subjects.ts'
+
+const HEALTHY = `etcd-version: "3.4"
+cluster: 3
+expect: [{ at: 8s, healthy: true }]
+duration: 8s
+`
+
+test('a member that never recovers fails the search, and the shrunk file fails in the same way', async () => {
+  const stuck = {
+    signature: 'step workload unfinished',
+    message: expect.stringMatching(/m\d is a \w+ in term \d+ and follows no leader/),
+  }
+  const failing = findCase(
+    `${HEALTHY}bugs: [stale-term-ignored]\n`,
+    { faults: { kinds: ['isolate'], max: 1 } },
+    hasFailed,
+  )
+  const shrunk = parseText((await shrinkScenario(failing, { maxTimeUs: seconds(3) })).yaml)
+
+  expect(failing).toMatchObject({ failsWithoutFaults: false, excuse: undefined })
+  expect(failing.run.failures).toMatchObject([stuck])
+  expect(runScenario(shrunk).failures).toMatchObject([stuck])
+  expect(runScenario({ ...shrunk, bugs: [] }).verdict).toEqual({ kind: 'passed' })
+})
+
+test('a run ends as soon as the cluster has recovered', () => {
+  const { run } = createSubject(HEALTHY, { faults: { kinds: ['pause'] } }).run()
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
+  expect([...run.trace.of(new Set(['workload.finished']))]).toHaveLength(1)
+  expect(run.end.at).toBeLessThan(run.scenario.endsAt)
+})
+
+test('a known bug excuses a case and its saved file, unless known bugs must fail', () => {
+  const name = 'registered-but-never-started'
+  const text = 'etcd-version: "3.5"\ncluster: { size: 3, bootstrap: discovery }\nduration: 8s\n'
+  const faults = { kinds: ['crash'] } as const
+  const { run, document } = findCase(text, { faults }, ({ excuse }) => excuse === name)
+  const strict = createSubject(text, { faults, extensions: { failOnKnownBugs: true } }, run.seed)
+
+  expect(run.verdict.kind).toBe('expected-failure')
+  expect(runText(formatDocument(document).yaml).verdict.kind).toBe('expected-failure')
+  expect(strict.run().run.verdict).toMatchObject({ kind: 'failed', knownBugs: [name] })
+})
+
+function finish(steps: string): Simulation {
+  const simulation = Simulation.start(parseText(`${HEALTHY}steps: [${steps}]`))
+  simulation.runToEnd()
+  return simulation
+}
+
+test('an exit that no fault explains fails although the cluster recovers, unless the baseline has it', () => {
+  const exit = '{ at: 6s, start: { machine: m1, flags: [--heartbeat-interval=900] } }'
+  const simulation = finish(`{ at: 5s, pause: m2, duration: 100ms }, ${exit}`)
+
+  expect(checkAfterFaults(simulation, observeBaseline(finish(''))).failures).toMatchObject([
+    { message: expect.stringMatching(/exited on m1 with an error that no fault explains/) },
+  ])
+  expect(checkAfterFaults(simulation, observeBaseline(finish(exit))).failures).toEqual([])
+})
+
+test('a full disk explains an exit for lack of space', () => {
+  const simulation = finish('{ at: 0s, full-disk: m1, duration: 5s }')
+
+  expect(observeBaseline(simulation).exits.join()).toContain('no space left on device')
+  expect(checkAfterFaults(simulation, observeBaseline(finish('')))).toEqual({
+    failures: [],
+    excuse: undefined,
+  })
+})

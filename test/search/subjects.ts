@@ -1,0 +1,43 @@
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../src/index.ts'
+import { documentFromText } from '../../src/search/document.ts'
+import {
+  type CaseOptions,
+  type CaseResult,
+  ScenarioSubject,
+} from '../../src/search/scenario-subject.ts'
+import { type ScenarioShrinkOptions, shrinkScenario } from '../../src/search/shrink/scenario.ts'
+
+const toDocument = (text: string) =>
+  documentFromText(text, { file: 'c.yaml', read: () => undefined })
+
+export const listSeeds = (count: number) =>
+  Array.from({ length: count }, (_, index) => `${index + 1}`)
+
+export const parseText = (text: string, files?: ReadonlyMap<string, string>) =>
+  parseScenario(text, { file: 'c.yaml', read: (path) => files?.get(path) })
+
+export const runText = (text: string) => runScenario(parseText(text))
+
+export const shrinkText = (text: string, options?: ScenarioShrinkOptions) =>
+  shrinkScenario({ document: toDocument(text) }, options)
+
+export const createSubject = (text: string, options: CaseOptions = {}, seed = '1') =>
+  new ScenarioSubject(toDocument(text), seed, options)
+
+const MAX_SEEDS = 100
+
+/** Searches until a case satisfies `isSought`, so that no test depends on what one seed generates. */
+export function findCase(
+  text: string,
+  options: CaseOptions,
+  isSought: (result: CaseResult) => boolean,
+): CaseResult {
+  for (const seed of listSeeds(MAX_SEEDS)) {
+    const result = createSubject(text, options, seed).run()
+    if (isSought(result)) return result
+  }
+  throw new Error(`None of ${MAX_SEEDS} seeds gave the case.`)
+}
+
+export const hasFailed = ({ run }: CaseResult): boolean => run.verdict.kind === 'failed'
