@@ -83,8 +83,8 @@ export function shrinkDetectedBug(
 const RUNS_BY_BUG: Readonly<Record<string, Partial<FuzzOptions>>> = {
   'assume-dead-means-new': { etcdVersion: '0.4' },
   'stale-permission-cache': { kinds: ['auth'] },
-  'restore-lowers-revision': { kinds: ['history'] },
-  'restore-drops-tombstone': { etcdVersion: '3.6', kinds: ['history'] },
+  'restore-lowers-revision': { kinds: ['operations'] },
+  'restore-drops-tombstone': { etcdVersion: '3.6', kinds: ['operations'] },
 }
 
 const fuzzOptionsFor = (bug: SoughtBug): FuzzOptions => ({

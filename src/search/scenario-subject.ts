@@ -4,7 +4,7 @@
 import { throwIssue, unlessInvalid } from '../base/errors.ts'
 import { Random } from '../base/random.ts'
 import { formatDuration } from '../base/text/duration.ts'
-import { ms, seconds } from '../base/time.ts'
+import { minutes, ms, type SimTime, seconds } from '../base/time.ts'
 import { formatCheckName, type RunWarning } from '../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../harness/run/run.ts'
 import { Simulation } from '../harness/run/simulation.ts'
@@ -13,7 +13,9 @@ import { parseScenario } from '../harness/scenario/parse.ts'
 import type { Step } from '../harness/scenario/schema.ts'
 import { serializeExpectation } from '../harness/scenario/serialize/assertions.ts'
 import { mapExpectationTimes } from '../harness/scenario/timing.ts'
+
 import type { StopReason } from '../sim/kernel/run-loop.ts'
+import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
 import {
   append,
@@ -206,13 +208,18 @@ export class ScenarioSubject {
     ]
   }
 
-  private runWith(faults: readonly Step[]) {
-    const {
-      baseline,
-      simulation: { scenario, now },
-    } = this
-    const own = this.document.input.steps ?? []
-    const healedAt = ms(100) * Math.ceil((Math.max(now, endOfSteps(faults)) + 1) / ms(100))
+  /** @param cutAt If given, the scenario ends at this time, without its later steps. */
+  private runWith(
+    allFaults: readonly Step[],
+    cutAt = Infinity,
+  ): CaseResult & { simulation: Simulation } {
+    const { baseline } = this
+    const { scenario, now } = this.simulation
+    const isInTime = ({ at }: Step) => toMicros(at) <= cutAt
+    const { steps = [] } = this.document.input
+    const [own, faults] = [steps.filter(isInTime), allFaults.filter(isInTime)]
+    const lastAt = Math.max(Math.min(now, cutAt), endOfSteps(faults))
+    const healedAt = ms(100) * Math.ceil((lastAt + 1) / ms(100))
     const outageUs = healedAt - Math.min(healedAt, ...faults.map(({ at }) => toMicros(at)))
     const endsAt = healedAt + (baseline.audit === null ? 0 : recoveryTimeAfter(outageUs))
     const added = [...faults, ...startSteps({ at: healedAt }, listRestarts(scenario, baseline))]
@@ -221,6 +228,7 @@ export class ScenarioSubject {
       ...['expect', 'narration', 'takeaway', 'expected-failure', 'strict'].map((key) =>
         remove([key]),
       ),
+      ...steps.flatMap((step, index) => (isInTime(step) ? [] : remove(['steps', index]))).reverse(),
       ...own.map((_, index) => set(['steps', index, 'allow-failure'], true)),
       append(
         'steps',
@@ -238,6 +246,9 @@ export class ScenarioSubject {
       ...this.options.extensions,
       strict: false,
     })
+    const lastBootAt = Math.max(...scenario.machines.map(latestBootOf))
+    if (cutAt === Infinity && staysStuck(simulation, healedAt))
+      return this.runWith(faults, Math.max(simulation.now, lastBootAt))
     simulation.runToEnd()
     return { ...this.evaluate(document, simulation), faults, failsWithoutFaults: false, simulation }
   }
@@ -260,6 +271,23 @@ export class ScenarioSubject {
     Object.assign(run, { scenario, warnings, verdict: toVerdict(scenario, failures, simulation) })
     return { run, excuse, document, baseline }
   }
+}
+
+/**
+ * Runs most of a long scenario, unless a member keeps failing to start or to find a leader. That cannot
+ * be fast-forwarded, so a week of it would take many minutes. Returns true if it stopped for that reason.
+ */
+function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
+  const until = endsAt - minutes(10)
+  for (let failed = 0; simulation.now < until; ) {
+    const { kind } = simulation.runUntil(until, { maxEvents: 50_000 })
+    const isStuck = simulation
+      .healthProblems()
+      ?.some((one) => one.kind === 'no-leader' || one.kind === 'not-running')
+    failed = kind === 'max-events' && isStuck ? failed + 1 : 0
+    if (failed === 4) return true
+  }
+  return false
 }
 
 const stopOf = ({ now, eventCount }: Simulation): StopReason => ({

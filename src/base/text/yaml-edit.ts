@@ -5,7 +5,7 @@ import { createSourceText } from './source.ts'
 import { findYamlEntry, parseYaml, type YamlNode, type YamlPath } from './yaml.ts'
 
 /** Returns the node at a path, or undefined if there is none. */
-export function findYamlNode(text: string, path: YamlPath): YamlNode | undefined {
+function findYamlNode(text: string, path: YamlPath): YamlNode | undefined {
   let node: YamlNode | undefined = parseYaml(createSourceText('', text)).document
   for (const step of path) {
     if (typeof step === 'string') node = node && findYamlEntry(node, step)?.value

@@ -18,7 +18,7 @@ export interface StaticMember extends InitialMember {
   readonly listenClientUrl?: string
 }
 
-export const initialClusterFlag = (members: readonly InitialMember[]): string =>
+const initialClusterFlag = (members: readonly InitialMember[]): string =>
   `--initial-cluster=${members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')}`
 
 /**

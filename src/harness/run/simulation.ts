@@ -794,6 +794,10 @@ export class Simulation {
       return this.runUntil(endsAt, { maxEvents })
     const deadlines = expect.map(({ timing }) => deadlineOf(timing)).filter((at) => at < endsAt)
     const earliestEnd = Math.max(steps.at(-1)?.at ?? 0, ...deadlines)
+    // Polling starts only when the run may end, because it keeps idle time from being skipped.
+    const pollFrom = earliestEnd - (earliestEnd % END_CHECK_INTERVAL_US) - END_CHECK_INTERVAL_US
+    const first = this.runUntil(Math.max(this.now, pollFrom), { maxEvents })
+    if (first.kind !== 'time-reached') return first
     for (let events = 0; ; ) {
       const stop = this.runUntil(Math.min(endsAt, this.now + END_CHECK_INTERVAL_US), {
         maxEvents: maxEvents - events,
@@ -803,7 +807,7 @@ export class Simulation {
       const isFinished = finished.length >= workloads.length && this.now >= earliestEnd
       if (isFinished) this.decideExpectations()
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
-        return { ...stop, events }
+        return { ...stop, events: first.events + events }
     }
   }
 

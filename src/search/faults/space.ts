@@ -63,7 +63,7 @@ export interface FaultOptions {
   readonly keepQuorum?: boolean
 }
 
-export const FAULT_OPTIONS: OptionRules<FaultOptions> = {
+const FAULT_OPTIONS: OptionRules<FaultOptions> = {
   kinds: listOf(STRING),
   exclude: listOf(STRING),
   appHosts: listOf(STRING),

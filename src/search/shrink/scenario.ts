@@ -1,22 +1,35 @@
 // Shrinks a failing scenario, given or generated, to a file that fails in the same way under `run`.
 
-import { type Baseline, findExcuse, listSearchFailures } from '../recovery.ts'
-import { DEFAULT_SHRINK_TIME_US, type KeyedFailure, type ShrinkLimits, type Shrinkable, type Shrunk, shrink } from './shrink.ts'
-import { type Extensions, extensionsOf, findMainFailure } from '../attempt.ts'
-import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
-import { REDUCING_PASSES, TIDYING_PASSES } from './passes.ts'
-import { type ScenarioDocument, append, edit, formatDocument, remove, resolveDocument, set } from '../document.ts'
-import { type SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
+import { formatCount } from '../../base/text/format-count.ts'
+import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
+import { findLastChange } from '../../harness/run/failure-events.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { decideVerdict } from '../../harness/run/verdict.ts'
-import { findLastChange } from '../../harness/run/failure-events.ts'
-import { formatCount } from '../../base/text/format-count.ts'
+import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { isDisruptive } from '../../world/actions/action-properties.ts'
-import { stateFailures } from '../scenario-subject.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
-
-
+import { type Extensions, extensionsOf, findMainFailure } from '../attempt.ts'
+import {
+  append,
+  edit,
+  formatDocument,
+  remove,
+  resolveDocument,
+  type ScenarioDocument,
+  set,
+} from '../document.ts'
+import { type Baseline, findExcuse, listSearchFailures } from '../recovery.ts'
+import { stateFailures } from '../scenario-subject.ts'
+import { REDUCING_PASSES, TIDYING_PASSES } from './passes.ts'
+import {
+  DEFAULT_SHRINK_TIME_US,
+  type KeyedFailure,
+  type Shrinkable,
+  type ShrinkLimits,
+  type Shrunk,
+  shrink,
+} from './shrink.ts'
 
 export interface ScenarioShrinkOptions extends Pick<ShrinkLimits<unknown>, 'maxTimeUs' | 'signal'> {
   /** The seed of a document that is not the case of a search. Default: its own. */

@@ -226,7 +226,7 @@ export function drawSequences(space: FaultSpace, random: Random): readonly Step[
 }
 
 /** Returns the entry of the catalogue that applies a kind of fault to a member. */
-export const findSpec = (kind: FaultKind): FaultSpec =>
+const findSpec = (kind: FaultKind): FaultSpec =>
   assertDefined(
     FAULT_SPECS.find((spec) => spec.kind === kind && spec.on !== 'app'),
     'the catalogue has every kind',

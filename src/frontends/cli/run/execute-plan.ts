@@ -1,6 +1,6 @@
+import { type SearchLimits, search } from '../../../search/search.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { TaskLostError, type TaskPool } from '../worker-pool.ts'
-import { type SearchLimits, search } from '../../../search/search.ts'
 import type { PlannedRun, RunPlan, RunTask } from './plan.ts'
 import type { ProgressLogger } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'

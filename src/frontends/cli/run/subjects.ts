@@ -3,6 +3,7 @@
 
 import { statSync } from 'node:fs'
 import { unlessInvalid } from '../../../base/errors.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../../search/attempt.ts'
 import {
@@ -11,18 +12,26 @@ import {
   type ScenarioDocument,
 } from '../../../search/document.ts'
 import { createGeneratedSubject } from '../../../search/generated.ts'
-import { type CaseResult, ScenarioSubject } from '../../../search/scenario-subject.ts'
+import {
+  type CaseOptions,
+  type CaseResult,
+  ScenarioSubject,
+} from '../../../search/scenario-subject.ts'
 import { IncludedFiles, readDocument } from '../../files/load-scenario.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { PlannedRun } from './plan.ts'
-import type { RunSettings } from './run-task.ts'
+
+interface SubjectSettings {
+  readonly etcdVersion: EtcdVersion | undefined
+  readonly search: CaseOptions | undefined
+}
 
 export class Subjects {
-  private readonly settings: RunSettings
+  private readonly settings: SubjectSettings
   private readonly documents = new Map<Scenario, ScenarioDocument>()
   private latest: { scenario: Scenario; seed: string; subject: ScenarioSubject } | undefined
 
-  constructor(settings: RunSettings) {
+  constructor(settings: SubjectSettings) {
     this.settings = settings
   }
 

@@ -100,7 +100,12 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
 export const listErrorExits = (simulation: Simulation) =>
   [...simulation.eventsOfKind(new Set(['process.exited']))]
     .flatMap((record) => (isDiscoveryHost(record.machine) ? [] : toExit(simulation, record)))
-    .map((exit) => ({ machine: exit.machine, at: exit.at, code: exit.code, reason: findReason(exit) }))
+    .map((exit) => ({
+      machine: exit.machine,
+      at: exit.at,
+      code: exit.code,
+      reason: findReason(exit),
+    }))
 
 const isPanic = (exit: EtcdExit): boolean =>
   exit.code === PANIC_CODE && !FLAG_ERROR.test(findReason(exit))

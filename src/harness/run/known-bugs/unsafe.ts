@@ -161,7 +161,9 @@ function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
     return response !== undefined && forks.some(({ snapshot }) => snapshot.seq < response.seq)
   }
   const forbidsPanic = expectation?.assertions.every(
-    (one) => (one.kind === 'exit' && one.code === 2) || (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
+    (one) =>
+      (one.kind === 'exit' && one.code === 2) ||
+      (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
   )
   if (forbidsPanic !== true && signature !== 'system exit 2') return false
   const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
