@@ -9,6 +9,13 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
+  stop-with-open-stream:
+    direction: safer
+    releases: ["3.5", "3.6", "3.7"]
+    when: SIGTERM while a client has a stream open, such as a watch
+    etcd: Refuses new clients, and waits 7 s for the stream before it stops
+    simulator: Waits only for other requests, and then closes the stream
+    evidence: measured
   peer-inactivity-phase:
     direction: safer
     when: A membership change arrives 3.3 to 5 s after a member has fallen silent

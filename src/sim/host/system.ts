@@ -78,7 +78,7 @@ export interface System {
   closePort(port: number): void
   /**
    * Stops listening on a port, and resets its idle connections. Returns true while a request on that
-   * port waits for its response, or a stream is open.
+   * port waits for its response. Streams stay open, but do not count.
    */
   drainPort(port: number): boolean
   /** Returns the IP address of a host name or address, or undefined if it does not resolve. */

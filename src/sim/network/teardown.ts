@@ -42,7 +42,7 @@ export function closeAcceptedConnections(
 
 /**
  * Resets the idle connections that a process has accepted on a port. Returns true if one of the
- * others has a request or a stream that has not ended.
+ * others has a complete request whose response has not begun.
  */
 export function drainAcceptedConnections(
   network: Network,
@@ -54,9 +54,10 @@ export function drainAcceptedConnections(
   for (const connection of accepted) {
     if (connection.serving === 0) closeAsServer(network, env, connection)
   }
-  return accepted.some(
-    ({ serving }) => (network.exchanges.get(serving)?.serving ?? 'done') !== 'done',
-  )
+  return accepted.some(({ serving }) => {
+    const exchange = network.exchanges.get(serving)
+    return exchange?.serving === 'seen' && exchange.request.isOpen !== true
+  })
 }
 
 const acceptedConnections = ({ connections }: Network, process: number, port: number) =>

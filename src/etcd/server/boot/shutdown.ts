@@ -115,7 +115,11 @@ export function onSignal(server: Server, signal: 'SIGTERM' | 'SIGINT', system: S
 const clientPorts = ({ config }: Server): readonly number[] =>
   [...config.clientListen, ...config.httpListen, ...config.metricsListen].map(({ port }) => port)
 
-/** Refuses new clients, and returns true while requests are pending or streams are open. */
+/**
+ * Refuses new clients, and returns true while requests are pending.
+ *
+ * Departure: etcd also waits for streams, such as watches.
+ */
 const drainClients = (server: Server, system: System): boolean =>
   clientPorts(server)
     .map((port) => system.drainPort(port))

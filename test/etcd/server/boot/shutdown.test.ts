@@ -75,16 +75,6 @@ test.each([
   expect(times).toEqual([end, end])
 })
 
-test.each([
-  ['3.4', 13],
-  ['3.5', 20],
-  ['3.7', 20],
-])('on %s, a member with an open watch exits at %d s', (version, end) => {
-  const watch = { at: '12s', etcdctl: { run: 'watch a', to: 'head', from: 'operator' } }
-
-  expect(stopLeader(version, [watch])[0]).toBe(end)
-})
-
 test('a leader refuses clients while it transfers its leadership to a silent peer', () => {
   const [exit, refusal] = stopLeader('3.6', [
     { at: '12.9s', pause: 'followers' },
