@@ -9,8 +9,8 @@ const MAX_EVENTS = 1_000_000
 /** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
   EngineOptions,
-  'invariants' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'allowIdleInvariants' | 'diagnoser'
->
+  'invariants' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'diagnoser'
+> & { readonly allowIdleInvariants?: boolean }
 
 /** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
 export function extensionsOf(options: Extensions): Extensions {

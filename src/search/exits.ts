@@ -23,8 +23,8 @@ const ALLOWED_EXITS: readonly AllowedExit[] = [
   { reason: /no space left on device/, after: ({ kind }) => kind === 'full-disk' },
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   { reason: /has already been bootstrapped|tocommit\(\d+\) is out of range/, after: losesData },
-  // Discovery gives up on its service, or finds the registration of an interrupted attempt.
-  { reason: /discovery|previously registered/i, after: isDisruptive },
+  // A member or a proxy gives up on discovery, or finds the registration of an interrupted attempt.
+  { reason: /discovery|previously registered|^context deadline exceeded/i, after: isDisruptive },
   // A joining member cannot reach its peers, or their member list has changed in the meantime.
   {
     reason:

@@ -57,10 +57,12 @@ export function observeBaseline(simulation: Simulation): Baseline {
   const mix = Object.assign({}, ...simulation.workloads.map(({ config }) => config.mix))
   const changes = listLastingChanges(simulation)
   // The audit skips machines that are off, and follows the member list. A fault can change that list.
-  const isWhole = problems.every(
-    ({ kind, machine }) =>
-      kind === 'learner' || (simulation.machine(machine)?.power ?? 'off') === 'off',
-  )
+  const isWhole =
+    clusterStatus(members).leader?.view.members.length === serving.length ||
+    problems.every(
+      ({ kind, machine }) =>
+        kind === 'learner' || (simulation.machine(machine)?.power ?? 'off') === 'off',
+    )
   const hasFixedSize = changes.length === 0 && !mix.membership && serving.length > 1
   const workload = {
     for: '0s',
@@ -214,8 +216,13 @@ export function findExcuse(
   return excuses.includes(undefined) ? undefined : excuses[0]
 }
 
+/** Replacing a member also counts, because it changes the member list on which those steps rely. */
 const hasDiverged = (simulation: Simulation, { changes }: Baseline): boolean =>
-  listLastingChanges(simulation).join() !== changes.join()
+  listLastingChanges(simulation).join() !== changes.join() ||
+  (changes.length > 0 &&
+    recordsOf(simulation, 'action.applied').some(
+      ({ event }) => event.action.kind === 'replace-member',
+    ))
 
 /**
  * Returns true if the machines that stay off are needed for a quorum, or if the steps with a lasting

@@ -72,6 +72,8 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    */
   readonly silencesHost?: true
   readonly needsV3?: true
+  /** True if a waiting client notices the fault only through a keep-alive probe. */
+  readonly needsKeepAlive?: true
   /** The subjects that get the fault unless the user chooses the kinds. Default: all. */
   readonly defaultFor?: readonly SubjectKind[]
   /** True if etcd exits. On a bare machine, a step then has to start it again. */
@@ -280,6 +282,7 @@ const CATALOGUE = defineFaults([
   },
   {
     kind: 'half-open',
+    needsKeepAlive: true,
     on: 'network',
     weight: 1,
     isInstant: true,
@@ -290,6 +293,7 @@ const CATALOGUE = defineFaults([
   },
   {
     kind: 'idle-drop',
+    needsKeepAlive: true,
     on: 'network',
     weight: 1,
     keepsQuorum: true,

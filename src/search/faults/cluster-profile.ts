@@ -4,6 +4,7 @@ import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import { recordsOf } from '../../harness/run/run-view.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
@@ -24,6 +25,8 @@ export interface ClusterProfile {
   readonly machines: readonly string[]
   /** The machines without systemd. */
   readonly bareMachines: readonly string[]
+  /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
+  readonly stoppedMachines: readonly string[]
   readonly hasDiscovery: boolean
   readonly takesSnapshots: boolean
 }
@@ -62,6 +65,11 @@ export function profileCluster(
     electionUs: starts[0]?.event.electionUs ?? seconds(1),
     machines: names,
     bareMachines: used.flatMap(({ name, bare }) => (bare ? name : [])),
+    stoppedMachines: names.filter(
+      (name) =>
+        recordsOf(simulation, 'machine.crashed', name).length > 0 ||
+        recordsOf(simulation, 'process.exited', name).some(({ event }) => isEtcd(event.program)),
+    ),
     hasDiscovery: discovery !== null,
     takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),
   }

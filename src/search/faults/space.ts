@@ -201,7 +201,10 @@ export function createSteps(
   const peers = machines.filter((machine) => machine !== host)
   const duration = formatDuration(durationUs)
   const steps = spec.create({ host, peers, strength, duration, profile, isRealTime })
-  const needsStart = spec.stopsEtcd && cluster?.bareMachines.includes(host)
+  const needsStart =
+    spec.stopsEtcd &&
+    cluster?.bareMachines.includes(host) &&
+    !cluster.stoppedMachines.includes(host)
   return needsStart ? [...steps, { after: formatDuration(durationUs + ms(1)), start: host }] : steps
 }
 

@@ -66,6 +66,8 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
       start,
       createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs),
     )
+    // Such a fault would block discovery for ever; see the departure `discovery-keep-alive`.
+    if (spec.needsKeepAlive && period.hasDiscovery && space.options.kinds === undefined) continue
     // An operator replaces or removes only one member at a time.
     const changesMembers = spec.isPermanent || spec.kind === 'replace-member'
     if (changesMembers && faults.some((other) => other.spec === spec)) continue
