@@ -2,7 +2,7 @@
 
 import type { KnownBugName } from '../../src/analysis/invariants/known-bugs.ts'
 import type { Micros } from '../../src/base/time.ts'
-import type { FailureFacts } from '../../src/harness/run/failure.ts'
+import { describeViolation, type FailureFacts } from '../../src/harness/run/failure.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
 import { attempt, findMainFailure } from '../../src/search/attempt.ts'
 import { formatFuzzName } from '../../src/search/clusters/names.ts'
@@ -97,11 +97,11 @@ function fuzzForKnownBug(
   fuzz: FuzzOptions,
   seed: string,
 ): FailureFacts | undefined {
-  const extensions = { failOnKnownBugs: true }
-  const { run } = createGeneratedSubject(fuzz, seed, { extensions }).run()
-  if (!run.failures.some(({ knownBug }) => knownBug === name)) return undefined
-  const { failures } = attempt(run.scenario, extensions)
-  return findMainFailure(failures.filter(({ knownBug }) => knownBug === name))
+  const { scenario, verdict } = createGeneratedSubject(fuzz, seed).run().run
+  if (!verdict.knownBugs?.includes(name)) return undefined
+  const { failures, run } = attempt(scenario)
+  const exempted = run.checks.exemptions.map((violation) => describeViolation(violation))
+  return findMainFailure([...failures, ...exempted].filter(({ knownBug }) => knownBug === name))
 }
 
 function fuzzWithBug(bug: InjectedBug, fuzz: FuzzOptions, seed: string): FailureFacts | undefined {

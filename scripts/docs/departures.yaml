@@ -9,6 +9,13 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
+  stop-with-pending-call:
+    direction: safer
+    releases: ["3.4", "3.5"]
+    when: A member without a quorum stops while a gRPC call waits, as in the runbook for quorum loss
+    etcd: The client can reach its own timeout
+    simulator: Can close the connection first, so that the call fails earlier
+    evidence: measured
   stop-with-open-stream:
     direction: safer
     releases: ["3.5", "3.6", "3.7"]

@@ -24,7 +24,7 @@ test('names only scenarios and invariants that exist', () => {
 })
 
 /**
- * A seed that finds each bug, since a search from seed 1 takes minutes. After a change of the
+ * A seed that finds each bug, which keeps this test short. After a change of the
  * generator, the test searches on from there. `npm run bench` measures the search on other seeds.
  */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {

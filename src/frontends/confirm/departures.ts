@@ -30,6 +30,11 @@ const listsSpaceAlarms = ({ simulated, real }: Row): boolean =>
   `${simulated}\n${real}`.split('\n').every((line) => line.includes('alarm:NOSPACE'))
 
 export const DEPARTURES: Readonly<Record<string, Departure>> = {
+  'stop-with-pending-call': {
+    releases: ['3.4', '3.5'],
+    isShownBy: ({ simulated, real }) =>
+      simulated.includes('code = Unavailable') && real.includes('timed out'),
+  },
   'lost-publish': {
     isShownBy: ({ label, simulated, real, realLog = '' }) => {
       // One request timeout of 7 s, and perhaps an election.
