@@ -10,7 +10,7 @@ import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** An event of the baseline, after which a fault can be injected. */
 export interface InjectionPoint {
-  /** Microseconds since the origin of the faults' times. */
+  /** Microseconds since power-on in a scenario, or since the start of the body in a test. */
   readonly at: Micros
   readonly machine: string
   /** Matches the event. An entry that changes more than keys is matched by its command. */
