@@ -17,7 +17,7 @@ export function createGeneratedSubject(
 ): ScenarioSubject {
   const { faults = {}, strategy = 'random' } = options
   validateFaultOptions(faults)
-  const { input, faultsFrom, isForBranches } = generateScenario(
+  const { input, faultsFrom, underFaults, isForBranches } = generateScenario(
     { ...fuzz, branches: fuzz.branches || strategy === 'branches' },
     seed,
   )
@@ -26,6 +26,7 @@ export function createGeneratedSubject(
     // Warnings are for the author of a scenario.
     extensions: { ...options.extensions, strict: false },
     faults: { ...faults, after: faults.after ?? after },
+    underFaults: strategy === 'random' && !isForBranches ? underFaults : undefined,
     strategy: isForBranches && strategy === 'random' ? 'branches' : strategy,
   })
 }

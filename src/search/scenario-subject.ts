@@ -54,6 +54,8 @@ export interface CaseOptions {
   /** Where the faults are placed. Default: random. */
   readonly strategy?: 'random' | 'every-step' | 'branches' | undefined
   readonly extensions?: Extensions | undefined
+  /** Changes to the scenario for its runs with faults, such as a heavier workload. */
+  readonly underFaults?: readonly Edit[] | undefined
 }
 
 export interface CaseResult {
@@ -225,6 +227,7 @@ export class ScenarioSubject {
     const added = [...faults, ...startSteps({ at: healedAt }, listRestarts(scenario, baseline))]
     // The scenario's expectations describe it without faults, and a fault can make any step fail.
     const document = edit(this.document, [
+      ...(this.options.underFaults ?? []),
       ...['expect', 'narration', 'takeaway', 'expected-failure', 'strict'].map((key) =>
         remove([key]),
       ),

@@ -11,6 +11,7 @@ import {
 } from '../../base/version.ts'
 import { FUZZ_KINDS } from '../../harness/scenario/fuzz-options.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
+import { FAULT_KINDS } from '../../search/faults/catalogue.ts'
 import { DEFAULT_RUNS } from '../../search/search.ts'
 import {
   bugOption,
@@ -136,10 +137,7 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
 /** Adds the options of `SearchCommandOptions` that `run` lacks. */
 function addSearchOptions(command: Command, defaultRuns: string): Command {
   return command
-    .option(
-      '--kind <KIND...>',
-      'kinds of fault, named like their steps, such as crash or discovery',
-    )
+    .option('--kind <KIND...>', `kinds of fault, named like their steps: ${FAULT_KINDS.join(', ')}`)
     .option('--exclude <KIND...>', 'kinds of fault to leave out')
     .option('--max-faults <N>', 'maximum number of faults in a run', parsePositiveInteger)
     .option('--after <TIME>', 'earliest start of a fault', parseTime)

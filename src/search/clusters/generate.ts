@@ -11,6 +11,8 @@ import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scena
 import { listBootstraps } from '../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
+import { type Edit, set } from '../document.ts'
+import { toMicros } from '../faults/space.ts'
 import { drawCluster } from './cluster.ts'
 import { generateOperations } from './operations.ts'
 import {
@@ -26,6 +28,8 @@ export interface Generated {
   readonly input: ScenarioInput
   /** The time from which faults are most useful. */
   readonly faultsFrom: Micros
+  /** See `CaseOptions.underFaults`. */
+  readonly underFaults?: readonly Edit[]
   /** True if the scenario has the few requests and the slow elections that suit a search of branches. */
   readonly isForBranches?: boolean
 }
@@ -41,6 +45,9 @@ const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
 
 /** The share of the scenarios with a workload that are searched by branches, which costs several runs. */
 const BRANCHES_PERCENT = 6
+
+/** A baseline of traffic rarely finds what the run with faults does not, so it sends fewer requests. */
+const BASELINE_PAUSE_FACTOR = 5
 
 /** The time that the last workload of a scenario gets for its audit. */
 const AUDIT_US = seconds(60)
@@ -138,18 +145,24 @@ function generateTraffic(random: Random, version: EtcdVersion, mix: Mix, isForBr
     (isForBranches ? 12 : random.between(10, 30)) * electionUs,
   )
   const workload = drawWorkload(random, cluster, mix, lengthUs, isForBranches ? 50 : undefined)
+  const pause = formatDuration(
+    toMicros(workload.pause) * (isForBranches ? 1 : BASELINE_PAUSE_FACTOR),
+  )
+  const underFaults = [set(['steps', 0, 'workload', 'pause'], workload.pause)]
   const duration = formatDuration(formedAt + lengthUs + AUDIT_US)
   const input = {
     ...hosts,
     // A joiner exits if the member list changes while it starts.
     ...(mix.membership && { 'allow-etcd-failure': true }),
     // A short workload can end before split votes do, so only its audit has to succeed.
-    steps: [{ at: formatDuration(formedAt), workload, 'allow-failure': true }],
+    steps: [
+      { at: formatDuration(formedAt), workload: { ...workload, pause }, 'allow-failure': true },
+    ],
     expect: [{ at: duration, event: { kind: 'workload.finished' } }],
     duration,
     'end-with-workload': true,
   }
-  return { input, faultsFrom: formedAt, isForBranches, cluster, lengthUs }
+  return { input, faultsFrom: formedAt, underFaults, isForBranches, cluster, lengthUs }
 }
 
 /** A cluster of the previous version is upgraded under load. Some upgrades stay unfinished. */
@@ -159,7 +172,12 @@ function generateUpgrade(random: Random, to: EtcdVersion): Generated {
   // auth and alarms, 3.6 refuses v2 data, and an old member cannot join once the cluster version
   // has been raised.
   const { auth, alarm, membership, ...mix } = drawMix(random, previous, false)
-  const { input, faultsFrom, cluster, lengthUs } = generateTraffic(random, previous, mix, false)
+  const { input, faultsFrom, underFaults, cluster, lengthUs } = generateTraffic(
+    random,
+    previous,
+    mix,
+    false,
+  )
   const names = random.shuffle(cluster.members)
   const upgraded = random.chance(70) ? names : names.slice(0, random.between(1, names.length))
   const intervalUs = ms(Math.floor(lengthUs / 1000 / (upgraded.length + 1)))
@@ -167,5 +185,5 @@ function generateUpgrade(random: Random, to: EtcdVersion): Generated {
     at: formatDuration(faultsFrom + (index + 1) * intervalUs),
     upgrade: { machine, to },
   }))
-  return { input: { ...input, steps: [...input.steps, ...upgrades] }, faultsFrom }
+  return { input: { ...input, steps: [...input.steps, ...upgrades] }, faultsFrom, underFaults }
 }

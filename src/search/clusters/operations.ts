@@ -93,7 +93,10 @@ const missNewMember: OperationGenerator = (_, at) => ({
   steps: [
     { at: at(0), crash: 'follower', as: 'absent', duration: lasting(4) },
     { at: at(1), join: { machine: 'm4', learner: true } },
-    { at: at(1), workload: { for: lasting(3), to: MEMBERS } },
+    ...['1', '2', '3', '4', '5', '6'].map((value) => ({
+      at: at(2),
+      put: { key: 'a', value, to: 'leader' },
+    })),
     { at: at(50), etcdctl: { run: 'move-leader $absent', to: 'leader' } },
     { at: at(51), etcdctl: { run: 'member promote $m4', to: 'absent' } },
   ],

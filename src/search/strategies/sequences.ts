@@ -40,6 +40,9 @@ const SNAPSHOT_SENT = { kind: 'raft.snapshot-sent' }
 /** A key that the clients of a workload use too. */
 export const PROBED_KEY = 'k/a'
 
+/** No generated run reaches this revision. */
+const DISTANT_REVISION = 10_000
+
 const select = (role: 'leader' | 'follower' | 'followers', as: string): Step => ({
   select: { role, as },
 })
@@ -134,6 +137,7 @@ const leaveFollowerBehind: Sequence = ({ random, alias, fault, after, on }) => {
       ...fault(random.pick(['isolate', 'isolate', 'crash']), lagging, length),
       ...watch(0),
       ...watch(random.scaled(10, 160)),
+      ...watch(DISTANT_REVISION),
     ]),
     ...after(2, sendPuts('leader', 6)),
     ...on(SNAPSHOT_SENT, length + 5, watch(random.scaled(1, 64))),

@@ -82,17 +82,28 @@ function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly F
         ? 'its clients were still running'
         : describeAudit(simulation, config.id)
     const received = isFinished ? 'none of its requests succeeded' : unfinished
+    const time = formatDuration(endsAt - config.lengthUs)
     const remedy = isFinished
       ? 'Run it while the cluster is available'
       : 'Heal the faults and leave a few seconds after it'
+    // A workload without clients is only its audit, which is how a search checks recovery.
+    const text =
+      config.clients === 0
+        ? {
+            message: `The cluster did not recover between ${time} and the end of the run: ${received}.`,
+            expected: 'every voter to serve a write and a read',
+          }
+        : {
+            message: `The workload at ${time} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
+            expected: 'the workload to complete requests and finish',
+            hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
+          }
     return {
       kind: 'step',
       name: 'workload',
       signature: `step workload ${isFinished ? 'idle' : 'unfinished'}`,
-      message: `The workload at ${formatDuration(endsAt - config.lengthUs)} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
-      expected: 'the workload to complete requests and finish',
+      ...text,
       received,
-      hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
       at: simulation.now,
       location: step.check.location,
     }
