@@ -11,9 +11,11 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
 import { context } from 'esbuild'
 import {
+  AREAS,
+  type Area,
   addProbes,
   applyMutant,
   listMutants,
@@ -43,11 +45,21 @@ interface Outcome {
 
 const command = new Command('npm run mutate --')
   .argument('[ids...]', 'mutants to test instead of a sample, as printed by an earlier run')
-  .option('--count <n>', 'size of the sample', Number, 60)
+  .addOption(
+    new Option('--area <name>', 'the code to sample')
+      .choices(Object.keys(AREAS))
+      .default('lifecycle'),
+  )
+  .option('--count <n>', 'size of the sample', Number, 40)
   .option('--seed <text>', 'selects the sample', '1')
   .option('--budget <seconds>', 'CPU time per mutant', Number, 40)
   .parse()
-const { count, seed, budget } = command.opts<{ count: number; seed: string; budget: number }>()
+const { area, count, seed, budget } = command.opts<{
+  area: Area
+  count: number
+  seed: string
+  budget: number
+}>()
 if (!(count >= 1 && budget > 0)) {
   command.error('--count and --budget must be positive numbers.', { exitCode: 2 })
 }
@@ -159,7 +171,7 @@ mkdirSync(CACHE_DIR, { recursive: true })
 const mutants =
   command.args.length > 0
     ? await Promise.all(command.args.map(findMutant))
-    : await sampleMutants(count, seed)
+    : await sampleMutants(area, count, seed)
 const probed = await bundle([...new Set(mutants.map(({ file }) => file))], (content, file) =>
   addProbes(
     content,

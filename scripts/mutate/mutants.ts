@@ -7,17 +7,34 @@ import { toPortablePath } from '../../src/frontends/files/platform.ts'
 
 export const SOURCE_DIR = fileURLToPath(new URL('../../src/etcd/', import.meta.url))
 
-const V3: readonly EtcdVersion[] = ['3.4', '3.6']
+const V3: readonly EtcdVersion[] = ['3.5', '3.6']
+
+type Target = readonly [files: RegExp, versions: readonly EtcdVersion[]]
 
 /** The files to mutate, relative to `SOURCE_DIR`, and the etcd versions that run them. */
-const TARGETS: readonly (readonly [RegExp, readonly EtcdVersion[]])[] = [
-  [/^(raft|mvcc|lease)\//, V3],
-  [/^server\/api\/v3\/(watch|watchable-store|lease-expiry|leases|mutex|election)\.ts/, V3],
-  [/^server\/apply\/(conf-change|membership|v3\/kv|v3\/leases)\.ts/, V3],
-  [/^discovery\/(v[23]\/|registration\.ts)/, V3],
-  [/^(goraft\/|discovery\/v04\/|v04\/apply\/apply-membership)/, ['0.4']],
-  [/^v2store\//, ['0.4', '3.4']],
-]
+export const AREAS = {
+  /** Discovery, boot, membership and expiry. */
+  lifecycle: [
+    [/^(discovery\/v04\/|v04\/(boot\/|apply\/(apply-membership|cluster-config)))/, ['0.4']],
+    [/^(discovery\/(v2|service)\/|server\/api\/v2-members|v2store\/expiry)/, ['3.5']],
+    [/^discovery\/v3\//, ['3.6']],
+    [/^(discovery\/registration|server\/boot\/|raft\/membership|lease\/)/, V3],
+    [/^server\/apply\/(conf-change|membership)\.ts/, V3],
+    [
+      /^server\/api\/(strict-reconfig-check|promotion|v3\/(cluster|promotion|lease-expiry))\.ts/,
+      V3,
+    ],
+  ],
+  /** Raft and the stores. */
+  data: [
+    [/^(raft|mvcc)\//, V3],
+    [/^server\/(api|apply)\/v3\/(watch|watchable-store|leases|mutex|election|kv)\.ts/, V3],
+    [/^goraft\//, ['0.4']],
+    [/^v2store\//, ['0.4', '3.4']],
+  ],
+} as const satisfies Record<string, readonly Target[]>
+
+export type Area = keyof typeof AREAS
 
 /** These change mostly messages and type tags, whose mutants are harmless or trivial to find. */
 const EXCLUDED_MUTATORS = [
@@ -41,7 +58,9 @@ export interface Mutant {
 }
 
 export const versionsOf = (file: string): readonly EtcdVersion[] =>
-  TARGETS.find(([pattern]) => pattern.test(file))?.[1] ?? V3
+  Object.values(AREAS)
+    .flat()
+    .find(([pattern]) => pattern.test(file))?.[1] ?? V3
 
 export const readSource = (file: string): string => readFileSync(SOURCE_DIR + file, 'utf8')
 
@@ -75,11 +94,15 @@ export async function listMutants(file: string, content = readSource(file)): Pro
 }
 
 /** Draws mutants at random. A smaller sample with the same seed is the start of a larger one. */
-export async function sampleMutants(count: number, seed: string): Promise<readonly Mutant[]> {
+export async function sampleMutants(
+  area: Area,
+  count: number,
+  seed: string,
+): Promise<readonly Mutant[]> {
   const random = new Random(`mutants ${seed}`)
   const files = readdirSync(SOURCE_DIR, { recursive: true, encoding: 'utf8' })
     .map(toPortablePath)
-    .filter((file) => file.endsWith('.ts') && TARGETS.some(([pattern]) => pattern.test(file)))
+    .filter((file) => file.endsWith('.ts') && AREAS[area].some(([pattern]) => pattern.test(file)))
     .sort()
   const all: Mutant[] = []
   for (const file of files) all.push(...(await listMutants(file)))
