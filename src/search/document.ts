@@ -2,10 +2,12 @@
 // so the result is always an ordinary scenario, and a file keeps its spelling and its comments.
 
 import { stringify } from 'yaml'
+import { formatDuration } from '../base/text/duration.ts'
 import { createSourceText } from '../base/text/source.ts'
 import { decodeUtf8 } from '../base/text/utf8.ts'
 import { parseYaml, toPlainValue, type YamlPath } from '../base/text/yaml.ts'
 import { appendYaml, removeYaml, setYaml } from '../base/text/yaml-edit.ts'
+import type { SimTime } from '../base/time.ts'
 import { toSimError } from '../harness/scenario/build.ts'
 import { type ParseOptions, parseScenario, stripByteOrderMark } from '../harness/scenario/parse.ts'
 import { getRegistryNames } from '../harness/scenario/registry-names.ts'
@@ -92,6 +94,27 @@ export const edit = (document: ScenarioDocument, edits: readonly Edit[]): Scenar
   ),
   edits: document.source === undefined ? [] : [...document.edits, ...edits],
 })
+
+/** Returns the edits that end a scenario at a time, without the steps and expectations after it. */
+export function endAt({ steps = [], expect = [] }: ScenarioInput, end: SimTime): readonly Edit[] {
+  const removeLate = (key: string, times: readonly unknown[]) =>
+    times.flatMap((time, index) => (toMicros(time) > end ? remove([key, index]) : [])).reverse()
+  return [
+    ...expect.flatMap(({ until }, index) =>
+      toMicros(until) > end ? remove(['expect', index, 'until']) : [],
+    ),
+    ...removeLate(
+      'expect',
+      expect.map(({ at, by, since }) => at ?? by ?? since),
+    ),
+    ...removeLate(
+      'steps',
+      steps.map(({ at }) => at),
+    ),
+    set(['duration'], formatDuration(end)),
+    remove(['end-with-workload']),
+  ]
+}
 
 function editValue(value: unknown, [key, ...rest]: YamlPath, one: Edit): unknown {
   if (key === undefined) {

@@ -21,12 +21,13 @@ export function createGeneratedSubject(
     { ...fuzz, branches: fuzz.branches || strategy === 'branches' },
     seed,
   )
-  const after = formatDuration(Math.min(faultsFrom, readTimes(faults).withinUs)) as Duration
+  const after = formatDuration(Math.min(faultsFrom ?? 0, readTimes(faults).withinUs)) as Duration
   return new ScenarioSubject(toDocument(fuzz, input), seed, {
     // Warnings are for the author of a scenario.
     extensions: { ...options.extensions, strict: false },
     faults: { ...faults, after: faults.after ?? after },
     underFaults: strategy === 'random' && !isForBranches ? underFaults : undefined,
+    isComplete: faultsFrom === undefined,
     strategy: isForBranches && strategy === 'random' ? 'branches' : strategy,
   })
 }

@@ -208,9 +208,9 @@ export function findExcuse(
     if (knownBug !== undefined) return simulation.options.failOnKnownBugs ? undefined : knownBug
     if (isRecoveryFailure(failure))
       return isStuckByOwnStep(simulation, baseline) ? OWN_STEP : undefined
-    const isErrorExit = failure.expectation?.assertions.some(
-      (one) => one.kind === 'exit' && one.code === 1,
-    )
+    const isErrorExit =
+      failure.expectation?.timing.kind === 'never' &&
+      failure.expectation.assertions.some((one) => one.kind === 'exit' && one.code === 1)
     return isErrorExit && hasDiverged(simulation, baseline) ? OWN_STEP : undefined
   })
   return excuses.includes(undefined) ? undefined : excuses[0]

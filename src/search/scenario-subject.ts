@@ -21,6 +21,7 @@ import {
   append,
   type Edit,
   edit,
+  endAt,
   remove,
   resolveDocument,
   type ScenarioDocument,
@@ -54,6 +55,8 @@ export interface CaseOptions {
   /** Where the faults are placed. Default: random. */
   readonly strategy?: 'random' | 'every-step' | 'branches' | undefined
   readonly extensions?: Extensions | undefined
+  /** True if the scenario has all the faults that it tolerates, so that its baseline is the only case. */
+  readonly isComplete?: boolean
   /** Changes to the scenario for its runs with faults, such as a heavier workload. */
   readonly underFaults?: readonly Edit[] | undefined
 }
@@ -106,6 +109,11 @@ export class ScenarioSubject {
       { ...written, seed: String(this.document.input.seed ?? written.seed) },
       options.extensions,
     )
+    const failedAt = options.isComplete ? findEarlyFailure(this.simulation) : undefined
+    if (failedAt !== undefined) {
+      this.document = edit(this.document, endAt(document.input, failedAt))
+      this.simulation = Simulation.start(resolveDocument(this.document), options.extensions)
+    }
     const { verdict, warnings } = decideVerdict(this.simulation, {
       end: this.simulation.runToEnd(),
     })
@@ -114,7 +122,7 @@ export class ScenarioSubject {
     this.warnings = identity.fuzz ? [] : warnings
     this.hasFailed =
       verdict.kind === 'failed' || observed.isLinearizable !== this.baseline.isLinearizable
-    if (options.strategy !== 'every-step' || this.hasFailed) return
+    if (options.strategy !== 'every-step' || this.hasFailed || options.isComplete) return
     this.everyStep = listEveryStep(this.createSpace(this.simulation), seed)
     if (this.count === 0)
       throwIssue({
@@ -135,6 +143,7 @@ export class ScenarioSubject {
    * and returns the first pair that fails.
    */
   run(index = 0): CaseResult {
+    if (this.options.isComplete) return this.reportBaseline()
     if (this.hasFailed) return this.findCustomViolation() ?? this.reportBaseline()
     const faults = this.everyStep?.[index] ?? this.drawFaults()
     const { simulation, ...first } = this.runWith(faults)
@@ -168,7 +177,7 @@ export class ScenarioSubject {
 
   private reportBaseline(): CaseResult {
     const { simulation, document } = this
-    const common = { faults: [], failsWithoutFaults: true }
+    const common = { faults: [], failsWithoutFaults: this.hasFailed }
     if (document.identity.fuzz) return { ...this.evaluate(document, simulation), ...common }
     return {
       ...common,
@@ -228,10 +237,10 @@ export class ScenarioSubject {
     // The scenario's expectations describe it without faults, and a fault can make any step fail.
     const document = edit(this.document, [
       ...(this.options.underFaults ?? []),
+      ...(cutAt === Infinity ? [] : endAt(this.document.input, cutAt)),
       ...['expect', 'narration', 'takeaway', 'expected-failure', 'strict'].map((key) =>
         remove([key]),
       ),
-      ...steps.flatMap((step, index) => (isInTime(step) ? [] : remove(['steps', index]))).reverse(),
       ...own.map((_, index) => set(['steps', index, 'allow-failure'], true)),
       append(
         'steps',
@@ -291,6 +300,20 @@ function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
     if (failed === 4) return true
   }
   return false
+}
+
+/**
+ * Runs a scenario up to its last step, and returns the time of the first expectation that fails. The
+ * later ones say nothing once the cluster has left its model, and a broken cluster idles slowly.
+ */
+function findEarlyFailure(simulation: Simulation): SimTime | undefined {
+  const until = simulation.scenario.steps.at(-1)?.at ?? 0
+  while (simulation.now < until) {
+    simulation.runUntil(until, { maxEvents: 100_000 })
+    const times = simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
+    if (times.length > 0) return Math.min(...times)
+  }
+  return undefined
 }
 
 const stopOf = ({ now, eventCount }: Simulation): StopReason => ({

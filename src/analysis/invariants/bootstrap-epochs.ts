@@ -78,6 +78,12 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
       )
       return
     case 'raft.leader-changed': {
+      // A member that has joined instead of bootstrapping has the log of its leader.
+      const inherited = logEpochs.get(memberKey(event.peerMachine, event.peerName))
+      if (inherited !== undefined && !clusterIds.has(member)) {
+        logEpochs.set(member, inherited)
+        leaderEpochs.set(member, inherited)
+      }
       const epoch = clusterEpochs.get(clusterIds.get(member) ?? '')
       if (event.peerId !== '' && epoch !== undefined) leaderEpochs.set(member, epoch)
       return

@@ -152,11 +152,12 @@ export class ExpectationMonitor implements WorldSink {
     for (let index = 0; index < events.length; index += 1) this.emit(events.at(index))
   }
 
-  /** Returns true if a pending expectation counts events of this kind. */
+  /** Returns true if an expectation whose window has begun still counts events of this kind. */
   countsKind(kind: string): boolean {
     return this.tracked.some(
-      ({ expectation, result }) =>
+      ({ expectation, result, isOpen }) =>
         result === null &&
+        isOpen &&
         expectation.assertions.some((assertion) => canMatchKind(assertion, kind)),
     )
   }

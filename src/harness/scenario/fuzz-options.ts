@@ -6,6 +6,7 @@ import { WORKLOAD_FEATURES } from '../../etcd/workload/config.ts'
  * as `membership`, stands for the `traffic` runs whose clients use that group.
  */
 export const FUZZ_KINDS = [
+  'lifecycle',
   'bootstrap',
   'traffic',
   'operations',

@@ -23,13 +23,15 @@ export interface ClusterRequest {
   readonly flags?: readonly string[]
   /** Default: drawn. Short timeouts make elections overlap with leases, watches and requests. */
   readonly electionMs?: number
+  /** Default: drawn. */
+  readonly hasPreVote?: boolean
   /** The chance that a follower needs a snapshot after missing a few writes. Default: 25. */
   readonly shortLogsPercent?: number
   /** If true, links and disks have their usual speed. Default: they are sometimes slow. */
   readonly isFast?: boolean
 }
 
-const nameMachines = (count: number): readonly string[] =>
+export const nameMachines = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, index) => `m${index + 1}`)
 
 export function drawCluster(
@@ -55,7 +57,7 @@ export function drawCluster(
           `--heartbeat-interval=${Math.max(20, electionMs / 10)}`,
           `--election-timeout=${electionMs}`,
         ]),
-    `--pre-vote=${random.chance(50)}`,
+    `--pre-vote=${request.hasPreVote ?? random.chance(50)}`,
     ...(takesSnapshots ? [`--snapshot-count=${random.scaled(2, hasShortLogs ? 4 : 24)}`] : []),
     ...(request.flags ?? []),
   ]

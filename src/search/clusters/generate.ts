@@ -1,6 +1,7 @@
 // Generates an ordinary scenario from a seed, as a user would write it: a `cluster` (cluster.ts) that
-// bootstraps, serves a `workload` (workload.ts), is upgraded, or is maintained by an operator
-// (operations.ts). The scenario must pass as it is. The search then adds the faults.
+// bootstraps, serves a `workload` (workload.ts), is upgraded, is maintained by an operator
+// (operations.ts), or goes through a whole life (lifecycle/).
+// The scenario must pass as it is. The search then adds the faults.
 
 import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
@@ -8,12 +9,13 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../base/version.ts'
 import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
-import { listBootstraps } from '../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 import { type Edit, set } from '../document.ts'
 import { toMicros } from '../faults/space.ts'
 import { drawCluster } from './cluster.ts'
+import { generateLifecycle } from './lifecycle/lifecycle.ts'
+import { drawBootstrap } from './lifecycle/setup.ts'
 import { generateOperations } from './operations.ts'
 import {
   drawFlagsFor,
@@ -26,8 +28,8 @@ import {
 
 export interface Generated {
   readonly input: ScenarioInput
-  /** The time from which faults are most useful. */
-  readonly faultsFrom: Micros
+  /** The time from which faults are most useful. Undefined if the scenario is complete without them. */
+  readonly faultsFrom: Micros | undefined
   /** See `CaseOptions.underFaults`. */
   readonly underFaults?: readonly Edit[]
   /** True if the scenario has the few requests and the slow elections that suit a search of branches. */
@@ -36,10 +38,11 @@ export interface Generated {
 
 /** The default weight of each kind of scenario. */
 const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
-  [25, 'bootstrap'],
-  [38, 'traffic'],
-  [14, 'membership'],
-  [20, 'operations'],
+  [38, 'lifecycle'],
+  [14, 'bootstrap'],
+  [26, 'traffic'],
+  [9, 'membership'],
+  [10, 'operations'],
   [3, 'upgrade'],
 ]
 
@@ -59,6 +62,8 @@ export function generateScenario(options: FuzzOptions, seed: string): Generated 
   const kind = drawKind(random, options)
   const isForBranches = options.branches === true
   if (kind === 'bootstrap') return { ...generateBootstrap(random, version), isForBranches }
+  if (kind === 'lifecycle')
+    return { ...generateLifecycle(random, version, isForBranches), isForBranches }
   if (kind === 'operations') return { ...generateOperations(random, version), isForBranches }
   if (kind === 'upgrade') return { ...generateUpgrade(random, version), isForBranches }
   const mix = kind === 'traffic' ? drawMix(random, version) : drawMixWith(random, version, kind)
@@ -78,7 +83,7 @@ function drawKind(random: Random, { etcdVersion, kinds = [], branches }: FuzzOpt
   const available = FUZZ_KINDS.filter((kind) => {
     if (kind === 'upgrade') return previousVersionOf(etcdVersion) !== undefined
     if (kind.startsWith('v2')) return capabilitiesOf(etcdVersion).hasV2Api
-    return hasV3Api(etcdVersion) || kind === 'bootstrap' || kind === 'traffic'
+    return hasV3Api(etcdVersion) || ['lifecycle', 'bootstrap', 'traffic'].includes(kind)
   })
   const missing = kinds.find((kind) => !available.includes(kind))
   if (missing !== undefined) {
@@ -97,8 +102,8 @@ function drawKind(random: Random, { etcdVersion, kinds = [], branches }: FuzzOpt
 /** Machines boot at about the same time, and there may be more of them than the cluster needs. */
 function generateBootstrap(random: Random, version: EtcdVersion): Generated {
   const size = random.pick([1, 3, 3, 3, 4, 5])
-  const bootstrap = random.pick(listBootstraps(version).filter((method) => method !== 'static'))
-  const hasSize = hasV3Api(version) && bootstrap !== 'dns'
+  const { method: bootstrap, hasToken, discovery } = drawBootstrap(random, version)
+  const hasSize = hasV3Api(version) && hasToken
   const count = size + (hasSize ? random.pick([0, 0, 1, 1, 2]) : 0)
   const spreadUs = random.pick([ms(1), ms(500), seconds(4)])
   // Delaying packets to the discovery service makes the requests of different machines interleave.
@@ -111,10 +116,10 @@ function generateBootstrap(random: Random, version: EtcdVersion): Generated {
     'etcd-version': version,
     // A surplus machine exits, and so does one of etcd 0.4 that finds no running peer yet.
     ...((count > size || !hasV3Api(version)) && { 'allow-etcd-failure': true }),
-    ...(count > size && { discovery: { size } }),
+    ...(hasToken && { discovery: { ...discovery, ...(count > size && { size }) } }),
     cluster: { size: count, bootstrap, 'boot-at': `0s..${formatDuration(spreadUs)}` },
     steps: [
-      ...(bootstrap !== 'dns' && random.chance(50) ? [distance] : []),
+      ...(hasToken && random.chance(50) ? [distance] : []),
       {
         at: '0s',
         workload: { for: formatDuration(spreadUs + seconds(2)), clients: 0, 'min-members': size },

@@ -67,19 +67,6 @@ const isolateMember: OperationGenerator = (random, at) => ({
   ],
 })
 
-/** The peers must refuse a member that has lost its disk, and go on without it. */
-const loseDisk: OperationGenerator = (random, at) => {
-  const machine = random.pick(MEMBERS)
-  return {
-    steps: [
-      { at: at(0), put: { key: 'a', value: '1' } },
-      { at: at(1), crash: { machine, disk: 'wiped' }, duration: lasting(1) },
-      { at: at(5), crash: machine },
-    ],
-    expect: [{ by: at(5), journal: 'has already been bootstrapped', on: machine }],
-  }
-}
-
 /** A learner that never starts must not count towards the quorum. */
 const addAbsentLearner: OperationGenerator = (random, at) => ({
   steps: [
@@ -131,7 +118,6 @@ const OPERATIONS = [
   serveClients,
   transferLeadership,
   isolateMember,
-  loseDisk,
   addAbsentLearner,
   missNewMember,
   restartAfterCompaction,
@@ -141,10 +127,10 @@ export function generateOperations(
   random: Random,
   version: EtcdVersion,
 ): { readonly input: ScenarioInput; readonly faultsFrom: Micros } {
-  const flags = ['--pre-vote=true', '--strict-reconfig-check=false']
   const { hosts } = drawCluster(random, version, {
     size: MEMBERS.length,
-    flags,
+    flags: ['--strict-reconfig-check=false'],
+    hasPreVote: true,
     electionMs: ELECTION_MS,
     shortLogsPercent: 80,
     isFast: true,

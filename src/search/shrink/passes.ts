@@ -5,7 +5,7 @@ import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import type { YamlPath } from '../../base/text/yaml.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
-import { type Edit, edit, remove, type ScenarioDocument, set } from '../document.ts'
+import { type Edit, edit, endAt, remove, type ScenarioDocument, set } from '../document.ts'
 import { toMicros } from '../faults/space.ts'
 import { listChunks, type ShrinkPass } from './shrink.ts'
 
@@ -195,6 +195,15 @@ export const REDUCING_PASSES = [
   removeSettings,
   simplifySteps,
 ].map(toShrinkPass)
+
+/**
+ * The expectations of a generated scenario follow from its steps and settings, so without one of those
+ * they would fail on a correct etcd too. These passes leave everything before the failure as it is.
+ */
+export const TRIMMING_PASSES = [
+  toShrinkPass((input, failedAt) => [endAt(input, failedAt)]),
+  toShrinkPass((input) => removeItems(input, ['expect'])),
+]
 
 /** These come last, because a step that may not fail keeps other steps from being removed. */
 export const TIDYING_PASSES = [removeWaivers, roundTimes].map(toShrinkPass)

@@ -21,7 +21,7 @@ import {
 } from '../document.ts'
 import { type Baseline, findExcuse, listSearchFailures } from '../recovery.ts'
 import { stateFailures } from '../scenario-subject.ts'
-import { REDUCING_PASSES, TIDYING_PASSES } from './passes.ts'
+import { REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
 import {
   DEFAULT_SHRINK_TIME_US,
   type KeyedFailure,
@@ -112,16 +112,22 @@ export async function shrinkScenario(
   })
   const reseed = (candidate: Candidate) =>
     baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
+  // With an injected bug, the run without it shows whether a candidate still means the same.
+  const hasBugs = first.simulation.scenario.bugs.length + (extensions.bugs?.length ?? 0) > 0
+  const canReduce =
+    hasBugs || !original.identity.fuzz || !original.input.expect || main.kind === 'invariant'
   const reduced = await shrink(
     original,
     failures,
-    { ...subject, passes: REDUCING_PASSES, reseed },
+    canReduce
+      ? { ...subject, passes: REDUCING_PASSES, reseed }
+      : { ...subject, passes: TRIMMING_PASSES },
     limit(1 - TIDYING_SHARE),
   )
   const { smallest, attempts } = await shrink(
     reduced.smallest,
     failures,
-    { ...subject, passes: TIDYING_PASSES },
+    { ...subject, passes: canReduce ? TIDYING_PASSES : [] },
     limit(TIDYING_SHARE),
   )
   const last = run(smallest)

@@ -3,11 +3,23 @@ import {
   type LinearizabilityResult,
 } from '../../../analysis/linearizability/v2-checker.ts'
 import { clientHistory, V2_HISTORY_KINDS } from '../../../analysis/linearizability/v2-history.ts'
+import { hostOf } from '../../../base/address.ts'
+import { extraDiscoveryHosts } from '../../../world/hosts.ts'
 import type { RunView } from '../run-view.ts'
 
 /** Checks the v2 and v3 client histories so far, each against its own store. */
 export function checkRunLinearizability(view: RunView): LinearizabilityResult {
-  const result = checkV2Linearizability(clientHistory(view.eventsOfKind(V2_HISTORY_KINDS)))
+  const { discovery } = view.scenario
+  const service = [
+    discovery?.ip,
+    ...(discovery?.names ?? []),
+    ...extraDiscoveryHosts(view.scenario).map(({ ip }) => ip),
+  ]
+  // The discovery service has its own store.
+  const records = [...view.eventsOfKind(V2_HISTORY_KINDS)].filter(
+    ({ event }) => event.kind !== 'client.requested' || !service.includes(hostOf(event.url)),
+  )
+  const result = checkV2Linearizability(clientHistory(records))
   if (result.kind !== 'linearizable') return result
   const v3 = view.v3Linearizability()
   if (v3.kind !== 'linearizable') return v3

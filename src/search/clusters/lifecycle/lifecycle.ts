@@ -1,0 +1,180 @@
+// Scenarios that follow a cluster through its life: a bootstrap, and then a random series of episodes.
+// This is model-based testing. Each episode adds steps to a `Life` (life.ts), and states what the
+// model predicts as ordinary expectations, which the baseline checks.
+//
+// This file has the episodes of every version. Those of etcd 3.x are in reconfiguration.ts and
+// outsiders.ts, and those of etcd 0.4 in etcd-04.ts. docs/internals/guarantees.md lists their rules.
+
+import type { Random } from '../../../base/random.ts'
+import { seconds } from '../../../base/time.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
+import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
+import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
+import { EPISODES_04, endRegistration, expectRegistrations } from './etcd-04.ts'
+import { BOOT, DAY, ELECTION, type Episode, formatSeconds, Life, MINUTE } from './life.ts'
+import { OUTSIDERS } from './outsiders.ts'
+import { RECONFIGURATIONS } from './reconfiguration.ts'
+import { drawSetup } from './setup.ts'
+
+/** The share of the lives that get generated faults. The others have more episodes, of any kind. */
+const WITH_FAULTS_PERCENT = 40
+
+export function generateLifecycle(random: Random, version: EtcdVersion, needsFaults: boolean) {
+  const hasFaults = needsFaults || random.chance(WITH_FAULTS_PERCENT)
+  const setup = drawSetup(random, version, hasFaults)
+  const life = new Life(random, setup)
+  const bootAt = bootstrap(life)
+  life.settle()
+  const formedAt = life.now
+  const own = setup.hasV3Api ? [...RECONFIGURATIONS, ...OUTSIDERS] : EPISODES_04
+  let unused = random
+    .shuffle([serveClients, idle, restart, requestToken, ...own])
+    .filter(({ allowsFaults }) => allowsFaults || !hasFaults)
+  for (let count = hasFaults ? random.between(1, 3) : random.between(5, 9); count > 0; count -= 1) {
+    const episode = unused.find(({ applies }) => applies?.(life) ?? true)
+    if (episode === undefined) break
+    unused = unused.filter((other) => other !== episode)
+    episode.write(life)
+    life.settle()
+  }
+  life.do({ workload: { for: '0s', clients: 0 } }, ELECTION)
+  const { size, method, flags, hasToken, discovery, hasShortLogs } = setup
+  const spares = life.machineCount - size
+  const input: ScenarioInput = {
+    'etcd-version': version,
+    ...(hasToken && { discovery }),
+    cluster: { size, bootstrap: method, 'boot-at': bootAt.map(formatSeconds), spares, flags },
+    ...(hasShortLogs && { limits: { 'catch-up-entries': 2 } }),
+    steps: life.steps,
+    expect: life.expectations,
+    duration: formatSeconds(life.now),
+    'end-with-workload': true,
+  }
+  return { input, faultsFrom: hasFaults ? seconds(random.chance(25) ? 0 : formedAt) : undefined }
+}
+
+/** Returns the time at which each of the first members boots. */
+function bootstrap(life: Life): readonly number[] {
+  const { random, members, setup } = life
+  // The discovery service needs a few seconds to elect its own leader.
+  life.wait(setup.hasToken ? 5 : 0)
+  const bootAt = members.map((_, index) => life.now + (setup.hasV3Api ? 0 : BOOT * index))
+  life.now = Math.max(...bootAt)
+  if (setup.hasV3Api && setup.hasToken && members.length > 1 && !setup.hasFaults) {
+    awaitLastMember(life, members.slice(0, -1))
+    bootAt[members.length - 1] = life.now
+  } else if (random.chance(30)) {
+    life.wait(random.between(1, 10))
+    bootAt[members.length - 1] = life.now
+  }
+  life.wait(BOOT + (setup.hasV3Api ? members.length + ELECTION : 0))
+  if (setup.hasToken) {
+    life.expect({ registry: [...members] })
+    for (const machine of members) life.registeredUntil.set(machine, Infinity)
+  }
+  return bootAt
+}
+
+/** Machines retry while the service is down, and wait for the last one however late it is. */
+function awaitLastMember(life: Life, early: readonly string[]): void {
+  const { random, setup } = life
+  const isV3 = setup.method === 'discovery-v3'
+  const interrupt = () => {
+    const length = random.scaled(4, 40)
+    const state = isV3 ? random.pick(['refusing', 'silent', 'hanging'] as const) : 'refusing'
+    // The delay between two attempts doubles.
+    life.do({ discovery: state, duration: formatSeconds(length) }, 3 * length + 15)
+  }
+  if (random.chance(40)) interrupt()
+  else life.wait(BOOT + 1)
+  life.expect({ registry: [...early] })
+  if (random.chance(40)) life.do({ 'reset-connections': DISCOVERY_HOST }, life.now + 5)
+  if (random.chance(30) && isV3) life.do({ reboot: random.pick(early) }, ELECTION)
+  life.wait(random.pick([0, 0, 70, 130]))
+  life.expectNoneSince(0, { kind: 'cluster.bootstrapped', machine: [...early] })
+}
+
+const serveClients: Episode = {
+  allowsFaults: true,
+  write(life) {
+    const mix = life.setup.hasV3Api ? { kv: 2, lease: 1 } : { v2: 2, 'v2-ttl': 1 }
+    life.do({ workload: { for: '1s', to: [...life.members], mix } }, 5)
+  },
+}
+
+/** For minutes or days nothing happens, except that each key expires on time. */
+const idle: Episode = {
+  allowsFaults: true,
+  write(life) {
+    const { random, setup, now: start } = life
+    const isV2 = !setup.hasV3Api || (setup.hasV2Api && random.chance(50))
+    // Idle time is costly if faults have left a member failing, or if etcd 3.x has a v2 key with a
+    // TTL, for which it appends two entries a second.
+    const isCostly = setup.hasFaults || (isV2 && setup.hasV3Api)
+    const length = random.pick(isCostly ? [0, 0, MINUTE] : [0, 2 * MINUTE, 8 * DAY])
+    const keys = [1, 2, 3].map((index) => ({ key: `/ttl${index}`, ttl: length + 3 + 3 * index }))
+    const put = (key: string, ttl?: number) =>
+      life.do(
+        {
+          put: {
+            key,
+            value: 'v',
+            ...(ttl && { ttl }),
+            api: isV2 ? 'v2' : 'v3',
+            to: life.anyMember(),
+          },
+        },
+        0.1,
+      )
+    // A second write replaces the TTL of the first.
+    const renewed = random.pick(keys)
+    for (const key of [renewed.key, '/kept']) put(key, 3)
+    put('/kept')
+    for (const { key, ttl } of random.shuffle(keys)) put(key, ttl)
+    for (const { key, ttl } of keys) {
+      life.now = start + ttl - 1
+      life.expect({ store: { [key]: 'v' }, on: life.anyMember() })
+      life.wait(3)
+      life.expect({ store: { [key]: null, '/kept': 'v' }, on: life.anyMember() })
+    }
+    life.expectNoneSince(start, { kind: 'raft.became-leader', machine: [...life.members] })
+    if (!setup.hasV3Api) expectRegistrations(life)
+  },
+}
+
+/** Members with a log need no discovery service, and those of etcd 3.x never contact it again. */
+const restart: Episode = {
+  allowsFaults: true,
+  write(life) {
+    const { random, setup, members, now: start } = life
+    const machines = random.shuffle(members).slice(0, random.between(1, members.length))
+    // A process of etcd 0.4 that starts without the service never refreshes its registration.
+    if (setup.hasToken && random.chance(50)) {
+      life.do({ discovery: 'refusing', duration: '15s' })
+      for (const machine of machines) endRegistration(life, machine)
+    } else for (const machine of machines) life.registeredUntil.set(machine, Infinity)
+    const fault = random.pick([{ stop: machines }, { crash: machines }])
+    life.do({ ...fault, duration: '2s' }, 2 + BOOT + 2 * ELECTION)
+    if (setup.hasV3Api && setup.hasToken)
+      life.expectNoneSince(start, { kind: 'discovery.peers-listed', machine: machines })
+  },
+}
+
+/** The public service is healthy, and issues tokens. */
+const requestToken: Episode = {
+  applies: ({ setup }) => setup.method === 'discovery' || /public/.test(setup.service ?? ''),
+  write(life) {
+    const { registryUrl, service } = life.setup
+    const get = (path: string) => ({ curl: { url: `${registryUrl}/${path}` } })
+    const token = { status: 200, body: { matches: `^${registryUrl}/[0-9a-f]{32}$` } }
+    life.request(get('health'), { status: 200, body: 'OK' })
+    life.request(get('new'), token)
+    const start = life.now
+    life.request(get('new?size=5'), token)
+    life.expectSince(start, {
+      event: { kind: 'store.changed', machine: DISCOVERY_HOST, key: { contains: '_config/size' } },
+    })
+    life.request(get('no-token'), { status: 404 })
+    if (service === 'public-2019') life.request(get('new?size=many'), { status: 400 })
+  },
+}

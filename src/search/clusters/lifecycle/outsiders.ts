@@ -1,0 +1,165 @@
+// Episodes in which a machine starts etcd 3.x without becoming a member: it is surplus, a proxy, or
+// has a wrong configuration or token.
+//
+// Source: Flatcar, "Cluster discovery"; etcd v3.5, "Clustering guide" and "Discovery service protocol".
+
+import { nameMachines } from '../cluster.ts'
+import { BOOT, DAY, ELECTION, type Episode, formatSeconds, type Life } from './life.ts'
+import { canGrow, joinCluster } from './reconfiguration.ts'
+import { SPARE_TOKEN } from './setup.ts'
+
+const bootWith = (life: Life, machine: string, flags: readonly string[], length = BOOT + 1): void =>
+  life.do({ boot: { machine, etcd: { flags: life.flagsOf(machine, ...flags) } } }, length)
+
+const erase = (life: Life, machine: string | string[]): void =>
+  life.do({ crash: { machine, disk: 'wiped' } }, 0.1)
+
+/** Starts etcd on an empty disk, where it must exit with an error. */
+function failToStart(life: Life, machine: string, flags: readonly string[], error: string): void {
+  const start = life.now
+  bootWith(life, machine, flags)
+  life.expectExit(start, machine, error)
+  erase(life, machine)
+}
+
+const listMembers = (life: Life): string =>
+  life.members.map((name) => `${name}=${life.listedUrl(name)}`).join()
+
+/** The service of 2019 deletes a token after a week. */
+const hasLiveToken = ({ setup, now }: Life): boolean =>
+  setup.hasToken && (setup.service !== 'public-2019' || now < 6 * DAY)
+
+/** A full token admits no other machine, even if all the members are down. */
+const bootSurplus: Episode = {
+  applies: hasLiveToken,
+  write(life) {
+    const { random, setup, members } = life
+    const isStale = random.chance(40)
+    if (isStale) life.do({ crash: [...members] })
+    const flags = [...setup.tokenFlags(), ...(setup.hasProxy ? ['--discovery-fallback=exit'] : [])]
+    failToStart(life, life.newMachine(), flags, 'cluster is full')
+    life.expect({ registry: [...nameMachines(setup.size)] })
+    if (isStale) life.do({ boot: [...members] }, BOOT + 2 * ELECTION)
+  },
+}
+
+/** A proxy forwards to any running member, remembers the cluster, and can be replaced by a member. */
+const runProxy: Episode = {
+  applies: ({ setup }) => setup.hasProxy,
+  write(life) {
+    const { random, setup, now: start } = life
+    const proxy = life.newMachine()
+    const usesToken = hasLiveToken(life) && life.founders.length === setup.size
+    const cluster = usesToken ? setup.tokenFlags() : [`--initial-cluster=${listMembers(life)}`]
+    // Without the flag, a machine becomes a proxy because the token is full.
+    const mode = random.pick(usesToken ? ['off', 'on'] : ['on', 'readonly'])
+    const useProxy = () => {
+      const put = { key: `/via-${life.steps.length}`, to: proxy, api: 'v2' } as const
+      life.request({ put }, { status: mode === 'readonly' ? 501 : 201 }, 2)
+      life.request({ get: { key: '/', to: proxy, api: 'v2' } }, { status: 200 }, 2)
+    }
+    bootWith(life, proxy, [...cluster, `--proxy=${mode}`])
+    life.expectSince(start, { event: { kind: 'proxy.started', machine: proxy } })
+    useProxy()
+    // After a fallback, the data directory is that of both a member and a proxy, and unusable.
+    if (mode !== 'off') {
+      if (usesToken) life.do({ discovery: 'refusing', duration: formatSeconds(ELECTION) })
+      life.do({ reboot: proxy }, BOOT + 1)
+      useProxy()
+    }
+    if (life.members.length > 2) {
+      const machine = life.anyMember()
+      life.do({ stop: machine }, 2)
+      useProxy()
+      life.do({ boot: machine }, BOOT + ELECTION)
+    }
+    if (canGrow(life) && random.chance(50)) joinCluster(life, proxy)
+    else life.do({ crash: proxy }, 3)
+  },
+}
+
+/** etcd refuses settings that contradict each other or the running cluster. */
+const misconfigure: Episode = {
+  write(life) {
+    const machine = life.newMachine()
+    const [own, other] = [life.peerUrl(machine), life.peerUrl('m99')]
+    const list = (...entries: string[]) => `--initial-cluster=${entries.join()}`
+    const [self, existing] = [`${machine}=${own}`, '--initial-cluster-state=existing']
+    const member = life.anyMember()
+    const closed = life.peerUrl(member).replace(/\d+$/, '9')
+    const mistakes = [
+      ["couldn't find local name", list(`other=${own}`)],
+      ["couldn't find local name", list(`other=${own}`), existing],
+      ['has duplicate url', list(self, `other=${own}`)],
+      ['has duplicate url', list(self, `other=${own}`), existing],
+      ['but missing from --initial-advertise-peer-urls', list(`${machine}=${other}`)],
+      [
+        'but missing from --initial-cluster',
+        list(self),
+        `--initial-advertise-peer-urls=${own},${other}`,
+      ],
+      ['error setting up initial cluster', list(`${machine}=no-url`)],
+      ['error querying DNS SRV records', '--discovery-srv=unknown.test'],
+      ['cannot fetch cluster info', list(self), existing],
+      ['cannot fetch cluster info', list(self, `other=${closed}`), existing],
+      ['member count is unequal', list(self, listMembers(life)), existing],
+      ['cannot assign requested address', list(self), `--listen-peer-urls=${other}`],
+      [
+        'address already in use',
+        list(self),
+        `--listen-client-urls=${own.replace('https', 'http')}`,
+      ],
+      ['error parsing CompactionRetention', list(self), '--auto-compaction-retention=soon'],
+      ['invalid auth options', list(self), '--auth-token=unknown'],
+      ...(life.setup.method === 'dns'
+        ? [['cannot find local etcd member', '--discovery-srv=example.com']]
+        : []),
+      ...(life.members.length > 1
+        ? [
+            [
+              'no match found for existing member',
+              list(listMembers(life).replace(`${member}=${life.listedUrl(member)}`, self)),
+              existing,
+            ],
+          ]
+        : []),
+    ]
+    for (const [error = '', ...flags] of life.random.shuffle(mistakes).slice(0, 8))
+      failToStart(life, machine, flags, error)
+  },
+}
+
+/** A token needs a valid size. With v2 discovery, its registrations need distinct IDs and names. */
+const misuseToken: Episode = {
+  applies: hasLiveToken,
+  write(life) {
+    const { method, service, size, tokenFlags, serviceUrl, registryUrl, detectsDuplicates } =
+      life.setup
+    const isV3 = method === 'discovery-v3'
+    const machine = life.newMachine()
+    const unknown = 'a'.repeat(32)
+    failToStart(life, machine, tokenFlags(unknown), isV3 ? 'size key not found' : 'discovery')
+    if (isV3 || service === 'registry') {
+      const key = `${unknown}/_config/size`
+      life.do(
+        isV3
+          ? { etcdctl: `--endpoints=${serviceUrl} put /_etcd/registry/${key} many` }
+          : { curl: { url: `${registryUrl}/${key}?value=many`, method: 'PUT' } },
+        1,
+      )
+      failToStart(life, machine, tokenFlags(unknown), 'size key is bad')
+    }
+    if (isV3 || size === 1) return
+    const flags = [...tokenFlags(SPARE_TOKEN), '--name=twin']
+    bootWith(life, machine, flags)
+    erase(life, machine)
+    if (detectsDuplicates) failToStart(life, machine, flags, 'registered with discovery service')
+    const twins = Array.from({ length: size - 1 }, () => life.newMachine())
+    const start = life.now
+    for (const twin of twins) bootWith(life, twin, flags)
+    for (const twin of twins) life.expectExit(start, twin, 'duplicate')
+    erase(life, twins)
+  },
+}
+
+export const OUTSIDERS = [bootSurplus, runProxy, misconfigure, misuseToken]
