@@ -1,5 +1,11 @@
 import { isDiscoveryHost } from '../../world/host-roles.ts'
-import { type CheckerEvent, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  type CheckerEvent,
+  createViolation,
+  type Invariant,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
 
 interface Bootstrap {
   readonly members: string
@@ -32,7 +38,8 @@ interface State {
 /**
  * All machines that bootstrap through v2 or v3 discovery with one token use the same member list,
  * of the token's size. Each machine is a distinct member of that list, and holds one of the first
- * `size` registrations in the store of the discovery service.
+ * `size` registrations in the store of the discovery service. A machine finds the cluster full, and
+ * so exits or becomes a proxy, only if others hold all of those.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster.
  */
@@ -42,6 +49,7 @@ export const discoverySizeRespected: Invariant<State> = {
     'A cluster bootstrapped by v2 or v3 discovery has exactly the members selected by its token.',
   kinds: [
     'cluster.bootstrapped',
+    'discovery.failed',
     'discovery.token-stored',
     'store.changed',
     'store.expired',
@@ -69,6 +77,7 @@ export const discoverySizeRespected: Invariant<State> = {
 function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
   const { event, machine, seq, t } = recorded
   if (machine !== null && isDiscoveryHost(machine)) trackRegistries(state.registries, event)
+  if (event.kind === 'discovery.failed') return checkRejection(state, recorded)
   if (event.kind !== 'cluster.bootstrapped' || machine === null) return undefined
   const { token, memberId: id, memberIds: members } = event
   if (token === null) return undefined
@@ -85,7 +94,7 @@ function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
   first.machines.set(id, machine)
   const problem =
     findProblem(first, { machine, id, members, other }) ??
-    compareWithRegistry(state.registries.get(token), machine, id, members.length)
+    compareWithRegistry(state.registries.get(token), machine, id, members)
   if (problem === undefined || state.reported.has(`${token} ${machine}`)) return undefined
   state.reported.add(`${token} ${machine}`)
   return {
@@ -96,6 +105,25 @@ function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
     seq,
     causes: normalizeCauses(first.seq, seq),
   }
+}
+
+function checkRejection(state: State, recorded: CheckerEvent): Violation | undefined {
+  const { event, machine, seq } = recorded
+  if (event.kind !== 'discovery.failed' || event.reason !== 'cluster-full' || machine === null)
+    return undefined
+  const { token, memberId } = event
+  const { size = 0, ids = [] } = state.registries.get(token) ?? {}
+  const earlier = ids.includes(memberId) ? ids.indexOf(memberId) : ids.length
+  if (ids.length === 0 || earlier >= size || state.reported.has(`${token} ${machine}`))
+    return undefined
+  state.reported.add(`${token} ${machine}`)
+  state.checked += 1
+  return createViolation(recorded, {
+    invariant: 'discovery-size-respected',
+    message: `${machine} found the cluster full, although only ${earlier} of ${size} members had registered before it (token ${token}).`,
+    data: { machines: [machine] },
+    causes: [seq],
+  })
 }
 
 function trackRegistries(registries: State['registries'], event: CheckerEvent['event']): void {
@@ -117,17 +145,20 @@ function compareWithRegistry(
   registry: Registry | undefined,
   machine: string,
   id: string,
-  members: number,
+  members: readonly string[],
 ): string | undefined {
   // If the token has no registrations here, the machine must have used the same token on another
   // discovery service.
   if (registry === undefined || registry.ids.length === 0) return undefined
   const { size, ids } = registry
-  if (members !== size) return `${machine} bootstrapped with ${members} members instead of ${size}`
+  if (members.length !== size)
+    return `${machine} bootstrapped with ${members.length} members instead of ${size}`
   if (ids.length < size)
     return `${machine} bootstrapped after ${ids.length} of ${size} registrations`
-  if (ids.slice(0, size).includes(id)) return undefined
-  return `${machine} bootstrapped, although it is not among the first ${size} registrations`
+  if (!ids.slice(0, size).includes(id))
+    return `${machine} bootstrapped, although it is not among the first ${size} registrations`
+  const late = ids.slice(size).find((other) => members.includes(other))
+  return late && `${machine} bootstrapped with member ${late}, which registered too late`
 }
 
 function findProblem(

@@ -15,6 +15,7 @@ import type { DomainEvent } from '../../sim/host/event.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
+import { activeSizeRespected } from './active-size-respected.ts'
 import { committedEntriesDurable } from './committed-entries-durable.ts'
 import { discoverySizeRespected } from './discovery-size-respected.ts'
 import { electionSafety } from './election-safety.ts'
@@ -32,6 +33,7 @@ import { membershipAgrees } from './membership-agrees.ts'
 import { oneBootstrapPerToken } from './one-bootstrap-per-token.ts'
 import { oneChangeAtATime } from './one-change-at-a-time.ts'
 import { oneClusterPerToken } from './one-cluster-per-token.ts'
+import { registrationTtlRespected } from './registration-ttl-respected.ts'
 import { stateMachineSafety } from './state-machine-safety.ts'
 import { ttlNeverEarly } from './ttl-never-early.ts'
 import { v2WatchReliable } from './v2-watch-reliable.ts'
@@ -44,6 +46,8 @@ const SINGLE_INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
   oneBootstrapPerToken,
   oneClusterPerToken,
   discoverySizeRespected,
+  registrationTtlRespected,
+  activeSizeRespected,
   membershipAgrees,
   oneChangeAtATime,
   stateMachineSafety,

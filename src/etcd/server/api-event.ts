@@ -14,11 +14,18 @@ import type { Raft } from '../raft/raft.ts'
 import { hasSingleVoter } from '../raft/read-index.ts'
 import type { Ready } from '../raft/ready.ts'
 import type { InternalLimits } from '../shared/limits.ts'
+import type { MembershipError } from './api/membership-errors.ts'
 import type { EntryCommand } from './apply/entry.ts'
 import type { MemberChangeError } from './apply/membership.ts'
 import type { HexId } from './ids.ts'
 import type { V3Config } from './options/v3-config.ts'
 import type { ServerProfile } from './profile.ts'
+
+/** A membership request that a member checks before it proposes the change. */
+export interface CheckedChange {
+  readonly kind: 'add' | 'add-learner' | 'remove' | 'promote'
+  readonly id: HexId
+}
 
 type ApiEventDetails =
   /** The member started, or replaced its state with a snapshot from the leader. */
@@ -39,6 +46,8 @@ type ApiEventDetails =
       readonly profile: ServerProfile
       readonly electionTicks: number
       readonly tickUs: Micros
+      readonly maxLearners: number
+      readonly isStrictReconfig: boolean
       readonly checkpoints: V3Config['checkpoints']
       /** The internal limits that the run overrides. An absent limit has the value of real etcd. */
       readonly limits: InternalLimits
@@ -66,6 +75,17 @@ type ApiEventDetails =
        * The error with which the member rejected the request. Undefined if it executed the request.
        */
       readonly refusal: RpcErrorName | MemberChangeError | undefined
+    }
+  /** The member decided whether to propose a membership change, requested through any API. */
+  | {
+      readonly kind: 'api.change-checked'
+      readonly change: CheckedChange
+      readonly refusal: MembershipError | undefined
+      /** The listed members that have no name yet. */
+      readonly unnamed: readonly HexId[]
+      /** Raft's match indexes of this member and of the one to change, if Raft tracks them. */
+      readonly ownMatch: number | undefined
+      readonly match: number | undefined
     }
   /** A request arrived. A stream can carry several. */
   | {

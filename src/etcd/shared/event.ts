@@ -209,12 +209,35 @@ export interface EtcdConfigured {
   )[]
 }
 
+/** etcd 0.4: a member's registry at the moment of a decision about `member`. */
+export interface RegistryView {
+  readonly member: string
+  readonly isRegistered: boolean
+  /** The number of registered members, and their peer URLs. */
+  readonly size: number
+  readonly peerUrls: readonly string[]
+  /** The JSON at `/_etcd/config`. Empty if there is none. */
+  readonly config: string
+}
+
 /** Events that only the invariant checkers see. They are never recorded in the trace. */
 export type EtcdTransientEvent =
   /** A process has started with settings that could matter and are not simulated. */
   | { readonly kind: 'etcd.not-simulated'; readonly settings: readonly string[] }
   /** The discovery service has a token for a cluster of `size` members when the run starts. */
   | { readonly kind: 'discovery.token-stored'; readonly token: string; readonly size: number }
+  /** etcd 0.4 applied a join. `errorCode` is 0 if the machine was admitted. */
+  | (RegistryView & {
+      readonly kind: 'member.join-applied'
+      readonly peerUrl: string
+      readonly errorCode: number
+    })
+  /** A leader of etcd 0.4 proposes by itself to remove a member, last heard `silentUs` ago. */
+  | (RegistryView & {
+      readonly kind: 'member.removal-proposed'
+      readonly name: string
+      readonly silentUs: number
+    })
   /** A snapshot from the leader replaced this member's log up to `index`. */
   | { readonly kind: 'raft.restored'; readonly name: string; readonly index: number }
   /**

@@ -1,6 +1,6 @@
 import type { System } from '../../sim/host/system.ts'
 import { identifyPeer } from '../shared/emit.ts'
-import type { PeerIdentity } from '../shared/event.ts'
+import type { PeerIdentity, RegistryView } from '../shared/event.ts'
 import { baseName } from '../v2store/path.ts'
 import { listChildren, peekNode } from '../v2store/read.ts'
 import {
@@ -47,6 +47,21 @@ export function describePeer(server: Server, name: string, system: System): Peer
     return { peerMachine: system.machine, peerName: name, peerId: name }
   const member = readMember(server, name) ?? server.members.get(name)
   return identifyPeer(system, { id: name, name, url: member?.peerUrl })
+}
+
+/** Describes the registry for the invariant checkers, without updating the member cache. */
+export function describeRegistry(server: Server, member: string): RegistryView {
+  const machines = peekNode(server.store, MACHINES_KEY)
+  const config = peekNode(server.store, CLUSTER_CONFIG_KEY)
+  return {
+    member,
+    isRegistered: isMemberRegistered(server, member),
+    size: machines?.kind === 'directory' ? machines.children.size : 0,
+    peerUrls: memberNames(server).flatMap(
+      (name) => (server.members.get(name) ?? readMember(server, name))?.peerUrl ?? [],
+    ),
+    config: config?.kind === 'file' ? config.value : '',
+  }
 }
 
 /** Drops a member's cached URLs, so that the next lookup reads the store. */

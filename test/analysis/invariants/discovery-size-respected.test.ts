@@ -4,6 +4,7 @@ import type { DiscoveryRules } from '../../../src/etcd/discovery/bug-hooks.ts'
 import { type InjectedBug, runScenario, scenario } from '../../../src/index.ts'
 import { DISCOVERY_HOST } from '../../../src/world/host-roles.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
+import { toCheckerEvents } from './checker-events.ts'
 import { violationsOf } from './verdict.ts'
 
 const bootstrapped = (
@@ -65,6 +66,26 @@ test('reports a machine that bootstraps before the token is full', () => {
 
   expect(violationsOf(discoverySizeRespected, records)).toMatchObject([
     { message: 'm1 bootstrapped after 1 of 2 registrations (token t).' },
+  ])
+})
+
+test('reports a member list with a registration that came too late', () => {
+  const ids = ['a'.repeat(16), 'b'.repeat(16), 'c'.repeat(16)] as const
+  const change = {
+    kind: 'kv.changed',
+    name: 's',
+    memberId: 's',
+    operation: 'put',
+    revision: 1,
+  } as const
+  const records = toCheckerEvents(
+    [0, DISCOVERY_HOST, { kind: 'discovery.token-stored', token: 't', size: 2 }],
+    ...ids.map((id) => [1, DISCOVERY_HOST, { ...change, key: `/t/members/${id}` }] as const),
+    [2, 'm1', bootstrapped(ids[0], [ids[0], ids[2]])],
+  )
+
+  expect(violationsOf(discoverySizeRespected, records)).toMatchObject([
+    { message: `m1 bootstrapped with member ${ids[2]}, which registered too late (token t).` },
   ])
 })
 

@@ -107,6 +107,12 @@ const onEvents =
 const replacing = (kind: Event['kind'], from: string | RegExp, to: string): Tamper =>
   onEvents(kind, (event) => [JSON.parse(JSON.stringify(event).replace(from, to))])
 
+/** Makes every member a learner, and raises the limit to allow that. */
+const asLearners: Tamper = (event) =>
+  event.kind === 'api.state-loaded'
+    ? [{ ...event, maxLearners: 9 }]
+    : replacing('api.applied', '"isLearner":false', '"isLearner":true')(event)
+
 /** Changes every `Ready` that has the entry at index 12, which is of the first leader's term. */
 const changingReady = (change: (ready: Ready) => Partial<Ready>): Tamper =>
   onEvents('raft.ready', (event) => {
@@ -350,18 +356,8 @@ test.each<readonly [string, string, Tamper, RegExp]>([
     replacing('raft.ready', /("read-index-resp".*?"index":)\d\d/, '$19'),
     /served a read at an index below its commit index/,
   ],
-  [
-    'raft-quorum',
-    'a learner campaigns',
-    replacing('api.applied', '"isLearner":false', '"isLearner":true'),
-    /a learner stood for election/,
-  ],
-  [
-    'membership-matches-model',
-    'a learner accepts writes',
-    replacing('api.applied', '"isLearner":false', '"isLearner":true'),
-    /a learner accepted a /,
-  ],
+  ['raft-quorum', 'a learner campaigns', asLearners, /a learner stood for election/],
+  ['membership-matches-model', 'a learner accepts writes', asLearners, /a learner accepted a /],
   [
     'kv-matches-model',
     'members hash one revision differently',

@@ -2,6 +2,7 @@ import { typedMessage } from '../../../etcd/api/typed-message.ts'
 import type { MemberChange } from '../../../etcd/server/apply/membership.ts'
 import { changeMembers, isListedAsLearner } from '../../models/v3.ts'
 import {
+  type ApiEventOf,
   type Call,
   type CallEntry,
   type Context,
@@ -12,6 +13,8 @@ import {
 } from './state.ts'
 
 const NAME = 'membership-matches-model'
+
+const toModelId = (hexId: string): string => BigInt(`0x${hexId || 0}`).toString()
 
 /**
  * Applies a membership change to the model, and checks that the model accepts it if and only if the
@@ -25,12 +28,12 @@ export function applyMemberChange(
   const { model } = context.history
   context.state.checked[NAME] += 1
   const { peerUrls } = member
-  // The maximum number of learners is configurable but at least 1, so this rejection is valid
-  // whenever a learner exists.
-  const hasLearner = [...model.members.values()].some(isListedAsLearner)
-  if (refusal === 'too-many-learners' && member.isLearner && hasLearner) return undefined
-  const id = BigInt(`0x${member.id || 0}`).toString()
-  const isValid = changeMembers(model, { kind, id, peerUrls, isLearner: member.isLearner })
+  const learners = [...model.members.values()].filter(isListedAsLearner).length
+  const exceedsLimit =
+    kind === 'add' && member.isLearner && learners >= context.shadow.settings.maxLearners
+  const id = toModelId(member.id)
+  const isValid =
+    !exceedsLimit && changeMembers(model, { kind, id, peerUrls, isLearner: member.isLearner })
   if (isValid !== (refusal === undefined)) {
     const verb = isValid ? 'a valid request was refused' : 'an invalid request was accepted'
     context.report(NAME, `${verb}: ${kind} member ${member.id}`)
@@ -42,6 +45,53 @@ export function applyMemberChange(
     context.report(NAME, problem, {}, 'update-unlists-learner')
   }
   return isValid ? typedMessage('MembersResponse', {}) : undefined
+}
+
+type Decision = ApiEventOf<'api.change-checked'>
+
+/**
+ * Checks that a request is refused because of a lagging learner, or of too few started members,
+ * exactly if it must be. etcd tests its connections last, so a request that is refused as
+ * `unhealthy` must have passed both rules.
+ *
+ * Source: etcd v3.4.23 and v3.7.1, etcdserver/server.go, mayAddMember, mayRemoveMember and
+ * mayPromoteMember.
+ */
+export function checkChangeDecision(context: Context, decision: Decision): void {
+  const { change, refusal } = decision
+  if (refusal === 'id-not-found' && !context.history.model.members.get(toModelId(change.id))) return
+  context.state.checked[NAME] += 1
+  const expected = predictRefusal(context, decision)
+  const mayBeUnhealthy = expected === undefined && context.shadow.settings.isStrictReconfig
+  if (refusal === expected || (refusal === 'unhealthy' && mayBeUnhealthy)) return
+  const [was, instead] = [refusal, expected].map((one) => (one ? `refused (${one})` : 'accepted'))
+  context.report(NAME, `the request "${change.kind} ${change.id}" was ${was} instead of ${instead}`)
+}
+
+/** The share of the leader's log that a learner needs in order to be promoted. */
+const IN_SYNC_PERCENT = 90
+
+function predictRefusal(
+  { history, shadow, source }: Context,
+  decision: Decision,
+): Decision['refusal'] {
+  const { change, unnamed, ownMatch = 0, match = ownMatch } = decision
+  const { kind } = change
+  if (kind === 'promote' && source.leaderTerm === 0) return 'not-leader'
+  if (kind === 'promote' && 100 * match < IN_SYNC_PERCENT * ownMatch) return 'learner-not-ready'
+  const { members } = history.model
+  const removed = kind === 'remove' ? toModelId(change.id) : ''
+  const keepsVoters = kind === 'add-learner' || isListedAsLearner(members.get(removed))
+  if (keepsVoters || !shadow.settings.isStrictReconfig) return undefined
+  const unstarted = unnamed.map(toModelId)
+  // For each voter after the change: whether it has started.
+  const voters = [...members]
+    .filter(([id, member]) => id !== removed && member !== null && !isListedAsLearner(member))
+    .map(([id]) => !unstarted.includes(id))
+  // A single member is exempt, because it could otherwise never get a second one.
+  if (kind === 'add' && voters.length === 1 && voters[0]) return undefined
+  if (kind !== 'remove') voters.push(kind === 'promote')
+  return 2 * voters.filter(Boolean).length > voters.length ? undefined : 'not-enough-started'
 }
 
 /**

@@ -62,7 +62,12 @@ import {
   trackLeadership,
 } from './lease.ts'
 import { checkHandOver, checkLockOutcome, keyOfCall, markDueCalls } from './lock.ts'
-import { applyMemberChange, checkLearnerCall, checkMembersOutcome } from './membership.ts'
+import {
+  applyMemberChange,
+  checkChangeDecision,
+  checkLearnerCall,
+  checkMembersOutcome,
+} from './membership.ts'
 import {
   checkMessages,
   checkReady,
@@ -155,6 +160,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.state-loaded',
     'api.state-saved',
     'api.applied',
+    'api.change-checked',
     'api.received',
     'api.sent',
     'api.failed',
@@ -329,6 +335,7 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   }
   shadow.activeAt = now
   if (event.kind === 'api.applied') apply(context, call, event)
+  else if (event.kind === 'api.change-checked') checkChangeDecision(context, event)
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
   else if (event.kind === 'lease.scanned') checkExpirations(context, event.leases)

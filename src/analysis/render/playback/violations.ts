@@ -58,6 +58,8 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'one-bootstrap-per-token': 'one token bootstrapped twice',
   'one-cluster-per-token': 'split-brain: two clusters, one token',
   'discovery-size-respected': 'wrong cluster size',
+  'registration-ttl-respected': 'a registration has the wrong lifetime',
+  'active-size-respected': 'a wrong join or removal',
   'membership-agrees': 'member lists disagree',
   'one-change-at-a-time': 'two membership changes overlap',
   'state-machine-safety': 'members applied different entries',

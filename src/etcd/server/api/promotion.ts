@@ -24,7 +24,7 @@ import {
   textError,
 } from './responses.ts'
 import type { ApiMember, CompletionHandlers, PromotionRelay, ServingState } from './state.ts'
-import { validatePromotionQuorum } from './strict-reconfig-check.ts'
+import { emitChangeChecked, validatePromotionQuorum } from './strict-reconfig-check.ts'
 import { checkAdminToken } from './v3/propose.ts'
 
 const PACKAGE = 'etcdserver/api/etcdhttp'
@@ -111,6 +111,16 @@ interface PromotionRequest {
  * etcdserver/server.go, mayPromoteMember, isLearnerReady.
  */
 export function validatePromotion(
+  server: ApiMember,
+  id: HexId,
+  system: System,
+): MembershipError | undefined {
+  const refusal = findPromotionError(server, id, system)
+  emitChangeChecked(server, { kind: 'promote', id }, refusal, system)
+  return refusal
+}
+
+function findPromotionError(
   server: ApiMember,
   id: HexId,
   system: System,

@@ -1,5 +1,7 @@
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { findMember } from '../../raft/tracker.ts'
+import { type CheckedChange, emitApiEvent } from '../api-event.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
 import { formatMember, isMemberStarted, type Member } from '../member.ts'
@@ -22,6 +24,17 @@ export const HEALTH_INTERVAL_US = seconds(5)
  * membership/cluster.go, IsReadyToAddVotingMember.
  */
 export function validateMemberAdd(
+  server: RaftMember,
+  member: Member,
+  system: System,
+): MembershipError | undefined {
+  const refusal = findAddError(server, member, system)
+  const kind = member.isLearner ? 'add-learner' : 'add'
+  emitChangeChecked(server, { kind, id: member.id }, refusal, system)
+  return refusal
+}
+
+function findAddError(
   server: RaftMember,
   member: Member,
   system: System,
@@ -86,6 +99,16 @@ export function validateMemberRemove(
   id: HexId,
   system: System,
 ): MembershipError | undefined {
+  const refusal = findRemoveError(server, id, system)
+  emitChangeChecked(server, { kind: 'remove', id }, refusal, system)
+  return refusal
+}
+
+function findRemoveError(
+  server: RaftMember,
+  id: HexId,
+  system: System,
+): MembershipError | undefined {
   const { config, membership, transport } = server
   if (!config.isStrictReconfig || membership.members.get(id)?.isLearner) return undefined
   const voters = votersOf(server)
@@ -133,6 +156,21 @@ export function validatePromotionQuorum(
   logQuorumShortfall(system, 'promote', { started, count })
   warn(system, `not enough started members, rejecting promote member ${id}`)
   return 'not-enough-started'
+}
+
+/** Tells the invariant checkers how a membership request was decided. */
+export function emitChangeChecked(
+  server: RaftMember,
+  change: CheckedChange,
+  refusal: MembershipError | undefined,
+  system: System,
+): void {
+  const { membership, raft } = server
+  const unnamed = [...membership.members.values()].flatMap(({ id, name }) => (name ? [] : id))
+  const ownMatch = findMember(raft.members, raft.id)?.match
+  const match = findMember(raft.members, toRaftId(change.id))?.match
+  const details = { change, refusal, unnamed, ownMatch, match }
+  emitApiEvent(server, { kind: 'api.change-checked', ...details }, system)
 }
 
 const quorumOf = (count: number): number => Math.floor(count / 2) + 1

@@ -98,7 +98,7 @@ export function emitStateLoaded(
   reason: 'start' | 'restart' | 'snapshot',
   system: System,
 ): void {
-  const { electionTicks, tickUs, dataDir, v3 } = server.config
+  const { electionTicks, tickUs, dataDir, v3, maxLearners, isStrictReconfig } = server.config
   const { id, term, vote } = server.raft
   const { clusterId } = server.membership
   const settings = {
@@ -109,6 +109,8 @@ export function emitStateLoaded(
     profile: profileOf(system),
     electionTicks,
     tickUs,
+    maxLearners,
+    isStrictReconfig,
     checkpoints: v3.checkpoints,
     limits: server.rules.limits,
   }

@@ -1,5 +1,6 @@
 import type { System } from '../../../sim/host/system.ts'
 import { addPeer, removePeer } from '../../goraft/membership.ts'
+import { emitTransientEvent } from '../../shared/emit.ts'
 import { emitStoreChange } from '../../shared/store-events.ts'
 import { createStoreError } from '../../v2store/error.ts'
 import type { StoreResult } from '../../v2store/event.ts'
@@ -11,6 +12,7 @@ import { persistConf } from '../raft/persistence.ts'
 import { REMOVAL_TIMER } from '../raft/raft-report.ts'
 import {
   countMembers,
+  describeRegistry,
   findMember,
   findMemberByPeerUrl,
   getClusterConfig,
@@ -37,9 +39,22 @@ export function applyJoin(
   index: number,
   system: System,
 ): ApplyResult {
-  const { member, peerUrl, clientUrl } = command
+  const { member, peerUrl } = command
   // Bypass the cache and read the member from the store.
   invalidateMember(server, member)
+  const before = describeRegistry(server, member)
+  const result = admitMember(server, command, index, system)
+  const errorCode = result.kind === 'error' ? result.error.code : 0
+  emitTransientEvent(system, { kind: 'member.join-applied', ...before, peerUrl, errorCode })
+  return result
+}
+
+function admitMember(
+  server: Server,
+  { member, peerUrl, clientUrl }: JoinCommand,
+  index: number,
+  system: System,
+): ApplyResult {
   const existing = findMember(server, member)
   if (member === server.config.name) server.isRemoved = false
   if (existing !== undefined) {

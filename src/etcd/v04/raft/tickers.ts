@@ -2,10 +2,11 @@ import { formatGoDuration } from '../../../base/go/duration.ts'
 import { ms, NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { lastActivityUs } from '../../goraft/raft.ts'
+import { emitTransientEvent } from '../../shared/emit.ts'
 import { DEFERRED_SYNC_TIMER, SYNC_REQUEST_ID } from '../api/pending-requests.ts'
 import { createCommand, createSyncCommand, type RemoveCommand } from '../apply/command.ts'
 import { logLine } from '../log.ts'
-import { countMembers, getClusterConfig, memberNames } from '../registry.ts'
+import { countMembers, describeRegistry, getClusterConfig, memberNames } from '../registry.ts'
 import type { Server } from '../state.ts'
 import { stepRaft } from './raft-driver.ts'
 import { SNAPSHOT_TIMER } from './snapshot-ticker.ts'
@@ -117,6 +118,13 @@ function removeInactiveMembers(server: Server, now: number, system: System): voi
 }
 
 function proposeRemoval(server: Server, member: string, requestId: number, system: System): void {
+  const now = system.monotonic()
+  emitTransientEvent(system, {
+    kind: 'member.removal-proposed',
+    ...describeRegistry(server, member),
+    name: server.config.name,
+    silentUs: now - (lastActivityUs(server.raft, member) ?? now),
+  })
   server.internalProposals.push(requestId)
   const removal = createCommand<RemoveCommand>({ name: 'etcd:remove', member })
   stepRaft(server, { kind: 'propose', command: removal, requestId }, system)

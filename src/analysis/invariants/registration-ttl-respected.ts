@@ -1,0 +1,147 @@
+import { minutes, type SimTime } from '../../base/time.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { hasProperty } from '../../world/actions/action-properties.ts'
+import { DISCOVERY_HOST, isDiscoveryHost } from '../../world/host-roles.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import { type CheckerEvent, createViolation, type Invariant, type Violation } from './invariant.ts'
+
+const TTL_US = minutes(7 * 24 * 60)
+const REFRESH_INTERVAL_US = minutes(21 * 60)
+/** Allows for the time that the service takes to commit a write or an expiry. */
+const TOLERANCE_US = minutes(1)
+
+interface Registration {
+  readonly machine: string
+  readonly at: SimTime
+  readonly seq: number
+}
+
+interface State {
+  checked: number
+  /** By machine: the last registration of a running process that has not tried to refresh it yet. */
+  readonly running: Map<string, Registration>
+  /** By key: the number of writes that the service has applied since the key was last registered. */
+  readonly writes: Map<string, number>
+  /** By key: the registrations that the service holds as a machine wrote them. */
+  readonly stored: Map<string, Registration>
+  /** The machines whose clock has drifted. */
+  readonly drifting: Set<string>
+  /** True once a fault may have affected the service, whose expiry times are then unknown. */
+  isServiceDisturbed: boolean
+}
+
+/**
+ * A running etcd 0.4 refreshes its registration within 21 hours, and the discovery service keeps a
+ * registration for 7 days. A missed deadline is noticed at the next event of one of the `kinds`.
+ *
+ * Source: CoreOS cluster discovery, "Existing Clusters"; etcd v0.4.9, discovery/discovery.go.
+ */
+export const registrationTtlRespected: Invariant<State> = {
+  name: 'registration-ttl-respected',
+  description:
+    'etcd 0.4 refreshes its registration while it runs, which expires 7 days after the last refresh.',
+  kinds: [
+    'discovery.registered',
+    'discovery.heartbeat-sent',
+    'store.changed',
+    'store.expired',
+    'member.added',
+    'process.exited',
+    'machine.crashed',
+    'machine.powered-off',
+    'machine.paused',
+    'clock.skewed',
+    'action.applied',
+  ],
+  unit: 'refreshes and expirations',
+  countChecked: ({ checked }) => checked,
+  create: () => ({
+    checked: 0,
+    running: new Map(),
+    writes: new Map(),
+    stored: new Map(),
+    drifting: new Set(),
+    isServiceDisturbed: false,
+  }),
+  clone: (state) => ({
+    ...state,
+    running: new Map(state.running),
+    writes: new Map(state.writes),
+    stored: new Map(state.stored),
+    drifting: new Set(state.drifting),
+  }),
+  onEvent(state, record) {
+    const { event, machine } = record
+    if (event.kind === 'store.changed' && machine !== DISCOVERY_HOST) return undefined
+    const violation = checkTimes(state, record)
+    if (event.kind === 'action.applied') trackAction(state, event.action)
+    else if (isDiscoveryHost(machine)) trackService(state, record)
+    else if (machine !== null) trackMachine(state, machine, record)
+    return violation
+  },
+}
+
+function checkTimes(state: State, record: CheckerEvent): Violation | undefined {
+  const { running, stored } = state
+  const { event, t: now } = record
+  for (const [machine, registration] of running) {
+    if (now <= registration.at + REFRESH_INTERVAL_US + TOLERANCE_US) continue
+    running.delete(machine)
+    state.checked += 1
+    return report(record, registration, 'was not refreshed within 21 hours')
+  }
+  if (state.isServiceDisturbed) return undefined
+  const expired = event.kind === 'store.expired' && record.machine === DISCOVERY_HOST && event.key
+  for (const [key, registration] of stored) {
+    const overdueUs = now - registration.at - TTL_US
+    if (key !== expired && overdueUs <= TOLERANCE_US) continue
+    stored.delete(key)
+    state.checked += 1
+    if (overdueUs > TOLERANCE_US) return report(record, registration, 'outlived its 7 days')
+    if (overdueUs < -TOLERANCE_US) return report(record, registration, 'expired before 7 days')
+  }
+  return undefined
+}
+
+const report = (record: CheckerEvent, { machine, seq }: Registration, problem: string): Violation =>
+  createViolation(record, {
+    invariant: 'registration-ttl-respected',
+    message: `The registration of ${machine} ${problem}.`,
+    data: { machines: [machine] },
+    causes: [seq, record.seq],
+  })
+
+function trackAction(state: State, action: Action): void {
+  // The events of a shutdown say whether it affects the service.
+  if (hasProperty(action, 'shutdown') || action.kind === 'kill' || action.kind === 'wipe') return
+  state.isServiceDisturbed ||= hasProperty(action, 'disruptive')
+}
+
+function trackService(state: State, { event, machine }: CheckerEvent): void {
+  const { stored, writes } = state
+  // A new member can cost the service its quorum, without which nothing expires.
+  if (event.kind === 'member.added') stored.clear()
+  else if (event.kind !== 'store.changed' && event.kind !== 'store.expired')
+    state.isServiceDisturbed = true
+  else if (machine === DISCOVERY_HOST) {
+    for (const key of stored.keys()) if (`${key}/`.startsWith(`${event.key}/`)) stored.delete(key)
+    writes.set(event.key, (writes.get(event.key) ?? 0) + 1)
+  }
+}
+
+function trackMachine(state: State, machine: string, { event, t: at, seq }: CheckerEvent): void {
+  const { running, drifting, writes, stored } = state
+  if (event.kind === 'store.expired' || event.kind === 'member.added') return
+  if (event.kind === 'process.exited' && !isEtcd(event.program)) return
+  if (event.kind === 'clock.skewed' && event.driftPpm !== 0) drifting.add(machine)
+  if (running.delete(machine) && event.kind === 'discovery.heartbeat-sent') state.checked += 1
+  // Only etcd 0.4 uses its name as its ID. Later versions register without a TTL.
+  if (event.kind !== 'discovery.registered' || event.memberId !== event.name) return
+  if (!drifting.has(machine)) running.set(machine, { machine, at, seq })
+  for (const [key, count] of writes) {
+    if (!key.endsWith(`/${event.token}/${event.name}`)) continue
+    writes.delete(key)
+    // Of several writes, the last one may be an operator's, with another TTL.
+    if (count === 1) stored.set(key, { machine, at, seq })
+  }
+}
