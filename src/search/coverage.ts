@@ -1,6 +1,7 @@
 import { capabilitiesOf, type EtcdVersion } from '../base/version.ts'
 import type { Run } from '../harness/run/run.ts'
 import type { Action } from '../world/actions/action.ts'
+import { isDiscoveryHost } from '../world/host-roles.ts'
 import { EVENT_KINDS, eventNeedsOf } from '../world/trace/event-schema.ts'
 
 /** Fault kinds that fuzzing is expected to cover. */
@@ -22,9 +23,14 @@ const FAULTS: readonly Action['kind'][] = [
   'clock-skew',
   'full-disk',
   'discovery',
+  'reset-connections',
+  'half-open',
+  'idle-drop',
+  'replace-member',
 ]
 const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
-const PROTOCOL = /^(raft|store|cluster|membership|member|discovery|link)\./
+const PROTOCOL =
+  /^(raft|store|cluster|membership|member|discovery|standby|proxy|join|server|snapshot|lease|kv|link)\.|^etcd\.version/
 
 /** All coverage points of fuzzing, in report order. */
 export const COVERAGE_POINTS: readonly string[] = [
@@ -32,6 +38,13 @@ export const COVERAGE_POINTS: readonly string[] = [
   ...RESPONSES,
   ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind)),
 ]
+
+const COVERED_KINDS = new Set([
+  ...COVERAGE_POINTS,
+  'action.applied',
+  'client.responded',
+  'client.failed',
+])
 
 /** Returns the coverage points without those that need an API or a server that a version lacks. */
 export function listCoveragePoints(version: EtcdVersion): readonly string[] {
@@ -45,8 +58,9 @@ export function listCoveragePoints(version: EtcdVersion): readonly string[] {
 export function collectCoverage({ scenario, trace }: Run): readonly string[] {
   if (scenario.fuzz === undefined) return []
   const reached = new Set<string>()
-  for (const { event } of trace) {
+  for (const { machine, event } of trace.of(COVERED_KINDS)) {
     if (event.kind === 'action.applied') reached.add(`fault ${event.action.kind}`)
+    else if (isDiscoveryHost(machine)) continue
     else if (event.kind === 'client.responded') reached.add(`response ${event.status}`)
     else if (event.kind === 'client.failed') reached.add('no response')
     else reached.add(event.kind)

@@ -104,7 +104,8 @@ function generateBootstrap(random: Random, version: EtcdVersion): Generated {
   const size = random.pick([1, 3, 3, 3, 4, 5])
   const { method: bootstrap, hasToken, discovery } = drawBootstrap(random, version)
   const hasSize = hasV3Api(version) && hasToken
-  const count = size + (hasSize ? random.pick([0, 0, 1, 1, 2]) : 0)
+  const hasStandbys = !hasV3Api(version) && size === 3
+  const count = size + (hasSize || hasStandbys ? random.pick([0, 0, 1, 2, 3]) : 0)
   const spreadUs = random.pick([ms(1), ms(500), seconds(4)])
   // Delaying packets to the discovery service makes the requests of different machines interleave.
   const distance = {
@@ -116,8 +117,13 @@ function generateBootstrap(random: Random, version: EtcdVersion): Generated {
     'etcd-version': version,
     // A surplus machine exits, and so does one of etcd 0.4 that finds no running peer yet.
     ...((count > size || !hasV3Api(version)) && { 'allow-etcd-failure': true }),
-    ...(hasToken && { discovery: { ...discovery, ...(count > size && { size }) } }),
-    cluster: { size: count, bootstrap, 'boot-at': `0s..${formatDuration(spreadUs)}` },
+    ...(hasToken && { discovery: { ...discovery, ...(hasSize && count > size && { size }) } }),
+    cluster: {
+      size: count,
+      bootstrap,
+      'boot-at': `0s..${formatDuration(spreadUs)}`,
+      ...(hasStandbys && { flags: [`-cluster-active-size=${size}`] }),
+    },
     steps: [
       ...(hasToken && random.chance(50) ? [distance] : []),
       {

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import type { EtcdVersion } from '../../src/base/version.ts'
+import { COVERAGE_POINTS, collectCoverage, listCoveragePoints } from '../../src/search/coverage.ts'
+import { createGeneratedSubject } from '../../src/search/generated.ts'
+
+/** The blind spots of the default search, each with its reason. */
+const NEVER_REACHED: Readonly<Record<string, string>> = {
+  'kv.reads-skipped':
+    'Workloads avoid `txn-read-splits-members`, after which the members differ for the rest of a run.',
+}
+
+/** Between them, these have every API and every discovery protocol. */
+const VERSIONS: readonly EtcdVersion[] = ['0.4', '3.5', '3.6']
+const MAX_SEED = 300
+
+test('the default search reaches every protocol event and fault, except the listed ones', () => {
+  const missing = new Set(COVERAGE_POINTS)
+  const isAwaited = (point: string) => missing.has(point) && !(point in NEVER_REACHED)
+  for (let seed = 1; seed <= MAX_SEED; seed += 1) {
+    for (const etcdVersion of VERSIONS.filter((one) => listCoveragePoints(one).some(isAwaited))) {
+      const { run } = createGeneratedSubject({ etcdVersion }, `${etcdVersion}-${seed}`).run()
+      for (const point of collectCoverage(run)) missing.delete(point)
+    }
+  }
+
+  expect([...missing]).toEqual(Object.keys(NEVER_REACHED))
+}, 900_000)
