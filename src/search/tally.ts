@@ -4,8 +4,7 @@ import { AssertionError } from '../base/assert.ts'
 import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { formatCount } from '../base/text/format-count.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/run/evidence/faults.ts'
-import type { Run } from '../harness/run/run.ts'
-import type { RunTotals } from '../harness/run/totals.ts'
+import type { Run, RunCheck } from '../harness/run/run.ts'
 import type { Evidence } from '../harness/run/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
@@ -13,12 +12,11 @@ import { COVERAGE_POINTS } from './coverage.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
 interface SearchedRun {
-  readonly totals: RunTotals | null
   readonly evidence: Evidence | null
   /** The faults that the search added to a scenario. Default: the generated faults in `evidence`. */
   readonly generatedFaults?: FaultCounts | undefined
-  /** The invariants that had nothing to check. Default: those in `totals`. */
-  readonly idleInvariants?: readonly string[]
+  /** The results of the user's invariants. */
+  readonly customChecks?: readonly RunCheck[]
   /** The custom bugs that changed no decision in the run. */
   readonly idleBugs?: readonly string[]
   /** Why a failure of the run does not count: the name of a known upstream bug, or `own-step`. */
@@ -103,61 +101,68 @@ export class SearchTally {
   readonly excused: Record<string, number> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number>
-  private idleInvariants: readonly string[]
-  private idleBugs: readonly string[]
+  /** For each of the user's invariants, a result in which it checked something, if there is one. */
+  private readonly checks = new Map<string, RunCheck>()
+  private idleBugs: readonly string[] | undefined
 
-  /**
-   * @param extensions The custom invariants and bugs, each of which some run must exercise.
-   * @param points The coverage points to count. Default: those of the fuzzer.
-   */
-  constructor({ invariants = [], bugs }: Extensions = {}, points = COVERAGE_POINTS) {
-    this.idleInvariants = invariants.map(({ name }) => name)
-    this.idleBugs = listCustomBugs(bugs)
+  /** @param points The coverage points to count. Default: those of the fuzzer. */
+  constructor(points = COVERAGE_POINTS) {
     this.coverage = Object.fromEntries(points.map((name) => [name, 0]))
   }
 
   add(run: SearchedRun): void {
-    const {
-      evidence,
-      excuse,
-      generatedFaults,
-      coverage = [],
-      idleInvariants = run.totals?.idleInvariants,
-    } = run
+    const { evidence, excuse, generatedFaults, coverage = [], customChecks = [], idleBugs } = run
     this.runs += 1
     if (excuse !== undefined) this.excused[excuse] = (this.excused[excuse] ?? 0) + 1
-    this.idleBugs = this.idleBugs.filter((name) => run.idleBugs?.includes(name) ?? true)
+    this.idleBugs = this.idleBugs?.filter((name) => idleBugs?.includes(name) ?? true) ?? idleBugs
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
-    this.idleInvariants = this.idleInvariants.filter(
-      (name) => idleInvariants?.includes(name) ?? true,
-    )
+    this.addChecks(customChecks)
   }
 
-  /** Returns a phrase such as "12 of 14 faults took effect". */
-  formatFaults(): string {
-    return `${this.faults.effective} of ${formatCount(this.faults.applied, 'fault')} took effect`
+  /** Adds the results of a run that does not count otherwise, such as a baseline. */
+  addChecks(checks: readonly RunCheck[]): void {
+    for (const check of checks)
+      if (!this.checks.get(check.name)?.checked) this.checks.set(check.name, check)
+  }
+
+  /** True if the search fails because no fault has had an effect. A single run may have no fault. */
+  private get hasOnlyIdleFaults(): boolean {
+    return this.faults.effective === 0 && (this.faults.applied > 0 || this.runs !== 1)
+  }
+
+  /** Returns a phrase such as "12 of 14 faults took effect, 1 run excused by own-step". */
+  formatOutcome(): string {
+    const { effective, applied } = this.faults
+    const excused = Object.entries(this.excused).map(
+      ([excuse, runs]) => `${formatCount(runs, 'run')} excused by ${excuse}`,
+    )
+    return [`${effective} of ${formatCount(applied, 'fault')} took effect`, ...excused].join(', ')
   }
 
   /** Returns a sentence for each of the user's invariants and bugs that no run has used. */
   describeIdleExtensions(): readonly string[] {
-    const bugs = this.idleBugs.map(
+    const bugs = (this.idleBugs ?? []).map(
       (name) =>
         `The bug "${name}" changed no decision in any run. Check that this etcd version uses its hook, or choose runs that reach it.`,
     )
-    const invariants = this.idleInvariants.map(
-      (name) =>
-        `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events.`,
-    )
+    const invariants = [...this.checks.values()]
+      .filter(({ checked }) => checked === 0)
+      .map(
+        ({ name }) =>
+          `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events.`,
+      )
     return [...invariants, ...bugs]
   }
 
-  /** Returns the reasons why the search fails although no run has failed, as full sentences. */
-  listProblems(): readonly string[] {
-    const { applied, effective } = this.faults
-    // A single run may have no fault, as when it repeats one seed of a larger search.
-    const isIdle = effective === 0 && (applied > 0 || this.runs > 1)
-    return [...(isIdle ? [IDLE_FAULTS] : []), ...this.describeIdleExtensions()]
+  /**
+   * Returns the reasons why the search fails although no run has failed, as full sentences. They
+   * apply only to a whole search, and not to a shard or to one run that is repeated.
+   * @param advice What to do if no fault had an effect.
+   */
+  listProblems(advice = 'Allow more runs, or other faults.'): readonly string[] {
+    const idle = `The search failed, because none of its faults had an effect. ${advice}`
+    return [...(this.hasOnlyIdleFaults ? [idle] : []), ...this.describeIdleExtensions()]
   }
 
   /**
@@ -178,6 +183,3 @@ export class SearchTally {
     ]
   }
 }
-
-const IDLE_FAULTS =
-  'The search failed, because none of its faults had an effect. Allow more runs, or other faults.'

@@ -480,7 +480,11 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
   addSearchOptions(command, '30')
     .addOption(seedsOption())
     .option('--jobs <N>', 'maximum number of runs at a time (default: 10)', parseJobs)
-    .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
+    .option(
+      '--bail <N>',
+      'stop after N failures (default: 1, or no limit with --seeds)',
+      parsePositiveInteger,
+    )
     .option(
       '--timeout <TIME>',
       'fail a run after this much real time (default: fitted to the run without faults)',

@@ -14,6 +14,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type Micros, ms } from '../../base/time.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
+import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import {
@@ -40,13 +41,7 @@ import { SearchTally } from '../../search/tally.ts'
 import type { Failure } from './failure.ts'
 import { type DrawnFaults, drawFromArbitrary } from './faults/arbitrary.ts'
 import { findReplay, identifyTest } from './replay.ts'
-import {
-  findFailure,
-  formatOutcome,
-  readLimits,
-  SEARCH_OPTIONS,
-  type SearchOptions,
-} from './search-options.ts'
+import { findFailure, readLimits, SEARCH_OPTIONS, type SearchOptions } from './search-options.ts'
 import {
   type Outcome,
   replayWorld,
@@ -162,16 +157,8 @@ export async function check(
     const faults = evidence.faults.generated
     return { runs: 1, seed, faults, coverage: {}, excused, evidence, warnings }
   }
-  const idle = new Set(shared.invariants)
-  const invariants = [...idle].map((invariant): typeof invariant => ({
-    ...invariant,
-    onEvent(...args) {
-      idle.delete(invariant)
-      return invariant.onEvent(...args)
-    },
-  }))
   const run = (one: Case, baseline?: Baseline) => {
-    const world = { echo: false, ...shared, invariants, faults: one.faults.flat(), seed: one.seed }
+    const world = { echo: false, ...shared, faults: one.faults.flat(), seed: one.seed }
     return runWorld(cluster, world, body, { test, isSearch: true, baseline })
   }
   const first = await run({ faults: [], seed })
@@ -180,7 +167,8 @@ export async function check(
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
   const baseline = observeBaseline(first.simulation)
   const space = createSpace(first, faultOptions)
-  const tally = new SearchTally({}, listClientCoveragePoints(space.profile))
+  const tally = new SearchTally(listClientCoveragePoints(space.profile))
+  tally.addChecks(selectCustomChecks(summarizeChecks(first.simulation)))
   let latest = first
   function* listCases() {
     const cases = options.everyStep
@@ -196,7 +184,8 @@ export async function check(
     latest = await run(one, baseline)
     const { simulation, result, excuse, failure } = latest
     const coverage = collectClientCoverage(simulation, space.profile)
-    tally.add({ totals: null, evidence: result?.evidence ?? null, coverage, excuse })
+    const customChecks = selectCustomChecks(summarizeChecks(simulation))
+    tally.add({ customChecks, evidence: result?.evidence ?? null, coverage, excuse })
     return failure && { original: one, failure }
   }
   const failed = await findFailure(listCases(), runCase, { test, maxTimeUs })
@@ -211,14 +200,10 @@ export async function check(
     throw failure.annotate(`Failed in run ${tally.runs} of check with seed ${seed}.${caveat}`)
   }
   const { faults, coverage, excused } = tally
-  if (faults.effective === 0) throw new Error(describeIdleSearch(first, tally.runs, faults, seed))
-  for (const { name, kinds } of idle) {
-    console.error(
-      `etcdsim: the invariant "${name}" checked nothing: no run had ${kinds.join(' or ')}.`,
-    )
-  }
+  const problems = tally.listProblems(describeIdleSearch(first, tally.runs, faults, seed))
+  if (problems.length > 0) throw new Error(problems.join('\n'))
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${formatOutcome(tally)} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
+    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
   )
   return { runs: tally.runs, seed, faults, coverage, excused, evidence, warnings }
 }
@@ -230,7 +215,7 @@ function describeIdleSearch(
   seed: number,
 ): string {
   return [
-    `No fault took effect in ${formatCount(runs, 'run')}, so check tested nothing (seed ${seed}).`,
+    `It made ${formatCount(runs, 'run')} with seed ${seed}.`,
     '  Expected: a fault that touches a packet, a connection, a process or a disk',
     `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or heals all faults`,
     applied === 0

@@ -17,7 +17,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion, requireEtcdVersion } from '../../base/version.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
-import { type Run, runScenario } from '../../harness/run/run.ts'
+import { type Run, runScenario, selectCustomChecks } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
@@ -42,13 +42,7 @@ import {
 import { builtinPath } from '../files/package.ts'
 import { createScenarioError, writeOutput } from './failure.ts'
 import { findReplay, identifyTest, type TestIdentity } from './replay.ts'
-import {
-  findFailure,
-  formatOutcome,
-  readLimits,
-  SEARCH_OPTIONS,
-  type SearchOptions,
-} from './search-options.ts'
+import { findFailure, readLimits, SEARCH_OPTIONS, type SearchOptions } from './search-options.ts'
 
 /** Options of `fuzz`. */
 export interface FuzzSearchOptions
@@ -140,7 +134,7 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   }
   const createSubject = chooseSubject(options, extensions)
   const test = identifyTest(undefined)
-  const tally = new SearchTally(extensions)
+  const tally = new SearchTally()
   const knownBugs: Record<string, number[]> = {}
   const { scenarioFile } = findReplay(test) ?? {}
   if (scenarioFile !== undefined) {
@@ -166,9 +160,9 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
     }
     const { run, excuse } = result
     options.onRun?.(run)
-    const { totals, evidence, verdict } = run
+    const { checks, evidence, verdict } = run
     tally.add({
-      totals,
+      customChecks: selectCustomChecks(checks),
       evidence,
       excuse,
       coverage: collectCoverage(run),
@@ -184,7 +178,7 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   const { faults, coverage, excused } = tally
   const known = Object.keys(knownBugs).map((name) => ` It hit the known upstream bug ${name}.`)
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'fuzz run')}: ${formatOutcome(tally)}.${known.join('')}`,
+    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'fuzz run')}: ${tally.formatOutcome()}.${known.join('')}`,
   )
   return { runs: tally.runs, faults, coverage, excused, knownBugs }
 }

@@ -4,7 +4,6 @@ import { BOOLEAN, CHECKED_LATER, integer, type OptionRules } from '../../base/ar
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { DEFAULT_RUNS, search } from '../../search/search.ts'
-import type { SearchTally } from '../../search/tally.ts'
 import type { TestIdentity } from './replay.ts'
 
 /** The options that `check` and `fuzz` share. */
@@ -39,14 +38,6 @@ export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
     maxTimeUs: maxTime === undefined ? undefined : requireDuration(maxTime, 'maxTime'),
     shrinkTimeUs: shrinkTime === undefined ? undefined : requireDuration(shrinkTime, 'shrinkTime'),
   }
-}
-
-/** Returns a phrase such as "12 of 14 faults took effect, 1 run excused by own-step". */
-export function formatOutcome(tally: SearchTally): string {
-  const excused = Object.entries(tally.excused).map(
-    ([excuse, runs]) => `${formatCount(runs, 'run')} excused by ${excuse}`,
-  )
-  return [tally.formatFaults(), ...excused].join(', ')
 }
 
 const PROGRESS_INTERVAL_MS = 30_000

@@ -15,6 +15,7 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import type { NarrationBindings } from '../../analysis/render/narration.ts'
 import { FUNCTION, type OptionRules } from '../../base/arguments.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
@@ -217,7 +218,11 @@ export function evaluateRun(
   }
 }
 
-function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
+/** Leaves out the results of the built-in invariants. */
+export const selectCustomChecks = (checks: readonly RunCheck[]): readonly RunCheck[] =>
+  checks.filter(({ name }) => !INVARIANT_NAMES.includes(name))
+
+export function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
   const expected = new Set(listExpectedViolations(simulation.scenario))
   return simulation.checks.results.map(({ name, checked, unit, violations }) => ({
     name,

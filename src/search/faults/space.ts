@@ -122,6 +122,13 @@ export function validateFaultOptions(options: FaultOptions): void {
       message: `Cannot generate steps of the type "${unknown}".`,
       hint: `Use one of ${FAULT_KINDS.join(', ')}.`,
     })
+  const conflict = kinds.find((kind) => exclude.includes(kind))
+  if (conflict !== undefined)
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: `The fault kind "${conflict}" is both selected and excluded.`,
+      hint: 'Remove it from one of the two options.',
+    })
 }
 
 /**

@@ -67,7 +67,7 @@ test.each([
 })
 
 test.each([
-  '--kind crash pause --exclude pause --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
+  '--kind crash --exclude pause --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
   '--kind pause --every-step',
 ])('the command that reproduces a run repeats %s', async (options) => {
   const [, { reproCommand, stats }] = (await reportOf(`fuzz ${three} ${options} --runs 2`)).runs
@@ -123,11 +123,11 @@ longTest('merged shards of generated scenarios equal one sweep', async () => {
 
 test.each([
   ['--seeds 1..2', /^FAILED {2}idle +2 runs, inconclusive\n0 of \d+ /],
-  ['--seed 2', /^FAILED {2}idle +1 run, inconclusive\n0 of \d+ /],
-  ['--seed 2 --reporter tap', /^Bail out! The search failed/m],
-  ['--seed 2 --reporter junit', /<error message="The search failed/],
-  ['--seed 2 --reporter json', /"problems": \[\s+"The search failed/],
-  ['--seed 2 --reporter github', /^::error::The search failed/m],
+  ['--seeds 2..2', /^FAILED {2}idle +1 run, inconclusive\n0 of \d+ /],
+  ['--seeds 2..2 --reporter tap', /^Bail out! The search failed/m],
+  ['--seeds 2..2 --reporter junit', /<error message="The search failed/],
+  ['--seeds 2..2 --reporter json', /"problems": \[\s+"The search failed/],
+  ['--seeds 2..2 --reporter github', /^::error::The search failed/m],
 ])('the report of a search without an effective fault says so, with %s', async (options, text) => {
   const file = writeTempFile('idle.yaml', 'cluster: 1\nduration: 5s\n')
 

@@ -372,12 +372,9 @@ describe('a fault', () => {
   })
 
   test.each([
-    [
-      'raft.snapshot-sent',
-      ['etcdsim: the invariant "mine" checked nothing: no run had raft.snapshot-sent.'],
-    ],
-    ['raft.became-leader', []],
-  ] as const)('warns if an invariant on %s receives no event', async (kind, warnings) => {
+    ['raft.snapshot-sent', '"mine" received no event in any run'],
+    ['raft.became-leader', 'passed'],
+  ] as const)('fails if an invariant on %s receives no event', async (kind, message) => {
     const ignore = () => undefined
     const mine = {
       name: 'mine',
@@ -388,9 +385,11 @@ describe('a fault', () => {
       onEvent: ignore,
     }
 
-    await check(1, { seed: 1, runs: 1, invariants: [mine] }, (world) => world.advance('1s'))
+    const result = check(1, { seed: 1, runs: 1, invariants: [mine] }, (world) =>
+      world.advance('1s'),
+    )
 
-    expect(printed.slice(0, -1)).toEqual(warnings)
+    expect(await result.then(() => 'passed', String)).toContain(message)
   })
 
   test('partition does not apply to a cluster of one', async () => {

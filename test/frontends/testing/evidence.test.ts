@@ -413,7 +413,7 @@ describe('check', () => {
   })
 
   test.each<readonly [string, Body, CheckOptions, RegExp]>([
-    ['no time passes', () => undefined, {}, /^No fault took effect in 30 runs/],
+    ['no time passes', () => undefined, {}, /had an effect. It made 30 runs/],
     [
       'the test heals first',
       (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
@@ -424,7 +424,7 @@ describe('check', () => {
       'no fault touches anything',
       (world) => world.advance('1s'),
       { faults: { kinds: ['drop-response'] } },
-      /^No fault took effect/,
+      /none of its faults had an effect/,
     ],
     [
       'no application uses the network',

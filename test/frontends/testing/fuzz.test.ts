@@ -229,6 +229,7 @@ test.each([
   [{ generate: ['members'] }, '"generate" of fuzz: "members"'],
   [{ faults: { kinds: ['bootstrap'] } }, 'TESTING_UNKNOWN_FAULT_KIND'],
   [{ scenario: 3, generate: ['bootstrap'] }, 'exclude each other'],
+  [{ faults: { kinds: ['crash'], exclude: ['crash'] } }, 'both selected and excluded'],
   [{ etcdVersion: '3.3' }, 'Unsupported etcd version'],
   [{ bugs: ['no-such-bug'] }, 'Unknown bug'],
   [{ invariants: [{}] }, 'invariants'],
@@ -317,6 +318,25 @@ describe('the command', () => {
       ),
     ).toMatchObject({ code: 0 })
   }, 120_000)
+
+  test('leaves the verdict on a whole search to merge-reports', async () => {
+    writeFileSync('late.yaml', 'cluster: { size: 1, bootstrap: discovery }\nduration: 22s\n')
+    const module = writeModule('unused.mjs', 'member.removed')
+    const searchPart = (args: string) =>
+      etcdsim(
+        ...`fuzz late.yaml --kind discovery --after 20s --module ${module} ${args}`.split(' '),
+      )
+
+    expect(await searchPart('--seed 1')).toMatchObject({ code: 0 })
+    for (const shard of [1, 2]) {
+      const args = `--seeds 1..4 --shard ${shard}/2 --resume ${shard}.ndjson`
+      expect(await searchPart(args)).toMatchObject({ code: 0 })
+    }
+    expect(await etcdsim('merge-reports', '1.ndjson', '2.ndjson')).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/none of its faults had an effect.*"own" received no event/s),
+    })
+  })
 
   const withBug = (hooks: string) =>
     `export const bugs = [{ name: 'b', inject: (h) => (${hooks}) }]`

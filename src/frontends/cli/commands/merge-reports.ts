@@ -216,7 +216,7 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
  */
 function formatCoverage(all: readonly RunReport[]): readonly string[] {
   const versions = new Set(all.flatMap(({ file }) => parseFuzzName(file)?.etcdVersion ?? []))
-  const tally = new SearchTally({}, [...versions].flatMap(listCoveragePoints))
+  const tally = new SearchTally([...versions].flatMap(listCoveragePoints))
   for (const report of all) if (report.coverage?.length) tally.add(report)
   return tally.formatCoverage()
 }

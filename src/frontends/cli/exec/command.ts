@@ -180,7 +180,7 @@ class ExecJob {
       maxTimeUs: 1000 * remainingMs(),
       isFailure: ({ execution }) => hasFailed(execution),
     })
-    const tally = new SearchTally({}, listClientCoveragePoints(profile))
+    const tally = new SearchTally(listClientCoveragePoints(profile))
     const group = {
       name: 'exec',
       file: 'exec',
@@ -190,7 +190,11 @@ class ExecJob {
       note: null,
     } as const
     let failure: { execution: Execution; faults: FaultList } | undefined
-    const hasNoEffect = () => failure === undefined && tally.faults.effective === 0
+    const isRepeat = options.seed !== undefined && count === 1
+    const listProblems = () =>
+      failure !== undefined || pool.signal.aborted || (isRepeat && tally.runs === 1)
+        ? []
+        : tally.listProblems(tally.runs < count ? 'Raise --max-time.' : undefined)
     reporter.begin?.(group)
     for await (const finished of runs) {
       const { execution, faults } = finished
@@ -206,23 +210,21 @@ class ExecJob {
       )
       tally.add({ ...report, coverage: collectClientCoverage(execution.simulation, profile) })
       if (hasFailed(execution)) failure ??= finished
-      reporter.add(report, hasNoEffect())
+      reporter.add(report, listProblems().length > 0)
     }
-    const isIdle = hasNoEffect() && !pool.signal.aborted
-    const advice = tally.runs < count ? 'Raise --max-time.' : 'Allow more runs, or other faults.'
-    const idleMessage = `The search failed, because none of its faults had an effect. ${advice}`
+    const problems = listProblems()
     reporter.close?.(group)
     reporter.end({
       completed: tally.runs,
-      problems: isIdle ? [idleMessage] : [],
+      problems,
       stoppedEarly: seeds.isOpen ? pool.signal.aborted : tally.runs < count,
       generatedFaults: tally.faults,
       coverage: tally.runs === 0 ? [] : [`Reached: ${formatCoverage(tally)}.`],
     })
 
     if (failure !== undefined) await this.shrink(failure.execution, failure.faults)
-    if (isIdle) terminal.err(`${idleMessage}\n`)
-    return failure === undefined && !isIdle
+    for (const problem of problems) terminal.err(`${problem}\n`)
+    return failure === undefined && problems.length === 0
   }
 
   /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */

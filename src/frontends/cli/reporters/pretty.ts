@@ -205,8 +205,11 @@ function formatReport(
     crashed: 'FAILED',
   }[verdict]
   const suffix = note === null ? '' : `  (${note})`
+  const generated = report.evidence?.faults.generated.effective ?? 0
   const counts =
-    verdict === 'passed' && totals !== null ? `  ${formatChecked({ ...totals, faults })}` : ''
+    verdict === 'passed' && totals !== null
+      ? `  ${formatChecked({ ...totals, faults, generated })}`
+      : ''
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
   if (verdict === 'passed')
     return [head, ...(report.knownBugs ?? []).map((bug) => `  ${describeKnownBug(bug)}`)]

@@ -1,4 +1,3 @@
-import { INVARIANT_NAMES } from '../../../analysis/invariants/registry.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { type DiagnosisText, formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
@@ -8,7 +7,7 @@ import type { DeterminismResult } from '../../../harness/run/determinism-check.t
 import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
 import type { RunFailure, RunWarning } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/format-failures.ts'
-import type { Run, RunCheck } from '../../../harness/run/run.ts'
+import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { loadDiagnoser } from '../load-diagnosis.ts'
@@ -127,7 +126,7 @@ export async function createRunReport(
     run.failures.length > 0 &&
     run.failures.every(({ kind, name }) => kind === 'warning' && name !== 'unhealthy')
   const diagnoses = reasons.length === 0 || isExpected || isOnlyIdle ? [] : await diagnose(run)
-  const customChecks = run.checks.filter(({ name }) => !INVARIANT_NAMES.includes(name))
+  const customChecks = selectCustomChecks(run.checks)
   return {
     ...bare,
     ...(customChecks.length === 0 ? {} : { customChecks }),
@@ -190,6 +189,8 @@ export function formatOutcome(
 export interface CheckCounts extends RunTotals {
   /** The number of faults that took effect. */
   readonly faults: number
+  /** How many of `faults` a search has generated. */
+  readonly generated: number
 }
 
 /** Accumulates the assertions, operations, faults and invariants that a job's runs have checked. */
@@ -197,6 +198,7 @@ export class CheckTally {
   private assertions = 0
   private operations = 0
   private faults = 0
+  private generated = 0
   /** The invariants that had nothing to check in any run. Null before the first run. */
   private idle: readonly string[] | null = null
   private invariantCount = 0
@@ -242,6 +244,7 @@ export class CheckTally {
     this.assertions += assertions
     this.operations += operations
     this.faults += evidence?.faults.effective ?? 0
+    this.generated += evidence?.faults.generated.effective ?? 0
     this.invariantCount = invariants + idleInvariants.length
     this.idle = idleInvariants.filter((idle) => this.idle?.includes(idle) ?? true)
   }
@@ -270,6 +273,7 @@ export class CheckTally {
       assertions,
       operations,
       faults: this.faults,
+      generated: this.generated,
       invariants: invariantCount - idleInvariants.length,
       idleInvariants,
     }
@@ -277,11 +281,19 @@ export class CheckTally {
 }
 
 /** Formats the counts of what was checked: `3 assertions, 15 invariants, 2 faults`. */
-export function formatChecked({ assertions, operations, invariants, faults }: CheckCounts): string {
+export function formatChecked({
+  assertions,
+  operations,
+  invariants,
+  faults,
+  generated,
+}: CheckCounts): string {
+  const origin =
+    generated === 0 ? '' : ` (${generated} generated, ${faults - generated} from the scenario)`
   return [
     formatCount(assertions, 'assertion'),
     formatCount(invariants, 'invariant'),
-    ...(faults === 0 ? [] : [formatCount(faults, 'fault')]),
+    ...(faults === 0 ? [] : [formatCount(faults, 'fault') + origin]),
     ...(operations === 0 ? [] : [formatCount(operations, 'linearizable operation')]),
   ].join(', ')
 }

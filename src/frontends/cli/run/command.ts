@@ -102,7 +102,8 @@ async function runOnce(
   const { seed, seeds, shard, bail, maxTime, search } = options
   const isSearch = search !== undefined
   const settings = createRunSettings(inputs, options)
-  const extensions = loadExtensions(settings.extensions, bugs)
+  // An invalid module is reported before any worker starts.
+  loadExtensions(settings.extensions, bugs)
   const requests =
     search?.strategy === 'every-step' ? await requestEveryStep(settings, options) : inputs.requests
   const plan = planRuns(requests, { seed, seeds, shard, isSearch, inRounds: maxTime !== undefined })
@@ -149,8 +150,8 @@ async function runOnce(
     bail,
     signal,
     isSearch,
+    isPartial: (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1),
     tally: new SearchTally(
-      extensions,
       loaded.scenarios.flatMap(({ etcdVersion }) => listCoveragePoints(etcdVersion)),
     ),
     err: terminal.err,

@@ -15,6 +15,8 @@ interface ReportContext {
   readonly signal: AbortSignal
   /** True for `fuzz`, whose faults must have an effect. */
   readonly isSearch: boolean
+  /** True for a shard, or one run that is repeated. Neither can tell what a whole search has tested. */
+  readonly isPartial: boolean
   readonly tally: SearchTally
   /** Writes to standard error. */
   readonly err: (text: string) => unknown
@@ -30,7 +32,7 @@ interface ReportContext {
 export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<FinishedRun>,
-  { reporter, bail, signal, isSearch, tally, err, onRun }: ReportContext,
+  { reporter, bail, signal, isSearch, isPartial, tally, err, onRun }: ReportContext,
 ): Promise<boolean> {
   let current: RunGroup | undefined
   let failures = 0
@@ -44,7 +46,7 @@ export async function reportRuns(
     }
     tally.add(report)
     if (!hasExpectedOutcome(report)) failures += 1
-    problems = isSearch && failures === 0 ? tally.listProblems() : []
+    problems = isSearch && !isPartial && failures === 0 ? tally.listProblems() : []
     reporter.add(report, problems.length > 0)
     onRun({ run, report })
     if (failures === bail) break
