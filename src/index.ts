@@ -2,7 +2,8 @@
  * The public API of etcdsim, a deterministic etcd cluster simulator.
  *
  * Build a `Scenario` with `scenario`. `runScenario` runs it to the end and returns a `Run` with its
- * verdict and trace; `Simulation` runs it step by step. `Program`, `Invariant` and `InjectedBug` are
+ * verdict and trace; `Simulation` runs it step by step. `always`, `eventually` and `sometimes`
+ * state properties of a run. `Program`, `Invariant` and `InjectedBug` are
  * the types of extensions, and `seconds` gives the microseconds that a program's timers take.
  *
  * This module does no I/O and also works in a browser. `etcdsim/node` adds file loading.
@@ -17,6 +18,15 @@ export type {
   Violation,
   ViolationData,
 } from './analysis/invariants/invariant.ts'
+export {
+  always,
+  type ClusterView,
+  eventually,
+  type MemberState,
+  type Property,
+  type StateProperty,
+  sometimes,
+} from './analysis/invariants/property.ts'
 export type { RequestResult } from './analysis/requests/result.ts'
 export { type Issue, SimError } from './base/errors.ts'
 export type { Duration } from './base/text/duration.ts'
@@ -33,7 +43,7 @@ export type { RunFailure, RunWarning } from './harness/run/failure.ts'
 export type { Run, RunOptions } from './harness/run/run.ts'
 export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
 export type { Evidence, Verdict } from './harness/run/verdict.ts'
-export { type BuildOptions, scenario } from './harness/scenario/build.ts'
+export { type BuildOptions, type DeepReadonly, scenario } from './harness/scenario/build.ts'
 export type { Scenario } from './harness/scenario/scenario.ts'
 export type { Assertions, ScenarioInput, Step } from './harness/scenario/schema.ts'
 export type { Disk, WriteId } from './sim/host/disk.ts'

@@ -8,6 +8,7 @@ import { detectionBenchmark } from './detection.ts'
 import { importBenchmark } from './import.ts'
 import { pageBenchmark } from './page.ts'
 import { pauseBenchmark } from './pause.ts'
+import { propertiesBenchmark } from './properties.ts'
 import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
 import { serveBenchmark } from './serve.ts'
@@ -33,6 +34,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   serveBenchmark,
   scaleBenchmark,
   pauseBenchmark,
+  propertiesBenchmark,
   applyBenchmark,
   importBenchmark,
   raftBenchmark,

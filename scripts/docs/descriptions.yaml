@@ -305,7 +305,7 @@ errors:
   CONTROL_STEP_FAILED: A step that was sent to the control API failed or had no effect, and has no `allow-failure`. The steps have been applied.
   BAD_DURATION: An argument is not a duration.
   BUG_INVALID: A custom bug is malformed, for example because it sets an unknown hook.
-  CLI_BAD_MODULE: The file of `--module` cannot be loaded, or does not export invariants or bugs.
+  CLI_BAD_MODULE: The file of `--module` cannot be loaded, or does not export properties or bugs.
   CONTROL_BAD_DURATION: A request to advance time has neither "by" nor "until", or both.
   COMMAND_UNKNOWN: The playground's shell does not have this command.
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.

@@ -9,14 +9,14 @@ const MAX_EVENTS = 1_000_000
 /** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
   EngineOptions,
-  'invariants' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'diagnoser'
-> & { readonly allowIdleInvariants?: boolean }
+  'properties' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'diagnoser'
+> & { readonly allowIdleProperties?: boolean }
 
 /** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
 export function extensionsOf(options: Extensions): Extensions {
-  const { invariants = [], bugs = [], failOnKnownBugs = false, diagnoser } = options
+  const { properties = [], bugs = [], failOnKnownBugs = false, diagnoser } = options
   const custom = bugs.filter((bug) => typeof bug !== 'string')
-  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true, diagnoser }
+  return { properties, bugs: custom, failOnKnownBugs, allowIdleProperties: true, diagnoser }
 }
 
 /** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */

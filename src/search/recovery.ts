@@ -10,13 +10,13 @@ import { describeAudit } from '../harness/run/evidence/pending.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
 import { endSentence, type FailureFacts } from '../harness/run/failure.ts'
 import { explainFailure, isRecoveryFailure } from '../harness/run/known-bugs/explain.ts'
+import { checkEventually, recoveryTimeAfter } from '../harness/run/properties.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
 import { parseSteps } from '../harness/scenario/parse-steps.ts'
 import type { Assertion, Expectation, Scenario, Timing } from '../harness/scenario/scenario.ts'
 import type { Step } from '../harness/scenario/schema.ts'
 import { clusterStatus } from '../sim/host/cluster-status.ts'
-import { maxStallAfter } from '../sim/network/link.ts'
 import { hasProperty, isFault } from '../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import { findUnexplainedExit, toExitKey } from './exits.ts'
@@ -31,6 +31,8 @@ export interface Baseline {
   readonly exits: readonly string[]
   /** The invariants that the scenario violates on purpose. */
   readonly violated: readonly string[]
+  /** The `eventually` properties that fail because a generated scenario leaves a machine out of order. */
+  readonly unreachable?: readonly string[]
   readonly isLinearizable: boolean
   /** See `listLastingChanges`. */
   readonly changes: readonly string[]
@@ -38,12 +40,6 @@ export interface Baseline {
 
 /** The excuse for a run in which a step, and not etcd, has left a member unable to run. */
 export const OWN_STEP = 'own-step'
-
-/**
- * Returns the time that a cluster gets to recover after an outage. It allows for TCP's backoff, a
- * restart by systemd, the backoff of discovery, a slow join and several split votes.
- */
-export const recoveryTimeAfter = (outageUs: Micros): Micros => maxStallAfter(outageUs) + seconds(60)
 
 const AUDIT_US = seconds(10)
 
@@ -138,6 +134,7 @@ export function checkAfterFaults(
       )
     }
   }
+  if (failures.length === 0) failures.push(...checkEventually(fork))
   const excuse = findExcuse(fork, failures, baseline)
   return { failures: excuse === undefined ? failures : [], excuse }
 }
@@ -206,6 +203,8 @@ export function findExcuse(
     const { kind, name, knownBug } = failure
     if (kind === 'invariant' && baseline.violated.includes(name)) return OWN_STEP
     if (knownBug !== undefined) return simulation.options.failOnKnownBugs ? undefined : knownBug
+    if (failure.isEventual)
+      return isUnmetByOwnStep(simulation, name, baseline) ? OWN_STEP : undefined
     if (isRecoveryFailure(failure))
       return isStuckByOwnStep(simulation, baseline) ? OWN_STEP : undefined
     const isErrorExit = failure.expectation?.assertions.some(
@@ -247,6 +246,18 @@ function isStuckByOwnStep(simulation: Simulation, baseline: Baseline): boolean {
     ) || simulation.activeFaults.some(({ action }) => !hasProperty(action, 'shutdown'))
   const isTooSmall = voters.some(({ view }) => view.members.length < baseline.serving.length)
   return (isBlocked || isTooSmall) && hasDiverged(simulation, baseline)
+}
+
+/** Unlike the audit, an `eventually` property also sees machines that are off, and learners. */
+function isUnmetByOwnStep(simulation: Simulation, name: string, baseline: Baseline): boolean {
+  const isIncomplete = simulation
+    .healthProblems()
+    ?.some(({ kind }) => kind === 'stopped' || kind === 'not-started' || kind === 'learner')
+  return (
+    baseline.unreachable?.includes(name) ||
+    (isIncomplete && hasDiverged(simulation, baseline)) ||
+    isStuckByOwnStep(simulation, baseline)
+  )
 }
 
 /** The etcdctl commands and HTTP paths that change a cluster's members or its data directories. */

@@ -5,8 +5,10 @@ import { throwIssue, unlessInvalid } from '../base/errors.ts'
 import { Random } from '../base/random.ts'
 import { formatDuration } from '../base/text/duration.ts'
 import { minutes, ms, type SimTime, seconds } from '../base/time.ts'
+import { isHealthy } from '../harness/run/assertions/state.ts'
 import { formatCheckName, type RunWarning } from '../harness/run/failure.ts'
-import { evaluateRun, type Run } from '../harness/run/run.ts'
+import { recoveryTimeAfter } from '../harness/run/properties.ts'
+import { evaluateRun, type Run, summarizeChecks } from '../harness/run/run.ts'
 import { Simulation } from '../harness/run/simulation.ts'
 import { decideVerdict, toVerdict } from '../harness/run/verdict.ts'
 import { parseScenario } from '../harness/scenario/parse.ts'
@@ -41,7 +43,6 @@ import {
   listRestarts,
   listSearchFailures,
   observeBaseline,
-  recoveryTimeAfter,
   type SearchFailure,
 } from './recovery.ts'
 import { searchBranches } from './strategies/branches.ts'
@@ -106,14 +107,19 @@ export class ScenarioSubject {
       { ...written, seed: String(this.document.input.seed ?? written.seed) },
       options.extensions,
     )
-    const { verdict, warnings } = decideVerdict(this.simulation, {
+    const { verdict, warnings, failures } = decideVerdict(this.simulation, {
       end: this.simulation.runToEnd(),
     })
     const observed = observeBaseline(this.simulation)
-    this.baseline = identity.fuzz ? { ...observed, ...NOTHING_INTENDED } : observed
+    // A generated scenario may end with a retired machine off, or a surplus one that cannot start.
+    const isIncomplete =
+      identity.fuzz && !isHealthy(this.simulation) && failures.every((one) => one.isEventual)
+    const unreachable = isIncomplete ? failures.map(({ name }) => name) : []
+    this.baseline = identity.fuzz ? { ...observed, ...NOTHING_INTENDED, unreachable } : observed
     this.warnings = identity.fuzz ? [] : warnings
     this.hasFailed =
-      verdict.kind === 'failed' || observed.isLinearizable !== this.baseline.isLinearizable
+      (verdict.kind === 'failed' && unreachable.length === 0) ||
+      observed.isLinearizable !== this.baseline.isLinearizable
     if (options.strategy !== 'every-step' || this.hasFailed) return
     this.everyStep = listEveryStep(this.createSpace(this.simulation), seed)
     if (this.count === 0)
@@ -133,10 +139,11 @@ export class ScenarioSubject {
   /**
    * Runs a case. For `every-step` with more than one fault, also tries each later fault after it,
    * and returns the first pair that fails.
+   * @param given The faults to inject instead of those of the strategy.
    */
-  run(index = 0): CaseResult {
+  run(index = 0, given?: readonly Step[]): CaseResult {
     if (this.hasFailed) return this.findCustomViolation() ?? this.reportBaseline()
-    const faults = this.everyStep?.[index] ?? this.drawFaults()
+    const faults = given ?? this.everyStep?.[index] ?? this.drawFaults()
     const { simulation, ...first } = this.runWith(faults)
     if (
       !this.everyStep ||
@@ -157,7 +164,7 @@ export class ScenarioSubject {
    * would otherwise hide the violation of a custom invariant, which the user is searching for.
    */
   private findCustomViolation(): CaseResult | undefined {
-    const names = this.options.extensions?.invariants?.map(({ name }) => name) ?? []
+    const names = this.options.extensions?.properties?.map(({ name }) => name) ?? []
     const isViolated = (simulation: Simulation) =>
       simulation.violations().some(({ invariant }) => names.includes(invariant))
     if (!this.document.identity.fuzz || names.length === 0 || isViolated(this.simulation))
@@ -270,8 +277,20 @@ export class ScenarioSubject {
       ...(excuse === undefined ? [] : [set(['expected-failure'], names)]),
     ])
     const scenario = failures.length === 0 ? run.scenario : resolveDocument(document)
+    // The baseline is part of the search, so it can satisfy a `sometimes`.
+    const reached = summarizeChecks(this.simulation).filter(
+      ({ kind, checked }) => kind === 'sometimes' && checked > 0,
+    )
+    const checks = run.checks.map(
+      (own) => (own.holds && reached.find(({ name }) => name === own.name)) || own,
+    )
     // Spreading the run would call the getter that computes its diagnoses.
-    Object.assign(run, { scenario, warnings, verdict: toVerdict(scenario, failures, simulation) })
+    Object.assign(run, {
+      scenario,
+      checks,
+      warnings,
+      verdict: toVerdict(scenario, failures, simulation),
+    })
     return { run, excuse, document, baseline }
   }
 }

@@ -1,5 +1,6 @@
 // Adds up the runs of `fuzz`, `exec` and `check`, and decides whether they have tested anything.
 
+import { formatProperty } from '../analysis/invariants/property.ts'
 import { AssertionError } from '../base/assert.ts'
 import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { formatCount } from '../base/text/format-count.ts'
@@ -15,7 +16,7 @@ interface SearchedRun {
   readonly evidence: Evidence | null
   /** The faults that the search added to a scenario. Default: the generated faults in `evidence`. */
   readonly generatedFaults?: FaultCounts | undefined
-  /** The results of the user's invariants. */
+  /** The results of the user's properties. */
   readonly customChecks?: readonly RunCheck[]
   /** The custom bugs that changed no decision in the run. */
   readonly idleBugs?: readonly string[]
@@ -75,12 +76,12 @@ export function describeExtensionError(subject: string, thrown: unknown): Issue 
 export function rethrowWithSeed(
   thrown: unknown,
   { seed, reproCommand }: Pick<Run, 'seed' | 'reproCommand'>,
-  { bugs, invariants = [] }: Extensions,
+  { bugs, properties = [] }: Extensions,
 ): never {
   const note = `Reproduce seed ${seed} with \`${reproCommand}\`.`
   const suspects = [
     ...listCustomBugs(bugs),
-    ...(thrown instanceof AssertionError ? [] : invariants.map(({ name }) => name)),
+    ...(thrown instanceof AssertionError ? [] : properties.map(({ name }) => name)),
   ]
   const [issue] =
     thrown instanceof SimError
@@ -101,7 +102,7 @@ export class SearchTally {
   readonly excused: Record<string, number> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number>
-  /** For each of the user's invariants, a result in which it checked something, if there is one. */
+  /** For each of the user's properties, a result in which it checked something, if there is one. */
   private readonly checks = new Map<string, RunCheck>()
   private idleBugs: readonly string[] | undefined
 
@@ -147,12 +148,21 @@ export class SearchTally {
         `The bug "${name}" changed no decision in any run. Check that this etcd version uses its hook, or choose runs that reach it.`,
     )
     const invariants = [...this.checks.values()]
-      .filter(({ checked }) => checked === 0)
+      .filter(({ kind, checked }) => kind === undefined && checked === 0)
       .map(
         ({ name }) =>
           `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events.`,
       )
     return [...invariants, ...bugs]
+  }
+
+  /** Returns a sentence for each `sometimes` that was never true, or `eventually` that was always excused. */
+  describeUnmetProperties(): readonly string[] {
+    return [...this.checks.values()].flatMap(({ kind, name, checked }) =>
+      kind === undefined || checked > 0
+        ? []
+        : `The property ${formatProperty({ kind, name })} was never true in ${formatCount(this.runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
+    )
   }
 
   /**
@@ -162,7 +172,11 @@ export class SearchTally {
    */
   listProblems(advice = 'Allow more runs, or other faults.'): readonly string[] {
     const idle = `The search failed, because none of its faults had an effect. ${advice}`
-    return [...(this.hasOnlyIdleFaults ? [idle] : []), ...this.describeIdleExtensions()]
+    return [
+      ...(this.hasOnlyIdleFaults ? [idle] : []),
+      ...this.describeUnmetProperties(),
+      ...this.describeIdleExtensions(),
+    ]
   }
 
   /**

@@ -130,7 +130,7 @@ const EXTENSIONS = {
   seed: 1,
   bugs: ['assume-dead-means-new'],
   programs: [{ name: 'mine', timers: [], start: noop, handle: noop, clone: noop }],
-  invariants: [{ name: 'mine', kinds: [], create: noop, clone: noop, onEvent: noop }],
+  properties: [{ name: 'mine', kinds: [], create: noop, clone: noop, onEvent: noop }],
 }
 const START_OPTIONS = { ...EXTENSIONS, packets: 'last', retainEvents: 1000, keepSteps: true }
 const WORLD_OPTIONS = { ...EXTENSIONS, hosts: ['a'], echo: false, from: 'up', allowViolations: [] }
@@ -148,7 +148,7 @@ const FUZZ_OPTIONS = {
   runs: 1,
   generate: ['bootstrap'],
   faults: { max: 1 },
-  invariants: [],
+  properties: [],
   bugs: [],
   failOnKnownBugs: false,
   shrinkTime: '1s',
@@ -169,9 +169,9 @@ const FUNCTIONS: Calls = {
   fuzz: [FUZZ_OPTIONS],
   faults: [['m1'], FAULT_OPTIONS],
   passes: [noop],
-  coverage: [],
-  record: ['a', true],
-  atLeast: [{ a: 0 }],
+  always: ['a', noop],
+  eventually: ['a', noop],
+  sometimes: ['a', noop],
 }
 
 const SIMULATION_METHODS: Calls = {
@@ -252,7 +252,6 @@ test('functions', () => {
     ...main,
     ...node,
     ...testing,
-    ...testing.coverage(),
     start: main.Simulation.start,
     fuzz: fuzzFewSeeds,
   }

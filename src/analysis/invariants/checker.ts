@@ -9,6 +9,7 @@ import type {
   RunningCheck,
   Violation,
 } from './invariant.ts'
+import { type ClusterView, evaluateProperty, type StateProperty } from './property.ts'
 import { startChecks } from './registry.ts'
 
 /** Violations beyond this number are counted but not retained. */
@@ -29,6 +30,14 @@ export interface CheckResult extends InvariantInfo {
   readonly violations: readonly Violation[]
 }
 
+interface WatchedProperty {
+  readonly property: StateProperty
+  /** The number of states in which the predicate was true. */
+  checked: number
+  /** True while the predicate is evaluated after every event. */
+  isOpen: boolean
+}
+
 /**
  * Checks all invariants against the events of one run, including transient events.
  *
@@ -39,6 +48,7 @@ export class Checker implements WorldSink {
   private readonly checks: readonly RunningCheck[]
   /** The checks that subscribe to each event kind. */
   private readonly subscribers: ReadonlyMap<string, readonly RunningCheck[]>
+  private readonly watched: WatchedProperty[]
   private readonly retained: Violation[] = []
   private readonly exempted: Violation[] = []
   private readonly failOnKnownBugs: boolean
@@ -49,8 +59,18 @@ export class Checker implements WorldSink {
   /**
    * @param checks Default: all built-in invariants.
    * @param failOnKnownBugs Whether to count `exemptions` as violations. Default: false.
+   * @param properties The properties for `checkState`. Default: none.
    */
-  constructor(checks: readonly RunningCheck[] = startChecks(), failOnKnownBugs = false) {
+  constructor(
+    checks: readonly RunningCheck[] = startChecks(),
+    failOnKnownBugs = false,
+    properties: readonly StateProperty[] = [],
+  ) {
+    this.watched = properties.map((property) => ({
+      property,
+      checked: 0,
+      isOpen: property.kind !== 'eventually',
+    }))
     this.failOnKnownBugs = failOnKnownBugs
     this.checks = checks
     this.subscribers = indexByKind(checks)
@@ -70,6 +90,28 @@ export class Checker implements WorldSink {
     this.add(event, true)
   }
 
+  /** True if `checkState` has anything left to decide. */
+  get needsState(): boolean {
+    return this.watched.some(({ isOpen }) => isOpen)
+  }
+
+  /** Evaluates each `always` until it is false, and each `sometimes` until it is true. */
+  checkState(
+    cluster: ClusterView,
+    describe: (property: StateProperty, result: false | string) => Violation,
+  ): void {
+    for (const watched of this.watched) {
+      if (!watched.isOpen) continue
+      const result = evaluateProperty(watched.property, cluster)
+      watched.isOpen = result === (watched.property.kind === 'always')
+      if (result === true) watched.checked += 1
+      else if (!watched.isOpen) {
+        this.flush()
+        this.retained.push(describe(watched.property, result))
+      }
+    }
+  }
+
   /** The first 1000 violations, in order of detection. */
   get violations(): readonly Violation[] {
     this.flush()
@@ -85,16 +127,23 @@ export class Checker implements WorldSink {
     return this.exempted
   }
 
-  /** One result per invariant, in the order of `checks`. */
+  /** One result per invariant, in the order of `checks`, and then one per property. */
   get results(): readonly CheckResult[] {
     this.flush()
-    return this.checks.flatMap(({ group, state }) =>
-      group.invariants.map((info) => ({
-        ...info,
-        checked: group.countChecked(state, info.name),
-        violations: this.retained.filter(({ invariant }) => invariant === info.name),
-      })),
+    const ofEvents = this.checks.flatMap(({ group, state }) =>
+      group.invariants.map((info) => ({ ...info, checked: group.countChecked(state, info.name) })),
     )
+    const ofState = this.watched.map(({ property: { kind, name }, checked }) => ({
+      kind,
+      name,
+      description: name,
+      unit: 'states',
+      checked,
+    }))
+    return [...ofEvents, ...ofState].map((info) => ({
+      ...info,
+      violations: this.retained.filter(({ invariant }) => invariant === info.name),
+    }))
   }
 
   /** Returns the current state of one of the groups that are being checked. */
@@ -111,6 +160,7 @@ export class Checker implements WorldSink {
       this.checks.map(({ group, state }) => ({ group, state: group.clone(state) })),
       this.failOnKnownBugs,
     )
+    copy.watched.push(...this.watched.map((watched) => ({ ...watched })))
     copy.exempted.push(...this.exempted)
     copy.retained.push(...this.retained)
     return copy

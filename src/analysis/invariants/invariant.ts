@@ -3,6 +3,7 @@ import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
+import type { StateProperty } from './property.ts'
 
 /**
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers
@@ -42,6 +43,8 @@ export interface Violation {
   readonly summary?: string
   /** The values that `message` mentions. Every built-in invariant provides them. */
   readonly data?: ViolationData
+  /** For a property of the state, a line about each machine at that moment. */
+  readonly state?: string
   /** Virtual time of the event that revealed the violation, in microseconds. */
   readonly at: SimTime
   /**
@@ -68,26 +71,22 @@ export interface Violation {
  *
  * const singleElection: Invariant<{ seen: number }, TraceRecord> = {
  *   name: 'single-election',
- *   description: 'Only one leader is ever elected.',
  *   kinds: ['raft.became-leader'],
  *   create: () => ({ seen: 0 }),
- *   clone: (state) => ({ ...state }),
- *   onEvent(state, { seq, t, machine }) {
+ *   onEvent(state, { machine }) {
  *     state.seen += 1
- *     if (state.seen === 1) return undefined
- *     const message = `${machine} won a later election.`
- *     return { invariant: 'single-election', message, at: t, seq, causes: [seq] }
+ *     return state.seen > 1 ? `${machine} won a later election.` : undefined
  *   },
  * }
  * const scenario = loadScenario('scenarios/reboot-leader.yaml')
- * const { violations } = runScenario(scenario, { invariants: [singleElection] })
+ * const { violations } = runScenario(scenario, { properties: [singleElection] })
  * ```
  */
 export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent> {
   /** The name used in reports and expectations, such as "election-safety". */
   readonly name: string
-  /** The property, as a full sentence. */
-  readonly description: string
+  /** The property, as a full sentence. Default: the name. */
+  readonly description?: string
   /** The event kinds for which `onEvent` is called. An unknown kind is an error. */
   readonly kinds: readonly H['event']['kind'][]
   /**
@@ -104,13 +103,16 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   countChecked?(state: S): number
   /** Returns the initial state. */
   create(): S
-  /** Returns an independent copy of the state, for a forked run. */
-  clone(state: S): S
   /**
-   * Updates the state with one event and returns the violation that it reveals, if any.
+   * Returns an independent copy of the state, for a forked run. Default: `structuredClone`, which
+   * copies plain data, maps and sets, but not instances of your own classes.
+   */
+  clone?(state: S): S
+  /**
+   * Updates the state with one event and returns the violation that it reveals, or just its message.
    * @param isTransient If true, the world reuses the event object, so do not retain it.
    */
-  onEvent(state: S, record: H, isTransient: boolean): Violation | undefined
+  onEvent(state: S, record: H, isTransient: boolean): Violation | string | undefined
 }
 
 /**
@@ -124,12 +126,15 @@ export interface InvariantInfo {
   readonly description: string
   /** What the invariant's checks count, as a plural noun such as "elections". */
   readonly unit: string
+  /** Present for a property of the state. */
+  readonly kind?: StateProperty['kind']
 }
 
 /** Invariants that share one state, because it is expensive to maintain. */
-export interface InvariantGroup<S>
-  extends Pick<Invariant<S>, 'kinds' | 'create' | 'clone' | 'onEvent'> {
+export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds' | 'create'> {
   readonly invariants: readonly InvariantInfo[]
+  clone(state: S): S
+  onEvent(state: S, record: CheckerEvent, isTransient: boolean): Violation | undefined
   countChecked(state: S, name: string): number
 }
 
@@ -137,14 +142,17 @@ export interface InvariantGroup<S>
 export function toGroup<S>(
   invariant: Invariant<S, TraceRecord<DomainEvent>>,
 ): InvariantGroup<{ readonly inner: S; events: number }> {
-  const { name, description, unit = 'events', kinds } = invariant
+  const { name, description = name, unit = 'events', kinds } = invariant
   return {
     invariants: [{ name, description, unit }],
     // The cast is needed because a custom invariant can also subscribe to the events of a custom
     // program.
     kinds: kinds as readonly CheckerEventKind[],
     create: () => ({ inner: invariant.create(), events: 0 }),
-    clone: ({ inner, events }) => ({ inner: invariant.clone(inner), events }),
+    clone: ({ inner, events }) => ({
+      inner: invariant.clone ? invariant.clone(inner) : structuredClone(inner),
+      events,
+    }),
     countChecked: ({ inner, events }) =>
       events === 0 ? 0 : (invariant.countChecked?.(inner) ?? events),
     onEvent(state, record, isTransient) {
@@ -165,7 +173,10 @@ function toViolation(
   { t: at, seq, event }: TraceRecord<DomainEvent>,
 ): Violation | undefined {
   if (result === true || result === null) return undefined
-  const message = `Its onEvent returned ${String(result)} for ${event.kind}. Return undefined if the invariant holds.`
+  const message =
+    typeof result === 'string'
+      ? result
+      : `Its onEvent returned ${String(result)} for ${event.kind}. Return undefined if the invariant holds.`
   return { message, at, seq, causes: [seq], ...(typeof result === 'object' && result), invariant }
 }
 

@@ -32,6 +32,7 @@ import { membershipAgrees } from './membership-agrees.ts'
 import { oneBootstrapPerToken } from './one-bootstrap-per-token.ts'
 import { oneChangeAtATime } from './one-change-at-a-time.ts'
 import { oneClusterPerToken } from './one-cluster-per-token.ts'
+import { isStateProperty, type Property } from './property.ts'
 import { stateMachineSafety } from './state-machine-safety.ts'
 import { ttlNeverEarly } from './ttl-never-early.ts'
 import { v2WatchReliable } from './v2-watch-reliable.ts'
@@ -65,17 +66,20 @@ export const INVARIANT_NAMES: readonly string[] = INVARIANTS.map(({ name }) => n
 type CustomInvariant = Invariant<unknown, TraceRecord<DomainEvent>>
 
 /**
- * Starts the built-in invariants, followed by the custom ones.
+ * Starts the built-in invariants, followed by the custom ones. Properties of the state only have
+ * their names checked.
  * @param hasCustomPrograms Whether the run has programs that may emit their own kinds of events.
  * @throws {SimError} INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND.
  */
 export function startChecks(
-  custom: readonly CustomInvariant[] = [],
+  custom: readonly Property[] = [],
   hasCustomPrograms = false,
 ): readonly RunningCheck[] {
   const names = [...INVARIANT_NAMES]
-  for (const { name, kinds } of custom) {
-    for (const kind of kinds) validateKind(name, kind, hasCustomPrograms)
+  for (const property of custom) {
+    const { name } = property
+    for (const kind of isStateProperty(property) ? [] : property.kinds)
+      validateKind(name, kind, hasCustomPrograms)
     if (names.includes(name)) {
       throwIssue({
         code: 'INVARIANT_NAME_TAKEN',
@@ -85,7 +89,8 @@ export function startChecks(
     }
     names.push(name)
   }
-  return [...GROUPS, ...custom.map(toCustomGroup)].map(startGroup)
+  const own = custom.flatMap((one) => (isStateProperty(one) ? [] : toCustomGroup(one)))
+  return [...GROUPS, ...own].map(startGroup)
 }
 
 /**

@@ -43,6 +43,7 @@ function inspectServer(server: Server): MemberView {
     (stored !== null && server.applied.index < stored.index ? stored : backend).keys
   return {
     name: config.name,
+    id: server.id,
     role: raft.role,
     isLearner: membership.members.get(server.id)?.isLearner === true,
     hasAlarm: backend.checks.guards.length > 0,

@@ -183,7 +183,7 @@ const reporterOption = (): Option =>
 const moduleOption = (): Option =>
   new Option(
     '--module <FILE>',
-    'add the `invariants` and `bugs` that this JavaScript or TypeScript file exports',
+    'add the `properties` and `bugs` that this JavaScript or TypeScript file exports',
   ).argParser((file, previous) => {
     if (previous === undefined) return file
     throw new InvalidArgumentError('Pass one module that exports all invariants and bugs.')

@@ -4,11 +4,10 @@ import {
   FUNCTION,
   OBJECT,
   type OptionRules,
-  objectWith,
   requireArgument,
   validateOptions,
 } from '../../base/arguments.ts'
-import { throwIssue } from '../../base/errors.ts'
+import { SimError, throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
@@ -33,13 +32,20 @@ import {
   validateFaultOptions,
 } from '../../search/faults/space.ts'
 import { type Baseline, observeBaseline } from '../../search/recovery.ts'
-import { listFaultPasses } from '../../search/shrink/faults.ts'
+import { type FaultList, listFaultPasses } from '../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../search/shrink/shrink.ts'
 import { drawFaults, listFaultsAtCall } from '../../search/strategies/clients.ts'
 import { listEveryStep } from '../../search/strategies/every-step.ts'
 import { SearchTally } from '../../search/tally.ts'
 import type { Failure } from './failure.ts'
-import { type DrawnFaults, drawFromArbitrary } from './faults/arbitrary.ts'
+import { type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
+import {
+  type FuzzResult,
+  SCENARIO_SEARCH_OPTIONS,
+  type ScenarioSearchOptions,
+  searchScenarios,
+} from './fuzz.ts'
+import { openScenario } from './open-scenario.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import { findFailure, readLimits, SEARCH_OPTIONS, type SearchOptions } from './search-options.ts'
 import {
@@ -67,8 +73,11 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, Sea
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
 }
 
-const isArbitrary = (value: unknown): value is fc.Arbitrary<readonly Step[]> =>
-  objectWith({ generate: FUNCTION }).accepts(value)
+/** Options of a `check` without a body. */
+export interface ScenarioCheckOptions extends ScenarioSearchOptions {
+  /** When faults may start, and their times count from: once the cluster is up, or at power-on. Default: `up`. */
+  readonly from?: 'up' | 'power-on'
+}
 
 const CHECK_OPTIONS: OptionRules<CheckOptions> = {
   ...WORLD_OPTIONS,
@@ -78,6 +87,17 @@ const CHECK_OPTIONS: OptionRules<CheckOptions> = {
     ...OBJECT,
     expected:
       'options such as { kinds: [...] } or an arbitrary. To run one list of faults, use simulate()',
+  },
+}
+
+const SCENARIO_CHECK_OPTIONS: OptionRules<ScenarioCheckOptions> = {
+  ...SCENARIO_SEARCH_OPTIONS,
+  seed: CHECK_OPTIONS.seed,
+  from: CHECK_OPTIONS.from,
+  faults: {
+    expected:
+      'options such as { kinds: [...] }. Generate your own faults as the steps of an arbitrary of scenarios',
+    accepts: (value) => OBJECT.accepts(value) && !isArbitrary(value),
   },
 }
 
@@ -102,7 +122,11 @@ export interface CheckResult {
   readonly warnings: TestResult['warnings']
 }
 
-interface Case extends DrawnFaults {
+interface Case {
+  readonly scenario: Drawn<ScenarioArgument>
+  readonly faults: FaultList
+  /** Present if `faults` come from the user's arbitrary. */
+  readonly drawnFaults?: Drawn<readonly Step[]>
   /** The seed of the world. */
   readonly seed: number
 }
@@ -110,6 +134,25 @@ interface Case extends DrawnFaults {
 /** A shorter search is extended to this many runs before it fails because no fault had an effect. */
 const MIN_RUNS_WITHOUT_EFFECT = 30
 
+/**
+ * Checks `properties` and the built-in invariants in many runs of a scenario, with generated faults.
+ * This is the search of `etcdsim fuzz FILE`: each seed first runs without faults, which must pass.
+ * With faults, the history must be linearizable and the cluster must recover.
+ *
+ * @param cluster A scenario as for `simulate`, or a fast-check arbitrary of them. Without a
+ *   `duration`, it lasts 30 s beyond its last step or expectation.
+ * @throws An error with the failure, the shrunk scenario and a command that reruns the test on it.
+ * @example
+ * ```ts
+ * import { check, eventually } from 'etcdsim/testing'
+ *
+ * await check(3, { seed: 1, runs: 5, properties: [eventually('it heals', ({ healthy }) => healthy)] })
+ * ```
+ */
+export function check(
+  cluster: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
+  options?: ScenarioCheckOptions,
+): Promise<FuzzResult>
 /**
  * Checks that `body` passes in many worlds, with generated faults. The first run has no faults. A
  * run that fails is repeated, to make sure that it is deterministic, and then shrunk to the fewest
@@ -121,7 +164,8 @@ const MIN_RUNS_WITHOUT_EFFECT = 30
  * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
  * `steps` of a scenario that is passed to `simulate`.
  *
- * @param cluster The size of the cluster, or a scenario, as for `simulate`.
+ * @param cluster The size of the cluster, a scenario as for `simulate`, or a fast-check arbitrary
+ *   of them, which is shrunk with the faults.
  * @throws The error of the smallest failing run, with a timeline and a command that reruns the test
  *   in that world.
  * @example
@@ -134,16 +178,46 @@ const MIN_RUNS_WITHOUT_EFFECT = 30
  * })
  * ```
  */
-export async function check(
-  cluster: ScenarioArgument,
+export function check(
+  cluster: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
   options: CheckOptions,
   body: (world: World) => unknown,
-): Promise<CheckResult> {
-  validateOptions('check', options, CHECK_OPTIONS)
-  requireArgument('body of check', body, FUNCTION)
+): Promise<CheckResult>
+export async function check(
+  scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
+  options: CheckOptions = {},
+  body?: (world: World) => unknown,
+): Promise<CheckResult | FuzzResult> {
+  // The first overload has these options, which are validated next.
+  const withoutBody = options as ScenarioCheckOptions
+  if (body === undefined)
+    validateOptions('check without a body', withoutBody, SCENARIO_CHECK_OPTIONS)
+  else validateOptions('check', options, CHECK_OPTIONS)
+  if (options.everyStep && isArbitrary(scenarios))
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: 'everyStep needs a single scenario, and not an arbitrary.',
+      hint: 'Call check once for each scenario.',
+    })
   const defaults = fc.readConfigureGlobal()
-  const { seed = defaults.seed ?? randomInt(2 ** 31), faults: given = {}, ...shared } = options
-  const { runs, maxTimeUs, shrinkTimeUs } = readLimits(options, defaults.numRuns)
+  const { seed = defaults.seed ?? randomInt(2 ** 31), from = 'up' } = options
+  const { runs } = readLimits(options, defaults.numRuns)
+  if (body !== undefined) return checkBody(scenarios, { ...options, seed, runs }, body)
+  return searchScenarios<ScenarioArgument>(
+    { scenarios, open: (...args) => openScenario(...args, from), points: [] },
+    { ...withoutBody, seed, runs },
+  )
+}
+
+async function checkBody(
+  scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
+  options: CheckOptions & { readonly seed: number },
+  body: (world: World) => unknown,
+): Promise<CheckResult> {
+  requireArgument('body of check', body, FUNCTION)
+  const { seed, faults: given = {}, ...shared } = options
+  const { runs, maxTimeUs, shrinkTimeUs } = readLimits(options)
+  const initial: Case = { scenario: draw(scenarios, seed), faults: [], seed }
   const arbitrary = isArbitrary(given) ? given : undefined
   const faultOptions = isArbitrary(given) ? {} : { appHosts: shared.hosts ?? [], ...given }
   validateFaultOptions(faultOptions)
@@ -151,7 +225,7 @@ export async function check(
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) {
-    const outcome = await replayWorld(cluster, shared, body, { test, replay })
+    const outcome = await replayWorld(initial.scenario.value, shared, body, { test, replay })
     const { evidence, warnings } = requirePass(outcome)
     const excused = outcome.excuse === undefined ? {} : { [outcome.excuse]: 1 }
     const faults = evidence.faults.generated
@@ -159,45 +233,69 @@ export async function check(
   }
   const run = (one: Case, baseline?: Baseline) => {
     const world = { echo: false, ...shared, faults: one.faults.flat(), seed: one.seed }
-    return runWorld(cluster, world, body, { test, isSearch: true, baseline })
+    const drawn = isArbitrary(scenarios) ? one.scenario.value : undefined
+    return runWorld(one.scenario.value, world, body, { test, isSearch: true, baseline, drawn })
   }
-  const first = await run({ faults: [], seed })
-  const difference = findDifference(first, await run({ faults: [], seed }))
+  const tally = new SearchTally([])
+  const runBaseline = async (scenario: Case['scenario']) => {
+    const outcome = await run({ ...initial, scenario })
+    if (outcome.failure !== undefined) return { scenario, outcome }
+    const space = createSpace(outcome, faultOptions)
+    tally.addChecks(selectCustomChecks(summarizeChecks(outcome.simulation)))
+    for (const point of listClientCoveragePoints(space.profile)) tally.coverage[point] ??= 0
+    return { scenario, outcome, space, baseline: observeBaseline(outcome.simulation) }
+  }
+  let opened = await runBaseline(initial.scenario)
+  const open = async (scenario: Case['scenario']) => {
+    if (scenario.value !== opened.scenario.value) opened = await runBaseline(scenario)
+    return opened
+  }
+  /** Returns the baseline of the case's scenario instead, if that fails. */
+  const rerun = async (one: Case) => {
+    const { outcome, baseline } = await open(one.scenario)
+    return baseline === undefined ? outcome : run(one, baseline)
+  }
+  const first = opened.outcome
+  const throwShrunk = async (original: Case, failure: Failure): Promise<never> => {
+    const shrunk = await shrinkCase({ original, failure }, rerun, opened.space, shrinkTimeUs)
+    const caveat = shrunk.isMinimal
+      ? ''
+      : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
+    const where = tally.runs === 0 ? 'without any fault in' : `in run ${tally.runs} of`
+    throw shrunk.failure.annotate(`Failed ${where} check with seed ${seed}.${caveat}`)
+  }
+  const difference = findDifference(first, await run(initial))
+  if (first.failure && !difference && isArbitrary(scenarios))
+    await throwShrunk(initial, first.failure)
   const { evidence, warnings } = requirePass(first, difference ?? 'Failed without any fault.')
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
-  const baseline = observeBaseline(first.simulation)
-  const space = createSpace(first, faultOptions)
-  const tally = new SearchTally(listClientCoveragePoints(space.profile))
-  tally.addChecks(selectCustomChecks(summarizeChecks(first.simulation)))
   let latest = first
   function* listCases() {
     const cases = options.everyStep
       ? listEveryStepCases(() => latest, faultOptions, seed)
-      : drawCases(arbitrary ?? space, seed)
+      : drawSeeds(seed)
     for (const one of cases) {
       yield one
       const isUndecided = tally.faults.effective === 0 && tally.runs < MIN_RUNS_WITHOUT_EFFECT
       if (tally.runs >= runs && !isUndecided) return
     }
   }
-  const runCase = async (one: Case) => {
-    latest = await run(one, baseline)
+  const runCase = async (planned: PlannedCase) => {
+    const scenario = draw(scenarios, planned.seed)
+    const { space } = await open(scenario)
+    const one = { scenario, ...planned, ...chooseFaults(planned, arbitrary ?? space) }
+    latest = await rerun(one)
     const { simulation, result, excuse, failure } = latest
-    const coverage = collectClientCoverage(simulation, space.profile)
+    const coverage = space ? collectClientCoverage(simulation, space.profile) : []
     const customChecks = selectCustomChecks(summarizeChecks(simulation))
     tally.add({ customChecks, evidence: result?.evidence ?? null, coverage, excuse })
     return failure && { original: one, failure }
   }
   const failed = await findFailure(listCases(), runCase, { test, maxTimeUs })
   if (failed !== undefined) {
-    const rerun = (one: Case) => run(one, baseline)
     const change = findDifference(latest, await rerun(failed.original))
     if (change !== undefined) throw failed.failure.annotate(change)
-    const { failure, isMinimal } = await shrinkCase(failed, rerun, space, shrinkTimeUs)
-    const caveat = isMinimal
-      ? ''
-      : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
-    throw failure.annotate(`Failed in run ${tally.runs} of check with seed ${seed}.${caveat}`)
+    await throwShrunk(failed.original, failed.failure)
   }
   const { faults, coverage, excused } = tally
   const problems = tally.listProblems(describeIdleSearch(first, tally.runs, faults, seed))
@@ -233,25 +331,34 @@ function createSpace(outcome: Outcome<unknown>, given: FaultOptions): FaultSpace
   return createFaultSpace(machines, options, { profile, isRealTime: false }, cluster)
 }
 
-function* drawCases(
-  source: FaultSpace | fc.Arbitrary<readonly Step[]>,
-  searchSeed: number,
-): Generator<Case> {
+/** A case before the baseline of its scenario has run. Only `everyStep` knows its faults by then. */
+type PlannedCase = Pick<Case, 'seed'> & Partial<Pick<Case, 'faults'>>
+
+function* drawSeeds(searchSeed: number): Generator<PlannedCase> {
   const seeds = new Random(`check ${searchSeed}`)
-  for (;;) {
-    const seed = seeds.between(0, 2 ** 31 - 1)
-    yield isArbitrary(source)
-      ? { ...drawFromArbitrary(source, seed), seed }
-      : { faults: drawFaults(source, new Random(`faults ${seed}`)), seed }
-  }
+  for (;;) yield { seed: seeds.between(0, 2 ** 31 - 1) }
 }
+
+function chooseFaults(
+  { seed, faults }: PlannedCase,
+  source: FaultSpace | fc.Arbitrary<readonly Step[]> | undefined,
+) {
+  if (faults !== undefined || source === undefined) return { faults: faults ?? [] }
+  if (isArbitrary(source)) return toFaults(draw(source, seed))
+  return { faults: drawFaults(source, new Random(`faults ${seed}`)) }
+}
+
+const toFaults = (drawnFaults: Drawn<readonly Step[]>) => ({
+  drawnFaults,
+  faults: drawnFaults.value.map((step) => [step]),
+})
 
 /** @param getLatest Returns the run of the last case that was yielded, or at first the baseline. */
 function* listEveryStepCases(
   getLatest: () => Outcome<unknown>,
   options: FaultOptions,
   seed: number,
-): Generator<Case> {
+): Generator<PlannedCase> {
   const singles = listFaultsAtSteps(getLatest(), options, seed)
   if (singles.length === 0) throwNoSteps()
   for (const first of singles) {
@@ -291,19 +398,27 @@ function throwNoSteps(): never {
 async function shrinkCase(
   { original, failure }: { readonly original: Case; readonly failure: Failure },
   run: (one: Case) => Promise<Outcome<unknown>>,
-  space: FaultSpace,
+  space: FaultSpace | undefined,
   maxTimeUs: Micros | undefined,
 ) {
   const target = { key: failure.signature, at: 0 }
   let simplest = failure
+  const faultPasses = space === undefined || original.drawnFaults ? [] : listFaultPasses(space)
   const subject: Shrinkable<Case> = {
-    passes: original.listSimpler
-      ? [({ listSimpler, seed }) => listSimpler?.().map((one) => ({ ...one, seed })) ?? []]
-      : listFaultPasses(space).map(
-          (pass) => (one) => pass(one.faults).map((faults) => ({ ...one, faults })),
-        ),
+    passes: [
+      ...faultPasses.map(
+        (pass) => (one: Case) => pass(one.faults).map((faults) => ({ ...one, faults })),
+      ),
+      (one) =>
+        one.drawnFaults?.listSimpler().map((drawn) => ({ ...one, ...toFaults(drawn) })) ?? [],
+      (one) => one.scenario.listSimpler().map((scenario) => ({ ...one, scenario })),
+    ],
     async run(candidate) {
-      const found = (await run(candidate)).failure
+      // A simpler scenario may lack what the faults need.
+      const outcome = await run(candidate).catch((thrown) => {
+        if (!(thrown instanceof SimError)) throw thrown
+      })
+      const found = outcome?.failure
       if (found?.signature !== target.key) return []
       simplest = found
       return [target]

@@ -30,6 +30,8 @@ import type { Timeline } from './timeline.ts'
 /** Directory for the scenario files of failed tests, relative to the working directory. */
 const OUTPUT_DIR = '.etcdsim'
 const MAX_TITLE_LENGTH = 200
+/** A longer shrunk scenario is only named. */
+const MAX_SCENARIO_LINES = 25
 const MAX_NAME_LENGTH = 40
 
 /** The simulation of a failed test. */
@@ -133,7 +135,8 @@ export class InvariantViolationError extends Error {
   readonly #violation: Violation
 
   constructor(violation: Violation) {
-    super(`${violation.invariant}: ${violation.message}`)
+    const { invariant, message, state } = violation
+    super(state === undefined ? `${invariant}: ${message}` : message)
     this.#violation = violation
   }
 
@@ -152,8 +155,8 @@ function formatEvents(run: Simulation, error: Error): readonly string[] {
   if (error instanceof VerdictError) return []
   const blank = { kind: 'test', name: '', message: '', at: run.now, location: null } as const
   const failure = error instanceof InvariantViolationError ? error.failure : blank
-  return addLeadingEvents([failure], run).flatMap(({ events, at }) =>
-    formatFailure({ ...blank, events, at }).slice(1),
+  return addLeadingEvents([failure], run).flatMap(({ events, at, state }) =>
+    formatFailure({ ...blank, events, at, ...(state && { state }) }).slice(1),
   )
 }
 
@@ -217,6 +220,7 @@ function formatFailureReport(
     ...rows,
     ...(/^ {2}Source: /m.test(message) ? [] : formatSource(location)),
     ...(note === undefined ? [] : [note]),
+    ...(replay.drawn === undefined ? [] : [`Generated: ${formatLiteral(replay.drawn)}`]),
     `Scenario: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
   ]
   const baseName = toBaseName(
@@ -269,12 +273,14 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
   const lines = serializeTrace(run, { version: packageVersion() })
   const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
   const replay = { test: test.name, seed, faults: [], hasGeneratedFaults: true, isSearch: true }
+  const text = readFileSync(scenarioFile, 'utf8').trimEnd().split('\n')
   return new Error(
     [
       ...formatFailures(failures),
       ...(verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)),
       ...(note === undefined ? [] : [note]),
       `Scenario: ${scenarioFile}`,
+      ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
       `Open in the browser: npx etcdsim playground ${trace}`,
       `Full run: npx etcdsim walk ${trace}`,
       `Rerun the test in this world: ${saveReplay(baseName, { ...replay, scenarioFile }, test)}`,
@@ -305,8 +311,8 @@ const REPLAY_DESCRIPTION =
  * contain.
  */
 function usesCustomCode({ options }: Simulation): boolean {
-  const { bugs = [], programs = [], invariants = [] } = options
-  return programs.length > 0 || invariants.length > 0 || bugs.some((bug) => typeof bug !== 'string')
+  const { bugs = [], programs = [], properties = [] } = options
+  return programs.length > 0 || properties.length > 0 || bugs.some((bug) => typeof bug !== 'string')
 }
 
 interface SaveOptions {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
+import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../search/recovery.ts'
 import { toPortablePath } from '../files/platform.ts'
@@ -24,7 +25,9 @@ export interface Replay {
   readonly isSearch: boolean
   /** For a run of `check` with faults, what the run without them has shown. */
   readonly baseline?: Baseline | undefined
-  /** For `fuzz`, the shrunk scenario, which has its own seed and faults. */
+  /** The scenario, if an arbitrary has generated it. */
+  readonly drawn?: ScenarioArgument | undefined
+  /** Without a test body, the shrunk scenario, which has its own seed and faults. */
   readonly scenarioFile?: string
 }
 

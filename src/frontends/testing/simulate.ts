@@ -1,4 +1,4 @@
-import type { Invariant } from '../../analysis/invariants/invariant.ts'
+import type { Property } from '../../analysis/invariants/property.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import {
   BOOLEAN,
@@ -22,9 +22,7 @@ import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { type Baseline, checkAfterFaults, OWN_STEP } from '../../search/recovery.ts'
-import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
-import type { TraceRecord } from '../../world/trace-record.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
 import { describeBadResult } from './condition.ts'
@@ -92,13 +90,13 @@ export interface WorldOptions {
   readonly bugs?: readonly (string | InjectedBug)[]
   /** Custom programs, which `start` steps and systemd units can refer to by name. */
   readonly programs?: NonNullable<SimulationOptions['programs']>
-  /** Custom invariants, checked in addition to the built-in ones. */
-  readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
+  /** Your own properties, checked in addition to the built-in invariants. */
+  readonly properties?: readonly Property[]
   /** If true, a known upstream bug that an invariant exempts fails the test. Default: false. */
   readonly failOnKnownBugs?: boolean
   /** If true, a warning fails the test. Default: false. */
   readonly strict?: boolean
-  /** Names of invariants whose violation does not fail the test. */
+  /** Names of invariants and properties whose violation does not fail the test. */
   readonly allowViolations?: readonly string[]
   /**
    * Base name of the files that a failure writes to `.etcdsim/`. Default: derived from the test's
@@ -122,7 +120,7 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
   from: oneOf('up', 'power-on'),
   bugs: SIMULATION_OPTIONS.bugs,
   programs: SIMULATION_OPTIONS.programs,
-  invariants: SIMULATION_OPTIONS.invariants,
+  properties: SIMULATION_OPTIONS.properties,
   failOnKnownBugs: BOOLEAN,
   strict: BOOLEAN,
   allowViolations: listOf(STRING),
@@ -138,6 +136,8 @@ export interface RunSettings {
   readonly isReplay?: boolean
   /** True for a run of `check`. */
   readonly isSearch?: boolean
+  /** The scenario, if an arbitrary has generated it. */
+  readonly drawn?: ScenarioArgument | undefined
   /** If given, the run must also pass `checkAfterFaults`. */
   readonly baseline?: Baseline | undefined
 }
@@ -213,9 +213,9 @@ export function replayWorld<T>(
   body: (world: World) => T | Promise<T>,
   { test, replay }: { readonly test: TestIdentity; readonly replay: Replay },
 ): Promise<Outcome<T>> {
-  const { seed, faults, isSearch, baseline } = replay
-  const settings = { test, isReplay: true, isSearch, baseline }
-  return runWorld(cluster, { ...options, seed, faults }, body, settings)
+  const { seed, faults, isSearch, baseline, drawn } = replay
+  const settings = { test, isReplay: true, isSearch, baseline, drawn }
+  return runWorld(drawn ?? cluster, { ...options, seed, faults }, body, settings)
 }
 
 /**
@@ -238,7 +238,7 @@ export async function runWorld<T>(
   settings: RunSettings,
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
-  const { test, isReplay = false, isSearch = false, baseline } = settings
+  const { test, isReplay = false, isSearch = false, baseline, drawn } = settings
   const hasGeneratedFaults = faults.length > 0
   validateAllowedViolations(options)
   requireNodeInternals()
@@ -276,7 +276,11 @@ export async function runWorld<T>(
     const problem = describeBadResult(value)
     if (problem !== undefined) throw new Error(`The body of the test ${problem}`)
     bodyEndedAt = scheduler.now
-    await world.finish({ hasGeneratedFaults, isSearch, allowViolations })
+    const deferred = [
+      ...(isSearch ? ['sometimes' as const] : []),
+      ...(baseline ? ['eventually' as const] : []),
+    ]
+    await world.finish({ hasGeneratedFaults, isSearch, deferred, allowViolations })
     if (baseline !== undefined)
       excuse = requireRecovery(world.simulation, baseline, allowViolations)
   } catch (thrown) {
@@ -291,7 +295,7 @@ export async function runWorld<T>(
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
   printWarnings(test.name, world.result?.warnings.map(({ message }) => message) ?? run.warnings)
-  const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline }
+  const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline, drawn }
   const failed = {
     run,
     name,
@@ -326,7 +330,7 @@ function requireRecovery(
   allowViolations: readonly string[],
 ): string | undefined {
   const { failures, excuse } = checkAfterFaults(run, baseline)
-  if (failures.length === 0) return excuse
+  if (failures.every(({ name }) => allowViolations.includes(name))) return excuse
   // A test that allows a violation, such as a split cluster, also allows its consequences.
   if (run.violations().some(({ invariant }) => allowViolations.includes(invariant))) return OWN_STEP
   const ofTest = failures.map((failure) => ({ ...failure, kind: 'test' as const }))
@@ -361,8 +365,8 @@ function createRuntime(run: Simulation, options: WorldOptions): Runtime {
  * its network connections.
  */
 function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simulation {
-  const { invariants = [], ...others } = options
-  if (invariants.length === 0) return startSimulation(cluster, options)
+  const { properties = [], ...others } = options
+  if (properties.length === 0) return startSimulation(cluster, options)
   const runtime = createRuntime(startSimulation(cluster, others), others)
   const run = new TestProcess(runtime).enter(() => startSimulation(cluster, options))
   if (runtime.scheduler.failure !== undefined) throw runtime.scheduler.failure.value
@@ -370,12 +374,12 @@ function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simul
 }
 
 function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
-  const { seed, hosts = [], bugs, programs, invariants, failOnKnownBugs = false } = options
+  const { seed, hosts = [], bugs, programs, properties, failOnKnownBugs = false } = options
   return Simulation.start(loadWithAppHosts(cluster, hosts), {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
     ...(programs === undefined ? {} : { programs }),
-    ...(invariants === undefined ? {} : { invariants }),
+    ...(properties === undefined ? {} : { properties }),
     failOnKnownBugs,
     strict: options.strict === true,
   })
@@ -390,7 +394,8 @@ function createInvariantObserver(
   return () => {
     for (const violation of run.violations()) {
       if (excused.has(violation.invariant)) continue
-      if (decideVerdict(run, { allowViolations }).verdict.kind === 'failed') {
+      const deferred = ['eventually', 'sometimes'] as const
+      if (decideVerdict(run, { allowViolations, deferred }).verdict.kind === 'failed') {
         violatedInvariants.set(faults, violation.invariant)
         throw new InvariantViolationError(violation)
       }
@@ -399,8 +404,8 @@ function createInvariantObserver(
   }
 }
 
-function validateAllowedViolations({ allowViolations = [], invariants = [] }: WorldOptions): void {
-  const names = [...INVARIANTS, ...invariants].map(({ name }) => name)
+function validateAllowedViolations({ allowViolations = [], properties = [] }: WorldOptions): void {
+  const names = [...INVARIANTS, ...properties].map(({ name }) => name)
   const unknown = allowViolations.find((name) => !names.includes(name))
   if (unknown === undefined) return
   const suggestion = findClosestName(unknown, names)

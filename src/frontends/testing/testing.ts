@@ -7,11 +7,12 @@
  * simulated process. runtime/ interleaves the processes deterministically with the simulation, and
  * network/ carries their connections. faults/ injects the test's faults, which check.ts gets from
  * the search. When a test fails, failure.ts reports the timeline and saves the run for replay.
- * fuzz.ts runs the fuzzer of etcd itself, without application code.
+ * fuzz.ts searches scenarios without a test body, whether given or generated.
  *
  * @module etcdsim/testing
  */
 
+export { always, eventually, sometimes } from '../../analysis/invariants/property.ts'
 export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export type { RequestStep } from '../../harness/run/step-runner.ts'
@@ -21,11 +22,15 @@ export type { FaultKind } from '../../search/faults/catalogue.ts'
 export type { FaultOptions } from '../../search/faults/space.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export type { AppEvidence } from './app-evidence.ts'
-export { type CheckOptions, type CheckResult, check } from './check.ts'
+export { type CheckOptions, type CheckResult, check, type ScenarioCheckOptions } from './check.ts'
 export { type Condition, passes } from './condition.ts'
-export { type Coverage, coverage } from './coverage.ts'
 export { faults } from './faults/arbitrary.ts'
-export { type FuzzResult, type FuzzSearchOptions, fuzz } from './fuzz.ts'
+export {
+  type FuzzResult,
+  type FuzzSearchOptions,
+  fuzz,
+  type ScenarioSearchOptions,
+} from './fuzz.ts'
 export type { SearchOptions } from './search-options.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export {

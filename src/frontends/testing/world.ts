@@ -1,3 +1,4 @@
+import type { ClusterView } from '../../analysis/invariants/property.ts'
 import {
   checkV2Linearizability,
   type LinearizabilityResult,
@@ -34,6 +35,7 @@ import {
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
+import { LazyClusterView } from '../../harness/run/properties.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {
@@ -95,18 +97,14 @@ function wakeOn(scheduler: Scheduler, kinds: readonly EventKind[]): void {
   for (const kind of kinds) scheduler.on(kind, () => scheduler.after(0, () => undefined))
 }
 
-/** The events at which `World.leader` and `World.members` can change without a step. */
-const ROLE_CHANGES: readonly EventKind[] = [
+/** The events at which a condition about the cluster can become false without a step. */
+const STATE_CHANGES: readonly EventKind[] = [
   'raft.became-leader',
   'raft.became-candidate',
   'raft.became-follower',
   'member.added',
   'member.removed',
   'process.exited',
-]
-
-/** The other events at which an assertion about state can become false. */
-const STATE_CHANGES: readonly EventKind[] = [
   'raft.leader-changed',
   'kv.changed',
   'store.changed',
@@ -449,23 +447,27 @@ export class World {
   }
 
   /**
-   * Checks a synchronous condition now, and then after every task of an application, every step and
-   * every change of a member's role. The test fails as soon as the condition does not hold.
-   * @param condition A function, or a scenario's assertions. Events count from this call.
+   * Checks a synchronous condition now, after every task of an application, and whenever the cluster
+   * changes. The test fails as soon as the condition does not hold.
+   * @param condition A function, which is called like the predicate of an `always` property, or a
+   *   scenario's assertions. Events count from this call.
    * @example
    * ```ts
    * world.always(() => lockHolders.size <= 1)
    * ```
    */
-  always(condition: Condition | Assertions): void {
+  always(condition: ((cluster: ClusterView) => ReturnType<Condition>) | Assertions): void {
     const { scheduler } = this
     const error = new Error()
-    const holds = this.toCondition('always', condition, error)
-    const observe = (): void => requireHolds('always', holds(), error)
+    const holds =
+      typeof condition === 'function' ? condition : this.toCondition('always', condition, error)
+    const observe = (cluster: ClusterView = new LazyClusterView(scheduler.lagging)): void =>
+      requireHolds('always', holds(cluster), error)
     this.failOnError(observe)
     scheduler.observers.add(observe)
-    if (this.lastAlwaysAt === undefined) wakeOn(scheduler, ROLE_CHANGES)
-    if (typeof condition !== 'function') wakeOn(scheduler, STATE_CHANGES)
+    if (this.lastAlwaysAt === undefined) wakeOn(scheduler, STATE_CHANGES)
+    if (typeof condition === 'function')
+      scheduler.observeState((cluster) => this.failOnError(() => observe(cluster)))
     this.lastAlwaysAt = scheduler.now
   }
 

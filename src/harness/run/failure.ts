@@ -46,6 +46,8 @@ export interface RunFailure {
   readonly expected?: string
   /** The actual outcome, with the complete output or value. Present together with `expected`. */
   readonly received?: string
+  /** For a property of the state, a line about each machine at the moment of the failure. */
+  readonly state?: string
   /** The event or journal line that came closest to an expected one that did not occur. */
   readonly nearest?: string
   /** How to change the scenario, in an imperative sentence. */
@@ -82,6 +84,8 @@ export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
   readonly data?: ViolationData | undefined
   /** Sequence numbers of the events that demonstrate the failure. */
   readonly causes?: readonly number[]
+  /** True for the failure of an `eventually` property. */
+  readonly isEventual?: boolean
   /** The expectation that failed. */
   readonly expectation?: Expectation
 }
@@ -91,7 +95,7 @@ export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
 
 /** Returns the name of the invariant, the kind of assertion, or the name of the step that failed. */
 export const formatCheckName = (failure: FailureFacts): string =>
-  signatureOf(failure).split(' ')[1] ?? ''
+  failure.kind === 'invariant' ? failure.name : (signatureOf(failure).split(' ')[1] ?? '')
 
 /** Returns the `name` of the failure of a step: the ID of its request, or else its kind. */
 export function failureNameOf(step: Action): string {
@@ -107,7 +111,7 @@ export function addLeadingEvents(
 ): readonly RunFailure[] {
   const earliest = failures.toSorted((a, b) => a.at - b.at).slice(0, MAX_TIMELINES)
   return failures.map((original) => {
-    const { data = {}, causes = [], expectation, ...facts } = original
+    const { data = {}, causes = [], expectation, isEventual: _, ...facts } = original
     const failure = { ...facts, signature: signatureOf(facts) }
     const { at } = failure
     const { assertions = [] } = expectation ?? {}
@@ -150,11 +154,13 @@ export function describeExpectationFailure(
 }
 
 export function describeViolation(violation: Violation): FailureFacts {
-  const { invariant, message, at, causes, data, knownBug } = violation
+  const { invariant, message, at, causes, data, knownBug, state } = violation
   return {
     kind: 'invariant',
     name: invariant,
-    message: `Invariant ${invariant} was violated: ${message}`,
+    ...(state === undefined
+      ? { message: `Invariant ${invariant} was violated: ${message}` }
+      : { message, state }),
     at,
     location: null,
     data,

@@ -105,6 +105,7 @@ export function formatFailure(failure: PrintedFailure): readonly string[] {
     ...(expected === undefined
       ? []
       : [...label('Expected', expected), ...label('Received', formatReceived(failure))]),
+    ...label('Members', failure.state),
     ...label('Nearest', nearest),
     ...label('Events', rows.length === 0 ? undefined : rows.join('\n')),
     ...label('Source', location === null ? undefined : formatLocation(location)),

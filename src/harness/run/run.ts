@@ -15,6 +15,7 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import type { StateProperty } from '../../analysis/invariants/property.ts'
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import type { NarrationBindings } from '../../analysis/render/narration.ts'
 import { FUNCTION, type OptionRules } from '../../base/arguments.ts'
@@ -135,6 +136,8 @@ export interface Run {
 export interface RunCheck {
   /** The name of the invariant, such as "election-safety". */
   readonly name: string
+  /** Present for a property of the state. `checked` then counts the states in which it was true. */
+  readonly kind?: StateProperty['kind']
   /** True if the run never violated the invariant. */
   readonly holds: boolean
   /**
@@ -177,6 +180,10 @@ export function evaluateRun(
     explained ??= snapshot.isTraceComplete ? diagnoser.explain(snapshot) : []
     return explained
   }
+  const { verdict, failures, warnings, evidence } = decideVerdict(simulation, {
+    ...verdictOptions,
+    end,
+  })
   const parts = {
     scenario,
     seed,
@@ -184,17 +191,13 @@ export function evaluateRun(
     end,
     fingerprint: simulation.fingerprint,
     trace: simulation.trace,
-    checks: summarizeChecks(simulation),
+    checks: summarizeChecks(simulation, failures),
     violations: simulation.violations(),
     expectations: simulation.expectations(),
     narration: matchNarration(simulation),
     registry: simulation.registry() ?? null,
     reproCommand: formatReproCall(simulation) ?? formatReproCommand(scenario, seed, bugs),
   }
-  const { verdict, failures, warnings, evidence } = decideVerdict(simulation, {
-    ...verdictOptions,
-    end,
-  })
   return {
     ...parts,
     get diagnoses() {
@@ -222,15 +225,23 @@ export function evaluateRun(
 export const selectCustomChecks = (checks: readonly RunCheck[]): readonly RunCheck[] =>
   checks.filter(({ name }) => !INVARIANT_NAMES.includes(name))
 
-export function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
+/** @param failures Those of the run's verdict, which decides the `eventually` properties. */
+export function summarizeChecks(
+  simulation: Simulation,
+  failures: readonly Pick<RunFailure, 'name'>[] = [],
+): readonly RunCheck[] {
   const expected = new Set(listExpectedViolations(simulation.scenario))
-  return simulation.checks.results.map(({ name, checked, unit, violations }) => ({
-    name,
-    checked,
-    unit,
-    holds: violations.length === 0,
-    violationExpected: expected.has(name),
-  }))
+  return simulation.checks.results.map(({ kind, name, checked, unit, violations }) => {
+    const holds = violations.length === 0 && !(kind && failures.some((one) => one.name === name))
+    return {
+      name,
+      ...(kind && { kind }),
+      checked: kind === 'eventually' ? Number(holds) : checked,
+      unit,
+      holds,
+      violationExpected: expected.has(name),
+    }
+  })
 }
 
 /**
@@ -238,12 +249,12 @@ export function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
  * Undefined for other runs.
  */
 function formatReproCall({ options, seed, hasExternalActions }: Simulation): string | undefined {
-  const { bugs = [], programs = [], invariants = [] } = options
+  const { bugs = [], programs = [], properties = [] } = options
   const hasCustom =
-    programs.length + invariants.length > 0 || bugs.some((bug) => typeof bug !== 'string')
+    programs.length + properties.length > 0 || bugs.some((bug) => typeof bug !== 'string')
   if (!hasExternalActions && !hasCustom) return undefined
   // Custom extensions cannot be printed, so the call refers to them by option name.
-  const given = Object.entries({ bugs, programs, invariants }).filter(([, list]) => list.length > 0)
+  const given = Object.entries({ bugs, programs, properties }).filter(([, list]) => list.length > 0)
   const names = hasCustom ? given.map(([name]) => name) : []
   if (!hasExternalActions)
     return `runScenario(scenario, { seed: ${JSON.stringify(seed)}, ${names.join(', ')} })`

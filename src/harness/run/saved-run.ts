@@ -231,6 +231,7 @@ const failureSchema: z.ZodType<RunFailure> = z.object({
   signature: z.string().default(''),
   message: z.string(),
   expected: z.string().exactOptional(),
+  state: z.string().exactOptional(),
   received: z.string().exactOptional(),
   nearest: z.string().exactOptional(),
   hint: z.string().exactOptional(),

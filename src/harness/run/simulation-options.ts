@@ -1,4 +1,4 @@
-import type { Invariant } from '../../analysis/invariants/invariant.ts'
+import type { Property } from '../../analysis/invariants/property.ts'
 import {
   BOOLEAN,
   either,
@@ -12,9 +12,7 @@ import {
 } from '../../base/arguments.ts'
 import type { Duration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { DomainEvent } from '../../sim/host/event.ts'
 import type { PacketLevel } from '../../world/trace/packets.ts'
-import type { TraceRecord } from '../../world/trace-record.ts'
 import type { CompileOptions } from './compile.ts'
 
 /** Limits for one `runUntil` call. Reaching one is reported as the stop reason. */
@@ -54,8 +52,8 @@ export interface SimulationOptions extends CompileOptions {
    * unbounded runs with many actions. Default: true.
    */
   readonly keepSteps?: boolean
-  /** Custom invariants, checked in addition to the built-in ones. Default: none. */
-  readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
+  /** Your own properties, checked in addition to the built-in invariants. Default: none. */
+  readonly properties?: readonly Property[]
   /**
    * If true, a known upstream bug fails the run. Otherwise the verdict only names it: an invariant
    * exempts it, or a fuzz run fails as expected. Default: false.
@@ -64,12 +62,12 @@ export interface SimulationOptions extends CompileOptions {
   /** If true, a warning fails the run. Default: false. */
   readonly strict?: boolean
   /**
-   * Accepts invariants whose events the scenario cannot produce. A search sets this, and instead
-   * requires each invariant to check something in at least one run.
+   * Accepts an invariant whose events the scenario cannot produce, and a `sometimes` that is never
+   * true. A search sets this, and decides both from all of its runs.
    *
    * @internal
    */
-  readonly allowIdleInvariants?: boolean
+  readonly allowIdleProperties?: boolean
 }
 
 const COUNT = either(integer(0), oneOf(Number.POSITIVE_INFINITY))
@@ -92,9 +90,17 @@ const INVARIANT = objectWith({
   name: STRING,
   kinds: listOf(STRING),
   create: FUNCTION,
-  clone: FUNCTION,
+  clone: either(FUNCTION, oneOf(undefined)),
   onEvent: FUNCTION,
 })
+const STATE_PROPERTY = {
+  ...objectWith({
+    kind: oneOf('always', 'eventually', 'sometimes'),
+    name: STRING,
+    predicate: FUNCTION,
+  }),
+  expected: 'the result of always(), eventually() or sometimes()',
+}
 
 export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   seed: {
@@ -103,11 +109,11 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   },
   bugs: listOf(either(STRING, BUG)),
   programs: listOf(PROGRAM),
-  invariants: listOf(INVARIANT),
+  properties: listOf(either(STATE_PROPERTY, INVARIANT)),
   packets: oneOf('last', 'all'),
   retainEvents: COUNT,
   keepSteps: BOOLEAN,
   failOnKnownBugs: BOOLEAN,
   strict: BOOLEAN,
-  allowIdleInvariants: BOOLEAN,
+  allowIdleProperties: BOOLEAN,
 }

@@ -3,6 +3,7 @@ import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import { type ClusterView, isStateProperty } from '../../analysis/invariants/property.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
@@ -59,6 +60,7 @@ import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { NotSimulatedSettings } from './not-simulated.ts'
+import { describePropertyFailure, LazyClusterView } from './properties.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
 import type { Aliases } from './run-view.ts'
@@ -119,6 +121,11 @@ export class Simulation {
    * @internal
    */
   readonly listeners = new RunEvents()
+  /**
+   * Called whenever the properties are evaluated. A fork has none.
+   * @internal
+   */
+  readonly stateObservers: ((cluster: ClusterView) => void)[] = []
   private readonly timeControl: TimeControl
   private readonly stepMonitor: StepMonitor
   private raftObserver: RaftObserver | undefined
@@ -157,6 +164,8 @@ export class Simulation {
       listeners,
       recording,
       view: this,
+      needsState: () => checker.needsState || this.stateObservers.length > 0,
+      checkState: () => this.checkState(),
       isComplete,
     }
     this.timeControl = new TimeControl(controlParts, from?.timeControl)
@@ -170,9 +179,11 @@ export class Simulation {
   static start(scenario: Scenario, options: EngineOptions = {}): Simulation {
     requireArgument('scenario', scenario, SCENARIO)
     const hasCustomPrograms = (options.programs ?? []).length > 0
-    const mayBeIdle = hasCustomPrograms || options.allowIdleInvariants === true
-    for (const { name, kinds } of mayBeIdle ? [] : (options.invariants ?? [])) {
-      requirePossibleKind(scenario, kinds, `The invariant "${name}"`)
+    const mayBeIdle = hasCustomPrograms || options.allowIdleProperties === true
+    const { properties = [] } = options
+    for (const one of mayBeIdle ? [] : properties) {
+      if (!isStateProperty(one))
+        requirePossibleKind(scenario, one.kinds, `The invariant "${one.name}"`)
     }
     return new Simulation({
       scenario,
@@ -180,8 +191,9 @@ export class Simulation {
       trace: new TraceStore(options.retainEvents),
       packets: new PacketLog(options.packets),
       checker: new Checker(
-        startChecks(options.invariants, hasCustomPrograms),
+        startChecks(properties, hasCustomPrograms),
         options.failOnKnownBugs,
+        properties.filter(isStateProperty),
       ),
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
@@ -189,6 +201,14 @@ export class Simulation {
       notSimulated: new NotSimulatedSettings(),
       recording: new Recording(options.keepSteps ?? true),
     })
+  }
+
+  private checkState(): void {
+    const cluster = new LazyClusterView(this)
+    this.checks.checkState(cluster, (property, result) =>
+      describePropertyFailure(this, property, result),
+    )
+    for (const observe of this.stateObservers) observe(cluster)
   }
 
   /** Microseconds since the start of the run. */
@@ -735,7 +755,7 @@ export class Simulation {
    *
    * Expectations and narration are omitted, and all steps are allowed to fail, because the original
    * checks describe the run without external actions.
-   * Pass custom bugs, programs and invariants to the new run again.
+   * Pass custom bugs, programs and properties to the new run again.
    * @throws {SimError} RUN_NOT_SERIALIZABLE after `fork` with a different seed, or if `keepSteps`
    *   is false.
    */

@@ -21,6 +21,9 @@ export interface TimeControlParts {
   readonly recording: Recording
   /** The view against which expectations are evaluated. */
   readonly view: RunView
+  /** Returns true if `checkState` must be called after each event that is not fast-forwarded. */
+  readonly needsState: () => boolean
+  readonly checkState: () => void
   /**
    * If true, idle periods are simulated instead of fast-forwarded, because every packet is
    * retained.
@@ -180,14 +183,20 @@ export class TimeControl {
     const { world, monitor, listeners, isComplete, intended, view } = this.parts
     // The verdict needs to know whether the cluster was ever healthy.
     const awaitsHealth = !view.scenario.allowsEtcdFailure && !intended.observeHealth(view)
-    if (!awaitsHealth && !monitor.needsEveryEvent && predicate === undefined && !listeners.isUsed) {
+    const needsState = this.parts.needsState()
+    const isWatched = awaitsHealth || needsState || monitor.needsEveryEvent
+    if (!isWatched && predicate === undefined && !listeners.isUsed) {
       return world.runUntil(by, { maxEvents, isComplete })
     }
-    const stops = () =>
-      (awaitsHealth && intended.observeHealth(view)) ||
-      monitor.isDue ||
-      listeners.hasThrown ||
-      (predicate !== undefined && (predicate.holds() || predicate.failed))
+    const stops = () => {
+      if (needsState) this.parts.checkState()
+      return (
+        (awaitsHealth && intended.observeHealth(view)) ||
+        monitor.isDue ||
+        listeners.hasThrown ||
+        (predicate !== undefined && (predicate.holds() || predicate.failed))
+      )
+    }
     if (predicate?.isEventDriven === false)
       return world.runUntil(stops, { maxEvents, isComplete, by })
     // Idle periods are fast-forwarded unless they contain events that an expectation or a listener

@@ -30,6 +30,7 @@ import {
 } from './failure.ts'
 import { formatReason } from './format-failures.ts'
 import { explainFailure } from './known-bugs/explain.ts'
+import { checkEventually, checkSometimes } from './properties.ts'
 import type { Simulation } from './simulation.ts'
 
 /**
@@ -69,6 +70,8 @@ export interface VerdictOptions {
   readonly hasGeneratedFaults?: boolean
   /** The failures of a test's applications, which a simulation cannot see. Default: none. */
   readonly appFailures?: readonly FailureFacts[]
+  /** The kinds of property that the caller decides later. Default: none. */
+  readonly deferred?: readonly ('eventually' | 'sometimes')[]
   /** The invariants that a test allows to be violated. Default: none. */
   readonly allowViolations?: readonly string[] | undefined
 }
@@ -97,6 +100,9 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       .filter(({ holds }) => !holds)
       .map((result) => describeExpectationFailure(result, now)),
     ...listViolationFailures(simulation, allowViolations),
+    ...listUnmetProperties(simulation, options).filter(
+      ({ name }) => !allowViolations.includes(name),
+    ),
     ...listNarrationFailures(simulation),
   ]
   // 2. A step was not carried out.
@@ -145,6 +151,14 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       pending: pending.counts,
     },
   }
+}
+
+function listUnmetProperties(simulation: Simulation, { deferred = [] }: VerdictOptions) {
+  const isOneOfMany = simulation.options.allowIdleProperties || deferred.includes('sometimes')
+  return [
+    ...(deferred.includes('eventually') ? [] : checkEventually(simulation)),
+    ...(isOneOfMany ? [] : checkSometimes(simulation)),
+  ]
 }
 
 /** Adds a hint if a `fixed-seed` scenario may have failed only because it ran with another seed. */

@@ -8,6 +8,9 @@ import type { Scenario } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import { validateScenario } from './validate.ts'
 
+/** A type that also accepts a value that is declared `as const`. */
+export type DeepReadonly<T> = T extends object ? { readonly [K in keyof T]: DeepReadonly<T[K]> } : T
+
 /** Options for {@link scenario}. */
 export interface BuildOptions {
   /**
@@ -40,14 +43,14 @@ export interface BuildOptions {
  * })
  * ```
  */
-export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scenario {
+export function scenario(input: DeepReadonly<ScenarioInput>, options: BuildOptions = {}): Scenario {
   validateOptions('scenario', options, { read: FUNCTION })
   return build(input, options)
 }
 
 type InternalBuildOptions = BuildOptions & Pick<ResolveOptions, 'appHosts'>
 
-function build(input: ScenarioInput, options: InternalBuildOptions): Scenario {
+function build(input: DeepReadonly<ScenarioInput>, options: InternalBuildOptions): Scenario {
   const result = validateScenario(toPlainData(input, 'scenario'), {
     file: null,
     read: options.read ?? (() => undefined),
@@ -64,7 +67,7 @@ function build(input: ScenarioInput, options: InternalBuildOptions): Scenario {
  * which `duration` is optional; a scenario from `scenario` or `loadScenario`; or a number N, which
  * means `{ cluster: N }`.
  */
-export type ScenarioArgument = number | Partial<ScenarioInput> | Scenario
+export type ScenarioArgument = number | Partial<DeepReadonly<ScenarioInput>> | Scenario
 
 /**
  * Returns the scenario that an argument stands for. Without a `duration`, it ends at

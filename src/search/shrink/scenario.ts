@@ -70,7 +70,7 @@ export async function shrinkScenario(
   const first = run(original)
   // Prefer the violation of a custom invariant, since the user is searching for it.
   const main =
-    first.failures.find(({ name }) => extensions.invariants?.some((own) => own.name === name)) ??
+    first.failures.find(({ name }) => extensions.properties?.some((own) => own.name === name)) ??
     findMainFailure(first.failures)
   if (main === undefined)
     return throwIssue({
@@ -96,9 +96,11 @@ export async function shrinkScenario(
         throw thrown
       }
     },
-    controls: (main.kind === 'invariant' ? (['bugs'] as const) : (['bugs', 'faults'] as const)).map(
-      (without) => (candidate) => ({ ...candidate, without }),
-    ),
+    // A property can also be false in a smaller cluster for a trivial reason.
+    controls: (main.kind === 'invariant' && main.state === undefined
+      ? (['bugs'] as const)
+      : (['bugs', 'faults'] as const)
+    ).map((without) => (candidate) => ({ ...candidate, without })),
   }
   const target = first.toKeyed(main)
   const failures = [target, ...first.failures.map(first.toKeyed)] as const

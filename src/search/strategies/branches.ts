@@ -77,7 +77,7 @@ export function searchBranches(
 
 /** @throws {SimError} EXTENSION_FAILED if a custom invariant shares its state between forks. */
 function requireReplay(fork: Simulation, forkedAt: Micros, steps: readonly Step[]): void {
-  for (const { name } of fork.options.invariants ?? []) {
+  for (const { name } of fork.options.properties ?? []) {
     const isViolated = (run: Simulation) =>
       run.violations().some(({ invariant }) => invariant === name)
     if (!isViolated(fork)) continue

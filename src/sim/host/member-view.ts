@@ -59,6 +59,8 @@ export type Expirable =
 export interface MemberView {
   /** The member name (`ETCD_NAME`). */
   readonly name: string
+  /** 3.x only: the member ID in hexadecimal, once Raft has started. */
+  readonly id?: string
   /** The startup phase or Raft role. */
   readonly role: MemberRole
   /** 3.x only: true for a non-voting member. */

@@ -25,7 +25,7 @@ function record(): readonly CheckerEvent[] {
     clone: () => null,
     onEvent: (_, event) => void events.push(event),
   }
-  const run = startMembers(3, ['--snapshot-count=5'], [], { invariants: [recorder] })
+  const run = startMembers(3, ['--snapshot-count=5'], [], { properties: [recorder] })
   const leader = run.members().find(({ view }) => view.role === 'leader')?.machine ?? ''
   const follower = leader === 'm1' ? 'm2' : 'm1'
   const put = (key: string, value: string, lease = '0') =>

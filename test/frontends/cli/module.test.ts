@@ -5,7 +5,7 @@ import { etcdsim, writeTempFile } from './run-cli.ts'
 const writeModule = (name: string, condition: string, fields = 'causes: [seq]'): string =>
   writeTempFile(
     `${name}.ts`,
-    `export const invariants = [{
+    `export const properties = [{
       name: '${name}', description: 'A test.', kinds: ['raft.became-leader', 'raft.truncated'],
       create: () => null, clone: () => null,
       onEvent: (_, { event, t, seq }) =>
@@ -59,7 +59,7 @@ duration: 20s
 test('the events include the violating one, although an earlier cause is of the same kind', async () => {
   const module = writeTempFile(
     'twice.mjs',
-    `export const invariants = [{
+    `export const properties = [{
       name: 'twice', kinds: ['kv.changed'], create: () => [], clone: (seqs) => [...seqs],
       onEvent: (seqs, { seq }) => seqs.push(seq) === 2 ? { message: 'Again.', causes: seqs } : undefined,
     }]`,
@@ -86,7 +86,7 @@ test('rejects a second module', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('Pass one module')])
 })
 
-test('a pass names the invariants of the module', async () => {
+test('a pass names the properties of the module', async () => {
   const module = writeModule('always', 'false')
 
   const { out } = await etcdsim('run', 'leader-partition', '--module', module)
@@ -94,7 +94,7 @@ test('a pass names the invariants of the module', async () => {
   expect(out).toContain('Invariant always held (events checked: 3).')
 })
 
-test('walk checks the invariants of a module, and repeats it in the command', async () => {
+test('walk checks the properties of a module, and repeats it in the command', async () => {
   const module = writeModule('no-election', 'true')
 
   const { code, out, err } = await etcdsim('walk', scenario, '--module', module)

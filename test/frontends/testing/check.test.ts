@@ -385,7 +385,7 @@ describe('a fault', () => {
       onEvent: ignore,
     }
 
-    const result = check(1, { seed: 1, runs: 1, invariants: [mine] }, (world) =>
+    const result = check(1, { seed: 1, runs: 1, properties: [mine] }, (world) =>
       world.advance('1s'),
     )
 

@@ -259,7 +259,7 @@ test.each([
     onEvent: () => result as never,
   }
 
-  expect(await run(() => undefined, { invariants: [invariant] })).toMatch(message)
+  expect(await run(() => undefined, { properties: [invariant] })).toMatch(message)
 })
 
 test.each<readonly [string, Body]>([

@@ -58,17 +58,17 @@ describe('the tutorial: a removed member is never elected', () => {
   })
 
   test('passes under the fuzzer, which counts the coverage points that it reached', async () => {
-    const { invariants } = load()
-    const result = await fuzz({ generate: ['membership'], runs: 5, invariants })
+    const { properties } = load()
+    const result = await fuzz({ generate: ['membership'], runs: 5, properties })
 
     expect(result).toMatchObject({ runs: 5, coverage: { 'discovery.failed': 0 } })
     expect(result.coverage['member.removed']).toBeGreaterThan(0)
   })
 
   test('fails with an injected bug, and so does the saved scenario', async () => {
-    const { invariants, bugs } = load()
+    const { properties, bugs } = load()
     const search = (seed: number) =>
-      fuzz({ generate: ['membership'], seed, runs: 1, invariants, bugs, shrinkTime: '0s' }).then(
+      fuzz({ generate: ['membership'], seed, runs: 1, properties, bugs, shrinkTime: '0s' }).then(
         String,
         String,
       )
@@ -87,7 +87,7 @@ describe('the tutorial: a removed member is never elected', () => {
 })
 
 test('shrinks a failure, and prints a command that reruns the test on it', async () => {
-  const search = () => fuzz({ ...BOOTSTRAPS, invariants: [forbid('raft.became-leader')] })
+  const search = () => fuzz({ ...BOOTSTRAPS, properties: [forbid('raft.became-leader')] })
 
   const message = await search().then(String, (error) => error.message)
 
@@ -102,41 +102,16 @@ test('shrinks a failure, and prints a command that reruns the test on it', async
   expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
 }, 120_000)
 
-describe('with a scenario', () => {
-  const faults = { kinds: ['crash'] } as const
-
-  test('keeps the text of a file in the counterexample', async () => {
-    writeFileSync(
-      'mine.yaml',
-      '# Mine.\ncluster: 1\nexpect: [{ at: 5s, healthy: true }]\nduration: 5s\n',
-    )
-    const search = fuzz({ scenario: 'mine.yaml', faults, invariants: [forbid('machine.crashed')] })
-
-    const file = /Scenario: (\S+)/.exec(await search.then(String, String))?.[1] ?? ''
-
-    expect(readFileSync(file, 'utf8')).toMatch(/# Mine.*crash/s)
-  })
-
-  test.each<FuzzSearchOptions>([
-    { scenario: 'new-cluster' },
-    { scenario: { cluster: 1, duration: '5s' }, everyStep: true },
-  ])('adds faults to %j', async (options) => {
-    const result = await fuzz({ ...options, faults, runs: 3 })
-
-    expect([result.runs, result.faults.effective > 0]).toEqual([3, true])
-  })
-})
-
 test('fails if an invariant received no event', async () => {
-  const search = fuzz({ ...BOOTSTRAPS, invariants: [forbid('member.removed')] })
+  const search = fuzz({ ...BOOTSTRAPS, properties: [forbid('member.removed')] })
 
   await expect(search).rejects.toThrow('The invariant "forbidden" received no event in any run.')
 })
 
 test('fails if an invariant received no event, whatever it claims to have checked', async () => {
-  const invariants = [{ ...forbid('member.removed'), countChecked: () => 1 }]
+  const properties = [{ ...forbid('member.removed'), countChecked: () => 1 }]
 
-  await expect(fuzz({ ...BOOTSTRAPS, invariants })).rejects.toThrow('received no event')
+  await expect(fuzz({ ...BOOTSTRAPS, properties })).rejects.toThrow('received no event')
 })
 
 test('fails if a bug changed no decision', async () => {
@@ -166,7 +141,7 @@ test('rejects an invariant whose forks share their state', async () => {
     },
     countChecked: () => 1,
   }
-  const search = fuzz({ branches: true, runs: 5, invariants: [shared] })
+  const search = fuzz({ branches: true, runs: 5, properties: [shared] })
 
   await expect(search).rejects.toThrow(/independent copy from "clone".*seed \d/)
 })
@@ -176,7 +151,7 @@ test('names the seed in which an invariant throws, and keeps the error', async (
   const onEvent = () => {
     throw cause
   }
-  const search = fuzz({ ...BOOTSTRAPS, invariants: [{ ...forbid('raft.became-leader'), onEvent }] })
+  const search = fuzz({ ...BOOTSTRAPS, properties: [{ ...forbid('raft.became-leader'), onEvent }] })
 
   await expect(search).rejects.toMatchObject({
     cause,
@@ -200,7 +175,7 @@ test('shrinking skips a candidate in which a custom bug throws', async () => {
     {
       extensions: {
         bugs: [{ name: 'throws-once', replaces: 'raft', description: '', inject }],
-        invariants: [forbid('raft.became-leader')],
+        properties: [forbid('raft.became-leader')],
       },
       onProgress() {
         hasShrunk = true
@@ -228,11 +203,11 @@ test.each([
   [{ maxTime: '0s' }, 'Raise maxTime'],
   [{ generate: ['members'] }, '"generate" of fuzz: "members"'],
   [{ faults: { kinds: ['bootstrap'] } }, 'TESTING_UNKNOWN_FAULT_KIND'],
-  [{ scenario: 3, generate: ['bootstrap'] }, 'exclude each other'],
+  [{ everyStep: true, branches: true }, 'exclude each other'],
   [{ faults: { kinds: ['crash'], exclude: ['crash'] } }, 'both selected and excluded'],
   [{ etcdVersion: '3.3' }, 'Unsupported etcd version'],
   [{ bugs: ['no-such-bug'] }, 'Unknown bug'],
-  [{ invariants: [{}] }, 'invariants'],
+  [{ properties: [{}] }, 'properties'],
   [{ shrinkTime: 'soon' }, 'shrinkTime'],
 ])('rejects the options %j', async (options, message) => {
   await expect(fuzz(options as FuzzSearchOptions)).rejects.toThrow(message)
@@ -242,7 +217,7 @@ describe('the command', () => {
   const writeModule = (name: string, kind: string): string => {
     const onEvent = `(_, { t, seq }) => ({ invariant: 'own', message: 'Seen.', at: t, seq, causes: [] })`
     const invariant = `{ name: 'own', kinds: ['${kind}'], create() {}, clone() {}, onEvent: ${onEvent} }`
-    writeFileSync(name, `export const invariants = [${invariant}]`)
+    writeFileSync(name, `export const properties = [${invariant}]`)
     return name
   }
   const search = (module: string) =>
@@ -343,9 +318,9 @@ describe('the command', () => {
 
   test.each([
     ['missing.ts', undefined, 'cannot be loaded'],
-    ['empty.ts', 'export const invariant = 1', 'exports no invariant and no bug'],
+    ['empty.ts', 'export const invariant = 1', 'exports no property and no bug'],
     ['shape.ts', 'export const bugs = [{}]', 'must export as "bugs"'],
-    ['singular.ts', `${withBug('h')}; export const invariant = 1`, 'instead of "invariants"'],
+    ['singular.ts', `${withBug('h')}; export const invariants = []`, 'instead of "properties"'],
     ['typo.ts', withBug('{ ...h, raft: { ...h.raft, majorty() {} } }'), 'mean "raft.majority"'],
     ['partial.ts', withBug('{ ...h, raft: {} }'), '"b" returns no boolean for the hook "raft.'],
     ['nothing.ts', withBug('undefined'), '"b" returns no function'],

@@ -44,7 +44,7 @@ function startQueue(): (job: Code) => void {
 }
 
 const invariantCalling = (hooks: { create?: Code; onEvent?: Code }): WorldOptions => ({
-  invariants: [
+  properties: [
     {
       name: 'probe',
       description: 'Calls the code under test.',

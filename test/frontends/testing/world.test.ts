@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { parseDuration } from '../../../src/base/text/duration.ts'
-import { coverage, faults, simulate } from '../../../src/frontends/testing/testing.ts'
+import { faults, simulate } from '../../../src/frontends/testing/testing.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import {
   type Program,
@@ -163,20 +163,6 @@ test('reports API misuse with a hint', async () => {
       "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, ... [TESTING_UNKNOWN_INVARIANT]",
       "Unknown machine "m2". Use one of m1, or add it to the hosts option. [TESTING_UNKNOWN_MACHINE]",
     ]
-  `)
-})
-
-test('coverage fails for conditions that occurred too rarely', () => {
-  const seen = coverage()
-  for (const leaders of [1, 3, 1, 1]) seen.record('the leader changed', leaders > 1)
-
-  seen.atLeast({ 'the leader changed': 0.25 })
-
-  expect(() =>
-    seen.atLeast({ 'the leader changed': 0.5, 'a lock was lost': 0.1 }),
-  ).toThrowErrorMatchingInlineSnapshot(`
-    [Error: "the leader changed" occurred in 1 of 4 runs; expected a rate of at least 0.5.
-    "a lock was lost" occurred in 0 of 0 runs; expected a rate of at least 0.1.]
   `)
 })
 

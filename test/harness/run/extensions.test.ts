@@ -69,7 +69,7 @@ const REQUEST = {
 } as const
 
 test('runs a custom program and checks it with a custom invariant', () => {
-  const extensions = { programs: [counter], invariants: [staysSmall] }
+  const extensions = { programs: [counter], properties: [staysSmall] }
   const run = Simulation.start(bare, extensions)
   const responses: string[] = []
   run.on('client.responded', ({ event }) => responses.push(event.body))
@@ -90,7 +90,7 @@ test('runs a custom program and checks it with a custom invariant', () => {
   expect(run.violations().map(({ message }) => message)).toEqual(['It is 3.'])
   const again = runScenario(run.toScenario(), extensions)
   expect(again.fingerprint).toBe(run.fingerprint)
-  expect(again.reproCommand).toBe('runScenario(scenario, { seed: "1", programs, invariants })')
+  expect(again.reproCommand).toBe('runScenario(scenario, { seed: "1", programs, properties })')
 })
 
 /** Lets a candidate win with only its own vote. */
@@ -120,14 +120,14 @@ test('rejects duplicate and unknown bug and invariant names', () => {
   expect(start({ bugs: [oneIsEnough, oneIsEnough] })).toThrow(/BUG_NAME_TAKEN/)
   expect(start({ bugs: [{ ...oneIsEnough, name: 'assume-dead-means-new' }] })).toThrow(/TAKEN/)
   expect(start({ bugs: ['one-is-enough'] })).toThrow(/BUG_UNKNOWN/)
-  expect(start({ programs: [counter], invariants: [staysSmall, staysSmall] })).toThrow(
+  expect(start({ programs: [counter], properties: [staysSmall, staysSmall] })).toThrow(
     /INVARIANT_NAME_TAKEN/,
   )
 })
 
 test('rejects an invariant with an unknown event kind', () => {
   const run = (kind: DomainEvent['kind'], programs: readonly (typeof counter)[]) => () =>
-    runScenario(bare, { programs, invariants: [{ ...staysSmall, kinds: [kind] }] })
+    runScenario(bare, { programs, properties: [{ ...staysSmall, kinds: [kind] }] })
 
   expect(run('member.remove', [])).toThrow(/"stays-small".*Did you mean "member.removed"\?/)
   expect(run('member.remove', [counter])).toThrow(/INVARIANT_UNKNOWN_KIND/)
@@ -153,7 +153,7 @@ test.each([
   const cluster = { size: 1, bootstrap: 'discovery' } as const
 
   runScenario(scenario({ 'etcd-version': '3.5', cluster, duration: '20s' }), {
-    invariants: [observer],
+    properties: [observer],
   })
 
   expect(elected).toEqual(expected)
@@ -174,7 +174,7 @@ duration: 6s`
     onEvent: (_, { t, seq }) => ({ invariant: 'no-crash', message: '', at: t, seq, causes: [seq] }),
   }
   const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
-  const { failures } = runScenario(scenario, { invariants: [noCrash] })
+  const { failures } = runScenario(scenario, { properties: [noCrash] })
   const events = JSON.stringify(failures.find(({ name }) => name === 'no-crash')?.events)
 
   expect(events).toContain('becomes leader')

@@ -157,7 +157,7 @@ duration: 6s
       return undefined
     },
   }
-  const { failures } = runScenario(scenario, { bugs: [noRefresh], invariants: [noExpiry] })
+  const { failures } = runScenario(scenario, { bugs: [noRefresh], properties: [noExpiry] })
   const [custom, builtIn] = formatFailures(failures)
     .join('\n')
     .split(/\n(?=Invariant)/)

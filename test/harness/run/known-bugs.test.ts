@@ -362,7 +362,7 @@ duration: 30s`
             },
     }
     const edit = addStep('{ at: 35s, isolate: m2 }')
-    const run = runEdited('snapshot-from-deposed-leader', [edit], { invariants: [late] })
+    const run = runEdited('snapshot-from-deposed-leader', [edit], { properties: [late] })
 
     expect(run.verdict.kind).toBe('failed')
     expect(run.failures.map(({ name, knownBug }) => [name, knownBug])).toEqual([
@@ -477,7 +477,7 @@ function checkAltered(name: string, alter: (event: Event) => Event, edits: reado
     clone: () => null,
     onEvent: (_, record) => void checker.emitTransient({ ...record, event: alter(record.event) }),
   }
-  runEdited(name, edits, { invariants: [relay] })
+  runEdited(name, edits, { properties: [relay] })
   return checker
 }
 

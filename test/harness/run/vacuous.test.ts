@@ -276,7 +276,7 @@ describe('the library', () => {
     }
 
     expect(() => start().on('store.expired', () => {})).toThrow(/never be called.*v2 API/)
-    expect(() => Simulation.start(start().scenario, { invariants: [invariant] })).toThrow(
+    expect(() => Simulation.start(start().scenario, { properties: [invariant] })).toThrow(
       /"mine" would never be called/,
     )
     expect(() =>

@@ -68,7 +68,7 @@ describe.each(['0.4', '3.4', '3.6'] as const)(
         steps: [{ at: '20s', ...REMOVALS[version], 'allow-failure': true }],
         duration: '40s',
       }),
-      { invariants: [removedIsNeverElected] },
+      { properties: [removedIsNeverElected] },
     )
     const records = [...run.trace]
     const election = records.find(({ event }) => event.kind === 'raft.became-leader')

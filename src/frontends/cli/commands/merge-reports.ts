@@ -65,14 +65,16 @@ export function mergeReportsCommand(
   const tally = new SearchTally()
   for (const run of all) tally.add(run)
   const isSearch = tally.faults.applied > 0 || all.some(({ injected }) => injected !== undefined)
-  const searchProblems = isSearch && failed.length === 0 ? tally.listProblems() : []
+  const unmet = isSearch ? tally.listProblems() : tally.describeUnmetProperties()
+  const searchProblems = failed.length === 0 ? unmet : []
   const lines = [
     ...formatSummaries(all, searchProblems.length > 0),
     ...formatKnownCauses(all),
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
-    ...(isSearch ? [formatGeneratedFaults(tally.faults), ...searchProblems] : []),
+    ...(isSearch ? [formatGeneratedFaults(tally.faults)] : []),
+    ...searchProblems,
     ...gaps,
     `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected${gaps.length === 0 ? '' : ', incomplete'}`,
   ]

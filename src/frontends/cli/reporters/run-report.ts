@@ -1,3 +1,4 @@
+import { formatProperty } from '../../../analysis/invariants/property.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { type DiagnosisText, formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
@@ -262,7 +263,11 @@ export class CheckTally {
   formatCustomInvariants(): readonly string[] {
     return [...this.custom.values()]
       .filter(({ checked, holds }) => holds && checked > 0)
-      .map(({ name, checked, unit }) => `Invariant ${name} held (${unit} checked: ${checked}).`)
+      .map(({ kind, name, checked, unit }) =>
+        kind
+          ? `The property ${formatProperty({ kind, name })} held.`
+          : `Invariant ${name} held (${unit} checked: ${checked}).`,
+      )
   }
 
   /** The counts of what all runs so far have checked. Null before the first run. */

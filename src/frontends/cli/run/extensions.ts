@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import type * as Sucrase from 'sucrase'
+import { isStateProperty } from '../../../analysis/invariants/property.ts'
 import { startChecks } from '../../../analysis/invariants/registry.ts'
 import { SimError, throwIssue } from '../../../base/errors.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
@@ -16,7 +17,7 @@ import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/bug-hook
 
 /** The options that change how every run of a job is checked. Plain JSON data. */
 export interface ExtensionOptions {
-  /** The path of a module that exports `invariants`, `bugs` or both. */
+  /** The path of a module that exports `properties`, `bugs` or both. */
   readonly module?: string | undefined
   readonly strict?: boolean | undefined
   readonly failOnKnownBugs?: boolean | undefined
@@ -36,43 +37,49 @@ export const formatExtensionArgs = ({
 /**
  * Returns the options for the simulations of a job.
  * @param bugs The values of `--bug`.
- * @throws {SimError} CLI_BAD_MODULE, and the codes of `Simulation.start` for invariants and bugs.
+ * @throws {SimError} CLI_BAD_MODULE, and the codes of `Simulation.start` for properties and bugs.
  */
 export function loadExtensions(
   { module, failOnKnownBugs = false, strict = false }: ExtensionOptions,
   bugs: readonly string[] = [],
 ): Required<Omit<Extensions, 'diagnoser'>> {
-  const { invariants = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
+  const { properties = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
   const all = [...bugs, ...ownBugs]
   // Report a misspelt name or kind of event once, before the first run.
-  startChecks(invariants)
+  startChecks(properties)
   createWorldExtensions({ bugs: all })
-  return { invariants, bugs: all, failOnKnownBugs, strict, allowIdleInvariants: true }
+  return { properties, bugs: all, failOnKnownBugs, strict, allowIdleProperties: true }
 }
 
 function readExports(path: string): Extensions {
   const exported = blameModule(path, 'cannot be loaded', () => requireModule(path))
-  const { invariants = [], bugs = [] }: Extensions = Object(exported)
+  const { properties = [], bugs = [] }: Extensions = Object(exported)
   for (const [name, value] of [
-    ['invariants', invariants],
+    ['properties', properties],
     ['bugs', bugs],
   ] as const) {
     const { accepts, expected } = SIMULATION_OPTIONS[name]
     if (!accepts(value)) throwBadModule(path, `must export as "${name}" ${expected}`)
   }
-  if (invariants.length + bugs.length === 0) throwBadModule(path, 'exports no invariant and no bug')
-  for (const name of ['invariant', 'bug']) {
-    if (name in Object(exported) && !(`${name}s` in Object(exported)))
-      throwBadModule(path, `exports "${name}" instead of "${name}s"`)
+  if (properties.length + bugs.length === 0) throwBadModule(path, 'exports no property and no bug')
+  for (const [wrong, right] of Object.entries({
+    property: 'properties',
+    invariants: 'properties',
+    bug: 'bugs',
+  })) {
+    if (wrong in Object(exported) && !(right in Object(exported)))
+      throwBadModule(path, `exports "${wrong}" instead of "${right}"`)
   }
   // An error in the user's code must not be reported as a defect in etcdsim.
-  const guarded = invariants.map((invariant): typeof invariant =>
-    Object.assign(Object.create(invariant), {
-      onEvent: guard(path, invariant.name, invariant.onEvent.bind(invariant)),
-    }),
+  const guarded = properties.map((property): typeof property =>
+    isStateProperty(property)
+      ? property
+      : Object.assign(Object.create(property), {
+          onEvent: guard(path, property.name, property.onEvent.bind(property)),
+        }),
   )
   return {
-    invariants: guarded,
+    properties: guarded,
     bugs: bugs.map((bug) => (typeof bug === 'string' ? bug : guardBug(path, bug))),
   }
 }
@@ -123,6 +130,6 @@ function throwBadModule(file: string, problem: string): never {
     code: 'CLI_BAD_MODULE',
     file,
     message: `The module ${problem}.`,
-    hint: 'Pass a JavaScript or TypeScript file with `export const invariants = [...]`, `export const bugs = [...]` or both.',
+    hint: 'Pass a JavaScript or TypeScript file with `export const properties = [...]`, `export const bugs = [...]` or both.',
   })
 }

@@ -46,7 +46,8 @@ export async function reportRuns(
     }
     tally.add(report)
     if (!hasExpectedOutcome(report)) failures += 1
-    problems = isSearch && !isPartial && failures === 0 ? tally.listProblems() : []
+    const unmet = isSearch ? tally.listProblems() : tally.describeUnmetProperties()
+    problems = isPartial || failures > 0 ? [] : unmet
     reporter.add(report, problems.length > 0)
     onRun({ run, report })
     if (failures === bail) break
@@ -61,7 +62,11 @@ export async function reportRuns(
     coverage: isSearch && completed > 1 ? tally.formatCoverage() : [],
   })
   if (failures > 0 || completed === 0) return failures === 0 && count === 0
-  const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)
+  const idle = [
+    ...tally.describeIdleExtensions(),
+    ...(isPartial ? tally.describeUnmetProperties() : []),
+  ]
+  const warnings = isSearch ? [] : idle.map((text) => `warning: ${text}`)
   for (const line of [...problems, ...warnings]) err(`${line}\n`)
   return problems.length === 0
 }

@@ -1,13 +1,21 @@
 // The adapters between the search and fast-check, in both directions.
 
 import fc from 'fast-check'
-import { either, integer, listOf, requireArgument, STRING } from '../../../base/arguments.ts'
+import {
+  either,
+  FUNCTION,
+  integer,
+  listOf,
+  objectWith,
+  requireArgument,
+  STRING,
+} from '../../../base/arguments.ts'
 import { assertDefined } from '../../../base/assert.ts'
 import { Random } from '../../../base/random.ts'
 import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { createFaultSpace, type FaultOptions } from '../../../search/faults/space.ts'
-import { type FaultList, listFaultPasses } from '../../../search/shrink/faults.ts'
+import { listFaultPasses } from '../../../search/shrink/faults.ts'
 import { drawFaults } from '../../../search/strategies/clients.ts'
 
 const MAX_MACHINES = 1000
@@ -89,18 +97,21 @@ function formatCounterexample(list: readonly Step[]): string {
   return `${formatLiteral(list)}${invariant === undefined ? '' : ` /* violates ${invariant} */`}`
 }
 
-export interface DrawnFaults {
-  readonly faults: FaultList
-  /** Present for the value of a user's arbitrary, which alone knows what else it could generate. */
-  readonly listSimpler?: () => readonly DrawnFaults[]
+export const isArbitrary = (value: unknown): value is fc.Arbitrary<unknown> =>
+  objectWith({ generate: FUNCTION }).accepts(value)
+
+/** A value of a user's arbitrary, which alone knows what else it could generate. */
+export interface Drawn<T> {
+  readonly value: T
+  readonly listSimpler: () => readonly Drawn<T>[]
 }
 
-export function drawFromArbitrary(
-  arbitrary: fc.Arbitrary<readonly Step[]>,
-  seed: number,
-): DrawnFaults {
-  const toDrawn = ({ value, context }: fc.Value<readonly Step[]>): DrawnFaults => ({
-    faults: value.map((step) => [step]),
+/** Generates the value of a seed. Anything but an arbitrary stands for itself. */
+export function draw<T>(source: T | fc.Arbitrary<T>, seed: number): Drawn<T> {
+  if (!isArbitrary(source)) return { value: source, listSimpler: () => [] }
+  const arbitrary = source as fc.Arbitrary<T>
+  const toDrawn = ({ value, context }: fc.Value<T>): Drawn<T> => ({
+    value,
     listSimpler: () => [...arbitrary.shrink(value, context).take(MAX_CANDIDATES)].map(toDrawn),
   })
   const drawn = new FunctionArbitrary((random) => toDrawn(arbitrary.generate(random, undefined)))

@@ -107,6 +107,13 @@ export class Scheduler {
     this.lagging.listeners.on(kind, listener)
   }
 
+  /** Calls `observe` whenever properties are evaluated, except while the simulation is catching up. */
+  observeState(observe: Simulation['stateObservers'][number]): void {
+    this.lagging.stateObservers.push((cluster) => {
+      if (!this.isStopped && this.lagging.now >= this.time) observe(cluster)
+    })
+  }
+
   schedule(task: Task): void {
     const index = partitionPoint(this.tasks, ({ at }) => at <= task.at)
     this.tasks.splice(index, 0, task)

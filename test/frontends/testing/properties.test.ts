@@ -1,0 +1,318 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import {
+  always,
+  check,
+  eventually,
+  fuzz,
+  simulate,
+  sometimes,
+  type World,
+} from '../../../src/frontends/testing/testing.ts'
+import {
+  type Invariant,
+  type Property,
+  runScenario,
+  Simulation,
+  type Step,
+  scenario,
+} from '../../../src/index.ts'
+import { documentFromScenario } from '../../../src/search/document.ts'
+import { ScenarioSubject } from '../../../src/search/scenario-subject.ts'
+import { etcdsim } from '../cli/run-cli.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-properties-'))
+const home = process.cwd()
+beforeAll(() => process.chdir(folder))
+afterEach(() => vi.unstubAllEnvs())
+afterAll(() => {
+  process.chdir(home)
+  rmSync(folder, { recursive: true })
+})
+
+const oneLeader = always('there is never more than one leader', ({ leaders }) => leaders.length < 2)
+const heals = eventually('the cluster forms', ({ healthy }) => healthy)
+const neverTrue = sometimes('nine lead', ({ leaders }) => leaders.length === 9)
+const wait = (world: World) => world.advance('10s')
+const messageOf = (result: Promise<unknown>): Promise<string> =>
+  result.then(
+    () => 'passed',
+    (error) => error.message,
+  )
+
+/** Returns the message of a search that fails, after checking that its printed command repeats it. */
+async function failAndReplay(search: () => Promise<unknown>): Promise<string> {
+  const message = await messageOf(search())
+  console.log(message) // TMP
+  vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
+  const replayed = await messageOf(search())
+  expect(replayed.split('\n')[0]).toBe(message.split('\n')[0])
+  expect(replayed).not.toContain('Failed ')
+  return message
+}
+
+describe('check', () => {
+  test('passes three true properties of a cluster that bootstraps by discovery', async () => {
+    const { runs } = await check(
+      { cluster: { size: 3, bootstrap: 'discovery' }, duration: '30s' },
+      {
+        seed: 1,
+        from: 'power-on',
+        properties: [
+          always(
+            'a term has at most one leader',
+            ({ leaders }) => new Set(leaders.map(({ term }) => term)).size === leaders.length,
+          ),
+          sometimes(
+            'a deposed leader still thinks that it leads',
+            ({ leaders }) => leaders.length > 1,
+          ),
+          heals,
+        ],
+      },
+    )
+
+    expect(runs).toBe(100)
+  })
+
+  test('shrinks two leaders to one fault', async () => {
+    const message = await failAndReplay(() => check(3, { seed: 1, properties: [oneLeader] }))
+
+    expect(message).toContain('always("there is never more than one leader") is false at')
+    expect(message.match(/m\d is leader in term/g)).toHaveLength(2)
+    expect(message.match(/- \{ at: /g)).toHaveLength(1)
+  })
+
+  test('shows the fault and both bootstraps of a split cluster', async () => {
+    const oneCluster = always(
+      'a token has one cluster',
+      ({ members }) => new Set(members.flatMap(({ clusterId }) => clusterId ?? [])).size <= 1,
+    )
+    const message = await failAndReplay(() =>
+      check(
+        { 'etcd-version': '0.4', cluster: { size: 3, bootstrap: 'discovery' } },
+        { seed: 1, from: 'power-on', bugs: ['assume-dead-means-new'], properties: [oneCluster] },
+      ),
+    )
+
+    expect(message).toMatch(/^The property always\("a token has one cluster"\)/)
+  })
+
+  test('starts no fault before the cluster is up, by default', async () => {
+    const gaps: number[] = []
+    await check(3, {
+      seed: 1,
+      runs: 5,
+      faults: { within: '1s' },
+      onRun({ scenario: { steps }, trace }) {
+        const election = [...trace].find(({ event }) => event.kind === 'raft.became-leader')
+        gaps.push((steps[0]?.at ?? 0) - (election?.t ?? Infinity))
+      },
+    })
+
+    expect(Math.min(...gaps)).toBeGreaterThan(0)
+  })
+
+  test('tries every step of a resolved scenario', async () => {
+    const options = {
+      everyStep: true,
+      runs: 3,
+      seed: 1,
+      from: 'power-on',
+      faults: { kinds: ['crash'] },
+    } as const
+
+    expect(await check(scenario({ cluster: 1, duration: '5s' }), options)).toMatchObject({
+      runs: 3,
+    })
+  })
+
+  describe.each([false, true])('with a body: %s', (hasBody) => {
+    const search = (cluster: Parameters<typeof check>[0], properties: Property[], runs = 30) => {
+      const options = { seed: 1, runs, properties, faults: { kinds: ['pause'] } } as const
+      return hasBody ? check(cluster, options, wait) : check(cluster, options)
+    }
+
+    test('decides `sometimes` from all runs', async () => {
+      const two = sometimes('two lead', ({ leaders }) => leaders.length === 2)
+      const message = await messageOf(search(3, [two, neverTrue, heals]))
+
+      expect(message).toMatch(/^The property sometimes\("nine lead"\) was never true in 30 runs/)
+      expect(message).not.toContain('two lead')
+    })
+
+    test('fails an `eventually` that a fault makes false', async () => {
+      const early = eventually('early', ({ leaders }) => leaders[0]?.term === 2)
+
+      expect(await failAndReplay(() => search(3, [early]))).toMatch(
+        /eventually\("early"\) is false.*Members: .*pause/s,
+      )
+    })
+
+    test('shrinks an arbitrary of scenarios with the faults', async () => {
+      const scenarios = fc
+        .integer({ min: 1, max: 900 })
+        .map((n) => ({ cluster: 3, steps: [{ at: '5s', etcdctl: `put n ${n}` }] }))
+      const property = always(
+        'p',
+        ({ leaders }) => leaders.length < 2 || !leaders.some(({ keys }) => keys.has('n')),
+      )
+
+      expect(await failAndReplay(() => search(scenarios, [property]))).toMatch(
+        /(Generated|Scenario): .*put n 1\b/s,
+      )
+    })
+
+    test('shrinks an arbitrary of scenarios that fail without faults', async () => {
+      const small = always('small', ({ members }) => members.length < 2)
+
+      expect(await failAndReplay(() => search(fc.integer({ min: 1, max: 7 }), [small]))).toMatch(
+        /(Generated|cluster): 2\n/,
+      )
+    })
+  })
+})
+
+describe('a single run', () => {
+  const run = (property: Property, steps: Step[] = []) =>
+    runScenario(
+      scenario({
+        cluster: 3,
+        steps: steps.map((step) => ({ ...step, at: '9s' })),
+        duration: '10s',
+      }),
+      { properties: [property] },
+    )
+
+  test('gives `eventually` the time to recover, without changing the run', () => {
+    const steps = [{ crash: 'leader', duration: '5m' }]
+
+    expect(run(heals, steps)).toMatchObject({
+      failures: [],
+      fingerprint: run(oneLeader, steps).fingerprint,
+    })
+    expect(run(heals, [{ crash: 'm1' }]).failures[0]?.message).toContain('leaves m1 stopped')
+  })
+
+  test('fails a `sometimes` that is never true', async () => {
+    expect(run(neverTrue).verdict.kind).toBe('failed')
+    await expect(simulate(1, { properties: [neverTrue] }, wait)).rejects.toThrow('was never true')
+  })
+
+  test.each([always, eventually, sometimes])(
+    '%o fails at an exception, and needs a boolean',
+    (kind) => {
+      expect(run(kind('p', () => expect.fail('boom'))).failures[0]?.message).toMatch(/threw.*boom/)
+      expect(() => run(kind('p', () => 1 as never))).toThrow('("p") returned 1.')
+    },
+  )
+
+  test.each(['0.4', '3.6'])('shows the keys, members and registry of etcd %s', (version) => {
+    const input = {
+      'etcd-version': version,
+      cluster: { size: 3, bootstrap: 'discovery' },
+      steps: [{ at: '20s', put: { key: '/a/b', value: 'é' } }],
+      duration: '22s',
+    } as const
+    const complete = eventually('complete', ({ members, registry }) => {
+      expect(members.map(({ keys, members }) => [keys.get('/a/b'), members.length])).toEqual(
+        Array(3).fill(['é', 3]),
+      )
+      expect(new Set(members.map(({ id }) => id)).size).toBe(version === '0.4' ? 1 : 3)
+      return registry?.entries.length === 3
+    })
+
+    expect(runScenario(scenario(input), { properties: [complete] }).failures).toEqual([])
+  })
+
+  test('keeps the properties of forks apart', () => {
+    const once: Invariant<Set<number>> = {
+      name: 'once',
+      kinds: ['raft.became-leader'],
+      create: () => new Set(),
+      onEvent: (seen, { seq }) => (seen.add(seq).size === 2 ? 'Elected again.' : undefined),
+    }
+    const trunk = Simulation.start(scenario({ cluster: 3, duration: '1m' }), {
+      properties: [oneLeader, once],
+    })
+    trunk.runUntil('10s')
+    for (const branch of [trunk.fork({ seed: 2 }), trunk]) {
+      expect(branch.violations()).toEqual([])
+      branch.apply({ pause: 'leader' })
+      branch.runUntil('20s')
+      expect(
+        branch
+          .violations()
+          .map(({ invariant }) => invariant)
+          .sort(),
+      ).toEqual(['once', oneLeader.name])
+    }
+  })
+
+  test.each(['0.4', '3.6'])('still skips an idle week on etcd %s', (version) => {
+    const week = scenario({ 'etcd-version': version, cluster: 3, duration: '7d' })
+    const { end, failures } = runScenario(week, { properties: [oneLeader, heals], maxEvents: 2e6 })
+
+    expect([failures, end.at, end.events > 2e7]).toEqual([[], week.endsAt, true])
+  })
+
+  test('world.always sees the same states as a property', async () => {
+    const result = simulate(3, {}, async (world) => {
+      world.always(({ members }) => members.every(({ role }) => role !== 'pre-candidate'))
+      await world.apply({ isolate: 'follower', duration: '5s' })
+      await wait(world)
+    })
+
+    await expect(result).rejects.toThrow('The condition of always() returned false')
+  })
+})
+
+describe('generated scenarios', () => {
+  test('excuse an `eventually` only if they end unhealthy by themselves', () => {
+    const run = (property: Property, steps: { at: string; stop: string }[]) => {
+      const given = documentFromScenario(scenario({ cluster: 3, steps, duration: '10s' }))
+      const identity = { ...given.identity, fuzz: { etcdVersion: '3.6', kinds: [] } } as const
+      return new ScenarioSubject({ ...given, identity }, '1', {
+        extensions: { properties: [property] },
+      }).run()
+    }
+
+    expect(run(heals, [{ at: '8s', stop: 'm1' }])).toMatchObject({
+      excuse: 'own-step',
+      failsWithoutFaults: false,
+      run: { verdict: { kind: 'expected-failure' } },
+    })
+    expect(
+      run(
+        eventually('no', () => false),
+        [],
+      ).run.verdict.kind,
+    ).toBe('failed')
+  })
+
+  test('pass `eventually` healthy', async () => {
+    expect(await fuzz({ runs: 5, properties: [heals] })).toMatchObject({ runs: 5 })
+  })
+})
+
+test('the command decides `sometimes` from all shards, and from resumed runs', async () => {
+  const count = (n: number) =>
+    `{ kind: 'sometimes', name: '${n} lead', predicate: ({ leaders }) => leaders.length === ${n} }`
+  writeFileSync('own.mjs', `export const properties = [${count(2)}, ${count(9)}]`)
+  writeFileSync('three.yaml', 'cluster: 3\nduration: 15s\n')
+  const search = (args: string) =>
+    etcdsim(...`fuzz three.yaml --kind pause --runs 20 --module own.mjs ${args}`.split(' '))
+  const listUnmet = ({ code, out, err }: Awaited<ReturnType<typeof etcdsim>>) => [
+    code,
+    ...((out + err).match(/\d lead(?="\) was never)/g) ?? []),
+  ]
+
+  for (const shard of [1, 2])
+    expect(listUnmet(await search(`--shard ${shard}/2 --resume ${shard}.ndjson`))).toEqual([0])
+  expect(listUnmet(await etcdsim('merge-reports', '1.ndjson', '2.ndjson'))).toEqual([1, '9 lead'])
+  for (const _ of ['partly resumed', 'wholly resumed'])
+    expect(listUnmet(await search('--resume 1.ndjson'))).toEqual([1, '9 lead'])
+})
