@@ -147,12 +147,27 @@ function listPartitionedHosts({ network }: Core, host: number): readonly string[
     .map(({ name }) => name)
 }
 
-export function listRunningMembers(core: Core): readonly RunningMember[] {
-  return core.machines
-    .filter((machine) => machine.config !== null)
-    .flatMap(({ number, name }) =>
-      inspectMembers(core, number).map((member) => ({ machine: name, ...member })),
-    )
+/** @param views Views to reuse. New ones are added to it. */
+export function listRunningMembers(core: Core, views?: Core['views']): readonly RunningMember[] {
+  const members: RunningMember[] = []
+  for (const { config, number, name } of core.machines) {
+    if (config === null) continue
+    for (const process of core.processes.values()) {
+      if (process.machine !== number || process.status !== 'running') continue
+      const known = views?.get(process)
+      const view = known ?? inspect(core, process)
+      if (view === undefined) continue
+      if (known === undefined) views?.set(process, view)
+      members.push({ machine: name, program: process.program, view })
+    }
+  }
+  return members
+}
+
+/** Like `listRunningMembers`, but inspects only the processes that have had an input since the last call. */
+export function listMembersBetweenEvents(core: Core): readonly RunningMember[] {
+  core.views ??= new WeakMap()
+  return listRunningMembers(core, core.views)
 }
 
 /** Returns the entry for a machine in a running member's member list, matched by peer URL. */
@@ -163,16 +178,11 @@ export function findEntry({ config }: Machine, { view }: RunningMember): ListedM
 
 /** Returns the members running on one host, oldest first. */
 export function membersOn(core: Core, host: number): readonly MemberView[] {
-  return inspectMembers(core, host).map(({ view }) => view)
+  return runningOn(core, host).flatMap((process) => inspect(core, process) ?? [])
 }
 
-function inspectMembers(core: Core, host: number): readonly Omit<RunningMember, 'machine'>[] {
-  return runningOn(core, host).flatMap((process) => {
-    const { program } = core.programOf(process)
-    if (program.inspect === undefined) return []
-    return [{ program: process.program, view: program.inspect(process.state) }]
-  })
-}
+const inspect = (core: Core, process: Process): MemberView | undefined =>
+  core.programOf(process).program.inspect?.(process.state)
 
 function runningOn({ processes }: Core, host: number): readonly Process[] {
   return [...processes.values()].filter(

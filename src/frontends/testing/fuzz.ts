@@ -274,7 +274,7 @@ async function shrinkFailure(
 ): Promise<Error> {
   const { seed, run, failsWithoutFaults } = failed
   const { scenario, verdict, failures } = run
-  const label = `${scenario.file ?? 'the scenario'}, seed ${seed}${failsWithoutFaults ? ', without generated faults' : ''}`
+  const label = `${scenario.file ?? scenario.name} with seed ${seed}${failsWithoutFaults ? ', without generated faults' : ''}`
   if (failures.every(({ kind }) => kind === 'warning') && verdict.kind === 'failed')
     return new Error(`Failed in ${label}: ${verdict.reasons.join('\n')}`)
   // A scenario that fails as it is written needs a correction, not a counterexample.

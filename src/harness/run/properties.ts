@@ -15,7 +15,6 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { RunningMember } from '../../world/view.ts'
 import { formatTimeMs } from './assertions/actual.ts'
 import { describeHealth, isHealthy } from './assertions/state.ts'
@@ -26,19 +25,18 @@ import type { Simulation } from './simulation.ts'
 
 export class LazyClusterView implements ClusterView {
   readonly #run: RunView
+  readonly #listMembers: RunView['members']
   #members: readonly MemberState[] | undefined
   #healthy: boolean | undefined
 
-  constructor(run: RunView) {
+  constructor(run: RunView, listMembers = () => run.members()) {
+    this.#listMembers = listMembers
     this.#run = run
   }
 
   /** Returns a copy, so that a predicate that sorts the list does not affect the next one. */
   get members(): readonly MemberState[] {
-    this.#members ??= this.#run
-      .members()
-      .filter(({ machine }) => !isDiscoveryHost(machine))
-      .map((member) => new LazyMemberState(member))
+    this.#members ??= this.#listMembers().map((member) => new LazyMemberState(member))
     return this.#members.slice()
   }
 
@@ -94,7 +92,7 @@ class LazyMemberState implements MemberState {
 const listV2Keys = (view: MemberView, directory: string): readonly [string, string][] =>
   view.childrenOf(directory).flatMap((key) => {
     const value = view.getV2(key)
-    return value === undefined ? listV2Keys(view, key) : [[key, value]]
+    return value === undefined ? listV2Keys(view, key) : [[decodeUtf8(key), decodeUtf8(value)]]
   })
 
 /** @param result The result of `evaluateProperty` for the current state. */
@@ -106,7 +104,7 @@ export function describePropertyFailure(
   const { members, leaders } = new LazyClusterView(run)
   const when = `at ${formatTimeMs(run.now)}`
   const health =
-    property.kind === 'eventually' ? `, after the time to recover: ${describeHealth(run)}` : ''
+    property.kind === 'eventually' ? `, after the time to recover (${describeHealth(run)})` : ''
   const outcome = result === false ? `is false ${when}${health}` : `threw ${when}: ${result}`
   // A predicate does not say what it depends on. These events explain the clusters and their leaders.
   const bootstraps = [
@@ -130,8 +128,7 @@ export function describePropertyFailure(
 }
 
 function formatMembers(run: RunView, members: readonly MemberState[]): string {
-  const machines = run.machines().filter(({ name }) => !isDiscoveryHost(name))
-  const lines = machines.flatMap(({ name, power, paused }) => {
+  const lines = run.machines().flatMap(({ name, power, paused }) => {
     const own = members.filter(({ machine }) => machine === name)
     if (own.length === 0) return `${name} is ${power === 'on' ? 'not running etcd' : power}`
     return own.map((member) => {

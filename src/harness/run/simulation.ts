@@ -204,7 +204,7 @@ export class Simulation {
   }
 
   private checkState(): void {
-    const cluster = new LazyClusterView(this)
+    const cluster = new LazyClusterView(this, () => this.world.membersBetweenEvents())
     this.checks.checkState(cluster, (property, result) =>
       describePropertyFailure(this, property, result),
     )

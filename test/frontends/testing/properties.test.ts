@@ -14,6 +14,7 @@ import {
 } from '../../../src/frontends/testing/testing.ts'
 import {
   type Invariant,
+  type MemberState,
   type Property,
   runScenario,
   Simulation,
@@ -22,6 +23,7 @@ import {
 } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { ScenarioSubject } from '../../../src/search/scenario-subject.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-properties-'))
@@ -46,7 +48,6 @@ const messageOf = (result: Promise<unknown>): Promise<string> =>
 /** Returns the message of a search that fails, after checking that its printed command repeats it. */
 async function failAndReplay(search: () => Promise<unknown>): Promise<string> {
   const message = await messageOf(search())
-  console.log(message) // TMP
   vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
   const replayed = await messageOf(search())
   expect(replayed.split('\n')[0]).toBe(message.split('\n')[0])
@@ -55,7 +56,7 @@ async function failAndReplay(search: () => Promise<unknown>): Promise<string> {
 }
 
 describe('check', () => {
-  test('passes three true properties of a cluster that bootstraps by discovery', async () => {
+  longTest('passes three true properties of a cluster that bootstraps by discovery', async () => {
     const { runs } = await check(
       { cluster: { size: 3, bootstrap: 'discovery' }, duration: '30s' },
       {
@@ -99,6 +100,10 @@ describe('check', () => {
     )
 
     expect(message).toMatch(/^The property always\("a token has one cluster"\)/)
+    expect(message.match(/m\d bootstraps a new cluster/g)).toHaveLength(2)
+    expect(message).toMatch(
+      /Events: .*(packets|partition|isolate|crash|pause|stop|kill|firewall).*Failed in/s,
+    )
   })
 
   test('starts no fault before the cluster is up, by default', async () => {
@@ -257,6 +262,28 @@ describe('a single run', () => {
     const { end, failures } = runScenario(week, { properties: [oneLeader, heals], maxEvents: 2e6 })
 
     expect([failures, end.at, end.events > 2e7]).toEqual([[], week.endsAt, true])
+  })
+
+  test.each(['0.4', '3.6'])('never shows an outdated state of etcd %s', (version) => {
+    const steps = [{ at: '9s', crash: 'leader', duration: '5s' }]
+    const format = ({ role, term, commitIndex }: Partial<Omit<MemberState, 'keys'>>) =>
+      `${role} ${term} ${commitIndex}`
+    const current = always(
+      'current',
+      ({ members }) =>
+        members.map(format).join() ===
+        simulation
+          .members()
+          .map(({ view }) => format(view))
+          .join(),
+    )
+    const simulation: Simulation = Simulation.start(
+      scenario({ 'etcd-version': version, cluster: 3, steps, duration: '1h' }),
+      { properties: [current] },
+    )
+    simulation.runToEnd()
+
+    expect(simulation.violations()).toEqual([])
   })
 
   test('world.always sees the same states as a property', async () => {

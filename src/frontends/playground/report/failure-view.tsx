@@ -54,6 +54,7 @@ export function FailureFacts({ failure }: { failure: RunFailure }) {
           )}
         </dl>
       )}
+      {failure.state !== undefined && <pre>{failure.state}</pre>}
       {location !== null && <SourceLine location={location} />}
       {hint !== undefined && <p class="quiet">{hint}</p>}
     </div>
