@@ -25,6 +25,8 @@ const NO_SUBSCRIBERS: readonly RunningCheck[] = []
 
 /** The result of one invariant. */
 export interface CheckResult extends InvariantInfo {
+  /** Present for a property of the state. */
+  readonly kind?: StateProperty['kind']
   /** The number of items that the invariant checked. 0 means that it did not apply to the run. */
   readonly checked: number
   readonly violations: readonly Violation[]

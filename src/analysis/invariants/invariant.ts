@@ -3,7 +3,6 @@ import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import type { StateProperty } from './property.ts'
 
 /**
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers
@@ -126,8 +125,6 @@ export interface InvariantInfo {
   readonly description: string
   /** What the invariant's checks count, as a plural noun such as "elections". */
   readonly unit: string
-  /** Present for a property of the state. */
-  readonly kind?: StateProperty['kind']
 }
 
 /** Invariants that share one state, because it is expensive to maintain. */

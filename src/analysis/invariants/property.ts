@@ -1,6 +1,6 @@
 // Properties of a cluster's state: a name and a predicate, as in Stateright. The `Checker` evaluates
-// `always` and `sometimes` between events. harness/run/properties.ts provides the view, and decides
-// what remains open until a run ends.
+// `always` and `sometimes` between events. In harness/run/, cluster-view.ts provides the view, and
+// properties.ts decides what remains open until a run ends.
 
 import { describeArgument, FUNCTION, requireArgument, STRING } from '../../base/arguments.ts'
 import { errorMessage, throwIssue } from '../../base/errors.ts'

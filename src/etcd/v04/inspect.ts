@@ -2,7 +2,7 @@ import { type MemberRole, type MemberView, NO_MEMBER } from '../../sim/host/memb
 import { isHidden } from '../v2store/path.ts'
 import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { digestStore, storeIndex } from '../v2store/store.ts'
-import { listMembers } from './registry.ts'
+import { peekMembers } from './registry.ts'
 import type { Etcd04, Server } from './state.ts'
 
 /** Returns a read-only view of a running etcd 0.4. */
@@ -17,7 +17,7 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
     term: raft.term,
     leader: raft.leader,
     clusterId: clusterId === '' ? null : clusterId,
-    members: listMembers(server).map(({ name, peerUrl, clientUrl }) => ({
+    members: peekMembers(server).map(({ name, peerUrl, clientUrl }) => ({
       name,
       peerUrl,
       clientUrl,

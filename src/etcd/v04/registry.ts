@@ -1,3 +1,4 @@
+import { memoize, memoizeLast } from '../../base/memoize.ts'
 import type { System } from '../../sim/host/system.ts'
 import { identifyPeer } from '../shared/emit.ts'
 import type { PeerIdentity } from '../shared/event.ts'
@@ -75,6 +76,23 @@ export function listMembers(server: Server): readonly Member[] {
   }
   return members
 }
+
+/** Like `listMembers`, but does not fill the member cache, because observing must not change a run. */
+export function peekMembers(server: Server): readonly Member[] {
+  const members: Member[] = []
+  for (const node of listChildren(server.store, MACHINES_KEY)) {
+    const { name, parse } = parserOf(node.path)
+    const member = server.members.get(name) ?? (node.kind === 'file' && parse(node.value))
+    if (member) members.push(member)
+  }
+  return members
+}
+
+/** Memoized, because properties inspect a member after each of its inputs. */
+const parserOf = memoize((path: string) => {
+  const name = baseName(path)
+  return { name, parse: memoizeLast((value: string) => parseMember(name, value)) }
+})
 
 /** Finds a member other than `exceptName` that uses a peer URL. */
 export function findMemberByPeerUrl(

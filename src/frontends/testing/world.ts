@@ -28,6 +28,7 @@ import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
+import { LazyClusterView } from '../../harness/run/cluster-view.ts'
 import {
   type ExpectationResult,
   evaluateNow,
@@ -35,7 +36,6 @@ import {
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
-import { LazyClusterView } from '../../harness/run/properties.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {

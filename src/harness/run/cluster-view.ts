@@ -1,0 +1,136 @@
+// The view that the predicate of a property gets, and the description of a state in which it fails.
+
+import { normalizeCauses, type Violation } from '../../analysis/invariants/invariant.ts'
+import {
+  type ClusterView,
+  formatProperty,
+  type MemberState,
+  type StateProperty,
+} from '../../analysis/invariants/property.ts'
+import { formatRole } from '../../analysis/render/format-role.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
+import type { MemberView } from '../../sim/host/member-view.ts'
+import type { Trace } from '../../world/trace/trace-store.ts'
+import type { RunningMember } from '../../world/view.ts'
+import { formatTimeMs } from './assertions/actual.ts'
+import { describeHealth, isHealthy } from './assertions/state.ts'
+import { endSentence } from './failure.ts'
+import { type RunView, recordsOf } from './run-view.ts'
+
+export class LazyClusterView implements ClusterView {
+  readonly #run: RunView
+  readonly #listMembers: RunView['members']
+  #members: readonly MemberState[] | undefined
+  #healthy: boolean | undefined
+
+  constructor(run: RunView, listMembers = () => run.members()) {
+    this.#listMembers = listMembers
+    this.#run = run
+  }
+
+  /** Returns a copy, so that a predicate that sorts the list does not affect the next one. */
+  get members(): readonly MemberState[] {
+    this.#members ??= this.#listMembers().map((member) => new LazyMemberState(member))
+    return this.#members.slice()
+  }
+
+  get leaders(): readonly MemberState[] {
+    return this.members.filter(({ role }) => role === 'leader')
+  }
+
+  get registry(): ClusterView['registry'] {
+    return this.#run.registry()
+  }
+
+  get healthy(): boolean {
+    this.#healthy ??= isHealthy(this.#run)
+    return this.#healthy
+  }
+}
+
+class LazyMemberState implements MemberState {
+  readonly machine
+  readonly id
+  readonly name
+  readonly role
+  readonly isLearner
+  readonly term
+  readonly clusterId
+  readonly commitIndex
+  readonly #view: MemberView
+
+  constructor({ machine, view }: RunningMember) {
+    this.machine = machine
+    this.id = view.id ?? null
+    this.name = view.name
+    this.role = view.role
+    this.isLearner = view.isLearner
+    this.term = view.term
+    this.clusterId = view.clusterId
+    this.commitIndex = view.commitIndex
+    this.#view = view
+  }
+
+  get members(): MemberView['members'] {
+    return this.#view.members.map((listed) => ({ ...listed }))
+  }
+
+  get keys(): ReadonlyMap<string, string> {
+    const keys = new Map(listV2Keys(this.#view, '/'))
+    for (const { key, value } of this.#view.storedState?.().keys ?? [])
+      keys.set(decodeUtf8(key), decodeUtf8(value))
+    return keys
+  }
+}
+
+const listV2Keys = (view: MemberView, directory: string): readonly [string, string][] =>
+  view.childrenOf(directory).flatMap((key) => {
+    const value = view.getV2(key)
+    return value === undefined ? listV2Keys(view, key) : [[decodeUtf8(key), decodeUtf8(value)]]
+  })
+
+/** @param result The result of `evaluateProperty` for the current state. */
+export function describePropertyFailure(
+  run: RunView & { readonly trace: Trace },
+  property: StateProperty,
+  result: false | string,
+): Violation {
+  const { members, leaders } = new LazyClusterView(run)
+  const when = `at ${formatTimeMs(run.now)}`
+  const health =
+    property.kind === 'eventually' ? `, after the time to recover (${describeHealth(run)})` : ''
+  const outcome = result === false ? `is false ${when}${health}` : `threw ${when}: ${result}`
+  // A predicate does not say what it depends on. These events explain the clusters and their leaders.
+  const bootstraps = [
+    ...recordsOf(run, 'cluster.created'),
+    ...recordsOf(run, 'cluster.bootstrapped'),
+  ]
+  const causes = [
+    ...members.map(({ clusterId }) =>
+      bootstraps.find(({ event }) => event.clusterId === clusterId),
+    ),
+    ...leaders.map(({ machine }) => recordsOf(run, 'raft.became-leader', machine).at(-1)),
+  ]
+  return {
+    invariant: property.name,
+    message: endSentence(`The property ${formatProperty(property)} ${outcome}`),
+    state: formatMembers(run, members),
+    at: run.now,
+    seq: run.trace.length,
+    causes: normalizeCauses(...causes.map((record) => record?.seq ?? 0)),
+  }
+}
+
+function formatMembers(run: RunView, members: readonly MemberState[]): string {
+  const lines = run.machines().flatMap(({ name, power, paused }) => {
+    const own = members.filter(({ machine }) => machine === name)
+    if (own.length === 0) return `${name} is ${power === 'on' ? 'not running etcd' : power}`
+    return own.map((member) => {
+      const role = `${name} is ${formatRole(member)}${paused ? ' (paused)' : ''}`
+      if (member.clusterId === null) return role
+      const list = member.members.map((listed) => run.machineOf(listed.name) || listed.peerUrl)
+      return `${role}, cluster ${member.clusterId}, members [${list.sort().join(', ')}], commit index ${member.commitIndex}`
+    })
+  })
+  return lines.join('\n')
+}
