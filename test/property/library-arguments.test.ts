@@ -130,7 +130,7 @@ const EXTENSIONS = {
   seed: 1,
   bugs: ['assume-dead-means-new'],
   programs: [{ name: 'mine', timers: [], start: noop, handle: noop, clone: noop }],
-  properties: [{ name: 'mine', kinds: [], create: noop, clone: noop, onEvent: noop }],
+  properties: [{ name: 'mine', kinds: ['raft.became-leader'], create: noop, onEvent: noop }],
 }
 const START_OPTIONS = { ...EXTENSIONS, packets: 'last', retainEvents: 1000, keepSteps: true }
 const WORLD_OPTIONS = { ...EXTENSIONS, hosts: ['a'], echo: false, from: 'up', allowViolations: [] }
