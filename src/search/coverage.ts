@@ -50,7 +50,8 @@ const COVERED_KINDS = new Set([
 export function listCoveragePoints(version: EtcdVersion): readonly string[] {
   const { hasV2Api, hasV3Api } = capabilitiesOf(version)
   const lacking = [hasV3Api ? 'etcd-0.4' : 'etcd-3', ...(hasV2Api ? [] : ['v2-api'])]
-  const needsOf = (name: string) => (/^response \d/.test(name) ? ['v2-api'] : eventNeedsOf(name))
+  const needsOf = (name: string) =>
+    /^(response \d|proxy\.)/.test(name) ? ['v2-api', ...eventNeedsOf(name)] : eventNeedsOf(name)
   return COVERAGE_POINTS.filter((name) => !needsOf(name).some((need) => lacking.includes(need)))
 }
 

@@ -60,6 +60,8 @@ export const KNOWN_BUGS = {
     'an etcd 0.4 member refuses its vote to a candidate whose log is newer but shorter than its own, so a majority can run without electing a leader',
   'snapshot-from-deposed-leader':
     'an etcd 0.4 member installs the snapshot and the term of a deposed leader, so that members panic, lose data or commit different entries',
+  'snapshot-installed-again':
+    'an etcd 0.4 member that rejoins after its removal installs the same snapshot again, and loses the later writes',
 } as const
 
 export type KnownBugName = keyof typeof KNOWN_BUGS

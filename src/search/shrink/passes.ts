@@ -78,7 +78,7 @@ const removeSettings: Pass = function* (input) {
   for (const key of ['cluster', 'limits', 'network'])
     yield* removeKeys(
       [key],
-      keysAt(input, [key]).filter((name) => name !== 'size'),
+      keysAt(input, [key]).filter((name) => name !== 'size' && name !== 'bootstrap'),
     )
   yield* removeItems(input, ['cluster', 'flags'])
 }

@@ -15,6 +15,8 @@ interface ReportContext {
   readonly signal: AbortSignal
   /** True for `fuzz`, whose faults must have an effect. */
   readonly isSearch: boolean
+  /** True for a shard, or one run that is repeated. Neither can tell what a whole search has tested. */
+  readonly isPartial: boolean
   readonly tally: SearchTally
   /** Writes to standard error. */
   readonly err: (text: string) => unknown
@@ -30,7 +32,7 @@ interface ReportContext {
 export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<FinishedRun>,
-  { reporter, bail, signal, isSearch, tally, err, onRun }: ReportContext,
+  { reporter, bail, signal, isSearch, isPartial, tally, err, onRun }: ReportContext,
 ): Promise<boolean> {
   let current: RunGroup | undefined
   let failures = 0
@@ -44,7 +46,8 @@ export async function reportRuns(
     }
     tally.add(report)
     if (!hasExpectedOutcome(report)) failures += 1
-    problems = isSearch && failures === 0 ? tally.listProblems() : []
+    const unmet = isSearch ? tally.listProblems() : tally.describeUnmetProperties()
+    problems = isPartial || failures > 0 ? [] : unmet
     reporter.add(report, problems.length > 0)
     onRun({ run, report })
     if (failures === bail) break
@@ -59,7 +62,11 @@ export async function reportRuns(
     coverage: isSearch && completed > 1 ? tally.formatCoverage() : [],
   })
   if (failures > 0 || completed === 0) return failures === 0 && count === 0
-  const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)
+  const idle = [
+    ...tally.describeIdleExtensions(),
+    ...(isPartial ? tally.describeUnmetProperties() : []),
+  ]
+  const warnings = isSearch ? [] : idle.map((text) => `warning: ${text}`)
   for (const line of [...problems, ...warnings]) err(`${line}\n`)
   return problems.length === 0
 }

@@ -20,6 +20,11 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
     explains: isDamageBySnapshot,
     findVictims: findMembersDamagedBySnapshot,
   },
+  {
+    name: 'snapshot-installed-again',
+    affects: (version) => version === '0.4',
+    explains: isRollbackAfterRejoin,
+  },
 ]
 
 /** The invariants that compare the keys and revisions of different members. */
@@ -175,4 +180,29 @@ function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
         : isForkedAt(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t),
     )
   )
+}
+
+/**
+ * A leader offers its snapshot to a member that it has added again. If the member's log begins with
+ * that very snapshot, the member accepts it: its store goes back, but its commit index does not.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
+ */
+function isRollbackAfterRejoin(run: Simulation, { name, data, at }: FailureFacts): boolean {
+  if (
+    ![...ROLLBACK_INVARIANTS, 'state-machine-safety', 'store'].some((check) => name.includes(check))
+  )
+    return false
+  const snapshots = recordsOf(run, 'raft.snapshot-sent')
+  return snapshots.some(({ t, seq, event: { peerMachine, index } }) => {
+    const first = snapshots.find(
+      ({ event }) => event.peerMachine === peerMachine && event.index === index,
+    )
+    const removals = recordsOf(run, 'member.removed').filter(between(first?.seq ?? seq, seq))
+    return (
+      t <= at &&
+      data?.machines?.includes(peerMachine) &&
+      removals.some(({ event }) => event.peerMachine === peerMachine)
+    )
+  })
 }
