@@ -101,6 +101,10 @@ export const hasV3Api = (version: EtcdVersion): boolean => CAPABILITIES[version]
 /** The versions of the 3.x server, oldest first. */
 export const V3_VERSIONS: readonly EtcdVersion[] = ETCD_VERSIONS.filter(hasV3Api)
 
+/** Returns the simulated version from which a cluster can be upgraded to this one, if there is one. */
+export const previousVersionOf = (version: EtcdVersion): EtcdVersion | undefined =>
+  V3_VERSIONS[V3_VERSIONS.indexOf(version) - 1]
+
 /**
  * Returns the simulated version for `3.5`, `3.5.16` or `v3.5.16-arm64`, or undefined if that minor
  * version is not simulated.

@@ -7,7 +7,12 @@ import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import { capabilitiesOf, type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../base/version.ts'
+import {
+  capabilitiesOf,
+  type EtcdVersion,
+  hasV3Api,
+  previousVersionOf,
+} from '../../base/version.ts'
 import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
@@ -75,9 +80,6 @@ export function generateScenario(options: FuzzOptions, seed: string): Generated 
       (options.kinds === undefined && 'kv' in mix && random.chance(BRANCHES_PERCENT)),
   )
 }
-
-const previousVersionOf = (version: EtcdVersion): EtcdVersion | undefined =>
-  V3_VERSIONS[V3_VERSIONS.indexOf(version) - 1]
 
 function drawKind(random: Random, { etcdVersion, kinds = [], branches }: FuzzOptions): FuzzKind {
   const available = FUZZ_KINDS.filter((kind) => {

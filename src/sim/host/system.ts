@@ -169,3 +169,6 @@ export interface InitSystem extends System {
    */
   logAs(source: string, text: string, position?: number): void
 }
+
+/** Returns a timer key for an exchange. Exchange IDs outgrow the keys within a simulated week. */
+export const timerKeyOf = (exchange: ExchangeId): number => exchange % 2 ** 24

@@ -1,8 +1,8 @@
-import type { System } from '../../../sim/host/system.ts'
+import { type System, timerKeyOf } from '../../../sim/host/system.ts'
 import { type ExchangeId, getHeader, type HttpRequest } from '../../../sim/network/http.ts'
 import { profileOf } from '../profile.ts'
 import { awaitLinearizableRead, requestTimeoutUs } from '../raft/propose.ts'
-import { cancelClientReads } from '../raft/read-index.ts'
+import { cancelClientReads, listPendingReads } from '../raft/read-index.ts'
 import { DOWNGRADE_ENABLED_PATH } from '../transport/member-query.ts'
 import { clusterIdHeader, renderPeerMembersJson, versionResponse } from './cluster.ts'
 import { readError } from './health.ts'
@@ -84,11 +84,15 @@ function handleDowngradeStatus(
   }
   const { exchange } = recipient
   const context = { kind: 'downgrade-status' } as const
-  system.setTimer(DOWNGRADE_STATUS_TIMER, exchange, requestTimeoutUs(server))
+  system.setTimer(DOWNGRADE_STATUS_TIMER, timerKeyOf(exchange), requestTimeoutUs(server))
   awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
 }
 
-export function onDowngradeStatusTimer(server: ApiMember, _: System, exchange: ExchangeId): void {
+export function onDowngradeStatusTimer(server: ApiMember, _: System, key: number): void {
+  const exchange = listPendingReads(server).find(
+    (read) => timerKeyOf(read.exchange) === key,
+  )?.exchange
+  if (exchange === undefined) return
   const outcome = { kind: 'timed-out', cause: 'context deadline exceeded' } as const
   for (const waiting of cancelClientReads(server, exchange))
     server.requests.completed.push({ waiting, outcome })
@@ -96,7 +100,7 @@ export function onDowngradeStatusTimer(server: ApiMember, _: System, exchange: E
 
 export const PEER_COMPLETIONS: CompletionHandlers<'downgrade-status'> = {
   'downgrade-status': (server, { exchange }, outcome, system) => {
-    system.clearTimer(DOWNGRADE_STATUS_TIMER, exchange)
+    system.clearTimer(DOWNGRADE_STATUS_TIMER, timerKeyOf(exchange))
     const error = readError(outcome)
     const body = String(server.membership.downgradeTarget !== null)
     const response: ApiResponse =

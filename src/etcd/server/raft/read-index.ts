@@ -158,13 +158,19 @@ export function retryReadIndex(
   runAction(() => readIndex(server.raft, token))
 }
 
+export const listPendingReads = ({ reads }: ReadingMember): readonly PendingRequest[] => [
+  ...reads.waiting,
+  ...(reads.round?.waiting ?? []),
+]
+
 /** Removes and returns the pending reads of a client that disconnected. */
 export function cancelClientReads(
-  { reads }: ReadingMember,
+  server: ReadingMember,
   exchange: number,
 ): readonly PendingRequest[] {
   const isOther = (waiting: PendingRequest): boolean => waiting.exchange !== exchange
-  const all = [...reads.waiting, ...(reads.round?.waiting ?? [])]
+  const all = listPendingReads(server)
+  const { reads } = server
   reads.waiting = reads.waiting.filter(isOther)
   const { round } = reads
   if (round !== null) reads.round = { ...round, waiting: round.waiting.filter(isOther) }

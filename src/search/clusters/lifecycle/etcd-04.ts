@@ -18,8 +18,12 @@ const joinTime = ({ machineCount }: Life): number => BOOT + 2 * machineCount
 
 const isFull = ({ members, setup }: Life): boolean => members.length >= setup.activeSize
 
+export function startRegistration({ registeredUntil, withoutToken }: Life, machine: string): void {
+  if (!withoutToken.has(machine)) registeredUntil.set(machine, Infinity)
+}
+
 export function endRegistration({ registeredUntil, now }: Life, machine: string): void {
-  registeredUntil.set(machine, Math.min(now, registeredUntil.get(machine) ?? now))
+  if (registeredUntil.get(machine) === Infinity) registeredUntil.set(machine, now)
 }
 
 /** Expects the registry to list the machines that ran in the last week, unless one is a borderline case. */
@@ -36,18 +40,18 @@ const peersFlag = (life: Life): string =>
 
 /** Boots a machine that finds the cluster by discovery if it can, and otherwise through `-peers`. */
 function bootMachine(life: Life, machine = life.newMachine()): string {
-  const { hasToken, tokenFlags } = life.setup
-  const isListed =
-    hasToken && life.members.some((name) => life.registeredUntil.get(name) === Infinity)
-  const flags = life.flagsOf(machine, ...(isListed ? tokenFlags() : [peersFlag(life)]))
-  life.do({ boot: isListed ? machine : { machine, etcd: { flags } } }, joinTime(life))
-  if (isListed) life.registeredUntil.set(machine, Infinity)
+  const { setup, members, registeredUntil, withoutToken } = life
+  if (!setup.hasToken || members.every((name) => registeredUntil.get(name) !== Infinity))
+    withoutToken.add(machine)
+  const etcd = { flags: life.flagsOf(machine, peersFlag(life)) }
+  life.do({ boot: withoutToken.has(machine) ? { machine, etcd } : machine }, joinTime(life))
+  startRegistration(life, machine)
   return machine
 }
 
 function powerOff(life: Life, machine: string): void {
   life.do({ crash: machine })
-  if (life.registeredUntil.has(machine)) endRegistration(life, machine)
+  endRegistration(life, machine)
 }
 
 const callAdmin = (life: Life, method: 'PUT' | 'DELETE', path: string, body = ''): void =>
@@ -170,9 +174,9 @@ const useStaleToken: Episode = {
     expectRegistrations(life)
     if (isExpired) failToJoin(life, machine, 'no-peer-listed', 'must register itself')
     else failToJoin(life, machine, 'no-peer-answers', 'fail joining the cluster')
-    endRegistration(life, machine)
+    life.registeredUntil.set(machine, life.now)
     life.do({ boot: [...life.members] }, joinTime(life) + ELECTION)
-    for (const member of life.members) life.registeredUntil.set(member, Infinity)
+    for (const member of life.members) startRegistration(life, member)
   },
 }
 
@@ -188,10 +192,31 @@ const loseService: Episode = {
       life.do({ boot: { machine, etcd: { flags } } }, joinTime(life) + ELECTION)
       life.addMember(machine)
     }
-    const isLong = life.random.chance(25)
+    const isLong = life.now < DAY && life.random.chance(20)
     life.wait(isLong ? REFRESH : 1)
     life.do({ heal: 'outage' }, isLong ? REGISTRATION_TTL : 1)
     expectRegistrations(life)
+  },
+}
+
+/** A member may return with a new peer address, unless that of another member. */
+const changeAddress: Episode = {
+  applies: ({ members, setup }) => members.length > 2 && !setup.hasToken,
+  write(life) {
+    const { now: start } = life
+    const machine = life.anyMember()
+    const restart = (...flags: string[]) => {
+      life.do({ crash: machine }, 2)
+      life.do(
+        { boot: { machine, etcd: { flags: life.flagsOf(machine, ...flags) } } },
+        joinTime(life),
+      )
+    }
+    restart(`-peer-addr=${hostPortOf(life.peerUrl(life.anyMember(machine)))}`)
+    life.expectExit(start, machine, 'not allowed to join the cluster with existing URL')
+    restart(`-peer-addr=${hostPortOf(life.peerUrl(machine)).replace(':7001', ':7002')}`)
+    life.settle()
+    restart()
   },
 }
 
@@ -219,5 +244,6 @@ export const EPISODES_04 = [
   demote,
   useStaleToken,
   loseService,
+  changeAddress,
   reinstall,
 ]

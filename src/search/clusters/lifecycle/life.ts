@@ -52,6 +52,8 @@ export class Life {
   machineCount: number
   /** For each machine that has registered for discovery, the time until which it ran. */
   readonly registeredUntil = new Map<string, number>()
+  /** The machines of etcd 0.4 whose discovery URL has been replaced with `-peers`. */
+  readonly withoutToken = new Set<string>()
   private readonly peerPorts = new Map<string, number>()
   /** The machines on which the current episode makes etcd fail. */
   private readonly failing = new Set<string>()

@@ -10,11 +10,11 @@ import { seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
-import { EPISODES_04, endRegistration, expectRegistrations } from './etcd-04.ts'
+import { EPISODES_04, endRegistration, expectRegistrations, startRegistration } from './etcd-04.ts'
 import { BOOT, DAY, ELECTION, type Episode, formatSeconds, Life, MINUTE } from './life.ts'
 import { OUTSIDERS } from './outsiders.ts'
 import { RECONFIGURATIONS } from './reconfiguration.ts'
-import { drawSetup } from './setup.ts'
+import { drawSetup, SPARE_TOKEN } from './setup.ts'
 
 /** The share of the lives that get generated faults. The others have more episodes, of any kind. */
 const WITH_FAULTS_PERCENT = 40
@@ -70,7 +70,7 @@ function bootstrap(life: Life): readonly number[] {
   life.wait(BOOT + (setup.hasV3Api ? members.length + ELECTION : 0))
   if (setup.hasToken) {
     life.expect({ registry: [...members] })
-    for (const machine of members) life.registeredUntil.set(machine, Infinity)
+    for (const machine of members) startRegistration(life, machine)
   }
   return bootAt
 }
@@ -109,8 +109,8 @@ const idle: Episode = {
     const { random, setup, now: start } = life
     const isV2 = !setup.hasV3Api || (setup.hasV2Api && random.chance(50))
     // Idle time is costly if faults have left a member failing, or if etcd 3.x has a v2 key with a
-    // TTL, for which it appends two entries a second.
-    const isCostly = setup.hasFaults || (isV2 && setup.hasV3Api)
+    // TTL, for which it appends two entries a second. One idle week is enough for a life.
+    const isCostly = setup.hasFaults || start > DAY || (isV2 && setup.hasV3Api)
     const length = random.pick(isCostly ? [0, 0, MINUTE] : [0, 2 * MINUTE, 8 * DAY])
     const keys = [1, 2, 3].map((index) => ({ key: `/ttl${index}`, ttl: length + 3 + 3 * index }))
     const put = (key: string, ttl?: number) =>
@@ -152,7 +152,7 @@ const restart: Episode = {
     if (setup.hasToken && random.chance(50)) {
       life.do({ discovery: 'refusing', duration: '15s' })
       for (const machine of machines) endRegistration(life, machine)
-    } else for (const machine of machines) life.registeredUntil.set(machine, Infinity)
+    } else for (const machine of machines) startRegistration(life, machine)
     const fault = random.pick([{ stop: machines }, { crash: machines }])
     life.do({ ...fault, duration: '2s' }, 2 + BOOT + 2 * ELECTION)
     if (setup.hasV3Api && setup.hasToken)
@@ -160,7 +160,7 @@ const restart: Episode = {
   },
 }
 
-/** The public service is healthy, and issues tokens. */
+/** The public service issues tokens, lets an operator edit registrations, and protects the rest. */
 const requestToken: Episode = {
   applies: ({ setup }) => setup.method === 'discovery' || /public/.test(setup.service ?? ''),
   write(life) {
@@ -174,7 +174,33 @@ const requestToken: Episode = {
     life.expectSince(start, {
       event: { kind: 'store.changed', machine: DISCOVERY_HOST, key: { contains: '_config/size' } },
     })
-    life.request(get('no-token'), { status: 404 })
-    if (service === 'public-2019') life.request(get('new?size=many'), { status: 400 })
+    const key = `${SPARE_TOKEN}/by-hand`
+    for (const [method, path, in2014, in2019] of [
+      ['GET', '', 301, 301],
+      ['GET', 'no-token', 404, 404],
+      ['GET', 'new?size=many', 200, 400],
+      ['PUT', `${key}?value=v`, 201, 200],
+      ['GET', key, 200, 200],
+      ['POST', key, 404, 405],
+      ['DELETE', key, 200, 200],
+      ['GET', key, 404, 400],
+      ['DELETE', SPARE_TOKEN, 404, 405],
+      ['PUT', `${SPARE_TOKEN}/_config/size?value=1`, 404, 405],
+    ] as const) {
+      const status = service === 'public-2019' ? in2019 : in2014
+      life.request({ curl: { url: `${registryUrl}/${path}`, method } }, { status })
+    }
+    if (service === 'public-2019' && life.random.chance(30)) {
+      const deletion = { kind: 'store.changed', machine: DISCOVERY_HOST, operation: 'delete' }
+      const issuedAt = life.now
+      life.wait(7 * DAY - MINUTE)
+      life.expectNoneSince(issuedAt, deletion)
+      life.wait(7 * MINUTE)
+      life.expectSince(issuedAt, { event: deletion })
+    }
+    if (life.setup.discovery.members === 3) return
+    life.do({ discovery: 'storage-down', duration: '3s' }, 1)
+    for (const path of ['health', 'new']) life.request(get(path), { status: 400 })
+    life.wait(ELECTION)
   },
 }

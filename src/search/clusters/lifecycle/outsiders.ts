@@ -4,8 +4,8 @@
 // Source: Flatcar, "Cluster discovery"; etcd v3.5, "Clustering guide" and "Discovery service protocol".
 
 import { nameMachines } from '../cluster.ts'
-import { BOOT, DAY, ELECTION, type Episode, formatSeconds, type Life } from './life.ts'
-import { canGrow, joinCluster } from './reconfiguration.ts'
+import { BOOT, ELECTION, type Episode, formatSeconds, type Life } from './life.ts'
+import { canGrow, formatAdd, joinCluster, runEtcdctl } from './reconfiguration.ts'
 import { SPARE_TOKEN } from './setup.ts'
 
 const bootWith = (life: Life, machine: string, flags: readonly string[], length = BOOT + 1): void =>
@@ -25,13 +25,9 @@ function failToStart(life: Life, machine: string, flags: readonly string[], erro
 const listMembers = (life: Life): string =>
   life.members.map((name) => `${name}=${life.listedUrl(name)}`).join()
 
-/** The service of 2019 deletes a token after a week. */
-const hasLiveToken = ({ setup, now }: Life): boolean =>
-  setup.hasToken && (setup.service !== 'public-2019' || now < 6 * DAY)
-
 /** A full token admits no other machine, even if all the members are down. */
 const bootSurplus: Episode = {
-  applies: hasLiveToken,
+  applies: ({ setup }) => setup.hasToken,
   write(life) {
     const { random, setup, members } = life
     const isStale = random.chance(40)
@@ -49,7 +45,7 @@ const runProxy: Episode = {
   write(life) {
     const { random, setup, now: start } = life
     const proxy = life.newMachine()
-    const usesToken = hasLiveToken(life) && life.founders.length === setup.size
+    const usesToken = setup.hasToken && life.founders.length === setup.size
     const cluster = usesToken ? setup.tokenFlags() : [`--initial-cluster=${listMembers(life)}`]
     // Without the flag, a machine becomes a proxy because the token is full.
     const mode = random.pick(usesToken ? ['off', 'on'] : ['on', 'readonly'])
@@ -124,14 +120,14 @@ const misconfigure: Episode = {
           ]
         : []),
     ]
-    for (const [error = '', ...flags] of life.random.shuffle(mistakes).slice(0, 8))
+    for (const [error = '', ...flags] of life.random.shuffle(mistakes).slice(0, 12))
       failToStart(life, machine, flags, error)
   },
 }
 
 /** A token needs a valid size. With v2 discovery, its registrations need distinct IDs and names. */
 const misuseToken: Episode = {
-  applies: hasLiveToken,
+  applies: ({ setup }) => setup.hasToken,
   write(life) {
     const { method, service, size, tokenFlags, serviceUrl, registryUrl, detectsDuplicates } =
       life.setup
@@ -149,7 +145,21 @@ const misuseToken: Episode = {
       )
       failToStart(life, machine, tokenFlags(unknown), 'size key is bad')
     }
-    if (isV3 || size === 1) return
+    if (isV3) return
+    failToStart(
+      life,
+      machine,
+      [`--discovery=${life.clientUrl(life.anyMember())}/no-service`],
+      'bad discovery endpoint',
+    )
+    // Unlike a refused connection, a request that times out is not retried.
+    const outageAt = life.now
+    life.do({ discovery: 'hanging', duration: formatSeconds(ELECTION) })
+    bootWith(life, machine, tokenFlags(SPARE_TOKEN), ELECTION - 1)
+    life.expectExit(outageAt + 5, machine, 'deadline exceeded')
+    erase(life, machine)
+    life.wait(1)
+    if (size === 1) return
     const flags = [...tokenFlags(SPARE_TOKEN), '--name=twin']
     bootWith(life, machine, flags)
     erase(life, machine)
@@ -162,4 +172,30 @@ const misuseToken: Episode = {
   },
 }
 
-export const OUTSIDERS = [bootSurplus, runProxy, misconfigure, misuseToken]
+/** A member that has been added still cannot join with an older etcd, or with a lower limit of learners. */
+const joinWithWrongSettings: Episode = {
+  applies: ({ setup }) => setup.previousVersion !== undefined,
+  write(life) {
+    const { previousVersion, maxLearners } = life.setup
+    const machine = life.newMachine()
+    const learners = maxLearners > 1 ? [machine, life.newMachine()] : [machine]
+    for (const learner of learners) runEtcdctl(life, formatAdd(life, learner, true))
+    const added = learners.map((name) => `${name}=${life.peerUrl(name)}`)
+    const flags = [
+      `--initial-cluster=${listMembers(life)},${added}`,
+      '--initial-cluster-state=existing',
+    ]
+    const start = life.now
+    if (maxLearners === 1) life.do({ upgrade: { machine, to: `${previousVersion}` } })
+    bootWith(life, machine, maxLearners > 1 ? [...flags, '--max-learners=1'] : flags, 2 * ELECTION)
+    life.expectExit(
+      start,
+      machine,
+      maxLearners > 1 ? 'too many learner' : 'incompatible with current running cluster',
+    )
+    erase(life, machine)
+    for (const learner of learners) runEtcdctl(life, `member remove $${learner}`)
+  },
+}
+
+export const OUTSIDERS = [joinWithWrongSettings, bootSurplus, runProxy, misconfigure, misuseToken]

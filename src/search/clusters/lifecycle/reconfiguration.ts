@@ -12,10 +12,10 @@ const MAX_MEMBERS = 5
 
 const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 
-const formatAdd = (life: Life, machine: string, isLearner = false): string =>
+export const formatAdd = (life: Life, machine: string, isLearner = false): string =>
   `member add ${machine} --peer-urls=${life.peerUrl(machine)}${isLearner ? ' --learner' : ''}`
 
-const run = (life: Life, command: string, to = life.anyMember()): void =>
+export const runEtcdctl = (life: Life, command: string, to = life.anyMember()): void =>
   life.do({ etcdctl: { run: command, to } }, 0.2)
 
 export const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
@@ -92,7 +92,7 @@ const removeMember: Episode = {
     const start = life.now
     if (setup.hasV2Api && random.chance(40))
       life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
-    else run(life, `member remove $${machine}`)
+    else runEtcdctl(life, `member remove $${machine}`)
     life.wait(5)
     if (!isDown)
       life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
@@ -144,7 +144,7 @@ const updatePeerUrl: Episode = {
     const url = life.peerUrl(machine)
     if (life.setup.hasV2Api && life.random.chance(40))
       life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
-    else run(life, `member update $${machine} --peer-urls=${url}`)
+    else runEtcdctl(life, `member update $${machine} --peer-urls=${url}`)
     life.do({ reboot: { machine, etcd: { flags: life.flagsOf(machine) } } }, BOOT + 2 * ELECTION)
     life.request(
       { etcdctl: { run: 'member list', to: life.anyMember() } },
@@ -177,7 +177,7 @@ const sendInvalidRequests: Episode = {
     const [taken, free] = [life.listedUrl(life.anyMember(machine)), life.peerUrl('m99')]
     life.refuse(`member add other --peer-urls=${free},${taken}`, 'Peer URLs already exists')
     life.refuse(`member update $${machine} --peer-urls=${taken}`, 'Peer URLs already exists')
-    run(life, `member update $${machine} --peer-urls=${life.listedUrl(machine)}`)
+    runEtcdctl(life, `member update $${machine} --peer-urls=${life.listedUrl(machine)}`)
     life.refuse(`member promote $${machine}`, 'can only promote a learner member')
     for (const command of ['remove abc', 'promote abc', `update abc --peer-urls=${free}`])
       life.refuse(`member ${command}`, 'member not found')
@@ -247,14 +247,14 @@ const riskQuorum: Episode = {
         life.refuse(formatAdd(life, machine, isLearner), error, to)
         continue
       }
-      run(life, formatAdd(life, machine, isLearner), to)
+      runEtcdctl(life, formatAdd(life, machine, isLearner), to)
       added.push(machine)
       if (isLearner) life.refuse(`member promote $${machine}`, 'in sync with leader', to)
       else voters.unstarted += 1
     }
     const error = predictRemoval(voters)
     if (error !== undefined) life.refuse(`member remove $${life.anyMember(...stopped)}`, error, to)
-    for (const machine of random.shuffle(added)) run(life, `member remove $${machine}`, to)
+    for (const machine of random.shuffle(added)) runEtcdctl(life, `member remove $${machine}`, to)
     if (stopped.length === 0) return
     life.do({ boot: stopped }, BOOT + 1)
     const tooSoon = predictAdd(life, { ...voters, unstarted: 0 }, false)
@@ -268,6 +268,8 @@ const stopLeader: Episode = {
   applies: ({ members }) => members.length > 2,
   allowsFaults: true,
   write(life) {
+    // Its successor must be a running member.
+    if (life.members.length > 3) life.do({ stop: 'follower', duration: '13s' }, ELECTION)
     const start = life.now
     life.do({ stop: 'leader', duration: '3s' }, 0.5)
     life.expectSince(start, { event: { kind: 'raft.became-leader' } })
@@ -291,13 +293,13 @@ const recoverFromDisaster: Episode = {
       )
     }
     const url = life.peerUrl(machine)
-    run(life, 'snapshot save backup.db', machine)
+    runEtcdctl(life, 'snapshot save backup.db', machine)
     life.do({ crash: { machine: [...lost], disk: 'wiped' } }, 3)
     life.expect({ leader: 'none' })
     // A snapshot file has no v2 keys.
     if (life.random.chance(50) || life.steps.some(({ put }) => put?.api === 'v2')) {
       reboot('--force-new-cluster')
-      run(life, `member update $${machine} --peer-urls=${url}`, machine)
+      runEtcdctl(life, `member update $${machine} --peer-urls=${url}`, machine)
     } else {
       life.do({ crash: { machine, disk: 'wiped' } }, 1)
       // With this flag, the machine is on but creates no data directory.

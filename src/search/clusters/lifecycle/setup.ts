@@ -1,7 +1,7 @@
 // The choices that hold for the whole life of a generated cluster.
 
 import type { Random } from '../../../base/random.ts'
-import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, previousVersionOf } from '../../../base/version.ts'
 import { flagsOf } from '../../../etcd/server/options/flag-table.ts'
 import { listBootstraps } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
@@ -19,7 +19,7 @@ export function drawBootstrap(random: Random, version: EtcdVersion) {
   const method = random.weighted(
     listBootstraps(version)
       .filter((name) => !hasV3Api || name !== 'discovery')
-      .map((name) => [name.startsWith('discovery') ? 4 : 1, name] as const),
+      .map((name) => [name.startsWith('discovery') ? (hasV3Api ? 4 : 2) : 1, name] as const),
   )
   // The service of 2019 ignores `prevExist`, on which etcd 0.4 relies to choose its first member.
   const service =
@@ -45,7 +45,7 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
   const settings = {
     maxLearners: hasV3Api && flagsOf(version).has('max-learners') ? random.between(1, 2) : 1,
     activeSize: Math.max(size, random.between(3, 4)),
-    removeDelay: hasFaults || random.chance(85) ? 60 : 1800,
+    removeDelay: hasFaults || random.chance(95) ? 60 : 1800,
   }
   const flags = hasV3Api
     ? [
@@ -65,6 +65,7 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
     ...bootstrap,
     ...settings,
     hasFaults,
+    previousVersion: previousVersionOf(version),
     size,
     flags,
     hasShortLogs: snapshotCount !== undefined,

@@ -1,5 +1,5 @@
 import type { Micros } from '../../../../base/time.ts'
-import type { System } from '../../../../sim/host/system.ts'
+import { type System, timerKeyOf } from '../../../../sim/host/system.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { cancelClientReads } from '../../raft/read-index.ts'
 import type { ApiMember } from '../state.ts'
@@ -16,8 +16,8 @@ export function setCallDeadline(
   timeoutUs: Micros,
   system: System,
 ): void {
-  calls.withDeadline.set(call.exchange, call)
-  system.setTimer(CALL_DEADLINE_TIMER, call.exchange, timeoutUs)
+  calls.withDeadline.set(timerKeyOf(call.exchange), call)
+  system.setTimer(CALL_DEADLINE_TIMER, timerKeyOf(call.exchange), timeoutUs)
 }
 
 /**
@@ -25,12 +25,12 @@ export function setCallDeadline(
  * JSON gateway, itself a gRPC client, reports DeadlineExceeded.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/util.go, togRPCError; measured.
  */
-export function onCallDeadline(server: ApiMember, system: System, exchange: number): void {
-  const call = server.calls.withDeadline.get(exchange)
+export function onCallDeadline(server: ApiMember, system: System, key: number): void {
+  const call = server.calls.withDeadline.get(key)
   if (call === undefined) return
   const code = call.protocol === 'rpc' ? 2 : 4
   const text = 'context deadline exceeded'
-  for (const { context } of cancelClientReads(server, exchange)) {
+  for (const { context } of cancelClientReads(server, call.exchange)) {
     const task = context.kind === 'v3' ? context.task : undefined
     if (task?.kind === 'range' || task?.kind === 'read-transaction')
       warnIfSlowRead(task, text, system)

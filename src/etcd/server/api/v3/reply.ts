@@ -1,5 +1,5 @@
 import { memoize } from '../../../../base/memoize.ts'
-import type { System } from '../../../../sim/host/system.ts'
+import { type System, timerKeyOf } from '../../../../sim/host/system.ts'
 import type { Body, ExchangeId, GrpcBody, ResponseHead } from '../../../../sim/network/http.ts'
 import {
   internalErrorMessage,
@@ -66,7 +66,7 @@ export function sendRpcResponse(
     writeToStream(server, call, chunk, system)
     return
   }
-  server.calls.withDeadline.delete(exchange)
+  server.calls.withDeadline.delete(timerKeyOf(exchange))
   if (protocol === 'rpc') system.sendResponse(exchange, RPC_HEAD, toGrpcBody(filled))
   else {
     const headers = [JSON_TYPE, GRPC_TYPE]
@@ -138,7 +138,7 @@ export function failCall(
   if (exchange === 0) return
   emitApiEvent(server, { kind: 'api.failed', exchange, error }, system)
   const failure = toClientStatus(call, error, system)
-  server.calls.withDeadline.delete(exchange)
+  server.calls.withDeadline.delete(timerKeyOf(exchange))
   server.calls.awaitingToken.delete(exchange)
   if (protocol === 'rpc' || isStream(call)) failStream(server, call, failure, system)
   else {
@@ -212,5 +212,5 @@ export function releaseCall(server: ApiMember, exchange: number, system: System)
   calls.headersSent.delete(exchange)
   calls.streams.delete(exchange)
   calls.awaitingToken.delete(exchange)
-  calls.withDeadline.delete(exchange)
+  calls.withDeadline.delete(timerKeyOf(exchange))
 }

@@ -112,8 +112,8 @@ export interface V3ApiState {
   /** Streams whose response headers have been sent. */
   readonly headersSent: Set<ExchangeId>
   readonly streams: Map<ExchangeId, OpenStream>
-  /** Calls that have a `grpc-timeout` deadline. */
-  readonly withDeadline: Map<ExchangeId, V3Call>
+  /** Calls that have a `grpc-timeout` deadline, by the key of their timer. */
+  readonly withDeadline: Map<number, V3Call>
   nextStream: number
   /** Watchers by number, in creation order. */
   readonly watchers: Map<number, Watcher>

@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest'
+import type { EtcdVersion } from '../../src/base/version.ts'
+import { generateScenario } from '../../src/search/clusters/generate.ts'
+import { edit, set } from '../../src/search/document.ts'
+import { ScenarioSubject } from '../../src/search/scenario-subject.ts'
+import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
+import { longTest, sampleCases } from '../support/long-suite.ts'
+import { listSeeds, runText } from './subjects.ts'
+
+/** Runs the first life without generated faults that mentions `text`, with a flag that its model does not know. */
+function runLife(etcdVersion: EtcdVersion, text: string, flags: readonly string[]) {
+  const fuzz = { etcdVersion, kinds: ['lifecycle'] } as const
+  for (const seed of listSeeds(200)) {
+    const { input, faultsFrom } = generateScenario(fuzz, seed)
+    if (faultsFrom !== undefined || !JSON.stringify(input).includes(text)) continue
+    const identity = { name: 'life', file: 'life', fuzz }
+    const document = edit({ input, identity, edits: [], files: new Map() }, [
+      set(['cluster', 'flags'], [...Object(input.cluster).flags, ...flags]),
+    ])
+    return new ScenarioSubject(document, seed, { isComplete: true }).run()
+  }
+  throw new Error(`No life mentions "${text}".`)
+}
+
+test.each(
+  sampleCases([
+    ['3.6', 'unhealthy cluster', '--strict-reconfig-check=false'],
+    ['3.7', 'too many learner members', '--max-learners=3'],
+    ['3.5', '/v2/members', '--enable-v2=false'],
+    ['0.4', 'standby.started', '-cluster-active-size=9'],
+    ['0.4', 'standby.started', '-cluster-remove-delay=40'],
+    ['0.4', 'standby.started', '-cluster-sync-interval=600'],
+  ]),
+)('a life of etcd %s with "%s" passes, but not with %s', (version, text, flag) => {
+  expect(runLife(version, text, []).run.verdict.kind).toBe('passed')
+  expect(runLife(version, text, [flag]).run.verdict.kind).toBe('failed')
+})
+
+longTest('a shrunk life fails only because etcd differs from the model', async () => {
+  const flag = '--strict-reconfig-check=false'
+  const { yaml } = await shrinkScenario(runLife('3.6', 'unhealthy cluster', [flag]))
+
+  expect(runText(yaml).expectations).toHaveLength(1)
+  expect(runText(yaml).verdict.kind).toBe('failed')
+  expect(runText(yaml.replace(flag, '--strict-reconfig-check')).expectations[0]?.holds).toBe(true)
+})
+
+// The defects that these scenarios have shown in the simulator.
+
+test('a member joins after more exchanges than there are timer keys', () => {
+  const { verdict } = runText(`
+cluster: 3
+steps: [{ at: 400d, join: m4 }]
+duration: 400d20s`)
+
+  expect(verdict.kind).toBe('passed')
+})
+
+test('a write to the discovery service is not part of the history of the cluster', () => {
+  const { verdict } = runText(`
+etcd-version: "3.5"
+cluster: { size: 1, bootstrap: discovery, flags: [--enable-v2] }
+discovery: { service: registry }
+steps:
+  - { at: 10s, curl: { url: "http://10.10.10.200:2379/v2/keys/a?value=1", method: PUT } }
+  - { at: 11s, put: { key: /a, value: "2", api: v2 } }
+expect: [{ at: 12s, linearizable: true }]
+duration: 12s`)
+
+  expect(verdict.kind).toBe('passed')
+})
+
+test('a member joins a cluster that has bootstrapped again with the same ID', () => {
+  const { violations, verdict } = runText(`
+cluster: 1
+steps:
+  - { at: 5s, etcdctl: put a 1 }
+  - { at: 6s, crash: { machine: m1, disk: wiped }, duration: 1s }
+  - { at: 15s, etcdctl: put b 2 }
+  - { at: 16s, join: m2 }
+duration: 45s`)
+
+  expect([violations, verdict.kind]).toEqual([[], 'passed'])
+})
