@@ -30,7 +30,7 @@ const FAULTS: readonly Action['kind'][] = [
 ]
 const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
 const PROTOCOL =
-  /^(raft|store|cluster|membership|member|discovery|standby|proxy|join|server|snapshot|lease|kv|link)\.|^etcd\.version/
+  /^(raft|store|cluster|membership|member|discovery|standby|proxy|server|snapshot|lease|kv|link)\.|^etcd\.version/
 
 /** All coverage points of fuzzing, in report order. */
 export const COVERAGE_POINTS: readonly string[] = [

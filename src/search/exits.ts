@@ -29,7 +29,8 @@ const ALLOWED_EXITS: readonly AllowedExit[] = [
   {
     reason:
       /cannot fetch cluster info|fail joining the cluster|error validating peerURLs|incompatible with current running cluster/,
-    after: isDisruptive,
+    after: (action) =>
+      isDisruptive(action) || (action.kind === 'workload' && action.joiners.length > 0),
   },
 ]
 

@@ -13,8 +13,9 @@ const NEVER_REACHED: Readonly<Record<string, string>> = {
 const VERSIONS: readonly EtcdVersion[] = ['0.4', '3.5', '3.6']
 const MAX_SEED = 300
 
-test('the default search reaches every protocol event and fault, except the listed ones', () => {
-  const missing = new Set(COVERAGE_POINTS)
+test('the default search reaches every protocol event, except the listed ones', () => {
+  // catalogue.test.ts covers the faults.
+  const missing = new Set(COVERAGE_POINTS.filter((point) => !point.startsWith('fault ')))
   const isAwaited = (point: string) => missing.has(point) && !(point in NEVER_REACHED)
   for (let seed = 1; seed <= MAX_SEED; seed += 1) {
     for (const etcdVersion of VERSIONS.filter((one) => listCoveragePoints(one).some(isAwaited))) {

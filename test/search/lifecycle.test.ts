@@ -40,9 +40,11 @@ longTest('a shrunk life fails only because etcd differs from the model', async (
   const flag = '--strict-reconfig-check=false'
   const { yaml } = await shrinkScenario(runLife('3.6', 'unhealthy cluster', [flag]))
 
-  expect(runText(yaml).expectations).toHaveLength(1)
-  expect(runText(yaml).verdict.kind).toBe('failed')
-  expect(runText(yaml.replace(flag, '--strict-reconfig-check')).expectations[0]?.holds).toBe(true)
+  const { expectations, end } = runText(yaml)
+  const repaired = runText(yaml.replace(flag, '--strict-reconfig-check'))
+
+  expect(expectations.at(-1)).toMatchObject({ holds: false, at: end.at })
+  expect(repaired.expectations.filter(({ holds }) => !holds)).toEqual([])
 })
 
 // The defects that these scenarios have shown in the simulator.

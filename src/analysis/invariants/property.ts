@@ -117,6 +117,6 @@ export function evaluateProperty(property: StateProperty, cluster: ClusterView):
   return throwIssue({
     code: 'EXTENSION_FAILED',
     message: `The predicate of ${formatProperty(property)} returned ${describeArgument(result)}.`,
-    hint: 'Return true or false, and not a promise.',
+    hint: 'Return true or false. A predicate cannot be async.',
   })
 }

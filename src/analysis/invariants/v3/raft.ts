@@ -27,7 +27,7 @@ export function startRaftTrack(
   { source, raft, clusterId }: ApiEventOf<'api.state-loaded'>,
   promised: RaftTrack['promised'],
 ): RaftTrack {
-  const id = BigInt(`0x${source.member}`).toString()
+  const id = BigInt(`0x${source.member || 0}`).toString()
   state.memberIds.set(raft.id, id)
   startTerm(state, clusterId, raft.term)
   return {

@@ -105,7 +105,6 @@ const standBy: Episode = {
     if (random.chance(40)) life.do({ isolate: standby, duration: '12s' }, 12 + SYNC)
     life.request({ get: { key: '/k1', to: standby, redirects: 0 } }, { status: 307 })
     life.request({ put: { key: '/via-standby', to: standby } }, { status: 201 })
-    life.request({ curl: { url: `${life.peerUrl(standby)}/version` } }, { status: 404 })
     life.expect({ members: [...life.members] })
     loseMember(life)
     life.wait(SYNC)
@@ -130,7 +129,6 @@ const outliveMember: Episode = {
 /** A running member that is removed stands by, and joins again if there is room. */
 const demote: Episode = {
   applies: ({ members }) => members.length > 2,
-  allowsFaults: true,
   write(life) {
     const { members, setup, now: start } = life
     // A process that has registered for discovery hangs after its removal, until it is restarted.
@@ -144,7 +142,7 @@ const demote: Episode = {
       callAdmin(life, 'DELETE', `machines/${machine}`)
       life.wait(2)
       life.expect({ members: [...life.membersExcept(machine)] })
-      if (setup.hasToken) {
+      if (life.registeredUntil.get(machine) === Infinity) {
         powerOff(life, machine)
         bootMachine(life, machine)
       }

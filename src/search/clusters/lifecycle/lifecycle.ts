@@ -63,6 +63,7 @@ function bootstrap(life: Life): readonly number[] {
   if (setup.hasV3Api && setup.hasToken && members.length > 1 && !setup.hasFaults) {
     awaitLastMember(life, members.slice(0, -1))
     bootAt[members.length - 1] = life.now
+    if (setup.method === 'discovery-v3' && random.chance(40)) registerAgain(life)
   } else if (random.chance(30)) {
     life.wait(random.between(1, 10))
     bootAt[members.length - 1] = life.now
@@ -92,6 +93,19 @@ function awaitLastMember(life: Life, early: readonly string[]): void {
   if (random.chance(30) && isV3) life.do({ reboot: random.pick(early) }, ELECTION)
   life.wait(random.pick([0, 0, 70, 130]))
   life.expectNoneSince(0, { kind: 'cluster.bootstrapped', machine: [...early] })
+}
+
+/** A machine that restarts keeps its position, even if a surplus one has registered in the meantime. */
+function registerAgain(life: Life): void {
+  const { serviceUrl, token } = life.setup
+  const [endpoints, key] = [
+    `--endpoints=${serviceUrl}`,
+    `/_etcd/registry/${token}/members/${'f'.repeat(16)}`,
+  ]
+  life.do({ crash: 'm1' }, BOOT)
+  life.do({ etcdctl: `${endpoints} put ${key} surplus=${life.peerUrl('m99')}` }, 1)
+  life.do({ boot: 'm1' }, BOOT)
+  life.do({ etcdctl: `${endpoints} del ${key}` })
 }
 
 const serveClients: Episode = {

@@ -45,8 +45,11 @@ const runProxy: Episode = {
   write(life) {
     const { random, setup, now: start } = life
     const proxy = life.newMachine()
-    const usesToken = setup.hasToken && life.founders.length === setup.size
-    const cluster = usesToken ? setup.tokenFlags() : [`--initial-cluster=${listMembers(life)}`]
+    const usesToken = setup.hasToken && life.founders.length === setup.size && random.chance(65)
+    const contact = life.anyMember()
+    const cluster = usesToken
+      ? setup.tokenFlags()
+      : [`--initial-cluster=${contact}=${life.listedUrl(contact)}`]
     // Without the flag, a machine becomes a proxy because the token is full.
     const mode = random.pick(usesToken ? ['off', 'on'] : ['on', 'readonly'])
     const useProxy = () => {
@@ -64,10 +67,12 @@ const runProxy: Episode = {
       useProxy()
     }
     if (life.members.length > 2) {
-      const machine = life.anyMember()
-      life.do({ stop: machine }, 2)
+      life.do({ stop: contact }, 2)
       useProxy()
-      life.do({ boot: machine }, BOOT + ELECTION)
+      // The proxy fetches the member list every 30 s.
+      life.wait(35)
+      useProxy()
+      life.do({ boot: contact }, BOOT + ELECTION)
     }
     if (canGrow(life) && random.chance(50)) joinCluster(life, proxy)
     else life.do({ crash: proxy }, 3)

@@ -70,6 +70,7 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
     flags,
     hasShortLogs: snapshotCount !== undefined,
     peerScheme: method === 'dns' && !usesPlainSrvRecords ? 'https' : 'http',
+    token: TOKEN,
     serviceUrl: SERVICE_URL,
     registryUrl,
     /** False if the service lets a machine overwrite its registration. */
