@@ -14,6 +14,7 @@ import { scaleBenchmark } from './scale.ts'
 import { serveBenchmark } from './serve.ts'
 import { startupBenchmark } from './startup.ts'
 import { CASE } from './subprocess.ts'
+import { testsBenchmark } from './tests.ts'
 import { usersBenchmark } from './users/users.ts'
 
 export interface Benchmark {
@@ -28,6 +29,7 @@ export interface Benchmark {
 }
 
 const BENCHMARKS: readonly Benchmark[] = [
+  testsBenchmark,
   usersBenchmark,
   appsBenchmark,
   detectionBenchmark,

@@ -188,11 +188,13 @@ function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
  */
-function isRollbackAfterRejoin(run: Simulation, { name, data, at }: FailureFacts): boolean {
-  if (
-    ![...ROLLBACK_INVARIANTS, 'state-machine-safety', 'store'].some((check) => name.includes(check))
-  )
-    return false
+function isRollbackAfterRejoin(run: Simulation, failure: FailureFacts): boolean {
+  const { name, data, at, expectation } = failure
+  const readsStore =
+    expectation?.assertions.every(({ kind }) =>
+      ['store', 'members', 'linearizable'].includes(kind),
+    ) ?? [...ROLLBACK_INVARIANTS, 'state-machine-safety'].includes(name)
+  if (!readsStore) return false
   const snapshots = recordsOf(run, 'raft.snapshot-sent')
   return snapshots.some(({ t, seq, event: { peerMachine, index } }) => {
     const first = snapshots.find(
@@ -201,7 +203,7 @@ function isRollbackAfterRejoin(run: Simulation, { name, data, at }: FailureFacts
     const removals = recordsOf(run, 'member.removed').filter(between(first?.seq ?? seq, seq))
     return (
       t <= at &&
-      data?.machines?.includes(peerMachine) &&
+      (data?.machines?.includes(peerMachine) ?? true) &&
       removals.some(({ event }) => event.peerMachine === peerMachine)
     )
   })

@@ -5,7 +5,7 @@
 
 import { nameMachines } from '../cluster.ts'
 import { BOOT, ELECTION, type Episode, formatSeconds, type Life } from './life.ts'
-import { canGrow, formatAdd, joinCluster, runEtcdctl } from './reconfiguration.ts'
+import { canGrow, formatAdd, joinCluster, reconnect, runEtcdctl } from './reconfiguration.ts'
 import { SPARE_TOKEN } from './setup.ts'
 
 const bootWith = (life: Life, machine: string, flags: readonly string[], length = BOOT + 1): void =>
@@ -184,6 +184,7 @@ const joinWithWrongSettings: Episode = {
     const { previousVersion, maxLearners } = life.setup
     const machine = life.newMachine()
     const learners = maxLearners > 1 ? [machine, life.newMachine()] : [machine]
+    reconnect(life)
     for (const learner of learners) runEtcdctl(life, formatAdd(life, learner, true))
     const added = learners.map((name) => `${name}=${life.peerUrl(name)}`)
     const flags = [

@@ -18,6 +18,13 @@ export const formatAdd = (life: Life, machine: string, isLearner = false): strin
 export const runEtcdctl = (life: Life, command: string, to = life.anyMember()): void =>
   life.do({ etcdctl: { run: command, to } }, 0.2)
 
+/**
+ * Makes every member count its peers as connected. A connection from before a power loss can fail
+ * much later, and the peer then counts as new again, at a time that the model cannot predict.
+ */
+export const reconnect = (life: Life): void =>
+  life.do({ 'reset-connections': [...life.members] }, CONNECTED)
+
 export const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
 
 /** A second member waits for a quorum that depends on itself, until that request times out. */
@@ -85,6 +92,7 @@ const removeMember: Episode = {
   write(life) {
     const { random, members, setup } = life
     const machine = life.anyMember()
+    reconnect(life)
     const isDown = members.length > 2 && random.chance(40)
     if (isDown) life.do({ stop: machine }, ELECTION)
     life.removeMember(machine)
@@ -174,6 +182,7 @@ const sendInvalidRequests: Episode = {
   applies: ({ members }) => members.length > 1,
   write(life) {
     const machine = life.anyMember()
+    reconnect(life)
     const [taken, free] = [life.listedUrl(life.anyMember(machine)), life.peerUrl('m99')]
     life.refuse(`member add other --peer-urls=${free},${taken}`, 'Peer URLs already exists')
     life.refuse(`member update $${machine} --peer-urls=${taken}`, 'Peer URLs already exists')
@@ -230,6 +239,7 @@ const riskQuorum: Episode = {
   applies: ({ members }) => members.length > 1,
   write(life) {
     const { random, members, setup } = life
+    reconnect(life)
     const stopped = random
       .shuffle(members)
       .slice(0, random.between(0, members.length - majorityOf(members.length)))

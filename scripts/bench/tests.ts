@@ -1,0 +1,52 @@
+import { always, check, fuzz, simulate } from '../../src/frontends/testing/testing.ts'
+import { runScenario, scenario } from '../../src/index.ts'
+import type { Benchmark } from './main.ts'
+import { cpuSeconds } from './measure.ts'
+import { measureInSubprocess } from './subprocess.ts'
+
+const oneCluster = always(
+  'a token has one cluster',
+  ({ members }) => new Set(members.flatMap(({ clusterId }) => clusterId ?? [])).size <= 1,
+)
+
+const checkDiscovery = (version: string) =>
+  check(
+    { 'etcd-version': version, cluster: { size: 3, bootstrap: 'discovery' } },
+    { seed: 1, from: 'power-on', properties: [oneCluster] },
+  )
+
+const failover = { at: '10s', crash: 'leader', duration: '10s' }
+
+const CASES: Readonly<Record<string, () => unknown>> = {
+  'check, 100 runs on etcd 0.4': () => checkDiscovery('0.4'),
+  'check, 100 runs on etcd 3.6': () => checkDiscovery('3.6'),
+  'fuzz, 100 runs': () => fuzz(),
+  'a minute with a failover': () =>
+    runScenario(scenario({ cluster: 3, steps: [failover], duration: '1m' })),
+  'an idle week': () => runScenario(scenario({ cluster: 3, duration: '7d' })),
+  '5,000 puts from a test': () =>
+    simulate(3, { seed: 1 }, (world) =>
+      world.runApp(
+        async () => {
+          for (let index = 0; index < 5000; index += 1) await world.v3('m1').put(`k${index}`, 'v')
+        },
+        { on: ['operator'], duration: '1h' },
+      ),
+    ),
+}
+
+/** Measures whole tests as a user runs them: in a new process, before Node has optimized the code. */
+export const testsBenchmark: Benchmark = {
+  name: 'tests',
+  async measure(label) {
+    const before = cpuSeconds()
+    await CASES[label]?.()
+    return label in CASES ? cpuSeconds() - before : undefined
+  },
+  run() {
+    console.log('tests (CPU time in a new process, without the import)')
+    for (const label of Object.keys(CASES))
+      console.log(`  ${label}: ${measureInSubprocess<number>('tests', label, []).toFixed(2)} s`)
+    return true
+  },
+}
