@@ -12,6 +12,7 @@ import { evaluateRun, type Run, summarizeChecks } from '../harness/run/run.ts'
 import { Simulation } from '../harness/run/simulation.ts'
 import { decideVerdict, toVerdict } from '../harness/run/verdict.ts'
 import { parseScenario } from '../harness/scenario/parse.ts'
+import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { Step } from '../harness/scenario/schema.ts'
 import { serializeExpectation } from '../harness/scenario/serialize/assertions.ts'
 import { mapExpectationTimes } from '../harness/scenario/timing.ts'
@@ -112,7 +113,10 @@ export class ScenarioSubject {
     )
     const failedAt = options.isComplete ? findEarlyFailure(this.simulation) : undefined
     if (failedAt !== undefined) {
-      this.document = edit(this.document, endAt(document.input, failedAt))
+      this.document = edit(
+        this.document,
+        endAt(document.input, Math.max(failedAt, lastBootOf(written))),
+      )
       this.simulation = Simulation.start(resolveDocument(this.document), options.extensions)
     }
     const { verdict, warnings, failures } = decideVerdict(this.simulation, {
@@ -265,9 +269,8 @@ export class ScenarioSubject {
       ...this.options.extensions,
       strict: false,
     })
-    const lastBootAt = Math.max(...scenario.machines.map(latestBootOf))
     if (cutAt === Infinity && staysStuck(simulation, healedAt))
-      return this.runWith(faults, Math.max(simulation.now, lastBootAt))
+      return this.runWith(faults, Math.max(simulation.now, lastBootOf(scenario)))
     simulation.runToEnd()
     return { ...this.evaluate(document, simulation), faults, failsWithoutFaults: false, simulation }
   }
@@ -334,6 +337,9 @@ function findEarlyFailure(simulation: Simulation): SimTime | undefined {
   }
   return undefined
 }
+
+/** A scenario cannot end before this time. */
+const lastBootOf = ({ machines }: Scenario): SimTime => Math.max(...machines.map(latestBootOf))
 
 const stopOf = ({ now, eventCount }: Simulation): StopReason => ({
   kind: 'time-reached',

@@ -26,6 +26,7 @@ test.each(
   sampleCases([
     ['3.6', 'unhealthy cluster', '--strict-reconfig-check=false'],
     ['3.7', 'too many learner members', '--max-learners=3'],
+    ['3.5', 'cluster.bootstrapped', '--no-such-flag'],
     ['3.5', '/v2/members', '--enable-v2=false'],
     ['0.4', 'standby.started', '-cluster-active-size=9'],
     ['0.4', 'standby.started', '-cluster-remove-delay=40'],
