@@ -74,3 +74,16 @@ test('a full disk explains an exit for lack of space', () => {
     excuse: undefined,
   })
 })
+
+test('a short one-way partition of a lossy link does not stall a stream for minutes', () => {
+  const run = runText(`seed: "8"
+cluster: 4
+steps:
+  - { at: 17.4s, packet-loss: { from: leader, to: "*", rate: 80% }, duration: 5s }
+  - { at: 19.8s, partition-oneway: { from: leader, to: "*" }, duration: 1s }
+  - { at: 30s, workload: { for: 0s, clients: 0 } }
+duration: 45s
+`)
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
+})

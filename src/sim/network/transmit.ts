@@ -152,7 +152,9 @@ function flushSendBuffer(
     const at = env.now + drawTransitTime(link, env.prng)
     if (towards === 'server') connection.minArrivalAtServer = at
     else connection.minArrivalAtClient = at
-    transmit(link, env, toRetransmission(packet, connection, link), at)
+    // Only a timeout lengthens the backoff. A lossy link can flush a packet many times in a moment.
+    const resent = packet.attempt > 0 ? packet : toRetransmission(packet, connection, link)
+    transmit(link, env, resent, at)
   }
 }
 
