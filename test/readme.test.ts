@@ -3,14 +3,7 @@ import { posix } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 
-const GUIDE = new URL('../docs/guide/', import.meta.url)
-const readGuidePage = (name: string): string => readFileSync(new URL(name, GUIDE), 'utf8')
-const all = readdirSync(GUIDE).sort().map(readGuidePage).join('\n')
-
-/** The TypeScript code blocks of the guides. scripts/test-package.ts runs the README and the tutorials. */
-const snippets = [...all.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((match) => match[1] ?? '')
-
-/** The `@example` blocks in the docstrings of the public API. */
+/** The `@example` blocks in the docstrings of the public API. scripts/test-package.ts runs the guides. */
 const examples = ['index.ts', 'frontends/files/load-scenario.ts', 'frontends/testing/testing.ts']
   .flatMap((list) => [
     list,
@@ -48,17 +41,11 @@ afterAll(() => {
   for (const file of files) rmSync(file, { force: true })
 })
 
-test('the documentation has at least one code snippet', () => {
-  expect(snippets.length).toBeGreaterThan(0)
-})
-
 test('the public docstrings have examples', () => {
   expect(examples.length).toBeGreaterThan(10)
 })
 
-const namedSnippets = snippets.map((text, position) => ({ name: `snippet-${position + 1}`, text }))
-
-describe.each([...namedSnippets, ...examples])('$name runs', async ({ name, text }) => {
+describe.each(examples)('$name runs', async ({ name, text }) => {
   const file = new URL(`${name}.readme.ts`, import.meta.url)
   files.push(file)
   writeFileSync(file, withSource(text))

@@ -1,5 +1,5 @@
 // Decides which error exits of etcd a fault can explain. Any other fails a search, even if a restart
-// repairs it. docs/guide/fuzzing.md shows the table.
+// repairs it. docs/reference/search.md shows the table.
 
 import type { SimTime } from '../base/time.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'

@@ -43,7 +43,7 @@ export interface ScenarioSearchOptions
    * `fuzz`, and fast-check's seed, which is random, in `check`.
    */
   readonly seed?: number
-  /** The name of the test in reports. Default: its title. */
+  /** The name of the test in reports, by which a replay file also selects it. Default: its title. */
   readonly name?: string
   /** The faults to generate. */
   readonly faults?: Omit<FaultOptions, 'appHosts' | 'etcdVersion'>

@@ -100,7 +100,8 @@ export interface WorldOptions {
   readonly allowViolations?: readonly string[]
   /**
    * Base name of the files that a failure writes to `.etcdsim/`. Default: derived from the test's
-   * title and the run's fingerprint.
+   * title and the run's fingerprint. A replay file selects its test by this name, so several calls
+   * in one test or script each need their own.
    */
   readonly name?: string
 }
