@@ -54,11 +54,14 @@ function collectTests(snippet: string): readonly Application[] {
   return subjects
 }
 
-/** The tests in the guide. Those of the README and the tutorials are shown failing. */
+/**
+ * The tests in the guide that need no other file and no arbitrary. Those of the README and the
+ * tutorials are shown failing.
+ */
 const SNIPPETS = listPages('docs/guide')
   .flatMap((page) => listCodeBlocks(page, 'ts'))
   .filter((snippet) => /^test\(.*\(\) =>\n +(simulate|check)\(/m.test(snippet))
-  .filter((snippet) => !/from '(\.|etcdsim')/.test(snippet))
+  .filter((snippet) => !/'\.\.?\/|from '(etcdsim|fast-check)'/.test(snippet))
   .flatMap(collectTests)
 
 export const DOCUMENTED_APPLICATIONS: readonly Application[] = [
