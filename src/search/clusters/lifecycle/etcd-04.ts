@@ -1,6 +1,6 @@
 // Episodes of etcd 0.4, whose machines join, stand by and are removed without an operator.
 //
-// Source: CoreOS, "Cluster discovery"; etcd v0.4.9, Documentation/design/standbys.md.
+// Source: CoreOS, "Cluster discovery"; etcd v0.4.9, server/standby_server.go.
 
 import { hostPortOf } from '../../../base/address.ts'
 import { BOOT, DAY, ELECTION, type Episode, HOUR, type Life, MINUTE } from './life.ts'

@@ -22,8 +22,9 @@ export const runEtcdctl = (life: Life, command: string, to = life.anyMember()): 
  * Makes every member count its peers as connected. A connection from before a power loss can fail
  * much later, and the peer then counts as new again, at a time that the model cannot predict.
  */
-export const reconnect = (life: Life): void =>
-  life.do({ 'reset-connections': [...life.members] }, CONNECTED)
+export function reconnect(life: Life): void {
+  if (life.members.length > 1) life.do({ 'reset-connections': [...life.members] }, CONNECTED)
+}
 
 export const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
 
