@@ -5,10 +5,11 @@ etcd-version: "0.4"
 seed: "6"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z
-cluster: { size: 4, boot-at: [0s, 4s, 8s, 30s], user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 4, boot-at: [0s, 4s, 8s, never], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 15s, put: { key: /before, value: "1", from: m1 }, as: before }
   - { at: 20s, crash: m3 }
+  - { at: 30s, boot: m4 }
   - { at: 40s, curl: { url: "https://discovery.etcd.io/506f6c1bc729377252232a0121247119", from: m2 }, as: listing }
   - { at: 45s, put: { key: /after, value: "2", from: m4 }, as: after }
 expect:
@@ -21,6 +22,7 @@ expect:
   - { by: 44s, store: { /before: "1" }, on: m4 }
   - { at: 46s, registry: [m1, m2, m3, m4] }
   - { at: 50s, response: after, status: 201 }
+  - { at: 55s, healthy: false } # m3 is still down.
   - { never: { event: { kind: raft.became-candidate } } }
   - { never: { diagnosis: stale-token } }
 narration:

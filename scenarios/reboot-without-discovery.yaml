@@ -5,12 +5,13 @@ etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { size: 3 }
-cluster: { size: 4, boot-at: [0s, 1s, 2s, 32s], user-data: user-data/new-cluster.butane.yaml }
+cluster: { size: 4, boot-at: [0s, 1s, 2s, never], user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 10s, put: { key: /message, value: hello, from: m1, api: v2 }, as: before }
   - { at: 15s, discovery: unknown-host }
   - { at: 20s, crash: [m1, m2, m3] }
   - { at: 25s, boot: [m1, m2, m3] }
+  - { at: 32s, boot: m4 }
   - { at: 34s, get: { key: /message, from: m2, quorum: true, api: v2 }, as: after }
 expect:
   - { at: 11s, response: before, status: 201 }
@@ -19,6 +20,7 @@ expect:
   - { always: { event: { kind: http.requested, to: discovery }, count: 0 }, since: 16s }
   - { at: 41s, journal: '"reason":"cluster status check","backoff":"4s"', on: m4 }
   - { at: 35s, response: after, status: 200, body: { contains: hello } }
+  - { at: 42s, healthy: false } # m4 is still retrying.
 narration:
   - step: 1
     text: m1, m2 and m3 have bootstrapped through a discovery URL and store the key /message.

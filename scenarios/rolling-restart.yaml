@@ -18,9 +18,11 @@ steps:
   - { at: 15.5s, etcdctl: { run: put /step 2, to: head, from: operator }, as: second }
   - { at: 20s, reboot: head }
   - { at: 20.5s, etcdctl: { run: put /step 3, to: late, from: operator }, as: third }
-  - { at: 25s, stop: [head, late], duration: 10s }
-  - { at: 28s, etcdctl: { run: put /step 4, to: early, from: operator }, as: hasty }
-  - { at: 42s, etcdctl: { run: put /step 5, to: early, from: operator }, as: after }
+  # Two followers stop, because a leader that hands over to a stopping member keeps running for 7 s.
+  - { at: 25s, select: { role: leader, as: survivor } }
+  - { at: 25s, stop: followers, duration: 10s }
+  - { at: 28s, etcdctl: { run: put /step 4, to: survivor, from: operator }, as: hasty }
+  - { at: 42s, etcdctl: { run: put /step 5, to: survivor, from: operator }, as: after }
 expect:
   - { at: 9s, leader: head, followers: [others] }
   - { at: 11s, response: first, output: OK }
