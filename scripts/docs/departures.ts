@@ -1,4 +1,4 @@
-// Reads departures.yaml, the table of known departures from real etcd, for the fidelity guide and
+// Reads departures.yaml, the table of known departures from real etcd, for docs/fidelity.md and
 // the differential tests.
 
 import { readFileSync } from 'node:fs'
@@ -61,9 +61,9 @@ function areaSections(direction: keyof typeof HEADINGS): readonly string[] {
   })
 }
 
-/** Returns the fidelity guide with its generated part brought up to date. */
-export function fidelityGuide(): string {
-  const [handwritten] = read('../../docs/guide/fidelity.md').split(MARKER)
+/** Returns docs/fidelity.md with its generated part brought up to date. */
+export function fidelityPage(): string {
+  const [handwritten] = read('../../docs/fidelity.md').split(MARKER)
   const sections = directionSchema.options.flatMap((direction) => [
     `### ${HEADINGS[direction]}`,
     ...areaSections(direction),

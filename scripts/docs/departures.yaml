@@ -1,5 +1,5 @@
 # The known departures from real etcd, by area and ID. `npm run golden` generates the end of
-# docs/guide/fidelity.md from this file, and the differential tests excuse a difference only by an ID.
+# docs/fidelity.md from this file, and the differential tests excuse a difference only by an ID.
 #
 # direction: "safer" if a scenario can pass where etcd fails, else "stricter" if it can fail where etcd works, else "neutral"
 # releases:  the simulated versions that are affected, such as ["3.4", "3.5"]; omitted if all from 3.4 on
@@ -231,7 +231,7 @@ Peer transport:
     direction: safer
     when: TLS
     etcd: Reads and verifies certificates
-    simulator: "[Assumes that they are valid](clusters.md#tls)"
+    simulator: "[Assumes that they are valid](reference/clusters.md#tls)"
     evidence: source
 
 Keys, watches and leases:
@@ -443,7 +443,7 @@ Maintenance and HTTP endpoints:
 Flags:
   flags-without-effect:
     direction: safer
-    when: A flag or feature gate that the [reference](../reference/flags.md) does not list as simulated
+    when: A flag or feature gate that the [reference](reference/flags.md) does not list as simulated
     etcd: Validates and applies it
     simulator: Ignores it, with a warning if it could matter. May accept invalid values for tracing and log rotation
     evidence: source

@@ -1,6 +1,6 @@
 // `etcdsim confirm` with real etcd. differential/ uses its backend to check the simulator.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -230,17 +230,27 @@ test.concurrent.for(RELEASES)(
   },
 )
 
+/** Runs a script of docs/etcd-bugs.md with the etcd in a directory, and returns its output. */
+async function reproduce(script: string, directory: string): Promise<string> {
+  const path = `PATH=${directory}:${process.env.PATH}`
+  return (await run(['env', path, 'bash', `docs/reproductions/${script}`])).out
+}
+
+test.concurrent.for(RELEASES)(
+  'the script in the report of the WAL without members shows it on etcd $release',
+  async ({ directory }) => {
+    const out = await reproduce('wal-without-members.sh', directory)
+
+    expect(out).toMatch(/exit code 1\n.*deadline exceeded\n.*peers: \[\].*\nelections won: 0\n/)
+  },
+)
+
 test.concurrent.for(RELEASES)(
   'the script in the report of the stale read shows it on etcd $release',
-  async ({ directory }, { onTestFinished }) => {
-    const [, script = ''] =
-      /```bash\n(.*?)```/s.exec(readFileSync('docs/stale-read.md', 'utf8')) ?? []
-    const folder = createFolder()
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    const env = [`PATH=${directory}:${process.env.PATH}:/usr/sbin`, `TMPDIR=${folder}`]
+  async ({ directory }) => {
     let out = ''
     for (let attempt = 0; attempt < 8 && !out.includes('OK\nk\nold\n'); attempt += 1)
-      out = (await run(['env', ...env, 'unshare', '-rn', 'bash', '-c', script])).out
+      out = await reproduce('read-from-removed-leader.sh', directory)
 
     expect(out).toContain('OK\nk\nold\n')
   },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { fidelityGuide, isKnownDeparture } from '../../scripts/docs/departures.ts'
+import { fidelityPage, isKnownDeparture } from '../../scripts/docs/departures.ts'
 import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
 import { createSectionTables } from '../../scripts/docs/markdown.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
@@ -13,8 +13,8 @@ test.each(Object.entries(REFERENCE_PAGES))('docs/reference/%s is current', (file
   expect(generate()).toMatchFileSnapshot(`../../docs/reference/${file}`),
 )
 
-test('the departures in the fidelity guide are current', () =>
-  expect(fidelityGuide()).toMatchFileSnapshot('../../docs/guide/fidelity.md'))
+test('the departures in docs/fidelity.md are current', () =>
+  expect(fidelityPage()).toMatchFileSnapshot('../../docs/fidelity.md'))
 
 test('a departure excuses a difference only by its ID and on its releases', () => {
   expect(isKnownDeparture('json-log', '3.5')).toBe(true)

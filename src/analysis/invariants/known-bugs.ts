@@ -5,7 +5,7 @@
 //   violation with `knownBug`. The `Checker` keeps it as an exemption, which does not fail the run.
 // - A rule in harness/run/known-bugs/ finds the cause in the trace of a run that has failed.
 //
-// Each bug has a scenario in scenarios/upstream/, and a row in docs/guide/fuzzing.md.
+// Each bug has a scenario in scenarios/upstream/, and a row in docs/reference/known-bugs.md.
 
 /** What goes wrong in each known upstream bug, as a clause without a final full stop. */
 export const KNOWN_BUGS = {

@@ -3,7 +3,7 @@
  *
  * They use go-yaml, which implements YAML 1.1; the parser here is js-yaml, which implements 1.2.
  * `yaml-events.ts` accepts what only go-yaml accepts, `yaml-tree.ts` rejects what only go-yaml
- * rejects, and `yaml-error-mapping.ts` converts the errors. docs/guide/fidelity.md lists the
+ * rejects, and `yaml-error-mapping.ts` converts the errors. docs/fidelity.md lists the
  * differences that remain.
  */
 import { escapedByteAt } from '../text/utf8.ts'

@@ -148,6 +148,6 @@ function formatRow(row: Row): string {
     side('real:     ', row.real),
     ...(row.departure === undefined
       ? []
-      : [side('departure:', `${row.departure}, listed in the fidelity guide`)]),
+      : [side('departure:', `${row.departure}, listed in docs/fidelity.md`)]),
   ].join('\n')
 }
