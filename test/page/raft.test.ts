@@ -216,3 +216,15 @@ test('ends a split brain with both reads, the omitted entries and a legible full
   expect.soft(await indexes.textContent()).toMatch(/\d…$/)
   expect.soft(await page.locator('.caption mark').textContent()).toBe('/owner has two values.')
 })
+
+test('keeps long log indexes apart from the member list in a narrow window', async () => {
+  const { page } = await openPage(browser, '#s=ttl-expiry&w=raft', {
+    viewport: { width: 1200, height: 900 },
+  })
+  await pressUntil(page, 'ArrowRight', '.indexes:text-matches("next [0-9]{4}") + .members')
+
+  const indexes = page.locator('.indexes', { hasText: /next \d{4}/ }).first()
+  const left = await indexes.boundingBox()
+  const right = await indexes.locator('+ .members').boundingBox()
+  expect(left && right && right.x - left.x - left.width).toBeGreaterThan(0)
+})

@@ -206,10 +206,10 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
   const list = [...voters.toSorted(), ...learners.map((learner) => `(${learner})`)].join(' ')
   // On a phone the member list is below the machine, because the indexes fill the row.
   const end = isPhone ? -10 : right
-  const room = isPhone ? logX - 24 : right - 200
+  const room = isPhone ? logX - 24 : right - Math.max(200, indexes.length * 6.6 + 12)
   const short = `quorum ${quorumOf(member)}`
-  const membership = [`members ${list} · ${quorum}`, `${list} · ${short}`, quorum].find(
-    (text) => text.length * 6.2 <= room,
+  const membership = [`members ${list} · ${quorum}`, `${list} · ${short}`, quorum, short].find(
+    (text) => text.length * 7.2 <= room,
   )
   const before = membersBeforeStep.value.get(name)
   const isChanged =
@@ -222,7 +222,7 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
       </text>
       {isRunning && voters.length > 0 && (
         <text class={`end tiny members ${isChanged ? 'role' : 'quiet'}`} x={end} y={y}>
-          {membership ?? short}
+          {membership}
         </text>
       )}
     </>
