@@ -1,5 +1,5 @@
-// Tests the packed tarball as a user would install it: in an empty project, by following the README
-// and the tutorials, and in each Node example.
+// Tests the packed tarball as a user would install it: in an empty project, by following the README,
+// the tutorials and the guides, and in each Node example.
 // `npm run test:package -- TARBALL` tests that tarball instead of building one.
 // Needs access to the npm registry. After a failure the temporary projects are kept for inspection.
 
@@ -18,6 +18,7 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { PACKAGE_FOLDER, packageVersion } from '../src/frontends/files/package.ts'
+import { PAGES_FOR_NODE } from './docs/followed-pages.ts'
 import { findDeadLinks } from './docs/links.ts'
 import { runPage } from './docs/run-page.ts'
 
@@ -132,10 +133,10 @@ function install(project: string, ...args: string[]): void {
   exec(project, 'npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...args)
 }
 
-function step(title: string, action: () => void): void {
+async function step(title: string, action: () => unknown): Promise<void> {
   console.log(`- ${title}`)
   const startedAt = Date.now()
-  action()
+  await action()
   console.log(`  ${((Date.now() - startedAt) / 1000).toFixed(1)} s`)
 }
 
@@ -247,19 +248,18 @@ function checkExample(name: string): void {
 }
 
 /** Follows the installation page in a new project, and then each of the other pages from there. */
-function followDocumentation(): void {
+async function followDocumentation(): Promise<void> {
   const project = join(workspace, 'reader')
-  const follow = (page: string): void =>
+  const follow = (page: string): Promise<void> =>
     step(`follow ${page}`, () => {
       const markdown = readFileSync(join(PACKAGE_FOLDER, page), 'utf8')
-      runPage(markdown.replaceAll('/path/to/', `${workspace}/`), page, project)
+      return runPage(markdown.replaceAll('/path/to/', `${workspace}/`), page, project)
     })
   mkdirSync(project)
-  follow('docs/install.md')
+  await follow('docs/install.md')
   const installed = readdirSync(project)
-  const tutorials = readdirSync(join(PACKAGE_FOLDER, 'docs/tutorials'))
-  for (const page of ['README.md', ...tutorials.map((name) => `docs/tutorials/${name}`)]) {
-    follow(page)
+  for (const page of PAGES_FOR_NODE) {
+    await follow(page)
     for (const name of readdirSync(project)) {
       if (!installed.includes(name)) rmSync(join(project, name), { recursive: true })
     }
@@ -273,30 +273,32 @@ console.log(`Testing the package in ${workspace}`)
 
 const [givenTarball] = process.argv.slice(2)
 if (givenTarball === undefined) {
-  step('pack', () =>
+  await step('pack', () =>
     exec(PACKAGE_FOLDER, 'npm', 'pack', '--silent', '--pack-destination', workspace),
   )
 } else {
   cpSync(givenTarball, tarball)
 }
-step('install into an empty project', () => {
+await step('install into an empty project', () => {
   mkdirSync(emptyProject)
   writeFileSync(join(emptyProject, 'package.json'), '{ "private": true, "type": "module" }')
   install(emptyProject, tarball)
 })
-step('no page has a dead link', () => checkLinks(emptyProject))
-step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
-step('stack traces are readable', () => checkStackTrace(emptyProject))
-step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
-step('an entry point reaches every declaration', () => checkDeclarationsAreReached(emptyProject))
-step('TypeScript 5 finds the types from CommonJS', () => checkCommonJsTypes(emptyProject))
-step('only decorators and namespaces need esbuild', () => checkOptionalEsbuild(emptyProject))
-step('a failed node:test prints a command that replays it', () => checkNodeTest(emptyProject))
-step('Jest runs applications', () => checkJest(emptyProject))
-followDocumentation()
+await step('no page has a dead link', () => checkLinks(emptyProject))
+await step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
+await step('stack traces are readable', () => checkStackTrace(emptyProject))
+await step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
+await step('an entry point reaches every declaration', () =>
+  checkDeclarationsAreReached(emptyProject),
+)
+await step('TypeScript 5 finds the types from CommonJS', () => checkCommonJsTypes(emptyProject))
+await step('only decorators and namespaces need esbuild', () => checkOptionalEsbuild(emptyProject))
+await step('a failed node:test prints a command that replays it', () => checkNodeTest(emptyProject))
+await step('Jest runs applications', () => checkJest(emptyProject))
+await followDocumentation()
 for (const name of readdirSync(EXAMPLES)) {
   if (existsSync(join(EXAMPLES, name, 'package.json'))) {
-    step(`example ${name}`, () => checkExample(name))
+    await step(`example ${name}`, () => checkExample(name))
   }
 }
 

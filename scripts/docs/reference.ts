@@ -152,7 +152,7 @@ function assertionsPage(): string {
   }
   return page(
     'Assertions and time operators',
-    'Each item of `expect` has one time operator and one or more assertions. The [guide](../guide/assertions.md) explains which combinations are allowed, and how text is matched. Every example on this page is a complete scenario that passes.',
+    'Each item of `expect` has one time operator and one or more assertions. [The verdict of a run](verdict.md#time-windows) explains which combinations are allowed, and how text is matched. Every example on this page is a complete scenario that passes.',
     '## Time operators',
     fieldTable(fieldsNamed(['since', 'until'])),
     ...fieldsNamed(TIMING_KEYS).flatMap((field) => [

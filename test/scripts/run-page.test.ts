@@ -9,22 +9,50 @@ const block = (language: string, ...lines: string[]): string =>
 
 const PROGRAM = block('js', '// a.js', "console.log('one')", "console.log('two (2)')")
 
-const follow = (...blocks: string[]): void =>
+const follow = (...blocks: string[]): Promise<void> =>
   runPage([PROGRAM, ...blocks].join(''), 'page.md', mkdtempSync(join(tmpdir(), 'page-')))
 
-test('writes files, applies changes and compares the output', () => {
+test('writes files, applies changes and compares the output', async () => {
   const change = block('diff', ' // a.js', "-console.log('one')", '+process.exitCode = 1')
 
-  expect(() =>
+  await expect(
     follow(
       block('console', '$ node a.js', 'one', '...', 't... (2)'),
       change,
       block('console', '$ node a.js # exits with 1', 'two (2)'),
     ),
-  ).not.toThrow()
+  ).resolves.toBeUndefined()
 })
 
+const SERVER = block(
+  'js',
+  '// server.js',
+  "process.on('SIGINT', () => { console.log('bye'); process.exit(1) })",
+  "require('fs').writeFileSync('pid', String(process.pid))",
+  "console.log('ready')",
+  'setInterval(() => {}, 1000)',
+)
+const START = SERVER + block('console', '$ node server.js # keeps running', 'ready')
+
+test('leaves a command running until ^C', () =>
+  follow(
+    START,
+    block('sh', 'kill -0 $(cat pid)'),
+    block('console', '^C # exits with 1', 'bye', '$ kill -0 $(cat pid) # exits with 1'),
+  ))
+
 test.each([
+  ['a command that is never stopped', START, 'still running at the end'],
+  ['two commands that keep running', START + START, 'Another command'],
+  ['another exit code after ^C', START + block('console', '^C'), 'exited with 1'],
+  ['other output after ^C', START + block('console', '^C # exits with 1', 'ciao'), 'did not print'],
+  ['^C without a command', block('console', '^C'), 'No command is running'],
+  ['a server without output', block('sh', 'node a.js # keeps running'), 'Show the output'],
+  [
+    'a server that is never ready',
+    block('console', '$ node a.js # keeps running', 'ready'),
+    'did not print',
+  ],
   ['other output', block('console', '$ node a.js', 'on'), 'did not print\non\n'],
   ['another order', block('console', '$ node a.js', 'two (2)', 'one'), 'did not print\none'],
   ['a failing command', block('sh', 'node missing.js'), 'exited with 1'],
@@ -34,6 +62,6 @@ test.each([
   ['output without a command', block('console', 'one'), 'does not follow a command'],
   ['an indented block', '  ```sh\n  false\n  ```\n', 'page.md:6: The code block would not run'],
   ['a block with a title', block('sh title', 'false'), 'page.md:6: The code block would not run'],
-])('rejects %s', (_, text, message) => {
-  expect(() => follow(text)).toThrow(message)
+])('rejects %s', async (_, text, message) => {
+  await expect(follow(text)).rejects.toThrow(message)
 })

@@ -16,10 +16,18 @@ export const listCodeBlocks = (page: string, language: string): readonly string[
     .filter((match) => match[1] === language)
     .map(([, , block = '']) => block)
 
-/** Returns the YAML blocks of a page that have expectations. A fragment gets a cluster. */
+/** Whether the block names a file, and the page has a command that fails on that file. */
+function isShownFailing(block: string, page: string): boolean {
+  const file = /^# (\S+)\n/.exec(block)?.[1]
+  const failing: readonly string[] =
+    readFileSync(page, 'utf8').match(/^.* # exits with \d$/gm) ?? []
+  return file !== undefined && failing.some((command) => command.includes(` ${file} `))
+}
+
+/** Returns the YAML blocks of a page whose expectations should hold. A fragment gets a cluster. */
 export function listScenariosOnPage(page: string): readonly DocumentedScenario[] {
   return listCodeBlocks(page, 'yaml')
-    .filter((block) => /^expect:/m.test(block))
+    .filter((block) => /^expect:/m.test(block) && !isShownFailing(block, page))
     .map((block, index) => {
       const cluster = /^(cluster|machines):/m.test(block) ? '' : 'cluster: 3\n'
       const duration = /^duration:/m.test(block) ? '' : 'duration: 60s\n'

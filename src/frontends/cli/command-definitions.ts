@@ -452,6 +452,7 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
     .option('--trusted-ca-file <FILE>', 'require client certificates that this CA has signed')
     .option('--json', 'print the endpoints as one line of JSON')
     .option('--record <FILE>', 'save the session as a scenario on exit')
+    .option('--strict', 'fail a run that has a warning')
     .addOption(seedOption())
     .addOption(bugOption())
     .action(async (file: string | undefined, options) => {

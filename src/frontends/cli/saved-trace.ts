@@ -33,7 +33,7 @@ export function loadTraceFile(
   return parseSavedRun(readNdjsonFile(path), path, diagnoser)
 }
 
-const isTraceFile = (path: string): boolean =>
+export const isTraceFile = (path: string): boolean =>
   /\.ndjson(\.gz)?$/.test(path) && pathKind(path) === 'file'
 
 /**

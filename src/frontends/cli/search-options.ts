@@ -4,8 +4,10 @@ import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration } from '../../base/text/duration.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { Micros } from '../../base/time.ts'
-import type { FaultKind } from '../../search/faults/catalogue.ts'
+import { FAULT_KINDS, type FaultKind } from '../../search/faults/catalogue.ts'
 import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
+import { builtinScenarios } from '../files/package.ts'
+import { pathKind } from './path-kind.ts'
 import { MAX_SEEDS, type SeedRange } from './seed-range.ts'
 
 /** See `FaultOptions` for the options that select faults. */
@@ -26,9 +28,23 @@ export interface SearchCommandOptions {
 
 const formatTime = (time: Micros) => formatDuration(time) as Duration
 
-/** @throws {SimError} The codes of `validateFaultOptions`. */
+/** An option with a list of values also takes a file name that follows the list. */
+function rejectFileInList(option: string, kinds: readonly FaultKind[] = []): void {
+  const unknown = kinds.find((kind) => !FAULT_KINDS.includes(kind))
+  if (unknown === undefined) return
+  if (pathKind(unknown) !== 'file' && !builtinScenarios().includes(unknown)) return
+  throwIssue({
+    code: 'CLI_BAD_COMMAND',
+    message: `${option} takes a list, so "${unknown}" was read as a kind of fault.`,
+    hint: `End the list with two dashes: \`-- ${shellQuote(unknown)}\`.`,
+  })
+}
+
+/** @throws {SimError} CLI_BAD_COMMAND, and the codes of `validateFaultOptions`. */
 export function toFaultOptions(options: SearchCommandOptions): FaultOptions {
   const { kind, exclude, maxFaults, after, within, maxDuration, keepQuorum } = options
+  rejectFileInList('--kind', kind)
+  rejectFileInList('--exclude', exclude)
   const faults = {
     ...(kind && { kinds: kind }),
     ...(exclude && { exclude }),

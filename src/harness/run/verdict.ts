@@ -1,6 +1,6 @@
 // The one definition of whether a run passed. The CLI, the searches, the shrinker, the test library
 // and the playground all call `decideVerdict`. Facts fail a run, and suspicions only warn: the
-// rules are those of docs/guide/assertions.md, in the same order.
+// rules are those of docs/reference/verdict.md, in the same order.
 
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import {

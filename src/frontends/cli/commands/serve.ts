@@ -31,6 +31,7 @@ export interface ServeCommandOptions
   readonly json?: boolean
   /** File to which the session is saved as a scenario. */
   readonly record?: string
+  readonly strict?: boolean
   readonly seed?: string
   readonly bug?: readonly string[]
 }
@@ -54,7 +55,12 @@ export async function serveCommand(
   findBugs(bugs)
   const opened = await openServedScenario(file, options, terminal)
   const seed = options.seed ?? opened.seed
-  const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
+  const scenario = {
+    ...opened,
+    seed,
+    bugs: [...new Set([...opened.bugs, ...bugs])],
+    ...(options.strict && { strict: true }),
+  }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
   const interrupted = terminal.interrupted?.()
   const { speed, at, listenHost, advertiseHost, ipPrefix, controlHost } = options
@@ -72,8 +78,9 @@ export async function serveCommand(
     record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
   }
-  // Without `expect`, a session is not a test, and its user may leave the cluster in any state.
-  const cluster = await startServer(scenario, serveOptions, scenario.expect.length > 0, (message) =>
+  // Without `expect` or `strict`, a session is not a test, and its user may leave the cluster in any state.
+  const isTest = scenario.expect.length > 0 || scenario.strict === true
+  const cluster = await startServer(scenario, serveOptions, isTest, (message) =>
     terminal.err(`warning: ${message}\n`),
   )
   tuneV8ForServer()

@@ -20,6 +20,7 @@ import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
 import { IncludedFiles, readDocument } from '../../files/load-scenario.ts'
 import { renderIssue } from '../error-handler.ts'
+import { isTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 export interface ValidateOptions {
@@ -114,20 +115,28 @@ const OTHER_FORMATS: readonly (readonly [name: string, signature: RegExp])[] = [
 const USER_DATA_SIGNATURE =
   /^#!|^\W{0,9}cloud.?config|^(coreos|write[_-]files|ssh[_-]authorized[_-]keys|users|hostname)\s*:/im
 
-/** Returns an error for a file that the linter would mistake for a cloud-config without a header. */
+/** Returns an error for a file that the linter would mistake for a scenario or a cloud-config. */
 function checkFormat(file: string, raw: string): Issue | undefined {
+  if (isTraceFile(file))
+    return describeUnsupported(file, 'a trace', 'To read it, pass it to `walk` or `playground`.')
   if (detectDocumentKind(raw) !== 'user-data') return undefined
   if (looksLikeIgnition(raw) || USER_DATA_SIGNATURE.test(raw)) return undefined
   // The linter has its own messages for empty and compressed user-data.
   if (raw.trim() === '' || raw.startsWith('\x1f\x8b')) return undefined
   const [format = 'another kind of file'] =
     OTHER_FORMATS.find(([, signature]) => signature.test(raw)) ?? []
+  const hint =
+    'To test its etcd flags, put them in a scenario: `cluster: { size: 3, flags: [...] }`.'
+  return describeUnsupported(file, format, hint)
+}
+
+function describeUnsupported(file: string, format: string, hint: string): Issue {
   return {
     severity: 'error',
     code: 'FILE_UNSUPPORTED_FORMAT',
     file,
     message: `This looks like ${format}, but only scenarios and user-data (cloud-config, Butane or Ignition) can be validated.`,
-    hint: 'To test its etcd flags, put them in a scenario: `cluster: { size: 3, flags: [...] }`.',
+    hint,
   }
 }
 
