@@ -47,6 +47,16 @@ test('names --max-time if that ended the search before any fault', async () => {
   expect([code, err]).toEqual([1, expect.stringContaining('Raise --max-time')])
 })
 
+test('--strict fails a run that has a warning', async () => {
+  const yaml =
+    '{ cluster: 1, expect: [{ at: 10s, store: { /typo: null }, on: m1 }], duration: 10s }'
+  const options = ['--scenario', writeTempFile('warns.yaml', yaml), '--max-time', '1ms']
+  const exec = (...args: string[]) => etcdsim('exec', ...options, ...args, ...node(PUT))
+
+  expect((await exec()).err).not.toContain('EXEC_FAILS_WITHOUT_FAULTS')
+  expect((await exec('--strict')).err).toMatch(/\/typo.*EXEC_FAILS_WITHOUT_FAULTS/s)
+})
+
 test("prints a command's output after the hint", async () => {
   const { err } = await etcdsim('exec', ...node("console.log('boom')"))
 

@@ -230,3 +230,13 @@ test('prints the warnings about the scenario as it is written', async () => {
     /warning.*unwritten: .*\/a/i,
   )
 })
+
+test.each([
+  ['--kind', writeTempFile('last.yaml', 'cluster: 3')],
+  ['--exclude', 'new-cluster'],
+])('says that the list of %s has taken the scenario', async (option, file) => {
+  expect(await etcdsim('fuzz', option, 'discovery', file)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('End the list with two dashes'),
+  })
+})

@@ -59,7 +59,7 @@ export async function serveCommand(
     ...opened,
     seed,
     bugs: [...new Set([...opened.bugs, ...bugs])],
-    ...(options.strict && { strict: true }),
+    ...(options.strict && { isStrict: true }),
   }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
   const interrupted = terminal.interrupted?.()
@@ -78,8 +78,8 @@ export async function serveCommand(
     record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
   }
-  // Without `expect` or `strict`, a session is not a test, and its user may leave the cluster in any state.
-  const isTest = scenario.expect.length > 0 || scenario.strict === true
+  // If a session is not a test, its user may leave the cluster in any state.
+  const isTest = scenario.expect.length > 0 || scenario.isStrict === true
   const cluster = await startServer(scenario, serveOptions, isTest, (message) =>
     terminal.err(`warning: ${message}\n`),
   )

@@ -116,7 +116,7 @@ export async function execCommand(
     interruption.abort()
   })
   const { signal } = interruption
-  const base = { ...addClientHosts(opened, CLIENTS), ...(options.strict && { strict: true }) }
+  const base = { ...addClientHosts(opened, CLIENTS), ...(options.strict && { isStrict: true }) }
   const job = new ExecJob(base, command, options, terminal, signal)
   const hasPassed = await (options.replay === undefined ? job.search() : job.replay(options.replay))
   if (signal.aborted) terminal.err('Interrupted.\n')

@@ -143,3 +143,12 @@ test('accepts a scenario in flow style, and rejects a file of no known format', 
   expect(await etcdsim('validate', flow)).toMatchObject({ code: 0 })
   expect([code, out + err]).toEqual([2, expect.stringContaining('FILE_UNSUPPORTED_FORMAT')])
 })
+
+test('says that a trace is a trace', async () => {
+  const trace = await etcdsim('inspect', 'trace', writeTempFile('idle.yaml', IDLE_MACHINE))
+
+  expect(await etcdsim('validate', writeTempFile('idle.ndjson', trace.out))).toMatchObject({
+    code: 2,
+    out: expect.stringContaining('This looks like a trace'),
+  })
+})
