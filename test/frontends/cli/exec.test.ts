@@ -49,12 +49,12 @@ test('names --max-time if that ended the search before any fault', async () => {
 
 test('--strict fails a run that has a warning', async () => {
   const yaml =
-    '{ cluster: 1, expect: [{ at: 10s, store: { /typo: null }, on: m1 }], duration: 10s }'
+    '{ etcd-version: "3.5", cluster: { size: 1, flags: [--proxy-read-timeout=5] }, duration: 10s }'
   const options = ['--scenario', writeTempFile('warns.yaml', yaml), '--max-time', '1ms']
   const exec = (...args: string[]) => etcdsim('exec', ...options, ...args, ...node(PUT))
 
   expect((await exec()).err).not.toContain('EXEC_FAILS_WITHOUT_FAULTS')
-  expect((await exec('--strict')).err).toMatch(/\/typo.*EXEC_FAILS_WITHOUT_FAULTS/s)
+  expect((await exec('--strict')).err).toMatch(/proxy-read-timeout.*EXEC_FAILS_WITHOUT_FAULTS/s)
 })
 
 test("prints a command's output after the hint", async () => {

@@ -12,11 +12,14 @@ import { listDocumentedScenarios } from '../../support/documented-scenarios.ts'
 import { type Document, type Fields, resolveDocument, type Subject, toUs } from './subject.ts'
 
 /** Without narration, which would notice most damage before any rule had to. */
+function parseWithoutNarration(text: string): Document {
+  const { narration: _, ...scenario } = parse(text)
+  return scenario
+}
+
 function readBuiltin(name: string): Subject {
   const text = readFileSync(`scenarios/${name}.yaml`, 'utf8')
-  const { narration: _, ...scenario } = parse(
-    text.replaceAll(' user-data/', ' scenarios/user-data/'),
-  )
+  const scenario = parseWithoutNarration(text.replaceAll(' user-data/', ' scenarios/user-data/'))
   return { origin: 'built-in', name, scenario }
 }
 
@@ -30,7 +33,11 @@ export const BUILT_IN = fc.constantFrom(...builtinScenarios().map(readBuiltin).f
 
 export const DOCUMENTED = fc.constantFrom(
   ...listDocumentedScenarios().map(
-    ({ name, text }): Subject => ({ origin: 'documented', name, scenario: parse(text) }),
+    ({ name, text }): Subject => ({
+      origin: 'documented',
+      name,
+      scenario: parseWithoutNarration(text),
+    }),
   ),
 )
 
