@@ -19,7 +19,7 @@ import {
 import { DAMAGES, FUTILE_FAULTS } from './property/sabotage/damage.ts'
 import { GENERATED } from './property/sabotage/scenarios.ts'
 import type { Route, Subject } from './property/sabotage/subject.ts'
-import { IS_LONG_SUITE, longTest } from './support/long-suite.ts'
+import { IS_LONG_SUITE, longTest, propertyRuns } from './support/long-suite.ts'
 
 /** The number of cases of each damage, 2,000 in all. Applications are few, and slow to run. */
 const PLAN = [
@@ -33,7 +33,9 @@ const PLAN = [
   ['the application cannot connect', APPLICATION_TESTS, 50],
 ] as const
 
-const SAMPLE_DIVISOR = IS_LONG_SUITE ? 1 : 50
+/** The long suite needs 50 cases of a damage to reach every route. */
+const scale = (count: number): number =>
+  IS_LONG_SUITE ? Math.max(50, propertyRuns(count)) : count / 50
 /** A damage is starved, and its property fails, if it discards more tests than this for each case. */
 const MAX_SKIPS_PER_RUN = IS_LONG_SUITE ? 4 : 20
 const MAX_ASSERTED_SHARE = 0.1
@@ -65,7 +67,7 @@ test.each(PLAN)('no test passes silently if %s', (damage, tests, count) =>
     {
       // With one seed for all damages, they would all get the same tests.
       seed: Number(process.env.ETCDSIM_PROPERTY_SEED) + hashText(damage),
-      numRuns: count / SAMPLE_DIVISOR,
+      numRuns: scale(count),
       maxSkipsPerRun: MAX_SKIPS_PER_RUN,
       unbiased: true,
     },
@@ -95,7 +97,7 @@ longTest('each damage reached every route, and few tests assert its outcome', ()
     expect(Object.keys(counts), damage).toEqual(
       expect.arrayContaining(['simulate', 'check', ...labels]),
     )
-    expect(counts.asserted, damage).toBeLessThan(count * MAX_ASSERTED_SHARE)
+    expect(counts.asserted, damage).toBeLessThan(scale(count) * MAX_ASSERTED_SHARE)
   }
 })
 
