@@ -61,7 +61,7 @@ export const KNOWN_BUGS = {
   'snapshot-from-deposed-leader':
     'an etcd 0.4 member installs the snapshot and the term of a deposed leader, so that members panic, lose data or commit different entries',
   'snapshot-installed-again':
-    'an etcd 0.4 member that rejoins after its removal installs the same snapshot again, and loses the later writes',
+    'an etcd 0.4 member that rejoins after its removal installs a snapshot that it already has, and loses the later writes or panics',
 } as const
 
 export type KnownBugName = keyof typeof KNOWN_BUGS

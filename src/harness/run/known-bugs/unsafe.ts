@@ -183,28 +183,32 @@ function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
 }
 
 /**
- * A leader offers its snapshot to a member that it has added again. If the member's log begins with
- * that very snapshot, the member accepts it: its store goes back, but its commit index does not.
+ * A leader offers its snapshot to a member that it has added again, and the member accepts it unless
+ * its log has that entry. If the log begins with that very snapshot, the store goes back but the
+ * commit index does not. If it begins later, the member panics.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
  */
 function isRollbackAfterRejoin(run: Simulation, failure: FailureFacts): boolean {
   const { name, data, at, expectation } = failure
+  const snapshots = recordsOf(run, 'raft.snapshot-sent')
   const readsStore =
     expectation?.assertions.every(({ kind }) =>
       ['store', 'members', 'linearizable'].includes(kind),
     ) ?? [...ROLLBACK_INVARIANTS, 'state-machine-safety'].includes(name)
-  if (!readsStore) return false
-  const snapshots = recordsOf(run, 'raft.snapshot-sent')
   return snapshots.some(({ t, seq, event: { peerMachine, index } }) => {
-    const first = snapshots.find(
-      ({ event }) => event.peerMachine === peerMachine && event.index === index,
-    )
-    const removals = recordsOf(run, 'member.removed').filter(between(first?.seq ?? seq, seq))
-    return (
-      t <= at &&
-      (data?.machines?.includes(peerMachine) ?? true) &&
-      removals.some(({ event }) => event.peerMachine === peerMachine)
+    const isReceiver = ({ event }: RecordOf<'raft.snapshot-sent' | 'member.removed'>) =>
+      event.peerMachine === peerMachine
+    const held = [
+      ...snapshots.filter(isReceiver),
+      ...recordsOf(run, 'raft.snapshot-taken', peerMachine),
+    ].find((earlier) => earlier.seq < seq && earlier.event.index >= index)
+    const hasRejoined =
+      held && recordsOf(run, 'member.removed').filter(isReceiver).some(between(held.seq, seq))
+    if (!hasRejoined || t > at) return false
+    if (readsStore) return data?.machines?.includes(peerMachine) ?? true
+    return recordsOf(run, 'etcd.failed', peerMachine).some(
+      (panic) => panic.t === at && panic.event.error.includes('slice bounds'),
     )
   })
 }
