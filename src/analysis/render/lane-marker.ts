@@ -20,7 +20,7 @@ export interface LaneMarker {
   readonly isKilled?: boolean
   /** The machine's role from this row on. */
   readonly role?: 'leader' | 'follower' | 'standby' | 'proxy'
-  /** Consecutive markers with the same value are shown once. */
+  /** Consecutive markers with the same value are shown once, except by `walk --all`. */
   readonly repeats?: string
 }
 

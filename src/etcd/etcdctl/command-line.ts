@@ -51,16 +51,42 @@ export type CommandLineError =
   /** `watch KEY -- PROGRAM`, which runs a program for each event, is not simulated. */
   | { readonly kind: 'watch-program'; readonly name: '--' }
 
-/** Moves the global flags that precede the command name to just after it. */
-export function withCommandFirst(args: readonly string[]): readonly string[] {
+/** The commands that are not simulated, but make a prefix of a simulated one ambiguous. */
+const COMPETING_COMMANDS = ['check', 'completion', 'make-mirror']
+
+/** Returns the only word that starts with `prefix`, or else `prefix` itself. */
+function expandPrefix(prefix: string, words: readonly string[]): string {
+  const [match = prefix, ...others] = new Set(words.filter((word) => word.startsWith(prefix)))
+  return prefix !== '' && others.length === 0 ? match : prefix
+}
+
+/**
+ * Returns the arguments with the full name of the command first, ahead of any global flags. Each
+ * word of the name may be given as a prefix that is unambiguous in this version, as in `mem l`.
+ *
+ * Source: `EnablePrefixMatching` in etcdctl/ctlv3/ctl.go and etcdutl/ctl.go.
+ */
+export function withCommandFirst(
+  args: readonly string[],
+  version: EtcdVersion,
+  tool: keyof typeof TOOLS = 'etcdctl',
+): readonly string[] {
   let at = 0
   while (args[at]?.startsWith('-') === true) {
     const flag = args[at] ?? ''
     at += flag === '-w' || GLOBAL_FLAGS[flag.slice(2)] === 'text' ? 2 : 1
   }
-  if (at === 0 || at >= args.length) return args
-  const end = at + (ETCDCTL_COMMANDS.has(args[at] ?? '') ? 1 : 2)
-  return [...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)]
+  const [first, second] = args.slice(at)
+  if (first === undefined) return args
+  const names = [...TOOLS[tool].keys(), ...COMPETING_COMMANDS]
+    .filter((name) => tool === 'etcdutl' || isAvailable(name, version))
+    .map((name) => name.split(' '))
+  const parents = names.map(([word = '']) => word)
+  const parent = expandPrefix(first, parents)
+  const children = names.flatMap(([word, ...rest]) => (word === parent ? rest : []))
+  const isOneWord = TOOLS[tool].has(parent) || second === undefined
+  const words = isOneWord ? [parent] : [parent, expandPrefix(second, children)]
+  return [...words, ...args.slice(0, at), ...args.slice(at + words.length)]
 }
 
 /** Parses the arguments of `etcdctl` or `etcdutl`, which must start with the command name. */

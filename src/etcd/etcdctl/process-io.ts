@@ -9,7 +9,7 @@ import type { Endpoint } from '../../sim/network/http.ts'
 import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
 import type { KeyRequest } from '../client/key-request.ts'
 import type { Invocation } from './args.ts'
-import { parseEtcdctlArgs, rejectUnavailable } from './command-line.ts'
+import { parseEtcdctlArgs, rejectUnavailable, withCommandFirst } from './command-line.ts'
 import {
   chainTask,
   exitOk,
@@ -251,7 +251,7 @@ function runSubprocess([program = '', ...args]: readonly string[], invocation: I
   if (program !== 'etcdctl') {
     return exitWithError(`exec: ${goQuote(program)}: executable file not found in $PATH`)
   }
-  const line = parseEtcdctlArgs(args)
+  const line = parseEtcdctlArgs(withCommandFirst(args, invocation.etcdVersion))
   const task =
     'kind' in line
       ? exitWithError(

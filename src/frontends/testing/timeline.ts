@@ -6,7 +6,9 @@ import { SlowCalls } from './slow-calls.ts'
 import type { TimelineRow } from './timeline-row.ts'
 import { UnansweredWrites } from './unanswered-writes.ts'
 
-/** The number of most recent rows of each kind that a failure report shows. */
+/** A failure report omits no row from a timeline of up to this many. */
+const SHORT_TIMELINE_ROWS = 20
+/** The number of most recent rows of each kind that a report shows of a longer timeline. */
 const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
   cluster: 3,
@@ -28,6 +30,8 @@ const MAX_TEXT_LENGTH = 160
 /** Records what the applications of one world saw and did, for failure reports. */
 export class Timeline {
   readonly rows: TimelineRow[] = []
+  /** The rows that explain nothing, and appear only in the complete timeline. */
+  readonly irrelevant = new Set<TimelineRow>()
   readonly writes = new UnansweredWrites()
   readonly calls: SlowCalls
   /** The time from which the times of rows and faults are measured. */
@@ -87,7 +91,8 @@ export class Timeline {
   /** Formats the rows that best explain a failure or, with `isComplete`, all of them unabridged. */
   format(isComplete: boolean, trace: Iterable<TraceRecord>): readonly string[] {
     const all = this.list(trace)
-    const rows = isComplete ? all : collapseRepeatedCalls(all.filter((row) => !isStackFrame(row)))
+    const relevant = all.filter((row) => !isStackFrame(row) && !this.irrelevant.has(row))
+    const rows = isComplete ? all : collapseRepeatedCalls(relevant)
     // The test's own clients run on `operator`, and must not displace the calls of applications.
     const left = { operator: { ...MAX_SHOWN_ROWS }, others: { ...MAX_SHOWN_ROWS } }
     const shown = rows
@@ -95,7 +100,7 @@ export class Timeline {
       .filter(({ kind, host }) => {
         const budget = host === 'operator' ? left.operator : left.others
         budget[kind] -= 1
-        return isComplete || budget[kind] >= 0
+        return isComplete || rows.length <= SHORT_TIMELINE_ROWS || budget[kind] >= 0
       })
       .reverse()
     const width = shown.reduce((widest, { host }) => Math.max(widest, host.length), 0)

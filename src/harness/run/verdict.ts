@@ -224,10 +224,16 @@ function findMismatch(
     : `The scenario is meant to fail in ${names}, but failed in another way. If that is intended, write \`expected-failure: [${checks.join(', ')}]\`.`
 }
 
+const STRICT_HINT = 'This is a warning, which `strict` makes a failure.'
+
 const describeWarning = ({ kind, message, location }: RunWarning, at: number): FailureFacts => ({
   kind: 'warning',
   name: kind,
   message,
+  hint:
+    kind === 'unhealthy'
+      ? `${STRICT_HINT} If the outage is intended, assert \`healthy: false\` at the end.`
+      : STRICT_HINT,
   at,
   location,
 })

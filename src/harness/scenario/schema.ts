@@ -431,7 +431,10 @@ const clause = z.strictObject({
 })
 
 const narrationStep = z.strictObject({
-  step: z.int().min(1).describe('The step number in the source document.'),
+  step: z
+    .int()
+    .min(1)
+    .describe('The number shown beside the text, from 1. Several entries may share a number.'),
   text: stringSchema.describe('What the reader is told.'),
   when: pattern.describe('The event that starts this step. The text is shown before it.'),
   clauses: z

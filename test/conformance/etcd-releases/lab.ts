@@ -43,6 +43,7 @@ export interface RecordedDns {
 
 /** Bare machines that are driven one step at a time. The clock advances only while the test waits. */
 export class Lab {
+  private readonly etcdVersion: EtcdVersion
   private readonly run: Simulation
   private readonly processes = new Map<string, LabProcess>()
   private readonly answers = new Map<string, Answer>()
@@ -56,6 +57,7 @@ export class Lab {
     files: ReadonlyMap<string, string> = new Map(),
     dns: RecordedDns = { names: {}, srv: [] },
   ) {
+    this.etcdVersion = etcdVersion
     const real = createEtcdServer(CORRECT_HOOKS)
     const etcd: typeof real = {
       ...real,
@@ -179,7 +181,7 @@ export class Lab {
       ...tool,
       id,
       from,
-      args: withCommandFirst(args),
+      args: withCommandFirst(args, this.etcdVersion, tool.tool),
       input: '',
       endpoints,
       limitUs: null,

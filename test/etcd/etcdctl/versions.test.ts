@@ -47,6 +47,8 @@ const USAGE = /^0 USAGE/
 
 /** The commands, and the result from each version on at which it changes. */
 const CASES: readonly [readonly string[], Partial<Record<EtcdVersion, RegExp>>][] = [
+  [['put a 1', '--command-timeout 3s compact 2'], { '3.4': /^0 compacted revision 2/ }],
+  [['lock a etcdctl mem l'], { '3.4': /^0 .*started/ }],
   [['auth status'], { '3.4': USAGE, '3.5': /^0 Authentication Status/ }],
   [['member list --consistency=s'], { '3.4': UNKNOWN_FLAG, '3.6': /^0 .*started/ }],
   [
@@ -163,5 +165,18 @@ describe.each(V3_VERSIONS)('etcdctl %s', (version) => {
         '3.5': /^0 Snapshot saved/,
       }),
     )
+  })
+})
+
+describe('a prefix of a command', () => {
+  test.each(['comp 1', 'm list', 'de a', 'user g u', 'snapshot s a'])(
+    'is rejected if it is ambiguous: %s',
+    (line) => {
+      expect(() => lastResult('3.4', [line])).toThrow('Unknown or unsupported etcdctl command')
+    },
+  )
+
+  test('competes only with the commands of its version', () => {
+    expect(lastResult('3.6', ['snapshot s a'])).toMatch(/^0 .*Snapshot saved at a/s)
   })
 })

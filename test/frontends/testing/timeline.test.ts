@@ -76,10 +76,26 @@ describe.each(['gRPC', 'HTTP'] as const)('a call over %s during a partition', (p
   })
 })
 
-test('counts one omitted row in the singular', () => {
+test('omits rows only from a timeline of more than 20', () => {
   const timeline = new Timeline({ now: 0 })
   timeline.start()
   for (const host of ['m1', 'm2', 'm3', 'm1']) timeline.add('cluster', host, 'becomes leader')
+  for (let count = 0; count < 16; count++) timeline.add('fault', '', 'power loss')
+  expect(timeline.format(false, [])[0]).toBe('Timeline:')
 
+  timeline.add('fault', '', 'power loss')
   expect(timeline.format(false, [])[0]).toBe('Timeline (1 earlier row omitted):')
+})
+
+test.each([false, true])('shows `heal` only after a fault (fault: %s)', async (hasFault) => {
+  const run = simulate(1, { seed: 1, name: 'slow', hosts: ['app'] }, async (world) => {
+    await world.runApp(() => world.v3('m1').put('k', 'v'), { on: ['app'] })
+    if (hasFault) await world.apply({ isolate: 'app' })
+    await world.apply({ heal: true })
+    throw new Error('Wrong value.')
+  })
+  const message = await run.then(String, (error: Error) => error.message)
+
+  expect(message).toContain('Timeline:')
+  expect(message.includes('all faults are healed')).toBe(hasFault)
 })

@@ -68,7 +68,7 @@ describe('never and always expectations', () => {
       }),
     ).toMatchInlineSnapshot(`
       [
-        "The assertion { never: { source: etdc, journal: { contains: became leader } } } had nothing to look at: no journal line has the source "etdc"; the sources are etcd.",
+        "The assertion { never: { source: etdc, journal: { contains: became leader } } } had nothing to look at: no journal line has the source "etdc"; the sources are etcd. This is a warning, which \`strict\` makes a failure.",
       ]
     `)
   })

@@ -65,6 +65,8 @@ interface RowState {
    * no row.
    */
   readonly hasNarration: boolean
+  /** True if a marker gets a row even if it repeats the previous one, as a further campaign does. */
+  readonly showsRepeats: boolean
   readonly learners: Learners
   readonly v3Discovery: V3DiscoveryMessages
   /** The last marker on each lane, used to suppress repeats. */
@@ -98,6 +100,7 @@ export function buildWalkRows(
   violations: readonly Violation[],
   raftMessages: readonly ObservedMessage[] = [],
   applicationLog: readonly ApplicationLogRow[] = [],
+  { showsRepeats = false } = {},
 ): readonly WalkRow[] {
   const rows: WalkRow[] = []
   const state: RowState = {
@@ -112,6 +115,7 @@ export function buildWalkRows(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
     hasNarration: steps.length > 0,
+    showsRepeats,
     learners: new Learners(),
     v3Discovery: new V3DiscoveryMessages(),
     lastMarkers: new Map(),
@@ -472,7 +476,8 @@ function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefi
   if (isHidden && event.kind !== 'store.expired') return undefined
   if (event.kind === 'cluster.bootstrapped') state.owners.set(event.memberId, machine)
   const key = marker.repeats ?? `${marker.sign} ${marker.label[0]}`
-  if (marker.repeats !== undefined && state.lastMarkers.get(machine) === key) return undefined
+  const isRepeat = marker.repeats !== undefined && state.lastMarkers.get(machine) === key
+  if (isRepeat && !state.showsRepeats) return undefined
   state.lastMarkers.set(machine, key)
   const label = event.kind === 'store.expired' ? expiryLabel(state, event.key) : marker.label
   return { kind: 'marker', t, actor: machine, ...marker, label }

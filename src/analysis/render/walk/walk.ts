@@ -86,7 +86,9 @@ export function renderWalkSections(
   const { bound, unbound } = bindNarration(narration, all)
   const maxTime = Math.max(summary.endedAt, all.at(-1)?.t ?? 0)
   const { machines, discovery, raftMessages, applicationLog } = options
-  const rows = buildWalkRows(all, bound, summary.violations, raftMessages, applicationLog)
+  const rows = buildWalkRows(all, bound, summary.violations, raftMessages, applicationLog, {
+    showsRepeats: options.expandHint === null,
+  })
   const hasClient = rows.some((row) => 'actor' in row && row.actor === OPERATOR)
   const plan = { machines, discovery, maxTime }
   const lanes =

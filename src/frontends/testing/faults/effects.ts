@@ -28,9 +28,14 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
       if (!active.has(number)) active.set(number, startFault(runtime, apps, action))
     }
   }
+  let hasHadFault = false
   // An action is recorded before it takes effect, so its consequences are read in a later task.
   scheduler.on('action.applied', ({ event: { action } }) => {
-    if (isShownInTimeline(action)) timeline.add('fault', '', formatAction(action))
+    if (isShownInTimeline(action)) {
+      const row = timeline.add('fault', '', formatAction(action))
+      hasHadFault ||= action.kind !== 'heal'
+      if (!hasHadFault) timeline.irrelevant.add(row)
+    }
     if (hasProperty(action, 'traffic')) return
     scheduler.lagging.effects.countFor(action, countTargets(runtime, apps, action))
     scheduler.after(0, () => {

@@ -99,7 +99,7 @@ function resolveEtcdctl(
     context.errors.push(createIssue('SCENARIO_SHELL_OPERATOR', at, { operator }))
     return []
   }
-  const args = withCommandFirst(words)
+  const args = withCommandFirst(words, context.etcdVersion, tool)
   const line = parseEtcdctlArgs(args, tool)
   if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
   // `isRoleOrAlias` is called for its side effect: it records each use of `$leader` or `$follower`,

@@ -163,3 +163,18 @@ test('shows the first failure of each request and one row for the retries, unles
   ])
   expect([count(/✗─.*timeout/, null), count(/more times/, null)]).toEqual([18, 0])
 })
+
+test("shows only the first of a member's consecutive campaigns, unless expanded", () => {
+  const finished = run({
+    cluster: { size: 3, flags: ['--pre-vote=false'] },
+    steps: [{ at: '10s', isolate: 'follower' }],
+    duration: '16s',
+  })
+  const termsOf = (expandHint: string | null) =>
+    renderWalkthrough(finished, { expandHint }).flatMap(
+      (line) => /^ +1\d\.\d+s.*CANDIDATE term (\d+)/.exec(line)?.[1] ?? [],
+    )
+
+  expect(termsOf('--all')).toEqual(['3'])
+  expect(termsOf(null)).toEqual(['3', '4', '5'])
+})

@@ -110,7 +110,12 @@ test.each([
     failures: [],
     warnings: [{ kind: 'unhealthy', subject: 'ends unhealthy' }],
   })
-  expect(signaturesOf(`${keys}, strict: true`)).toEqual(['warning unhealthy'])
+  expect(runScenario(parse(`${keys}, strict: true`)).failures).toMatchObject([
+    {
+      signature: 'warning unhealthy',
+      hint: expect.stringMatching(/warning.*strict.*healthy: false/),
+    },
+  ])
 })
 
 test.each(FAILING)('a run fails if %s', (_, keys, signature) => {
