@@ -12,7 +12,7 @@ import type { TraceEvent } from '../trace-record.ts'
 /**
  * The type of an event field in a trace file. A trailing `?` also allows null. `record` has
  * arbitrary keys and `object` is a nested value with a `kind`; the contents of these two are not
- * validated. An `optional object` may be absent.
+ * validated. An `optional object` may be absent, and needs no `kind`.
  */
 export type FieldType =
   | 'text'

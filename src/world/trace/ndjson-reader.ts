@@ -219,7 +219,7 @@ function hasType(type: FieldType, field: string, value: unknown): boolean {
     case 'record':
       return isRecord(value)
     case 'optional object':
-      return value === undefined || hasType('object', field, value)
+      return value === undefined || isRecord(value)
     case 'object':
       return typeof value === 'object' && value !== null && 'kind' in value
   }
