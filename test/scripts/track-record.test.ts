@@ -28,18 +28,18 @@ test('names only scenarios and invariants that exist', () => {
  * generator, the test searches on from there. `npm run bench` measures the search on other seeds.
  */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {
-  'applied-index-ahead': 7000002,
-  'single-node-early-ack': 7002057,
-  'stale-permission-cache': 7004006,
-  'entry-applied-twice': 7006001,
-  'progress-overtakes-events': 7008008,
-  'watch-restarts-after-snapshot': 7010007,
-  'restore-lowers-revision': 7012005,
-  'watch-misses-compacted-deletion': 7014013,
-  'restore-drops-tombstone': 7016002,
-  'progress-before-start-revision': 7018039,
-  'watch-forgets-start-revision': 7020025,
-  'read-index-retry': 7022034,
+  'applied-index-ahead': 8100008,
+  'single-node-early-ack': 8102002,
+  'stale-permission-cache': 8104021,
+  'entry-applied-twice': 8106008,
+  'progress-overtakes-events': 8108017,
+  'watch-restarts-after-snapshot': 8110034,
+  'restore-lowers-revision': 8112004,
+  'watch-misses-compacted-deletion': 8114008,
+  'restore-drops-tombstone': 8116002,
+  'progress-before-start-revision': 8118009,
+  'watch-forgets-start-revision': 8120016,
+  'read-index-retry': 8122038,
 }
 
 const MAX_RUNS = 1000

@@ -85,3 +85,20 @@ duration: 45s`)
 
   expect([violations, verdict.kind]).toEqual([[], 'passed'])
 })
+
+test('a machine that registers again with the service of 2019 keeps its position', () => {
+  const { verdict } = runText(`
+etcd-version: "3.5"
+cluster: { size: 2, bootstrap: discovery, boot-at: [5s, 10s] }
+discovery: { service: public-2019 }
+steps:
+  - { at: 9s, crash: m1, duration: 6s }
+  - at: 14s
+    curl:
+      url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119/ffffffffffffffff?value=late=http://10.0.0.9:2380
+      method: PUT
+expect: [{ at: 30s, healthy: true }]
+duration: 30s`)
+
+  expect(verdict.kind).toBe('passed')
+})

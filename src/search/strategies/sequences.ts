@@ -132,15 +132,11 @@ const leaveFollowerBehind: Sequence = ({ random, alias, fault, after, on }) => {
   )
   const when = random.pick([SNAPSHOT_SENT, { kind: 'raft.snapshot-restored' }])
   return [
-    ...after(0, [
-      select('follower', lagging),
-      ...fault(random.pick(['isolate', 'isolate', 'crash']), lagging, length),
-      ...watch(0),
-      ...watch(random.scaled(10, 160)),
-      ...watch(DISTANT_REVISION),
-    ]),
+    ...after(0, [select('follower', lagging), ...watch(0), ...watch(DISTANT_REVISION)]),
+    // The watches of etcdctl end when their member loses its leader, so only a pause preserves them.
+    ...after(0.5, fault(random.pick(['isolate', 'pause', 'pause', 'crash']), lagging, length)),
     ...after(2, sendPuts('leader', 6)),
-    ...on(SNAPSHOT_SENT, length + 5, watch(random.scaled(1, 64))),
+    ...on(SNAPSHOT_SENT, length + 5, [...watch(random.scaled(1, 64)), ...watch(DISTANT_REVISION)]),
     ...(random.chance(50) ? on(when, length + 5, disturbance) : []),
   ]
 }

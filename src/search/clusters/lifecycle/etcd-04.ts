@@ -58,11 +58,10 @@ const callAdmin = (life: Life, method: 'PUT' | 'DELETE', path: string, body = ''
   life.request(
     {
       curl: {
-        from: life.random.pick(['leader', 'follower']),
+        from: 'leader',
         url: `http://127.0.0.1:7001/v2/admin/${path}`,
         method,
         body,
-        redirects: 1,
       },
     },
     { status: 200 },

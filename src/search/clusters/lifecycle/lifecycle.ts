@@ -214,7 +214,8 @@ const requestToken: Episode = {
     }
     if (life.setup.discovery.members === 3) return
     life.do({ discovery: 'storage-down', duration: '3s' }, 1)
-    for (const path of ['health', 'new']) life.request(get(path), { status: 400 })
+    life.request(get('health'), { status: 400, body: { contains: 'health failed' } })
+    life.request(get('new'), { status: 400, body: { contains: 'generate token' } })
     life.wait(ELECTION)
   },
 }

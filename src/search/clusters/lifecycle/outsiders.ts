@@ -112,6 +112,9 @@ const misconfigure: Episode = {
       ],
       ['error parsing CompactionRetention', list(self), '--auto-compaction-retention=soon'],
       ['invalid auth options', list(self), '--auth-token=unknown'],
+      ...(life.setup.hasProxy
+        ? [['error setting up initial cluster', list('other=no-url'), '--proxy=on']]
+        : []),
       ...(life.setup.method === 'dns'
         ? [['cannot find local etcd member', '--discovery-srv=example.com']]
         : []),

@@ -308,7 +308,11 @@ const recoverFromDisaster: Episode = {
     life.do({ crash: { machine: [...lost], disk: 'wiped' } }, 3)
     life.expect({ leader: 'none' })
     // A snapshot file has no v2 keys.
-    if (life.random.chance(50) || life.steps.some(({ put }) => put?.api === 'v2')) {
+    const usesV2 = life.steps.some(({ put }) => put?.api === 'v2')
+    const way = usesV2
+      ? 'force'
+      : life.random.pick(['force', 'restore', 'restore and compact'] as const)
+    if (way === 'force') {
       reboot('--force-new-cluster')
       runEtcdctl(life, `member update $${machine} --peer-urls=${url}`, machine)
     } else {
@@ -316,17 +320,15 @@ const recoverFromDisaster: Episode = {
       // With this flag, the machine is on but creates no data directory.
       life.do({ boot: { machine, etcd: { flags: ['--version'] } } }, BOOT)
       const identity = `--name=${machine} --data-dir=${machine}.etcd --initial-cluster=${machine}=${url} --initial-advertise-peer-urls=${url}`
-      life.do(
-        {
-          etcdutl: {
-            from: machine,
-            run: `snapshot restore backup.db ${identity}${life.random.pick(['', ' --bump-revision=1000 --mark-compacted'])}`,
-          },
-        },
-        1,
-      )
+      const restore = (flags: string) => ({
+        etcdutl: { from: machine, run: `snapshot restore backup.db ${identity}${flags}` },
+      })
+      life.request(restore(' --name=other'), { output: { contains: "couldn't find local name" } })
+      life.do(restore(way === 'restore' ? '' : ' --bump-revision=1000 --mark-compacted'), 1)
     }
     reboot()
+    if (way === 'restore and compact') life.refuse('get /k1 --rev=1', 'has been compacted', machine)
+    else runEtcdctl(life, 'get /k1 --rev=1', machine)
     life.members = [machine]
     life.founders = []
     life.retired = [...life.retired, ...lost]

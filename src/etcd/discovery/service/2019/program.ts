@@ -57,8 +57,8 @@ interface PendingRequest {
 
 /** The action to take when the backing etcd responds. */
 type Continuation =
-  /** Relay the response to the client. */
-  | { readonly kind: 'forward'; readonly method: Method }
+  /** Relay the response to the client, or send `ifExists` if the key to create already exists. */
+  | { readonly kind: 'forward'; readonly method: Method; readonly ifExists?: HttpRequest }
   /** Relay a watch event to the client. */
   | { readonly kind: 'wait' }
   /** Send the `rest` of the requests one by one, then respond. Stops at the first failure. */
@@ -173,9 +173,22 @@ function handleRequest(
       requestStorage(state, { client, continuation: { kind: 'wait' } }, storageRequest, system)
       break
     }
-    case 'set':
-      forward(storageSetRequest(REGISTRY_PREFIX + route.key, findValueParam(request)))
+    case 'set': {
+      // In the real service's v3 store, a key that is written again keeps its created index, and so
+      // a registration keeps its position. In a v2 store, only an update does that.
+      const write = (exists: boolean) =>
+        storageSetRequest(
+          `${REGISTRY_PREFIX}${route.key}?prevExist=${exists}`,
+          findValueParam(request),
+        )
+      const continuation = {
+        kind: 'forward',
+        method: request.method,
+        ifExists: write(true),
+      } as const
+      requestStorage(state, { client, continuation }, write(false), system)
       break
+    }
     case 'delete':
       forward(storageDeleteRequest(REGISTRY_PREFIX + route.key))
       break
@@ -278,9 +291,13 @@ function handleEnd(state: DiscoveryService2019, exchange: ExchangeId, system: Sy
   const { client, continuation, body } = waiting
   const head = waiting.head ?? { status: 0, headers: [] }
   switch (continuation.kind) {
-    case 'forward':
-      respond(client, toClientResponse(continuation.method, head, body), system)
+    case 'forward': {
+      const { ifExists, ...last } = continuation
+      if (ifExists && head.status === 412)
+        requestStorage(state, { client, continuation: last }, ifExists, system)
+      else respond(client, toClientResponse(continuation.method, head, body), system)
       break
+    }
     case 'wait': {
       // A watch that fails to start gets the same response as one that times out.
       const event = toClientResponse('GET', head, body)

@@ -20,13 +20,14 @@ export function toClientResponse(
   const event = parseJsonObject(body)
   const isEvent = (head.status === 200 || head.status === 201) && event !== undefined
   if (!isEvent) return badRequestResponse(`unable to ${method} token`)
+  const isWrite = event.action === 'create' || event.action === 'update'
   return {
     status: 200,
     headers: [
       ['Content-Type', 'application/json'],
       ['X-Etcd-Index', getHeader(head.headers, 'X-Etcd-Index') ?? '0'],
     ],
-    body: JSON.stringify(stripKeyPrefixes(event)),
+    body: JSON.stringify(stripKeyPrefixes(isWrite ? { ...event, action: 'set' } : event)),
   }
 }
 
