@@ -3,6 +3,7 @@
 
 import type { SimTime } from '../base/time.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
+import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
 import type { Action } from '../world/actions/action.ts'
 import { hasProperty, isDisruptive } from '../world/actions/action-properties.ts'
@@ -43,7 +44,9 @@ export function findUnexplainedExit(simulation: Simulation, intended: readonly s
     ALLOWED_EXITS.some(
       ({ reason, after }) =>
         reason.test(error) &&
-        simulation.effects.all.some((one) => one.at <= at && after(one.action)),
+        recordsOf(simulation, 'action.applied').some(
+          ({ t, event }) => t <= at && after(event.action),
+        ),
     )
   return listErrorExits(simulation).find(
     ({ reason, at }) => !intended.includes(toExitKey(reason)) && !isAllowed(reason, at),

@@ -7,6 +7,7 @@
 // one simulated Node process, apps.ts starts and restarts processes, and test-process.ts runs the
 // test's own code.
 
+import type { ClusterView } from '../../../analysis/invariants/property.ts'
 import { partitionPoint } from '../../../base/sorted.ts'
 import { minutes, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
@@ -108,7 +109,7 @@ export class Scheduler {
   }
 
   /** Calls `observe` whenever properties are evaluated, except while the simulation is catching up. */
-  observeState(observe: Simulation['stateObservers'][number]): void {
+  observeState(observe: (cluster: ClusterView) => void): void {
     this.lagging.stateObservers.push((cluster) => {
       if (!this.isStopped && this.lagging.now >= this.time) observe(cluster)
     })

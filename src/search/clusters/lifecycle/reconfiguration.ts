@@ -279,6 +279,7 @@ const stopLeader: Episode = {
   applies: ({ members }) => members.length > 2,
   allowsFaults: true,
   write(life) {
+    reconnect(life)
     // Its successor must be a running member.
     if (life.members.length > 3) life.do({ stop: 'follower', duration: '13s' }, ELECTION)
     const start = life.now
