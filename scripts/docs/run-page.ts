@@ -13,6 +13,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
+/** A reader works locally, where `--update` is allowed. */
+const OUTSIDE_CI = { CI: undefined, GITHUB_ACTIONS: undefined }
+
 const CODE_BLOCK = /^```(\w*)\n([\s\S]*?)^```$/gm
 const FENCE = /^[ >]*(?:```|~~~)/m
 const PROMPT = /^(?:\$ |(?=\^C))/m
@@ -139,7 +142,7 @@ class Command {
     this.text = text
     this.child = spawn('sh', ['-c', `exec 2>&1; ${text}`], {
       cwd,
-      env: { ...process.env, NO_COLOR: '1' },
+      env: { ...process.env, ...OUTSIDE_CI, NO_COLOR: '1' },
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     this.child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {
