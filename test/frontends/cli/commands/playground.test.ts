@@ -33,7 +33,7 @@ test('serves the built page at a URL that selects the scenario', async () => {
   expect(code).toBe(0)
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#p=1&s=split-brain&seed=7$/)
   expect(html).toBe(readFileSync(PLAYGROUND_PAGE).toString('utf8'))
-  expect(guide).toMatch(/^# The playground/)
+  expect(guide).toMatch(/^# Explore a run in the playground/)
 })
 
 test('accepts a playground link and keeps its fragment', async () => {
