@@ -243,7 +243,7 @@ test('names the machine beside a member ID, and has a legend and a link to its g
   expect(await page.locator('.lane-legend text').allTextContents()).toContain('(pre-)candidate')
   expect(await page.locator('.header').textContent()).toMatch(/^etcdsim/)
   const guide = await page.getByRole('link', { name: 'Docs' }).getAttribute('href')
-  expect(readFileSync(new URL(guide ?? ''), 'utf8')).toMatch(/^# The playground/)
+  expect(readFileSync(new URL(guide ?? ''), 'utf8')).toMatch(/^# Explore a run in the playground/)
 })
 
 interface Entry {
