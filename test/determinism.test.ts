@@ -24,6 +24,8 @@ const NONDETERMINISTIC_API =
 const ASYNCHRONY = /\b(async|await) /
 /** The step runner awaits a front end, which advances the time. It is not part of simulated state. */
 const MAY_AWAIT = 'step-runner.ts'
+/** The default `clone` of a user's invariant copies only that invariant's state, which no program reads. */
+const DEFAULT_CLONE = 'invariant.clone(inner) : structuredClone(inner)'
 const COMMENT = /^\s*(\*|\/\/|\/\*)/
 
 test.each(DETERMINISTIC_FOLDERS)('%s uses no real clock, randomness or environment', (folder) => {
@@ -32,6 +34,7 @@ test.each(DETERMINISTIC_FOLDERS)('%s uses no real clock, randomness or environme
   )
   const offending = files.flatMap((file) =>
     readFileSync(join(SRC, folder, file), 'utf8')
+      .replace(DEFAULT_CLONE, '')
       .split('\n')
       .flatMap((line, index) =>
         !COMMENT.test(line) &&

@@ -7,14 +7,14 @@ import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../src/search/clusters/names.ts'
 import { formatDocument } from '../../src/search/document.ts'
 import { createGeneratedSubject } from '../../src/search/generated.ts'
-import { longTest, sampleCases } from '../support/long-suite.ts'
+import { longTest, propertyRuns, sampleCases } from '../support/long-suite.ts'
 import { listSeeds, parseText } from './subjects.ts'
 
 const generate = (seed: string, etcdVersion: EtcdVersion, ...kinds: FuzzKind[]) =>
   generateScenario({ etcdVersion, kinds }, seed).input
 
 const RUNS = ETCD_VERSIONS.flatMap((version, index) =>
-  listSeeds(8).map((seed) => [version, `${index + 1}${seed}`] as const),
+  listSeeds(propertyRuns(8)).map((seed) => [version, `${index + 1}${seed}`] as const),
 )
 
 test.each(sampleCases(RUNS))(

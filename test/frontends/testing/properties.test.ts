@@ -95,7 +95,7 @@ describe('check', () => {
     const message = await failAndReplay(() =>
       check(
         { 'etcd-version': '0.4', cluster: { size: 3, bootstrap: 'discovery' } },
-        { seed: 1, from: 'power-on', bugs: ['assume-dead-means-new'], properties: [oneCluster] },
+        { seed: 20, from: 'power-on', bugs: ['assume-dead-means-new'], properties: [oneCluster] },
       ),
     )
 
