@@ -116,14 +116,13 @@ export async function shrinkScenario(
     baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
   // With an injected bug, the run without it shows whether a candidate still means the same.
   const hasBugs = first.simulation.scenario.bugs.length + (extensions.bugs?.length ?? 0) > 0
-  const canReduce =
-    hasBugs || !original.identity.fuzz || !original.input.expect || main.kind === 'invariant'
+  const hasModel = original.identity.fuzz !== undefined && original.input.expect !== undefined
+  const canReduce = hasBugs || !hasModel || main.kind === 'invariant'
+  const passes = [...(hasModel ? TRIMMING_PASSES : []), ...(canReduce ? REDUCING_PASSES : [])]
   const reduced = await shrink(
     original,
     failures,
-    canReduce
-      ? { ...subject, passes: REDUCING_PASSES, reseed }
-      : { ...subject, passes: TRIMMING_PASSES },
+    { ...subject, passes, ...(canReduce && { reseed }) },
     limit(1 - TIDYING_SHARE),
   )
   const { smallest, attempts } = await shrink(
