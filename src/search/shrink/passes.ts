@@ -58,6 +58,14 @@ const removeFromLists: Pass = function* (input) {
   for (const key of ['expect', 'steps', 'machines']) yield* removeItems(input, [key])
 }
 
+/** A request that is meant to fail cannot lose its expectation, nor the expectation its request. */
+const removeRequests: Pass = function* ({ steps = [], expect = [] }) {
+  for (const [position, { response }] of expect.entries()) {
+    const index = steps.findIndex(({ as }) => as !== undefined && as === response)
+    if (index >= 0) yield [remove(['expect', position]), remove(['steps', index])]
+  }
+}
+
 /** The top-level keys whose defaults would change a run without making it any simpler. */
 const KEPT_KEYS = [
   'etcd-version',
@@ -190,6 +198,7 @@ const toShrinkPass =
 export const REDUCING_PASSES = [
   shortenRun,
   removeFromLists,
+  removeRequests,
   reduceCluster,
   useDefaultTiming,
   removeSettings,
