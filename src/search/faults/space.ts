@@ -122,11 +122,11 @@ export function validateFaultOptions(options: FaultOptions): void {
       message: `Cannot generate steps of the type "${unknown}".`,
       hint: `Use one of ${FAULT_KINDS.join(', ')}.`,
     })
-  const conflict = kinds.find((kind) => exclude.includes(kind))
+  const [conflict] = kinds.every((kind) => exclude.includes(kind)) ? kinds : []
   if (conflict !== undefined)
     throwIssue({
       code: 'BAD_ARGUMENT',
-      message: `The fault kind "${conflict}" is both selected and excluded.`,
+      message: `The fault kind "${conflict}" is both selected and excluded, and no other is left.`,
       hint: 'Remove it from one of the two options.',
     })
 }
