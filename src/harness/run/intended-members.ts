@@ -90,9 +90,15 @@ export class IntendedMembers implements WorldSink {
 
   /** Updates and returns `wasHealthy`. Call it between events, so that it sees a consistent state. */
   observeHealth(view: RunView): boolean {
-    if (this.mayHaveRecovered) this.wasHealthy ||= this.findProblems(view)?.length === 0
+    if (this.mayHaveRecovered)
+      this.wasHealthy ||= !this.awaitsMachine() && this.findProblems(view)?.length === 0
     this.mayHaveRecovered = false
     return this.wasHealthy
+  }
+
+  /** Rules out health cheaply. While a large cluster boots, `findProblems` would take most of the time. */
+  private awaitsMachine(): boolean {
+    return this.machines.some(({ name }) => this.progress.get(name)?.kind === 'expected')
   }
 
   private recordAction(action: Action): void {
