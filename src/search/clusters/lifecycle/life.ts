@@ -46,7 +46,7 @@ export class Life {
   /** The voters. Between two episodes, all of them run. */
   members: readonly string[]
   /** The members that still have the settings with which they bootstrapped the cluster. */
-  founders: readonly string[]
+  initialMembers: readonly string[]
   /** The former members. They are off, and keep their disks. */
   retired: readonly string[] = []
   machineCount: number
@@ -64,7 +64,7 @@ export class Life {
     this.random = random
     this.setup = setup
     this.members = nameMachines(setup.size)
-    this.founders = this.members
+    this.initialMembers = this.members
     this.machineCount = setup.size
   }
 
@@ -89,7 +89,7 @@ export class Life {
 
   removeMember(machine: string): void {
     this.members = this.membersExcept(machine)
-    this.founders = this.founders.filter((name) => name !== machine)
+    this.initialMembers = this.initialMembers.filter((name) => name !== machine)
   }
 
   movePeerPort(machine: string): void {
@@ -103,7 +103,7 @@ export class Life {
 
   /** Returns the peer URL in the member list, which has host names after a bootstrap by DNS. */
   listedUrl(machine: string): string {
-    const isNamed = this.setup.method === 'dns' && this.founders.includes(machine)
+    const isNamed = this.setup.method === 'dns' && this.initialMembers.includes(machine)
     const url = this.peerUrl(machine)
     return isNamed ? url.replace(addressOf(machine), `${machine}.example.com`) : url
   }
@@ -145,7 +145,7 @@ export class Life {
   }
 
   /** Expects an etcdctl command to fail with an error that contains `text`. */
-  refuse(run: string, text: string, to = this.anyMember()): void {
+  expectRejection(run: string, text: string, to = this.anyMember()): void {
     this.request({ etcdctl: { run, to } }, { output: { contains: text } })
   }
 

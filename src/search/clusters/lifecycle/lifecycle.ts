@@ -123,7 +123,7 @@ const idle: Episode = {
     const { random, setup, now: start } = life
     const isV2 = !setup.hasV3Api || (setup.hasV2Api && random.chance(50))
     // Idle time is costly if faults have left a member failing, or if etcd 3.x has a v2 key with a
-    // TTL, for which it appends two entries a second. One idle week is enough for a life.
+    // TTL, for which it appends two entries a second. A scenario gets at most one such idle week.
     const isCostly = setup.hasFaults || start > DAY || (isV2 && setup.hasV3Api)
     const length = random.pick(isCostly ? [0, 0, MINUTE] : [0, 2 * MINUTE, 8 * DAY])
     const keys = [1, 2, 3].map((index) => ({ key: `/ttl${index}`, ttl: length + 3 + 3 * index }))

@@ -45,7 +45,8 @@ const runProxy: Episode = {
   write(life) {
     const { random, setup, now: start } = life
     const proxy = life.newMachine()
-    const usesToken = setup.hasToken && life.founders.length === setup.size && random.chance(65)
+    const usesToken =
+      setup.hasToken && life.initialMembers.length === setup.size && random.chance(65)
     const contact = life.anyMember()
     const cluster = usesToken
       ? setup.tokenFlags()
@@ -88,7 +89,7 @@ const misconfigure: Episode = {
     const [self, existing] = [`${machine}=${own}`, '--initial-cluster-state=existing']
     const member = life.anyMember()
     const closed = life.peerUrl(member).replace(/\d+$/, '9')
-    const mistakes = [
+    const misconfigurations = [
       ["couldn't find local name", list(`other=${own}`)],
       ["couldn't find local name", list(`other=${own}`), existing],
       ['has duplicate url', list(self, `other=${own}`)],
@@ -128,7 +129,7 @@ const misconfigure: Episode = {
           ]
         : []),
     ]
-    for (const [error = '', ...flags] of life.random.shuffle(mistakes).slice(0, 12))
+    for (const [error = '', ...flags] of life.random.shuffle(misconfigurations).slice(0, 12))
       failToStart(life, machine, flags, error)
   },
 }

@@ -49,8 +49,8 @@ const promoteLearner: Episode = {
     life.do({ join: { machine: learner, learner: true } }, BOOT + CONNECTED + 3)
     if (life.random.chance(30)) life.do({ reboot: learner }, BOOT + CONNECTED)
     life.request({ get: { key: '/k1', serializable: true, to: learner } }, { value: 'v' })
-    life.refuse('put a 1', 'rpc not supported for learner', learner)
-    life.refuse(`move-leader $${learner}`, 'bad leader transferee', 'leader')
+    life.expectRejection('put a 1', 'rpc not supported for learner', learner)
+    life.expectRejection(`move-leader $${learner}`, 'bad leader transferee', 'leader')
     const lag = life.random.pick([0, 2, 8, 24])
     const start = life.now
     if (lag > 0) {
@@ -128,14 +128,14 @@ const replaceMember: Episode = {
 
 /** A machine that has lost its disk must not bootstrap again. It has to be replaced. */
 const reinstall: Episode = {
-  applies: ({ members, founders, setup }) =>
+  applies: ({ members, initialMembers, setup }) =>
     members.length > 2 &&
-    founders.length === setup.size &&
+    initialMembers.length === setup.size &&
     setup.size > 1 &&
     (!setup.hasToken || setup.detectsDuplicates),
   write(life) {
-    const { random, founders, setup, now: start } = life
-    const machine = random.pick(founders)
+    const { random, initialMembers, setup, now: start } = life
+    const machine = random.pick(initialMembers)
     life.do({ crash: { machine, disk: 'wiped' }, duration: '1s' }, ELECTION)
     life.expectExit(
       start,
@@ -159,7 +159,7 @@ const updatePeerUrl: Episode = {
       { etcdctl: { run: 'member list', to: life.anyMember() } },
       { output: { contains: `started, ${machine}, ${url}, ${life.clientUrl(machine)}` } },
     )
-    life.founders = life.founders.filter((name) => name !== machine)
+    life.initialMembers = life.initialMembers.filter((name) => name !== machine)
   },
 }
 
@@ -185,12 +185,18 @@ const sendInvalidRequests: Episode = {
     const machine = life.anyMember()
     reconnect(life)
     const [taken, free] = [life.listedUrl(life.anyMember(machine)), life.peerUrl('m99')]
-    life.refuse(`member add other --peer-urls=${free},${taken}`, 'Peer URLs already exists')
-    life.refuse(`member update $${machine} --peer-urls=${taken}`, 'Peer URLs already exists')
+    life.expectRejection(
+      `member add other --peer-urls=${free},${taken}`,
+      'Peer URLs already exists',
+    )
+    life.expectRejection(
+      `member update $${machine} --peer-urls=${taken}`,
+      'Peer URLs already exists',
+    )
     runEtcdctl(life, `member update $${machine} --peer-urls=${life.listedUrl(machine)}`)
-    life.refuse(`member promote $${machine}`, 'can only promote a learner member')
+    life.expectRejection(`member promote $${machine}`, 'can only promote a learner member')
     for (const command of ['remove abc', 'promote abc', `update abc --peer-urls=${free}`])
-      life.refuse(`member ${command}`, 'member not found')
+      life.expectRejection(`member ${command}`, 'member not found')
     if (!life.setup.hasV2Api) return
     for (const [status, ...call] of [
       [200, 'GET', ''],
@@ -255,21 +261,22 @@ const riskQuorum: Episode = {
         predictAdd(life, voters, isLearner) ??
         (isOverLimit ? 'too many learner members' : undefined)
       if (error !== undefined) {
-        life.refuse(formatAdd(life, machine, isLearner), error, to)
+        life.expectRejection(formatAdd(life, machine, isLearner), error, to)
         continue
       }
       runEtcdctl(life, formatAdd(life, machine, isLearner), to)
       added.push(machine)
-      if (isLearner) life.refuse(`member promote $${machine}`, 'in sync with leader', to)
+      if (isLearner) life.expectRejection(`member promote $${machine}`, 'in sync with leader', to)
       else voters.unstarted += 1
     }
     const error = predictRemoval(voters)
-    if (error !== undefined) life.refuse(`member remove $${life.anyMember(...stopped)}`, error, to)
+    if (error !== undefined)
+      life.expectRejection(`member remove $${life.anyMember(...stopped)}`, error, to)
     for (const machine of random.shuffle(added)) runEtcdctl(life, `member remove $${machine}`, to)
     if (stopped.length === 0) return
     life.do({ boot: stopped }, BOOT + 1)
     const tooSoon = predictAdd(life, { ...voters, unstarted: 0 }, false)
-    if (tooSoon !== undefined) life.refuse(formatAdd(life, 'm99'), tooSoon, to)
+    if (tooSoon !== undefined) life.expectRejection(formatAdd(life, 'm99'), tooSoon, to)
     life.wait(ELECTION)
   },
 }
@@ -318,7 +325,7 @@ const recoverFromDisaster: Episode = {
       runEtcdctl(life, `member update $${machine} --peer-urls=${url}`, machine)
     } else {
       life.do({ crash: { machine, disk: 'wiped' } }, 1)
-      // With this flag, the machine is on but creates no data directory.
+      // With `--version`, etcd exits without creating the data directory that the restore needs to create.
       life.do({ boot: { machine, etcd: { flags: ['--version'] } } }, BOOT)
       const identity = `--name=${machine} --data-dir=${machine}.etcd --initial-cluster=${machine}=${url} --initial-advertise-peer-urls=${url}`
       const restore = (flags: string) => ({
@@ -328,10 +335,11 @@ const recoverFromDisaster: Episode = {
       life.do(restore(way === 'restore' ? '' : ' --bump-revision=1000 --mark-compacted'), 1)
     }
     reboot()
-    if (way === 'restore and compact') life.refuse('get /k1 --rev=1', 'has been compacted', machine)
+    if (way === 'restore and compact')
+      life.expectRejection('get /k1 --rev=1', 'has been compacted', machine)
     else runEtcdctl(life, 'get /k1 --rev=1', machine)
     life.members = [machine]
-    life.founders = []
+    life.initialMembers = []
     life.retired = [...life.retired, ...lost]
   },
 }
