@@ -46,8 +46,8 @@ narration:
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: $others miss $old's heartbeats. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry.
-    when: { kind: raft.became-candidate }
+    text: $others miss $old's heartbeats. A pre-candidate first asks whether it could win. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry.
+    when: { kind: raft.became-pre-candidate }
     clauses:
       - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }
   - step: 5

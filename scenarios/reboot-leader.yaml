@@ -27,10 +27,10 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: $old loses power, and the heartbeats stop. Each follower waits for a random time between one and two seconds (the election timeout).
+    text: $old loses power, and the heartbeats stop. Each follower waits for a random time between one and two seconds (the election timeout), and then asks whether it could win (a pre-vote).
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: The first to time out asks whether it could win (a pre-vote). Then it starts the next term as a candidate, and the other follower votes for it.
+    text: A follower that could win starts the next term as a candidate, and the other follower votes for it.
     when: { kind: raft.became-candidate }
     clauses:
       - { text: votes for it, when: { kind: raft.voted } }

@@ -9,6 +9,7 @@
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
+import { formatTerm } from '../../etcd/goraft/message.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
@@ -299,23 +300,25 @@ function formatClusterEvent(event: ClusterEvent): string {
 function formatRaftEvent(event: Of<'raft'>): string {
   switch (event.kind) {
     case 'raft.became-follower':
-      return `becomes follower in term ${event.term}`
+      return `becomes follower in term ${formatTerm(event.term)}`
+    case 'raft.became-pre-candidate':
+      return `becomes pre-candidate in term ${formatTerm(event.term)}`
     case 'raft.became-candidate':
-      return `becomes candidate in term ${event.term}`
+      return `becomes candidate in term ${formatTerm(event.term)}`
     case 'raft.became-leader':
-      return `becomes leader in term ${event.term}`
+      return `becomes leader in term ${formatTerm(event.term)}`
     case 'raft.leader-changed':
       return event.peerId === '' ? 'has no leader' : `recognizes ${event.peerId} as leader`
     case 'raft.term-started':
-      return `enters term ${event.term}`
+      return `enters term ${formatTerm(event.term)}`
     case 'raft.voted':
-      return `votes for ${event.peerMachine || event.peerId} in term ${event.term}`
+      return `votes for ${event.peerMachine || event.peerId} in term ${formatTerm(event.term)}`
     case 'raft.heartbeat-late':
       return `sends a late heartbeat to ${event.peerId}`
     case 'raft.peer-unreachable':
       return `gets no response from ${event.peerId} (${event.missed} missed)`
     case 'raft.appended':
-      return `appends entry ${event.index} of term ${event.term} (${event.command || 'empty'})`
+      return `appends entry ${event.index} of term ${formatTerm(event.term)} (${event.command || 'empty'})`
     case 'raft.truncated':
       return `truncates its log from index ${event.index}`
     case 'raft.applied':

@@ -1,3 +1,4 @@
+import { formatTerm } from '../../etcd/goraft/message.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 
 /** Completes "m1 is ...": `candidate in term 4`, or `a proxy` or `joining`, which have no term. */
@@ -6,7 +7,7 @@ export function formatRole({
   term,
   isLearner,
 }: Pick<MemberView, 'role' | 'term' | 'isLearner'>): string {
-  if (role === 'follower' && isLearner) return `learner in term ${term}`
+  if (role === 'follower' && isLearner) return `learner in term ${formatTerm(term)}`
   if (role === 'proxy' || role === 'standby') return `a ${role}`
-  return role === 'discovering' || role === 'joining' ? role : `${role} in term ${term}`
+  return role === 'discovering' || role === 'joining' ? role : `${role} in term ${formatTerm(term)}`
 }

@@ -76,6 +76,8 @@ export function toLaneMarker(event: TraceEvent, learners: Learners): LaneMarker 
       }
     case 'member.promoted':
       return plain('○', 'promoted to FOLLOWER')
+    case 'raft.became-pre-candidate':
+      return { ...plain('◇', 'PRE-CANDIDATE'), repeats: 'pre-candidate' }
     case 'raft.became-candidate':
       return { ...plain('◇', ...roleLabel('CANDIDATE', event.term)), repeats: 'candidate' }
     case 'store.expired':

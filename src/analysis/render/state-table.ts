@@ -1,6 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { seconds } from '../../base/time.ts'
+import { formatTerm } from '../../etcd/goraft/message.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { MemberRole } from '../../sim/host/member-view.ts'
 import type { Style } from './ansi.ts'
@@ -90,7 +91,7 @@ function memberCells(member: MemberState, leader: MemberState | undefined): read
   if (!IN_RAFT.has(role)) return [etcd]
   return [
     etcd,
-    { text: `${term}`, isDivergent: leader !== undefined && term !== leader.term },
+    { text: formatTerm(term), isDivergent: leader !== undefined && term !== leader.term },
     { text: member.leader ?? 'none', isDivergent: member.leader !== leader?.machine },
     { text: `${lastIndex}`, isDivergent: leader !== undefined && lastIndex < leader.commitIndex },
     { text: `${commitIndex}` },

@@ -108,6 +108,12 @@ type MemberEventDetails =
       /** The role that the member had before. Empty on etcd 3.x. */
       readonly previousRole: string
     }
+  /** etcd 3.x with pre-vote: this member asks whether it could win, while it stays in `term`. */
+  | {
+      readonly kind: 'raft.became-pre-candidate'
+      readonly clusterId: string
+      readonly term: number
+    }
   | { readonly kind: 'raft.became-candidate'; readonly clusterId: string; readonly term: number }
   | { readonly kind: 'raft.became-leader'; readonly clusterId: string; readonly term: number }
   | { readonly kind: 'raft.term-started'; readonly term: number }

@@ -210,7 +210,7 @@ function formatFailureReport(
   const hasCalls = timeline.rows.some(({ kind }) => kind === 'call' || kind === 'failed')
   const rows =
     isTestAssertion && (hasApps || hasCalls)
-      ? timeline.format(isReplay, run.trace)
+      ? timeline.format(isReplay, run)
       : formatEvents(run, thrown)
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
@@ -371,7 +371,7 @@ function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | 
   ]
   // Use `Object.assign`: spreading `result` would run the getter that computes its diagnoses.
   const saved = Object.assign(result, { scenario, failures })
-  const applicationLog = timeline.list(run.trace)
+  const applicationLog = timeline.list(run)
   const lines = serializeTrace(saved, { version: packageVersion(), applicationLog })
   return writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
 }

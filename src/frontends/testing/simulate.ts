@@ -289,6 +289,7 @@ export async function runWorld<T>(
   }
   const { fingerprint } = world
   const loadFailures = scheduler.failure ? listLoadFailures(apps.started) : []
+  if (scheduler.failure) ports.reportDeadStreams()
   timeline.stop()
   scheduler.stop()
   apps.stopAll()

@@ -9,6 +9,7 @@ export interface TimelineRow {
   readonly host: string
   readonly kind:
     | 'fault'
+    | 'step'
     | 'cluster'
     | 'expiry'
     | 'server'

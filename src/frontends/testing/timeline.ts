@@ -1,7 +1,8 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TraceRecord } from '../../world/trace-record.ts'
+import { listStepResults } from '../../harness/run/failure-events.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
 import { SlowCalls } from './slow-calls.ts'
 import type { TimelineRow } from './timeline-row.ts'
 import { UnansweredWrites } from './unanswered-writes.ts'
@@ -11,6 +12,7 @@ const SHORT_TIMELINE_ROWS = 20
 /** The number of most recent rows of each kind that a report shows of a longer timeline. */
 const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
+  step: 4,
   cluster: 3,
   expiry: 3,
   server: 6,
@@ -80,17 +82,22 @@ export class Timeline {
   }
 
   /**
-   * Returns all rows, with the slow calls, and with the unanswered writes that took effect according
-   * to the run's events.
+   * Returns all rows, with the slow calls. The run's events add the results of steps, and the
+   * unanswered writes that took effect.
    */
-  list(trace: Iterable<TraceRecord>): readonly TimelineRow[] {
-    const writes = this.writes.listApplied(trace).map((row) => ({ ...row, kind: 'write' as const }))
-    return [...writes, ...this.calls.explain(this.rows)].sort((a, b) => a.at - b.at)
+  list(run: Simulation): readonly TimelineRow[] {
+    const writes = this.writes
+      .listApplied(run.trace)
+      .map((row) => ({ ...row, kind: 'write' as const }))
+    const steps = listStepResults(run)
+      .filter(({ t }) => t >= this.origin)
+      .map(({ t, text }) => ({ at: t, host: '', kind: 'step' as const, text }))
+    return [...writes, ...steps, ...this.calls.explain(this.rows)].sort((a, b) => a.at - b.at)
   }
 
   /** Formats the rows that best explain a failure or, with `isComplete`, all of them unabridged. */
-  format(isComplete: boolean, trace: Iterable<TraceRecord>): readonly string[] {
-    const all = this.list(trace)
+  format(isComplete: boolean, run: Simulation): readonly string[] {
+    const all = this.list(run)
     const relevant = all.filter((row) => !isStackFrame(row) && !this.irrelevant.has(row))
     const rows = isComplete ? all : collapseRepeatedCalls(relevant)
     // The test's own clients run on `operator`, and must not displace the calls of applications.

@@ -2,12 +2,21 @@
 // value, and the nearest miss of an event or journal line that never occurred.
 
 import { formatAction } from '../../analysis/render/format-action.ts'
-import { selectEvents, type TimelineEvent } from '../../analysis/render/violation-timeline.ts'
+import {
+  selectEvents,
+  type TimelineEvent,
+  toTimelineEvent,
+} from '../../analysis/render/violation-timeline.ts'
 import { summarizeLogLine } from '../../base/text/log-line.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { hasProperty, isHarmful, isRequestAction } from '../../world/actions/action-properties.ts'
+import {
+  hasProperty,
+  isHarmful,
+  isRequestAction,
+  type RequestAction,
+} from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { fieldOf, matchesPattern } from '../../world/pattern.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -78,19 +87,46 @@ const RESULT_KINDS = new Set<EventKind>(['client.responded', 'client.failed', 'e
 
 /** Like `listChanges`, for an error of a test's own code. The latest results of requests are listed. */
 export function listTestEvents(at: SimTime, view: Events): readonly TimelineEvent[] {
-  const results = [...view.eventsOfKind(RESULT_KINDS)]
-    .filter(({ t }) => t <= at)
+  const results = listResults(view)
+    .filter(({ record }) => record.t <= at)
     .slice(-MAX_CHANGES)
-  const requests = listActions(view).filter(isRequestAction)
-  // A test's requests have generated IDs, so each result names its request instead.
-  const causes = [...listFatalErrors(at, view), ...results]
+  const causes = [...listFatalErrors(at, view), ...results.map(({ record }) => record)]
   return selectEvents(causes, collectChanges([], at, view).steps.toReversed()).map((row) => {
-    const result = results.find(({ seq }) => seq === row.seq)
-    const request = result && requests.find(({ id }) => id === fieldOf(result, 'id'))
-    return request === undefined
-      ? row
-      : { ...row, text: row.text.replace(request.id, () => formatAction(request)) }
+    const result = results.find(({ record }) => record.seq === row.seq)
+    return result === undefined ? row : describeResult(result)
   })
+}
+
+/** Lists the results of the requests that steps have sent, as opposed to applications and workloads. */
+export const listStepResults = (view: Events): readonly TimelineEvent[] =>
+  listResults(view)
+    .filter(({ request }) => request !== undefined && request.kind !== 'raw-request')
+    .map(describeResult)
+
+interface RequestResult {
+  readonly record: TraceRecord
+  /** Undefined for the request of a workload. */
+  readonly request: RequestAction | undefined
+}
+
+function listResults(view: Events): readonly RequestResult[] {
+  const requests = new Map<unknown, RequestAction>(
+    listActions(view)
+      .filter(isRequestAction)
+      .map((request) => [request.id, request]),
+  )
+  return [...view.eventsOfKind(RESULT_KINDS)].map((record) => ({
+    record,
+    request: requests.get(fieldOf(record, 'id')),
+  }))
+}
+
+/** A test's requests have generated IDs, so the row names the request itself. */
+function describeResult({ record, request }: RequestResult): TimelineEvent {
+  const row = toTimelineEvent(record)
+  return request === undefined
+    ? row
+    : { ...row, text: row.text.replace(request.id, () => formatAction(request)) }
 }
 
 const ROLE_KINDS = new Set<EventKind>([

@@ -430,6 +430,7 @@ const TABLE: FieldTable = {
     term: 'number',
     previousRole: ['text', 'role'],
   },
+  'raft.became-pre-candidate': { needs: ['etcd-3'], ...MEMBER, clusterId: ID, term: 'number' },
   'raft.became-candidate': { needs: [], ...MEMBER, clusterId: ID, term: 'number' },
   'raft.became-leader': { needs: [], ...MEMBER, clusterId: ID, term: 'number' },
   'raft.leader-changed': { needs: [], ...MEMBER, ...PEER, previousLeaderId: ID },

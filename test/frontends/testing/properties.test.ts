@@ -100,7 +100,7 @@ describe('check', () => {
     )
 
     expect(message).toMatch(/^The property always\("a token has one cluster"\)/)
-    expect(new Set(message.match(/m\d bootstraps a new cluster/g)).size).toBe(2)
+    expect(message.match(/m\d bootstraps a new cluster/g)).toHaveLength(2)
     expect(message).toMatch(
       /Events: .*(packets|partition|isolate|crash|pause|stop|kill|firewall).*Failed in/s,
     )

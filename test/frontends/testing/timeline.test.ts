@@ -4,7 +4,7 @@ import { Etcd3 } from 'etcd3'
 import { afterAll, describe, expect, test } from 'vitest'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
 import { Timeline } from '../../../src/frontends/testing/timeline.ts'
-import type { Step } from '../../../src/index.ts'
+import { Simulation, type Step, scenario } from '../../../src/index.ts'
 
 afterAll(() => {
   for (const type of ['yaml', 'json', 'ndjson']) rmSync(`.etcdsim/slow.${type}`, { force: true })
@@ -77,14 +77,15 @@ describe.each(['gRPC', 'HTTP'] as const)('a call over %s during a partition', (p
 })
 
 test('omits rows only from a timeline of more than 20', () => {
-  const timeline = new Timeline({ now: 0 })
+  const run = Simulation.start(scenario({ cluster: 1, duration: '1s' }))
+  const timeline = new Timeline(run)
   timeline.start()
   for (const host of ['m1', 'm2', 'm3', 'm1']) timeline.add('cluster', host, 'becomes leader')
   for (let count = 0; count < 16; count++) timeline.add('fault', '', 'power loss')
-  expect(timeline.format(false, [])[0]).toBe('Timeline:')
+  expect(timeline.format(false, run)[0]).toBe('Timeline:')
 
   timeline.add('fault', '', 'power loss')
-  expect(timeline.format(false, [])[0]).toBe('Timeline (1 earlier row omitted):')
+  expect(timeline.format(false, run)[0]).toBe('Timeline (1 earlier row omitted):')
 })
 
 test.each([false, true])('shows `heal` only after a fault (fault: %s)', async (hasFault) => {
@@ -98,4 +99,43 @@ test.each([false, true])('shows `heal` only after a fault (fault: %s)', async (h
 
   expect(message).toContain('Timeline:')
   expect(message.includes('all faults are healed')).toBe(hasFault)
+})
+
+describe('a failed test with a watch', () => {
+  async function reportAfter(step: Step, grpcOptions = {}): Promise<string> {
+    const run = simulate(1, { seed: 1, name: 'slow', hosts: ['app'] }, async (world) => {
+      world.start('app', async () => {
+        await new Etcd3({ hosts: world.url('m1'), grpcOptions }).watch().key('k').create()
+        await sleep(3_600_000)
+      })
+      await world.advance('10s')
+      await world.apply(step)
+      await world.advance('20s')
+      throw new Error('Wrong value.')
+    })
+    const message = await run.then(String, (error: Error) => error.message)
+    expect(message).toMatch(/^Wrong value/)
+    return message
+  }
+  const DEAD_WATCH = /app +FAILED +m1 Watch\/Watch: still waits on a half-open connection/
+  const powerLoss = { crash: 'm1', duration: '1s' }
+
+  test.each([powerLoss, { 'half-open': 'app' }, { 'idle-drop': 'app', duration: '5s' }])(
+    'says that the watch is dead after %o',
+    async (step) => expect(await reportAfter(step)).toMatch(DEAD_WATCH),
+  )
+
+  test('does not say so if the client has noticed', async () => {
+    const keepalive = { 'grpc.keepalive_time_ms': 10_000 }
+
+    expect(await reportAfter({ stop: 'm1', duration: '1s' })).not.toMatch(DEAD_WATCH)
+    expect(await reportAfter(powerLoss, keepalive)).not.toMatch(DEAD_WATCH)
+  })
+
+  test("shows the result of a step's request", async () => {
+    const report = await reportAfter({ put: { key: 'k', value: 'v' } })
+
+    expect(report.match(/ step +.*/g)).toEqual([expect.stringMatching(/put k v.*"OK"/)])
+    expect(report).not.toMatch(DEAD_WATCH)
+  })
 })

@@ -38,22 +38,8 @@ export function addRaftFrames(
       while ((events[event + 1]?.t ?? Number.POSITIVE_INFINITY) <= t) event += 1
       return { ...frame, t, source, seq: events[event]?.seq ?? frame.seq }
     })
-    return [frame, ...added].map((one) => markPreCandidates(one, history))
+    return [frame, ...added]
   })
-}
-
-/**
- * Marks the pre-candidates in a frame. The trace has no event for a pre-vote, so they are taken
- * from the Raft history.
- */
-function markPreCandidates(frame: Frame, history: RaftHistory): Frame {
-  let { actors } = frame
-  for (const [name, { state, term }] of Object.entries(frame.actors)) {
-    if (state !== 'follower' && state !== 'candidate') continue
-    if (memberAt(history, name, frame)?.role !== 'pre-candidate') continue
-    actors = { ...actors, [name]: { state: 'candidate', status: 'pre-candidate', term } }
-  }
-  return actors === frame.actors ? frame : { ...frame, actors }
 }
 
 function keepBothEnds<T>(items: readonly T[], limit: number): readonly T[] {

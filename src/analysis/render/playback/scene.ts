@@ -174,6 +174,8 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
       return runs('standby')
     case 'member.promoted':
       return current.status === LEARNER ? { ...current, status: 'follower' } : current
+    case 'raft.became-pre-candidate':
+      return { state: 'candidate', status: 'pre-candidate', term: event.term }
     case 'raft.became-candidate':
       return { state: 'candidate', status: 'candidate', term: event.term }
     case 'raft.became-leader':

@@ -56,6 +56,7 @@ function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): vo
         previousRole: '',
       })
       return
+    case 'became-pre-candidate':
     case 'became-candidate':
     case 'became-leader':
       emitEvent(system, {

@@ -51,6 +51,8 @@ export class SimulatedPorts {
   private readonly runtime: Runtime
   private readonly connections = new Set<Connection>()
   private readonly requests = new Map<string, OpenRequest>()
+  /** The streams that neither side has ended. Unlike `requests`, they outlast their connection. */
+  private readonly streams = new Set<OpenRequest>()
   private requestCount = 0
 
   constructor(runtime: Runtime) {
@@ -71,6 +73,16 @@ export class SimulatedPorts {
         scheduler.after(0, () => this.handleExit(machine))
     })
     hosts.onPowerOff((host) => this.handleExit(host))
+  }
+
+  /** Adds a timeline row for each stream whose client has not noticed that its connection is gone. */
+  reportDeadStreams(): void {
+    for (const { connection, call, upstream } of this.streams) {
+      if (!connection.socket.peer?.isHalfOpen) continue
+      const stream = describeCall(call, upstream.request.body)
+      const text = `${stream}: still waits on a half-open connection, which a keepalive would detect`
+      this.runtime.timeline.add('failed', call.caller, text)
+    }
   }
 
   closeAll(): void {
@@ -177,6 +189,7 @@ export class SimulatedPorts {
       isDelayed: false,
     }
     this.requests.set(id, request)
+    if (call.isStream) this.streams.add(request)
     this.runtime.timeline.writes.request(id, call)
     const to = { host: local.address, port: local.port }
     this.runtime.scheduler.apply({
@@ -196,8 +209,16 @@ export class SimulatedPorts {
     else unsent.push(body)
   }
 
-  private cancel({ id, call, sent, status, upstream }: OpenRequest): void {
-    if (!this.requests.delete(id)) return
+  /** Returns false if the request had already ended. */
+  private end(request: OpenRequest): boolean {
+    const { socket } = request.connection
+    if (!socket.peer?.isHalfOpen) this.streams.delete(request)
+    return this.requests.delete(request.id)
+  }
+
+  private cancel(request: OpenRequest): void {
+    if (!this.end(request)) return
+    const { id, call, sent, status, upstream } = request
     this.runtime.scheduler.apply({ kind: 'disconnect', id })
     if (status !== 0 || this.runtime.scheduler.failure !== undefined) return
     const text = `${describeCall(call, upstream.request.body)}: abandoned without a response`
@@ -235,7 +256,7 @@ export class SimulatedPorts {
       }
       events.shift()
       try {
-        if (upstream.onEvent(event) === 'all') this.requests.delete(id)
+        if (upstream.onEvent(event) === 'all') this.end(request)
       } catch {
         upstream.reset()
       }

@@ -99,6 +99,11 @@ export class TcpSocket {
     this.lastActiveAt = scheduler.now
   }
 
+  /** True if this end is open, but the peer has closed its end or a middlebox has forgotten both. */
+  get isHalfOpen(): boolean {
+    return !this.isClosed && (this.peer?.isClosed === true || this.forgottenUntil !== undefined)
+  }
+
   /** Completes the handshake, as the server. */
   accept(client: TcpSocket): void {
     this.peer = client

@@ -178,3 +178,17 @@ test("shows only the first of a member's consecutive campaigns, unless expanded"
   expect(termsOf('--all')).toEqual(['3'])
   expect(termsOf(null)).toEqual(['3', '4', '5'])
 })
+
+test('shows the pre-votes of an isolated member, which never becomes a candidate', () => {
+  const finished = run({
+    'etcd-version': '3.6',
+    cluster: 3,
+    steps: [{ at: '10s', isolate: 'follower' }],
+    duration: '16s',
+  })
+  const roles = renderWalkthrough(finished, { expandHint: '--all' }).flatMap(
+    (line) => /^ +1\d\.\d+s.*◇ (\S+)/.exec(line)?.[1] ?? [],
+  )
+
+  expect(roles).toEqual(['PRE-CANDIDATE'])
+})
