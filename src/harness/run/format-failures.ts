@@ -56,10 +56,10 @@ export function formatFailures(
   // key includes the text.
   const keyOf = ({ seq, text }: RunFailure['events'][number]): string => `${seq} ${text}`
   const blocks = detailed.flatMap((failure, index) => {
-    const { events: all = [] } = failure
-    const unprinted = all.filter((row) => !printed.has(keyOf(row)))
-    // The events of a violation are its evidence, so they are listed together if any of them is new.
-    const events = failure.kind === 'invariant' && unprinted.length > 0 ? all : unprinted
+    // The events of a violation are its evidence, so they are listed even if they were printed above.
+    const events = (failure.events ?? []).filter(
+      (row) => failure.kind === 'invariant' || !printed.has(keyOf(row)),
+    )
     for (const row of events) printed.add(keyOf(row))
     const isSaid = detailed.slice(0, index).some(({ message }) => message === failure.message)
     const message = isSaid ? `For the same reason, this ${failure.kind} fails.` : failure.message

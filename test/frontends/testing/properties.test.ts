@@ -100,7 +100,8 @@ describe('check', () => {
     )
 
     expect(message).toMatch(/^The property always\("a token has one cluster"\)/)
-    expect(message.match(/m\d bootstraps a new cluster/g)).toHaveLength(2)
+    const [ofProperty = ''] = message.split(/^Invariant /m)
+    expect(ofProperty.match(/m\d bootstraps a new cluster/g)).toHaveLength(2)
     expect(message).toMatch(
       /Events: .*(packets|partition|isolate|crash|pause|stop|kill|firewall).*Failed in/s,
     )

@@ -207,6 +207,10 @@ describe('roles and aliases in steps', () => {
     ).toMatchObject([{ args: ['member', 'remove', `$${followers[0]}`] }])
   })
 
+  test('a request from the operator needs no target', () => {
+    expect(applied('etcdctl: { run: get a, from: operator }')).toEqual(applied('etcdctl: get a'))
+  })
+
   test('etcdctl can use the followers as endpoints', () => {
     expect(applied('etcdctl: { run: get a, to: followers }')).toMatchObject([
       {

@@ -47,8 +47,8 @@ export class AppNetwork {
     this.scheduler = scheduler
     this.timeline = timeline
     this.calls = new Calls(scheduler)
-    hosts.onPowerOff((host) => {
-      for (const socket of this.sockets) if (socket.local.host === host) socket.closeSilently()
+    hosts.onPowerOff((host, isClean) => {
+      for (const socket of this.sockets) if (socket.local.host === host) socket.powerOff(isClean)
     })
   }
 

@@ -82,6 +82,7 @@ export class TcpSocket {
   private readonly onGone: () => void
   private outbox: Segment[] = []
   private hasEnded = false
+  private hasPower = true
   private keepAlive: object | undefined
 
   constructor(
@@ -137,7 +138,14 @@ export class TcpSocket {
     this.markClosed()
   }
 
-  /** Closes the socket without notifying the peer, as a power loss does. */
+  /** A clean shutdown notifies the peer, unlike a power loss. After either, nothing is retransmitted. */
+  powerOff(isClean: boolean): void {
+    this.hasPower = false
+    if (isClean) this.reset()
+    else this.closeSilently()
+  }
+
+  /** Closes the socket without notifying the peer. */
   closeSilently(): void {
     this.outbox = []
     this.markClosed()
@@ -214,7 +222,8 @@ export class TcpSocket {
   }
 
   private retransmit(segment: Segment, attempt: number): void {
-    const delay = segment.kind === 'reset' ? undefined : retransmitDelay(false, attempt)
+    const isRetried = this.hasPower && segment.kind !== 'reset'
+    const delay = isRetried ? retransmitDelay(false, attempt) : undefined
     if (delay === undefined) this.fail('ETIMEDOUT')
     else this.transmit(segment, segment.sentAt + delay + this.path.drawTransit(), attempt + 1)
   }

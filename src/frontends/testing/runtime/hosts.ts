@@ -33,11 +33,14 @@ export class Hosts {
     return clock
   }
 
-  /** Calls `listener` from a scheduler task when a host has lost power. */
-  onPowerOff(listener: (host: string) => void): void {
+  /** Calls `listener` from a scheduler task when a host has shut down cleanly or has lost power. */
+  onPowerOff(listener: (host: string, isClean: boolean) => void): void {
     const { scheduler } = this
     for (const kind of ['machine.crashed', 'machine.powered-off'] as const) {
-      scheduler.on(kind, ({ machine }) => scheduler.after(0, () => listener(machine ?? '')))
+      const isClean = kind === 'machine.powered-off'
+      scheduler.on(kind, ({ machine }) =>
+        scheduler.after(0, () => listener(machine ?? '', isClean)),
+      )
     }
   }
 

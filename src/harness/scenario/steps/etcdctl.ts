@@ -22,7 +22,12 @@ import {
   type SerializeContext,
   type StepContext,
 } from './define-step.ts'
-import { findEndpointMachine, resolveRequestTarget, resolveTimeout } from './request-target.ts'
+import {
+  findEndpointMachine,
+  localMemberOf,
+  resolveRequestTarget,
+  resolveTimeout,
+} from './request-target.ts'
 
 const command = z
   .union([stringSchema, z.array(stringSchema).min(1)])
@@ -144,7 +149,7 @@ function chooseRoute(
   from: LongForm['from'],
   to: LongForm['to'],
 ): { readonly from: string | undefined; readonly to: readonly string[] } {
-  const named = [to ?? from ?? []].flat()
+  const named = [to ?? localMemberOf(from) ?? []].flat()
   const [first] = named
   if (first !== undefined) {
     return { from: from ?? (isMachineGroup(context, first) ? 'operator' : undefined), to: named }

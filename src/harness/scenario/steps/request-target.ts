@@ -9,6 +9,10 @@ interface RequestTargetShape {
   readonly to?: string | undefined
 }
 
+/** Returns the member on the sending host, which is the default target. The operator has none. */
+export const localMemberOf = (from: string | undefined): string | undefined =>
+  from === 'operator' ? undefined : from
+
 /**
  * Returns the host that sends the request and the client URL of its target. If the step gives only
  * one of `from` and `to`, the other is the same machine. If it gives neither, both are the leader.
@@ -17,7 +21,7 @@ export function resolveRequestTarget(
   { context, path }: StepContext,
   input: RequestTargetShape,
 ): { readonly from: string; readonly endpoint: string } {
-  const to = input.to ?? input.from ?? 'leader'
+  const to = input.to ?? localMemberOf(input.from) ?? 'leader'
   validateMachineName(context, [...path, input.to === undefined ? 'from' : 'to'], to)
   const from = input.from ?? to
   if (input.from !== undefined && input.to !== undefined)
