@@ -144,7 +144,7 @@ function recordDiskAction(builder: FactsBuilder, action: Action, { at, seq }: Ma
 
 function handlePowerOff(builder: FactsBuilder, { at, seq, machine }: MachineFact): void {
   for (const start of [...(builder.running.get(machine) ?? [])]) {
-    recordExit(builder, start, { at, seq, code: null, isExpected: true })
+    recordExit(builder, start, { at, seq, isExpected: true })
   }
   builder.startAction.delete(machine)
   builder.down.set(machine, { at, seq, how: 'off' })
@@ -190,7 +190,6 @@ function handleProcessExited(
     recordExit(builder, start, {
       at,
       seq,
-      code,
       isExpected: signal !== null || builder.stopping.has(start),
     })
   } else if (signal === null && code !== 0) {

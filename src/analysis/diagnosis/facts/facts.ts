@@ -102,7 +102,6 @@ export interface EtcdStart extends Fact {
 }
 
 export interface EtcdExit extends Fact {
-  readonly code: number | null
   /** Whether the exit was deliberate: caused by a scenario step, systemd or a signal. */
   readonly isExpected: boolean
 }
@@ -133,7 +132,6 @@ export interface ClientRequest extends Fact {
   /** Null if there was no response. */
   readonly status: number | null
   readonly failure: string | null
-  readonly body: string
 }
 
 /** An etcdctl command that has exited. `at` and `seq` are those of its exit. */

@@ -15,7 +15,7 @@ export function observeHttpRequest(
   if (http === null || id.startsWith('health:')) return
   const { method, url, body: requestBody } = http.event
   const sent = { at: http.t, seq: http.seq, id, via, method, url, requestBody }
-  const request: ClientRequest = { ...sent, status, failure, body: text.slice(0, 40) }
+  const request: ClientRequest = { ...sent, status, failure }
   if (status === null || status >= 500) builder.failures.push({ ...end, id, url })
   if (status === null) {
     if (isOneOf(failure, 'refused', 'dial-timeout', 'no-route'))

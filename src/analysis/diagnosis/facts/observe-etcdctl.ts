@@ -73,10 +73,10 @@ function commandType({ name }: EtcdctlCommand): string {
  * alike.
  */
 function toMemberAdd(command: EtcdctlCommand): ClientRequest {
-  const { at, seq, id, via, endpoints, flags, output: body } = command
+  const { at, seq, id, via, endpoints, flags } = command
   const url = `${endpoints[0]}/v2/members`
   const requestBody = JSON.stringify({ peerURLs: [flags.get('peer-urls') ?? ''] })
-  return { at, seq, id, via, method: 'POST', url, requestBody, status: 500, failure: null, body }
+  return { at, seq, id, via, method: 'POST', url, requestBody, status: 500, failure: null }
 }
 
 function toMemberRemove(command: EtcdctlCommand): ClientRequest {

@@ -44,13 +44,13 @@ export const findUnreachableCommands = (facts: RunFacts): readonly ClientRequest
     )
     const isBlocked = facts.blocked.get(via)?.has(hostPortOf(url)) === true
     if (ETCDCTL_TIMEOUT.test(output) && isBlocked) {
-      const response = { status: null, failure: 'dial-timeout', body: '' }
+      const response = { status: null, failure: 'dial-timeout' }
       return [{ at, seq, id, via, method: 'GET', url, requestBody: '', ...response }]
     }
     const isKnown = facts.starts.some((other) => other.machine === machine)
     if (!ETCDCTL_TIMEOUT.test(output) || isOpen === true) return []
     if (start === undefined && isKnown) return []
-    const response = { status: null, failure: 'refused', body: '' }
+    const response = { status: null, failure: 'refused' }
     return [{ at, seq, id, via, method: 'GET', url, requestBody: '', ...response }]
   })
 

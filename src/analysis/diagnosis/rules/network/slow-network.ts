@@ -5,7 +5,7 @@ import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { intendedWith } from '../../facts/intended.ts'
 import { etcdMachines, lastEtcdOn, runningEtcdsIn } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
-import { MAX_HEARTBEAT_US, timeoutFlags } from '../../fixes/timeouts.ts'
+import { formatTimeoutFlags, MAX_HEARTBEAT_US } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, stalledSymptoms, timingSymptoms } from '../../symptom.ts'
 
@@ -27,7 +27,7 @@ export const slowNetwork: DiagnosisRule = {
     const { heartbeatUs, electionUs } = from.config
     // etcd 0.4 has one heartbeat interval for a request to a peer, which may first need a connection.
     const wantedUs = hasV3Api(facts.etcdVersion) ? us : 2 * us
-    const [formatted, flags] = timeoutFlags(facts, wantedUs)
+    const flags = formatTimeoutFlags(facts, wantedUs)
     const isTunable =
       wantedUs <= MAX_HEARTBEAT_US && (wantedUs > heartbeatUs || 10 * wantedUs > electionUs)
     const fault = facts.faults.find(({ action }) => action.kind === 'delay')
@@ -40,9 +40,7 @@ export const slowNetwork: DiagnosisRule = {
       causeText: `The round-trip time between ${from.machine} and ${to.machine} is up to ${formatElapsed(us)}, which is too long for a heartbeat interval of ${formatElapsed(heartbeatUs)} and an election timeout of ${formatElapsed(electionUs)}.`,
       fixParams: [flags],
       fix: advice(
-        isTunable
-          ? `Start every member with ${formatted}.`
-          : 'Reduce the latency between the members.',
+        isTunable ? `Start every member with ${flags}.` : 'Reduce the latency between the members.',
       ),
       explains: affected.map(({ symptom }) => symptom),
     }

@@ -4,7 +4,7 @@ import type { RunFacts } from '../../facts/facts.ts'
 import { runningEtcdsIn } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
 import { advice } from '../../fixes/fix.ts'
-import { MAX_HEARTBEAT_US, timeoutFlags } from '../../fixes/timeouts.ts'
+import { formatTimeoutFlags, MAX_HEARTBEAT_US } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -37,7 +37,7 @@ export const slowDisk: DiagnosisRule = {
       const isWarned = symptom.kind === 'slow' && facts.overloaded.has(machine)
       const since = fault === undefined ? '' : `Since ${formatTime(at)} `
       if (fsyncUs < 5 * heartbeatUs && !isWarned) return []
-      const [formatted] = timeoutFlags(facts, Math.max(fsyncUs, 5 * heartbeatUs))
+      const flags = formatTimeoutFlags(facts, Math.max(fsyncUs, 5 * heartbeatUs))
       const latencyNote = fsyncUs > heartbeatUs ? ` (up to ${formatElapsed(fsyncUs)})` : ''
       const own = members.find((start) => start.machine === machine)
       const quorum = computeQuorum(facts, clusterId)
@@ -53,7 +53,7 @@ export const slowDisk: DiagnosisRule = {
             ? ', and until then stop etcd there, because the other members have quorum without it'
             : heartbeatUs >= MAX_HEARTBEAT_US
               ? ''
-              : `, and until then start every member with ${formatted}`
+              : `, and until then start every member with ${flags}`
       return [
         {
           name: 'slow-disk',
