@@ -11,7 +11,6 @@ interface Bootstrap {
   readonly members: string
   readonly machine: string
   readonly seq: number
-  readonly size: number
   /** The machines that bootstrapped, by member ID. */
   readonly machines: Map<string, string>
 }
@@ -84,7 +83,6 @@ function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
   state.checked += 1
   const first = state.bootstraps.get(token) ?? {
     members: members.join(' '),
-    size: members.length,
     machine,
     seq,
     machines: new Map(),

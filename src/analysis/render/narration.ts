@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/text/name-list.ts'
 import { type EventPattern, matchesPattern, renameMachines } from '../../world/pattern.ts'
-import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 
 /**
  * The text that accompanies a scenario in walkthroughs and the playground. Steps are in
@@ -52,8 +52,6 @@ export interface NarrationClause {
 export interface BoundStep extends NarrationStep {
   /** Sequence number of the matched event. */
   readonly seq: number
-  /** The matched event. */
-  readonly shownBy: TraceEvent
   /**
    * Sequence numbers of the events that matched clauses, in order. The first may be the step's own
    * event.
@@ -111,7 +109,7 @@ export function bindNarration(
         last = clauseIndex
       }
     }
-    bound.push({ ...step, seq: found.seq, shownBy: found.event, clauseSeqs })
+    bound.push({ ...step, seq: found.seq, clauseSeqs })
     from = last + 1
   }
   return { bound, unbound }

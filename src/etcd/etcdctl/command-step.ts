@@ -28,7 +28,6 @@ interface TaskEffects {
 export interface Session {
   /** Decimal lease ID. */
   readonly lease: string
-  readonly ttlSeconds: number
 }
 
 /** The result of a unary RPC. */

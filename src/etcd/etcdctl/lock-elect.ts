@@ -19,7 +19,7 @@ function withSession(invocation: Invocation, ttl: number, task: (lease: string) 
     { ttl, id: invocation.leaseId },
     {
       hasNoTimeout: true,
-      andThen: ({ id, ttl: ttlSeconds }) => ({ ...task(id), session: { lease: id, ttlSeconds } }),
+      andThen: ({ id }) => ({ ...task(id), session: { lease: id } }),
     },
   )
 }

@@ -1,6 +1,5 @@
 import { decodeContent } from '../../base/go/decode-content.ts'
 import { formatGoYamlV1Error, type GoYamlError } from '../../base/go/yaml-error.ts'
-import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
 import { createSourceText, lineCount, locationAt } from '../../base/text/source.ts'
 import {
@@ -63,7 +62,7 @@ export interface UpdateConfig {
 }
 
 export type CloudConfigResult =
-  | { readonly kind: 'parsed'; readonly config: CloudConfig; readonly document: GoYamlDocument }
+  | { readonly kind: 'parsed'; readonly config: CloudConfig }
   | {
       readonly kind: 'failed'
       /** The error from coreos-cloudinit, e.g. "YAML error: line 4: did not find expected key". */
@@ -106,7 +105,7 @@ export function parseCloudConfig(text: string): CloudConfigResult {
       permissions: stringField(file, 'permissions'),
     })
   }
-  return { kind: 'parsed', config: toCloudConfig(typed, files), document }
+  return { kind: 'parsed', config: toCloudConfig(typed, files) }
 }
 
 /** Returns the 1-based line of a YAML error, or 0 if it is unknown. */

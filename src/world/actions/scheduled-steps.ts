@@ -41,10 +41,6 @@ export class ScheduledSteps {
     return this.pending.has(id)
   }
 
-  get size(): number {
-    return this.pending.size
-  }
-
   /** The time of the earliest step, or `NEVER` if there is none. */
   get nextAt(): SimTime {
     let next: SimTime = NEVER

@@ -11,7 +11,6 @@ const step = (collapse: boolean): WalkRow => ({
     collapse,
     seq: 0,
     clauseSeqs: [],
-    shownBy: { kind: 'machine.paused' },
   },
 })
 

@@ -48,7 +48,6 @@ export class OutputCollector implements WorldSink {
   readonly campaigns: { readonly machine: string; readonly at: number }[] = []
   /** Start time of each client request, by request ID. */
   readonly requestedAt = new Map<string, number>()
-  readonly failedCalls = new Set<string>()
   readonly failures: { at: number; from: string; to: string; port: number; failure: string }[] = []
   private readonly open = new Map<number, SimExchange>()
   private readonly boots = new Map<string, number>()
@@ -99,9 +98,6 @@ export class OutputCollector implements WorldSink {
         return
       case 'client.responded':
         this.responses.set(event.id, { ...event, at: record.t })
-        return
-      case 'client.failed':
-        this.failedCalls.add(event.id)
         return
       default:
     }
