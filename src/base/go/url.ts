@@ -27,9 +27,6 @@ export type UrlResult =
   | { readonly kind: 'url'; readonly url: ParsedUrl }
   | { readonly kind: 'failed'; readonly failure: UrlFailure }
 
-/** Whether error messages quote the URL, as they do since Go 1.14. */
-export type UrlErrorStyle = 'unquoted' | 'quoted'
-
 /**
  * Parses a URL like Go, which accepts more than browsers do: relative paths, placeholders and
  * spaces.
@@ -49,10 +46,9 @@ export function parseRequestUri(text: string): UrlResult {
   return toResult(text, splitUri(text, 'request'))
 }
 
-/** Formats the error like Go's `url.Error`: `parse :4001: missing protocol scheme`. */
-export function formatUrlFailure(failure: UrlFailure, style: UrlErrorStyle): string {
-  const url = style === 'quoted' ? goQuote(failure.url) : failure.url
-  return `parse ${url}: ${failure.reason}`
+/** Formats the error like `url.Error` since Go 1.14: `parse ":4001": missing protocol scheme`. */
+export function formatUrlFailure({ url, reason }: UrlFailure): string {
+  return `parse ${goQuote(url)}: ${reason}`
 }
 
 /** Splits `host:port`. Returns undefined if the port is missing or invalid. */

@@ -36,7 +36,7 @@ export type DiscoveryUrlResult =
 export function parseDiscoveryUrl(url: string): DiscoveryUrlResult {
   const parsed = parseUrl(url)
   if (parsed.kind === 'failed') {
-    return { kind: 'invalid', error: formatUrlFailure(parsed.failure, 'quoted') }
+    return { kind: 'invalid', error: formatUrlFailure(parsed.failure) }
   }
   const { scheme, authority, path } = parsed.url
   const base = scheme === '' && authority === '' ? '' : `${scheme}://${authority}`

@@ -14,8 +14,6 @@ export interface StaticMember extends InitialMember {
   readonly clientUrl: string
   /** Default: `peerUrl`. */
   readonly listenPeerUrl?: string
-  /** Default: `clientUrl`. */
-  readonly listenClientUrl?: string
 }
 
 const initialClusterFlag = (members: readonly InitialMember[]): string =>
@@ -26,7 +24,7 @@ const initialClusterFlag = (members: readonly InitialMember[]): string =>
  * @param initialCluster The members to list in `--initial-cluster`. Default: omit that flag.
  */
 export function staticMemberFlags(
-  { name, peerUrl, clientUrl, listenPeerUrl = peerUrl, listenClientUrl = clientUrl }: StaticMember,
+  { name, peerUrl, clientUrl, listenPeerUrl = peerUrl }: StaticMember,
   initialCluster?: readonly InitialMember[],
 ): readonly string[] {
   return [
@@ -34,7 +32,7 @@ export function staticMemberFlags(
     ...(initialCluster === undefined ? [] : [initialClusterFlag(initialCluster)]),
     `--listen-peer-urls=${listenPeerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
-    `--listen-client-urls=${listenClientUrl}`,
+    `--listen-client-urls=${clientUrl}`,
     `--advertise-client-urls=${clientUrl}`,
   ]
 }

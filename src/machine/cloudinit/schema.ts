@@ -34,13 +34,9 @@ const string = { kind: 'string' } as const
 const bool = { kind: 'bool' } as const
 const strings: ListSchema = { kind: 'list', of: string }
 
-const struct = (
-  fields: Readonly<Record<string, CloudConfigSchema>>,
-  annotations: Annotations = {},
-): StructSchema => ({
+const struct = (fields: Readonly<Record<string, CloudConfigSchema>>): StructSchema => ({
   kind: 'struct',
   fields: new Map(Object.entries(fields)),
-  ...annotations,
 })
 
 type LeafKind = LeafSchema['kind']

@@ -23,21 +23,15 @@ test('parses a URL into its components', () => {
 })
 
 test.each([
-  [':4001', 'parse :4001: missing protocol scheme'],
-  ['127.0.0.1:2380', 'parse 127.0.0.1:2380: first path segment in URL cannot contain colon'],
-  ['http://a:port/x', 'parse http://a:port/x: invalid port ":port" after host'],
-  ['http://$' + '{X}:2380', 'parse http://$' + '{X}:2380: invalid character "{" in host name'],
-  ['http://a/%zz', 'parse http://a/%zz: invalid URL escape "%zz"'],
+  [':4001', 'parse ":4001": missing protocol scheme'],
+  ['127.0.0.1:2380', 'parse "127.0.0.1:2380": first path segment in URL cannot contain colon'],
+  ['http://a:port/x', 'parse "http://a:port/x": invalid port ":port" after host'],
+  ['http://$' + '{X}:2380', 'parse "http://$' + '{X}:2380": invalid character "{" in host name'],
+  ['http://a/%zz', 'parse "http://a/%zz": invalid URL escape "%zz"'],
 ])("rejects %s with Go's error message", (text, message) => {
   const result = parseUrl(text)
 
-  expect(result.kind === 'failed' && formatUrlFailure(result.failure, 'unquoted')).toBe(message)
-})
-
-test('quotes the URL in errors, as Go 1.14 and later do', () => {
-  expect(formatUrlFailure({ url: ':4001', reason: 'missing protocol scheme' }, 'quoted')).toBe(
-    'parse ":4001": missing protocol scheme',
-  )
+  expect(result.kind === 'failed' && formatUrlFailure(result.failure)).toBe(message)
 })
 
 test.each(['/abc', 'https://discovery.etcd.io/<token>', 'http://a/b c'])(

@@ -199,7 +199,7 @@ function validateProxyConfig(config: Config, system: System): string | undefined
     return undefined
   }
   logProxyBanner(system)
-  if (isInvalid) return formatUrlFailure(parsed.failure, 'quoted')
+  if (isInvalid) return formatUrlFailure(parsed.failure)
   const resolved = resolveInitialCluster(config, system)
   return typeof resolved === 'string' ? resolved : undefined
 }
@@ -363,7 +363,7 @@ function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep 
       logEvent(system, { level: 'warn', msg: 'V2 discovery is deprecated!' })
     const parsed = parseUrl(config.discovery)
     if (parsed.kind === 'failed') {
-      exitWithDiscoveryError(config, formatUrlFailure(parsed.failure, 'quoted'), system)
+      exitWithDiscoveryError(config, formatUrlFailure(parsed.failure), system)
       return undefined
     }
     const options = {

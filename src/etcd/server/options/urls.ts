@@ -45,7 +45,7 @@ type ParsedEtcdUrl =
 const parseEtcdUrl = memoize((text: string): ParsedEtcdUrl => {
   const parsed = parseUrl(text)
   if (parsed.kind === 'failed') {
-    return { kind: 'error', message: formatUrlFailure(parsed.failure, 'quoted') }
+    return { kind: 'error', message: formatUrlFailure(parsed.failure) }
   }
   const message = validateUrl(parsed.url, text)
   if (message !== undefined) return { kind: 'error', message }

@@ -280,10 +280,9 @@ export class Scheduler {
     return eventAt === undefined ? by : eventAt - 1
   }
 
-  private runSimulation(by: SimTime, isDone?: () => boolean): void {
+  private runSimulation(by: SimTime): void {
     this.isInterrupted = false
-    const stops = () => this.isInterrupted || isDone?.() === true
-    this.lagging.runUntil(stops, { by, isEventDriven: true })
+    this.lagging.runUntil(() => this.isInterrupted, { by, isEventDriven: true })
   }
 
   private catchUp(): void {
