@@ -4,7 +4,7 @@ import { type Decision, decideVerdict } from '../harness/run/verdict.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 
 /** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
-const MAX_EVENTS = 1_000_000
+export const MAX_ATTEMPT_EVENTS = 1_000_000
 
 /** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
@@ -25,7 +25,7 @@ export function attempt(
   extensions: Extensions = {},
 ): Decision & { readonly run: Simulation } {
   const run = Simulation.start(scenario, { ...extensions, keepSteps: false })
-  const end = run.runToEnd({ maxEvents: MAX_EVENTS })
+  const end = run.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
   return { ...decideVerdict(run, { end }), run }
 }
 

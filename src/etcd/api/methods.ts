@@ -225,3 +225,9 @@ export const METHOD_BY_GATEWAY_PATH: ReadonlyMap<string, MethodName> = new Map(
     paths.map((path) => [path, name as MethodName] as const),
   ),
 )
+
+/** The methods that block until the lock or the leadership is acquired. */
+export const BLOCKING_METHODS: ReadonlySet<MethodName> = new Set([
+  'v3lockpb.Lock/Lock',
+  'v3electionpb.Election/Campaign',
+])

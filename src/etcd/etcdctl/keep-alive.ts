@@ -1,6 +1,7 @@
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { ProgramInput } from '../../sim/host/program.ts'
 import type { System, ToolSystem } from '../../sim/host/system.ts'
+import { BLOCKING_METHODS } from '../api/methods.ts'
 import { toRequestBody } from '../client/v3-call.ts'
 import { exitWithError, type Session, type Task } from './command-step.ts'
 import { chooseEndpoint, currentTask, type EtcdctlState, exitIfEnded } from './process-io.ts'
@@ -112,12 +113,6 @@ export function handleKeepAliveInput(
     system.setTimer('session-expiry', 0, delayUntilPoll(renewal, seconds(ttl), system))
   }
 }
-
-/** RPCs that block until the lock or leadership is acquired. */
-const BLOCKING_METHODS: ReadonlySet<string> = new Set([
-  'v3lockpb.Lock/Lock',
-  'v3electionpb.Election/Campaign',
-])
 
 /** Returns true if the command is waiting for a lock or an election. */
 export const isWaitingToAcquire = (task: Task): boolean =>

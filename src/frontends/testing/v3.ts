@@ -16,6 +16,7 @@ import type { RpcStatus } from '../../etcd/api/errors.ts'
 import { type FieldDescriptor, fieldsOf } from '../../etcd/api/field-descriptors.ts'
 import { completeMessage } from '../../etcd/api/message-forms.ts'
 import {
+  BLOCKING_METHODS,
   METHODS,
   type MethodName,
   type RequestOf,
@@ -107,12 +108,6 @@ type RequestFields<
 > = Omit<MessageInit<N>, 'key' | 'rangeEnd'>
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY
-
-/** Calls that block until another client releases something, and so have no timeout. */
-const BLOCKING_METHODS: ReadonlySet<MethodName> = new Set([
-  'v3lockpb.Lock/Lock',
-  'v3electionpb.Election/Campaign',
-])
 
 /**
  * A v3 API client for application code. Keys and values are UTF-8 strings, and IDs are decimal

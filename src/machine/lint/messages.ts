@@ -6,6 +6,7 @@
  */
 import type { Issue, IssueData } from '../../base/errors.ts'
 import { type IssueText, quoteShort } from '../../base/text/source.ts'
+import { DROP_IN_NAME } from '../cloudinit/drop-in.ts'
 import type { CloudConfigSchema } from '../cloudinit/schema.ts'
 import { UNIT_COMMAND_NAMES } from '../cloudinit/unit-plan.ts'
 import { describeButaneReport } from './butane-report-messages.ts'
@@ -17,9 +18,6 @@ type NoData = Record<string, never>
 type Address = { option: string; value: string; replacement: string }
 
 const EXAMPLE_URL = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
-
-/** The file in which coreos-cloudinit writes the options of a section. */
-const GENERATED_DROP_IN = '20-cloudinit.conf'
 
 export const UNIT_COMMANDS = [...UNIT_COMMAND_NAMES]
 
@@ -365,11 +363,11 @@ const RULES = {
     section: string
   }) {
     const { dropIn, variable, value, option, section } = data
-    const isLater = dropIn > GENERATED_DROP_IN
+    const isLater = dropIn > DROP_IN_NAME
     const settings = [`"${variable}=${value}"`, `"${option}" above`]
     const [winner, loser] = isLater ? settings : settings.toReversed()
     return {
-      message: `${variable} is set both in ${dropIn} and by "${option}" under "${section}". ${winner} overrides ${loser}, because ${GENERATED_DROP_IN} is read ${isLater ? 'before' : 'after'} ${dropIn}.`,
+      message: `${variable} is set both in ${dropIn} and by "${option}" under "${section}". ${winner} overrides ${loser}, because ${DROP_IN_NAME} is read ${isLater ? 'before' : 'after'} ${dropIn}.`,
       hint: `Remove ${variable} from the drop-in.`,
     }
   },

@@ -9,7 +9,7 @@ import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { isDisruptive } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
-import { type Extensions, extensionsOf, findMainFailure } from '../attempt.ts'
+import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
 import {
   append,
   edit,
@@ -43,8 +43,6 @@ export interface ShrunkScenario extends SerializedScenario, Omit<Shrunk<unknown>
   readonly size: string
 }
 
-/** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
-const MAX_EVENTS = 1_000_000
 const OTHER_SEEDS = ['1', '2', '3']
 /** The share of the time that is kept for the tidying passes. */
 const TIDYING_SHARE = 0.2
@@ -178,7 +176,7 @@ function runCandidate(
     { ...resolved, steps, ...noBugs },
     { ...extensions, ...noBugs, keepSteps: false },
   )
-  const end = simulation.runToEnd({ maxEvents: MAX_EVENTS })
+  const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
   const found = baseline === undefined ? [] : listSearchFailures(simulation, baseline)
   const { failures } = decideVerdict(simulation, { end, appFailures: found })
   const toKeyed = (facts: FailureFacts): KeyedFailure => {

@@ -1,7 +1,8 @@
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { parseUrl } from '../../base/go/url.ts'
+import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
-import { days, NEVER } from '../../base/time.ts'
+import { NEVER } from '../../base/time.ts'
 import { type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../base/version.ts'
 import type { Core } from '../core.ts'
 import type { Action } from './action.ts'
@@ -89,8 +90,6 @@ interface Range {
   readonly example: string
 }
 
-/** 100 years. Later dates could not be represented in exact microseconds. */
-const MAX_DURATION_US = days(36_500)
 const DURATION: Range = { min: 0, max: MAX_DURATION_US, example: 'ms(50)' }
 const TIMEOUT: Range = { min: 0, max: NEVER, example: 'seconds(5)' }
 

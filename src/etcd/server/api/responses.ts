@@ -1,6 +1,13 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
 import { dateHeader } from '../../shared/date-header.ts'
+import {
+  CHUNKED,
+  HTML_TYPE,
+  JSON_TYPE,
+  NO_SNIFF,
+  TEXT_TYPE,
+} from '../../shared/response-headers.ts'
 import { renderStoreError, type StoreError, storeErrorStatus } from '../../v2store/error.ts'
 import { quoteJson } from '../../v2store/go-json-quote.ts'
 import { KEYS_NAMESPACE } from '../apply/v2.ts'
@@ -33,12 +40,6 @@ export const CORS_HEADERS: Headers = [
   ['Access-Control-Allow-Origin', '*'],
   ['Access-Control-Allow-Headers', 'accept, content-type, authorization'],
 ]
-
-const JSON_TYPE = ['Content-Type', 'application/json'] as const
-const TEXT_TYPE = ['Content-Type', 'text/plain; charset=utf-8'] as const
-const HTML_TYPE = ['Content-Type', 'text/html; charset=utf-8'] as const
-const NO_SNIFF = ['X-Content-Type-Options', 'nosniff'] as const
-const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
 
 /**
  * Longer bodies use chunked encoding. Source: Go 1.19, net/http/server.go,

@@ -2,6 +2,13 @@ import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
 import { formatTerm } from '../../goraft/message.ts'
 import { dateHeader } from '../../shared/date-header.ts'
+import {
+  CHUNKED,
+  HTML_TYPE,
+  JSON_TYPE,
+  NO_SNIFF,
+  TEXT_TYPE,
+} from '../../shared/response-headers.ts'
 import { renderStoreError, type StoreError, storeErrorStatus } from '../../v2store/error.ts'
 import { storeIndex } from '../../v2store/store.ts'
 import type { Server } from '../state.ts'
@@ -13,12 +20,7 @@ export interface ApiResponse {
   readonly body: string
 }
 
-const JSON_TYPE = ['Content-Type', 'application/json'] as const
-const TEXT_TYPE = ['Content-Type', 'text/plain; charset=utf-8'] as const
-const HTML_TYPE = ['Content-Type', 'text/html; charset=utf-8'] as const
 const BYTES_TYPE = ['Content-Type', 'application/octet-stream'] as const
-const NO_SNIFF = ['X-Content-Type-Options', 'nosniff'] as const
-const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
 
 /** Sends a response with a Date header. The body is omitted for a HEAD request. */
 export function sendApiResponse(

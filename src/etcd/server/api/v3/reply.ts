@@ -11,6 +11,7 @@ import { compactMessage } from '../../../api/message-forms.ts'
 import { METHODS } from '../../../api/methods.ts'
 import { encodeTypedMessage, type TypedMessage } from '../../../api/typed-message.ts'
 import { dateHeader } from '../../../shared/date-header.ts'
+import { CHUNKED, JSON_TYPE } from '../../../shared/response-headers.ts'
 import { emitApiEvent } from '../../api-event.ts'
 import { formatDecimalId } from '../../ids.ts'
 import { profileOf } from '../../profile.ts'
@@ -42,10 +43,8 @@ function fillHeader({ id, membership, applied }: ApiMember, message: TypedMessag
 
 const isStream = ({ method }: V3Call): boolean => METHODS[method][2] === 'stream'
 
-const JSON_TYPE = ['Content-Type', 'application/json'] as const
 const GRPC_TYPE = ['Grpc-Metadata-Content-Type', 'application/grpc'] as const
 const TRAILER = ['Trailer', 'Grpc-Trailer-Content-Type'] as const
-const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
 const RPC_HEAD: ResponseHead = { status: 200, headers: [['Content-Type', 'application/grpc']] }
 const NO_MESSAGES: GrpcBody = { kind: 'grpc', messages: [] }
 
