@@ -7,6 +7,7 @@ import { Command, type Option } from 'commander'
 import { parse } from 'yaml'
 import { DIAGNOSIS_NAMES } from '../../src/analysis/diagnosis/names.ts'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
+import { capitalize } from '../../src/base/text/capitalize.ts'
 import { V3_VERSIONS } from '../../src/base/version.ts'
 import {
   ALL_FLAGS,
@@ -296,7 +297,7 @@ function commandSection(
   ]
   return [
     `## ${code(name)}`,
-    `${escapeText(command.description()).replace(/^./, (first) => first.toUpperCase())}.`,
+    `${capitalize(escapeText(command.description()))}.`,
     codeBlock('text', `etcdsim ${name} ${command.usage()}`),
     ...optionTable(name, rows),
   ]

@@ -36,3 +36,11 @@ export function numberField(value: unknown, name: string): number {
   const field = isJsonObject(value) ? value[name] : undefined
   return typeof field === 'number' ? field : 0
 }
+
+/** Returns the value at a path of keys and indexes, or undefined if there is none. */
+export const valueAt = (root: unknown, path: readonly (string | number)[]): unknown =>
+  path.reduce((value, key) => (isJsonObject(value) ? value[key] : undefined), root)
+
+/** Returns true if two values have the same JSON text, so the order of keys matters. */
+export const isSameJson = (a: unknown, b: unknown): boolean =>
+  JSON.stringify(a) === JSON.stringify(b)

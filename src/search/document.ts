@@ -2,6 +2,7 @@
 // so the result is always an ordinary scenario, and a file keeps its spelling and its comments.
 
 import { stringify } from 'yaml'
+import { isSameJson } from '../base/json.ts'
 import { formatDuration } from '../base/text/duration.ts'
 import { createSourceText } from '../base/text/source.ts'
 import { decodeUtf8 } from '../base/text/utf8.ts'
@@ -168,8 +169,7 @@ export function formatDocument({
 }: ScenarioDocument): SerializedScenario {
   const text = source && edits.reduce(editText, source.text)
   // An edit of an unusual layout, such as one with anchors, may not have the intended result.
-  if (text !== undefined && JSON.stringify(readYaml(text)) === JSON.stringify(input))
-    return { yaml: text, files }
+  if (text !== undefined && isSameJson(readYaml(text), input)) return { yaml: text, files }
   const lines = Object.keys(scenarioSchema.shape).flatMap((key) => {
     const value = Object(input)[key]
     if (Array.isArray(value) && typeof value[0] === 'object')

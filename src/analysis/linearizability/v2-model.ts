@@ -1,6 +1,7 @@
 // Translates between the HTTP messages of the v2 API and the model in `analysis/models/v2.ts`.
 
 import { cleanPath } from '../../base/go/path.ts'
+import { isSameJson } from '../../base/json.ts'
 import { seconds } from '../../base/time.ts'
 import type { V2Node, V2Request, V2Response } from '../models/v2.ts'
 import type { Observation } from './observed-values.ts'
@@ -134,8 +135,7 @@ export function findDifferentKey(a: V2Response, b: V2Response): string | undefin
 function findDifferentChild(a: V2Node | undefined, b: V2Node | undefined): string | undefined {
   for (const child of a?.nodes ?? []) {
     const other = b?.nodes.find(({ key }) => key === child.key)
-    if (JSON.stringify(child) !== JSON.stringify(other))
-      return findDifferentChild(child, other) ?? child.key
+    if (!isSameJson(child, other)) return findDifferentChild(child, other) ?? child.key
   }
   return undefined
 }

@@ -1,5 +1,5 @@
 import { firstDivergence } from '../../analysis/render/divergence.ts'
-import { SimError } from '../../base/errors.ts'
+import { unlessInvalid } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/explain/library.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
@@ -45,16 +45,13 @@ export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = 
 }
 
 function tryReplay(saved: SavedRun, run: () => Execution): Execution | undefined {
-  try {
+  return unlessInvalid(() => {
     const replayed = run()
     // A test can fail between two events of the same microsecond, so the replay may have extra
     // events at the end.
     const differing = firstDivergence(saved.trace, replayed.run.trace)?.left ?? null
     return differing === null ? replayed : undefined
-  } catch (thrown) {
-    if (thrown instanceof SimError) return undefined
-    throw thrown
-  }
+  })
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import type { DiagnosisText } from '../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { UntimedStep } from './added-step.ts'
 import { execute } from './execute.ts'
@@ -81,7 +82,7 @@ function tryRequest(request: WorkerRequest): WorkerResult {
     return handleRequest(request)
   } catch (thrown) {
     console.error(thrown)
-    const message = `The run cannot be shown: ${thrown instanceof Error ? thrown.message : thrown}.`
+    const message = `The run cannot be shown: ${errorMessage(thrown)}.`
     const hint = 'Regenerate the file. If it is intact, this is a bug in etcdsim.'
     return {
       kind: 'invalid',

@@ -1,5 +1,6 @@
 /** Our code, message and hint for each message that Butane or Ignition reports about a value. */
 import type { Issue } from '../../base/errors.ts'
+import { capitalize } from '../../base/text/capitalize.ts'
 
 /**
  * Maps a Butane or Ignition message to our code, message and hint. The code has no format prefix.
@@ -8,8 +9,7 @@ export function describeButaneReport(report: string): Pick<Issue, 'code' | 'mess
   const mapping = REPORT_MAPPINGS.find(({ pattern }) => pattern.test(report))
   return {
     code: mapping?.code ?? 'INVALID_CONFIG',
-    message:
-      mapping?.message ?? `${report.charAt(0).toUpperCase()}${report.slice(1).replace(/\.$/, '')}.`,
+    message: mapping?.message ?? `${capitalize(report).replace(/\.$/, '')}.`,
     hint: mapping?.hint ?? 'Correct the value, or remove the key.',
   }
 }

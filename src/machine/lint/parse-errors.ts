@@ -4,6 +4,7 @@ import { isGzip } from '../../base/go/gunzip.ts'
 import type { GoYamlError } from '../../base/go/yaml-error.ts'
 import type { GoYamlDocument, YamlMark } from '../../base/go/yaml-node.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { capitalize } from '../../base/text/capitalize.ts'
 import {
   type IssueText,
   issueAt,
@@ -352,7 +353,7 @@ function findContentError(source: SourceText, document: GoYamlDocument): Issue |
 function unknownAlias(source: SourceText, problem: string): Issue {
   return issueAt(source, findFirstMatch(source, /\*[\w-]/), {
     code: 'CLOUD_CONFIG_ALIAS',
-    message: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`,
+    message: `${capitalize(problem)}.`,
     hint: 'Quote a string that starts with an asterisk, as in "*.service".',
   })
 }

@@ -1,6 +1,7 @@
 // The passes that shrink a scenario as it is written. Each yields lists of edits. The driver discards
 // a candidate that is invalid, so a pass need not know which keys depend on each other.
 
+import { valueAt } from '../../base/json.ts'
 import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import type { YamlPath } from '../../base/text/yaml.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
@@ -10,9 +11,6 @@ import { toMicros } from '../faults/space.ts'
 import { listChunks, type ShrinkPass } from './shrink.ts'
 
 type Pass = (input: ScenarioInput, failedAt: SimTime) => Iterable<readonly Edit[]>
-
-const valueAt = (input: unknown, path: YamlPath): unknown =>
-  path.reduce((value, key) => Object(value)[key], input)
 
 const keysAt = (input: unknown, path: YamlPath): readonly string[] => {
   const value = valueAt(input, path)

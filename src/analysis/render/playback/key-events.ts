@@ -1,3 +1,4 @@
+import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
@@ -270,8 +271,7 @@ function startsWithName(phrase: string, { kind: _, ...fields }: AppliedAction): 
 const formatDurationSuffix = (durationUs: number | undefined): string =>
   durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
 
-const toSentence = (phrase: string): string =>
-  `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}.`
+const toSentence = (phrase: string): string => `${capitalize(phrase)}.`
 
 /** Joins sentences up to a length limit. Machines that become followers share one sentence. */
 export function joinKeyEvents(keyEvents: readonly KeyEvent[]): string {

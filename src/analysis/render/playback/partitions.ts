@@ -1,3 +1,4 @@
+import { isSameJson } from '../../../base/json.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 
@@ -33,9 +34,7 @@ export function updatePartitions(
   const partition = toPartition(action)
   if (partition === undefined) return partitions
   if (event.kind === 'action.applied') return [...partitions, partition]
-  const healedIndex = partitions.findIndex(
-    (one) => JSON.stringify(one) === JSON.stringify(partition),
-  )
+  const healedIndex = partitions.findIndex((one) => isSameJson(one, partition))
   return partitions.filter((_, position) => position !== healedIndex)
 }
 

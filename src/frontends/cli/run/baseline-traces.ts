@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import { isSameJson } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { serializeRecord, type TraceFile } from '../../../world/trace/ndjson.ts'
@@ -86,7 +87,7 @@ function formatDifference(
     return `at ${at}: ${actualSummary}, but ${version} had ${expectedSummary}`
   }
   const field = Object.keys({ ...actual, ...expected }).find(
-    (name) => JSON.stringify(actual[name]) !== JSON.stringify(expected[name]),
+    (name) => !isSameJson(actual[name], expected[name]),
   )
   const [value, baselineValue] = [actual, expected].map((event) =>
     JSON.stringify(event[field ?? ''])?.slice(0, 60),

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { isNode, type Node, parseDocument } from 'yaml'
 import { isSuccessStatus } from '../../../analysis/requests/outcome.ts'
 import { throwIssue } from '../../../base/errors.ts'
+import { isSameJson } from '../../../base/json.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -166,7 +167,7 @@ function flattenFields(
 function createEdit(text: string, node: Node, value: unknown): readonly TextEdit[] {
   const current: unknown = node.toJSON()
   const isSame = Array.isArray(current)
-    ? JSON.stringify([...current].sort()) === JSON.stringify(value)
+    ? isSameJson([...current].sort(), value)
     : current === value || String(current) === value
   const [from = 0, to = 0] = node.range ?? []
   if (isSame) return []

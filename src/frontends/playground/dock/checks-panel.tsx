@@ -1,5 +1,6 @@
 import { OPERATION_MARKS } from '../../../analysis/render/playback/client-operations.ts'
 import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
+import { capitalize } from '../../../base/text/capitalize.ts'
 import { saveRun, seek } from '../player/player.ts'
 import { FailureFacts, formatFailureTitle } from '../report/failure-view.tsx'
 import { selectedFailure, showFailure } from '../report/failures.ts'
@@ -199,7 +200,7 @@ function ViolationDetails({ violation }: { violation: PlaybackViolation }) {
       <p class="bad">✕ Invariant violated</p>
       <h2>
         <button type="button" onClick={() => seek(frameIndexOfEvent(seq))}>
-          {title.charAt(0).toUpperCase() + title.slice(1)}
+          {capitalize(title)}
         </button>
       </h2>
       <p>{description}</p>

@@ -1,5 +1,6 @@
 import type { DiagnosisText } from '../../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../../base/errors.ts'
+import { isSameJson } from '../../../base/json.ts'
 import {
   appendStep,
   isCommand,
@@ -267,8 +268,8 @@ export async function load(
   if (response.kind !== 'run') return
   const before = runSpec.value
   const baselineSpec = baselineSpecOf(spec)
-  if (!isSame(baselineSpec, baselineSpecOf(before)))
-    baselineRun.value = isSame(baselineSpec, before) ? currentRun.value : null
+  if (!isSameJson(baselineSpec, baselineSpecOf(before)))
+    baselineRun.value = isSameJson(baselineSpec, before) ? currentRun.value : null
   issues.value = []
   faultPreview.value = undefined
   quiz.value = null
@@ -294,14 +295,11 @@ function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
   if (spec.steps.length === 0 && seed === undefined) {
     const unmodified = defaultRunSpec(spec.scenarioName)
     const isCustom = SCENARIO_FILE in spec.edits || spec.trace !== undefined
-    return isCustom || isSame(unmodified, spec) ? undefined : unmodified
+    return isCustom || isSameJson(unmodified, spec) ? undefined : unmodified
   }
   if (spec.steps.length === 0) return spec
   return { ...spec, steps: [], ...(seed === undefined ? {} : { seed }) }
 }
-
-const isSame = (frame: RunSpec | undefined, other: RunSpec | undefined): boolean =>
-  JSON.stringify(frame) === JSON.stringify(other)
 
 async function loadBaseline(baselineSpec: RunSpec, loadId: number): Promise<void> {
   const response = await callWorker({ kind: 'play', runSpec: baselineSpec })

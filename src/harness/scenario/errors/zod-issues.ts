@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { valueAt } from '../../../base/json.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import { scenarioSchema } from '../schema.ts'
 import { DOCUMENTED_STEP_TYPES } from '../steps/registry.ts'
@@ -108,15 +109,6 @@ const TYPE_NAMES: ReadonlyMap<string, string> = new Map([
 function formatBound(origin: string, bound: number | bigint): string {
   if (origin !== 'array') return String(bound)
   return `${bound} ${bound === 1 ? 'entry' : 'entries'}`
-}
-
-function valueAt(value: unknown, path: DocumentPath): unknown {
-  let current = value
-  for (const key of path) {
-    if (typeof current !== 'object' || current === null) return undefined
-    current = (current as Readonly<Record<string | number, unknown>>)[key]
-  }
-  return current
 }
 
 function invalidValueIssue(

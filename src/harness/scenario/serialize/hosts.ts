@@ -2,6 +2,7 @@
 // form. A short form is used only if the resolver expands it to exactly what it replaces.
 
 import { hostOf } from '../../../base/address.ts'
+import { isSameJson } from '../../../base/json.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { type DiscoveryConfig, isV3Registry } from '../../../world/config.ts'
 import {
@@ -48,7 +49,7 @@ export function serializeHosts(explicit: ExplicitHosts): {
   }
   const implied = cluster === undefined ? {} : listSrvRecords(cluster, version)
   const otherRecords = Object.fromEntries(
-    Object.entries(srv).filter(([name, targets]) => !isSame(targets, implied[name])),
+    Object.entries(srv).filter(([name, targets]) => !isSameJson(targets, implied[name])),
   )
   if (full === undefined) return { hosts: declared, srv: otherRecords }
   // If no machine is configured with the service's address, a short form is unsafe: the resolver
@@ -59,8 +60,6 @@ export function serializeHosts(explicit: ExplicitHosts): {
       : withShortDiscovery(declared, withAddress(full, address), version)
   return { hosts, srv: otherRecords }
 }
-
-const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 const countMachines = ({ size, spares = 0 }: ClusterOptions): number => size + spares
 
@@ -88,10 +87,11 @@ function findCluster(
         version,
         address,
       )
-      const mismatch = machines.findIndex((machine, index) => !isSame(machine, expanded[index]))
+      const mismatch = machines.findIndex((machine, index) => !isSameJson(machine, expanded[index]))
       const count = mismatch < 0 ? machines.length : mismatch
       const records = Object.entries(listSrvRecords(cluster, version))
-      if (count < size || !records.every(([name, targets]) => isSame(targets, srv[name]))) continue
+      if (count < size || !records.every(([name, targets]) => isSameJson(targets, srv[name])))
+        continue
       if (best === undefined || count > countMachines(best))
         best = count === size ? cluster : { ...cluster, spares: count - size }
     }
@@ -131,7 +131,7 @@ function withoutDefaults(cluster: ClusterOptions, version: EtcdVersion): Hosts['
   const times = listTimes(cluster)
   const options = {
     ...(bootstrap === undefined || bootstrap === 'static' ? {} : { bootstrap }),
-    ...(isSame(times, listTimes({ size }))
+    ...(isSameJson(times, listTimes({ size }))
       ? {}
       : { 'boot-at': new Set(times).size === 1 ? times[0] : times }),
     ...rest,
@@ -167,7 +167,7 @@ function findAddressOfService(
   const [expected, actual] = [full, withAddress(full, address)].map(
     (discovery) => resolveService({ discovery }, version)?.service,
   )
-  return isSame(expected, actual) ? address : undefined
+  return isSameJson(expected, actual) ? address : undefined
 }
 
 function withAddress(full: DiscoveryShape, address: DiscoveryAddress): DiscoveryShape {
@@ -184,7 +184,7 @@ function withAddress(full: DiscoveryShape, address: DiscoveryAddress): Discovery
 function withShortDiscovery(declared: Hosts, full: DiscoveryShape, version: EtcdVersion): Hosts {
   const expected = resolveService({ ...declared, discovery: full }, version)
   const isEquivalent = (hosts: Hosts) =>
-    expected !== undefined && isSame(resolveService(hosts, version), expected)
+    expected !== undefined && isSameJson(resolveService(hosts, version), expected)
   if (isEquivalent(declared)) return declared
   let discovery = full
   for (const key of Object.keys(full).reverse()) {

@@ -1,3 +1,4 @@
+import { isSameJson } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { canFail, isFault, isRequestAction } from '../../../world/actions/action-properties.ts'
@@ -173,6 +174,6 @@ function mergeFields(values: readonly Fields[]): Fields | undefined {
     others,
     ...others.map((_, at) => others.toSpliced(at, 0, sender)),
     [...others, sender],
-  ].find((receivers) => JSON.stringify(pairHosts(from, receivers)) === JSON.stringify(links))
+  ].find((receivers) => isSameJson(pairHosts(from, receivers), links))
   return to && { ...values[0], from, to }
 }
