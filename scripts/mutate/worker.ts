@@ -7,6 +7,7 @@ import type { EtcdVersion } from '../../src/base/version.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
 import { findMainFailure } from '../../src/search/attempt.ts'
 import { createGeneratedSubject } from '../../src/search/generated.ts'
+import { cpuSeconds } from '../bench/measure.ts'
 import { reached, takeAffecting } from './probes.ts'
 
 export interface Job {
@@ -33,11 +34,6 @@ export interface JobResult {
 
 /** A run is taken to loop forever after this much real time. */
 const HANG_MS = 60_000
-
-function cpuSeconds(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1e6
-}
 
 /** Returns the fingerprint of a run, or why `etcdsim fuzz` would report it. */
 function fuzz({ version, seed }: Job['runs'][number]): string | { readonly failure: string } {

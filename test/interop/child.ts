@@ -136,3 +136,9 @@ export function run(
 ): Promise<ProcessResult> {
   return new Child(command, options).ended
 }
+
+/** Returns a process's resident set size in megabytes. */
+export function residentMb(pid: number): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8')
+  return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024)
+}

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
+import { residentMb } from './child.ts'
 import { runHostileClients } from './hostile-clients.ts'
 import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
@@ -8,12 +8,6 @@ const { HOSTILE_CALLS: CALLS = '2000', HOSTILE_CONNECTIONS: CONNECTIONS = '100' 
 
 let world: ServedWorld | undefined
 afterAll(() => world?.stop())
-
-/** Returns a process's resident set size in megabytes. */
-function residentMb(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8')
-  return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024)
-}
 
 test('applies every acknowledged Put exactly once while clients cancel calls and send garbage', async () => {
   world = await serve(scenarioPath('three-members.yaml'), '--at', '10s', '--ip-prefix', '127.77.8')

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../src/analysis/linearizability/v2-checker.ts'
 import type { Child } from './child.ts'
+import { residentMb } from './child.ts'
 import { type Load, runLoad, watchChanges } from './load-clients.ts'
 import { type RealMember, realCluster } from './real-member.ts'
 import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
@@ -15,12 +15,6 @@ afterAll(async () => {
   await world?.stop()
   await Promise.all(real.map((member) => member.stop()))
 })
-
-/** Returns a process's resident set size in megabytes. */
-function residentMb(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8')
-  return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024)
-}
 
 /**
  * Measures throughput and CPU time per request. Only the throughput depends on how busy the machine

@@ -5,11 +5,11 @@
 // files and unit verification. The driver gives the same input to the simulated implementation and
 // returns the first difference.
 
-import { isDeepStrictEqual } from 'node:util'
 import { runButane } from '../../../src/machine/ignition/butane.ts'
 import { parseEnvironmentFile } from '../../../src/machine/systemd/environment-file.ts'
 import { loadUnit } from '../../../src/machine/systemd/unit.ts'
 import { expandWord, splitWords } from '../../../src/machine/systemd/words.ts'
+import { differ } from '../differ.ts'
 import type { ConformanceKind } from '../kind.ts'
 import type { Case, DocumentVector, TableVector, Vector, VerifyCase } from './vector.ts'
 
@@ -82,9 +82,4 @@ function playVerification({ dropin, messages, unitRefused }: VerifyCase): string
     differ('messages', [...printed, ...loadErrors], messages) ??
     differ('refused', unit.loadError !== null, unitRefused)
   )
-}
-
-function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
-  if (isDeepStrictEqual(simulated, recorded)) return undefined
-  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

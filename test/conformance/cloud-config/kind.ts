@@ -5,7 +5,6 @@
 // the output of a full run. The driver compares the simulated implementation with each and returns
 // the first difference.
 
-import { isDeepStrictEqual } from 'node:util'
 import { planApply } from '../../../src/machine/cloudinit/apply-plan.ts'
 import { provision } from '../../../src/machine/cloudinit/apply-user-data.ts'
 import { type CloudConfig, parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
@@ -18,6 +17,7 @@ import { planUnits } from '../../../src/machine/cloudinit/unit-plan.ts'
 import { classifyUserData, decompressUserData } from '../../../src/machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../src/machine/cloudinit/validate.ts'
 import type { ApplyOutput } from '../../../src/machine/cloudinit/write-files.ts'
+import { differ } from '../differ.ts'
 import type { ConformanceKind } from '../kind.ts'
 import { decodeUserData, type Generated, toAddressSources, type Vector } from './vector.ts'
 
@@ -190,9 +190,4 @@ function differLines(
 ): string | undefined {
   const order = (lines: readonly string[]) => (orderVaries ? [...lines].sort() : lines)
   return differ(label, order(printed), order(linesOf(recorded)))
-}
-
-function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
-  if (isDeepStrictEqual(simulated, recorded)) return undefined
-  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

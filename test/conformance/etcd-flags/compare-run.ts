@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util'
+import { differ } from '../differ.ts'
 import { splitLines, type Vector } from './vector.ts'
 
 /** The output of a simulated process, without timestamps, and its exit code. */
@@ -52,9 +52,4 @@ function firstDifference(
     if (difference !== undefined) return difference
   }
   return undefined
-}
-
-function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
-  if (isDeepStrictEqual(simulated, recorded)) return undefined
-  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util'
+import { differ } from '../differ.ts'
 import {
   fillPlaceholders,
   normalizeHeaders,
@@ -192,9 +192,4 @@ function compareBody(
   const options = { nowUs: member.nowUs, isSorted: isSorted(request) }
   const json = toComparable(normalizeJson(JSON.parse(body), names, options), names)
   return differ('json', json, toComparable(expected.json, names))
-}
-
-function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
-  if (isDeepStrictEqual(simulated, recorded)) return undefined
-  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }
