@@ -259,6 +259,6 @@ function relayResponse(
     sendWithClusterId(server, recipient, jsonResponse(body), system)
     return
   }
-  const error = parsePromotionError(status, body) ?? { cause: 'etcdserver: request timed out' }
+  const error = parsePromotionError(status, body) ?? { cause: internalErrorMessage('timed-out') }
   sendWithClusterId(server, recipient, logAndBuildError(server, id, error, system), system)
 }

@@ -14,6 +14,7 @@
 import { formatGoDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
+import { internalErrorMessage } from '../../api/errors.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { encodeMemberAttributes, memberAttributesPath } from '../apply/membership.ts'
 import { logEvent, logLine } from '../logger.ts'
@@ -85,7 +86,7 @@ const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
     if (outcome.kind === 'timed-out') {
       const error = profileOf(system).proposesClusterRequests
         ? outcome.cause
-        : 'etcdserver: request timed out'
+        : internalErrorMessage('timed-out')
       logEvent(system, {
         level: 'warn',
         msg: 'failed to publish local member to cluster through raft',

@@ -1,5 +1,6 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { Headers } from '../../../sim/network/http.ts'
+import { internalErrorMessage } from '../../api/errors.ts'
 import { type FormValues, formValue } from '../../shared/form.ts'
 import { startV2Watch } from '../../shared/v2-watch.ts'
 import { createStoreError, type StoreError, type StoreErrorCode } from '../../v2store/error.ts'
@@ -222,7 +223,7 @@ function toV2LogRequest(
   }
 }
 
-const TIMED_OUT = 'etcdserver: request timed out'
+const TIMED_OUT = internalErrorMessage('timed-out')
 
 /**
  * Responds to v2 keys requests that went through the Raft log. Source: v2http/client.go,

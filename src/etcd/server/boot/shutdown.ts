@@ -1,5 +1,6 @@
 import { ms } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { internalErrorMessage } from '../../api/errors.ts'
 import { transferLeader } from '../../raft/node.ts'
 import { abortPublish, respondToCompleted } from '../api/router.ts'
 import type { ApiMember } from '../api/state.ts'
@@ -213,7 +214,7 @@ export function onShutdownTimer(server: Server, system: System): void {
     logTransferFinished(server.id, to, elapsedUs, system)
     stopAndExit(server, signal, system)
   } else if (elapsedUs >= requestTimeoutUs(server)) {
-    const reason = 'etcdserver: request timed out, leader transfer took too long'
+    const reason = internalErrorMessage('transfer-timed-out')
     logLine(system, 'W', 'etcdserver', `${server.id} failed to transfer leadership (${reason})`)
     stopAndExit(server, signal, system)
   } else system.setTimer(SHUTDOWN_TIMER, 0, TRANSFER_POLL_US)

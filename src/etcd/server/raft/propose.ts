@@ -1,5 +1,6 @@
 import { NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { internalErrorMessage } from '../../api/errors.ts'
 import { type ClusterRequest, encodeClusterProposal } from '../apply/cluster-request.ts'
 import {
   CLUSTER_VERSION_PATH,
@@ -183,7 +184,7 @@ export function onRequestTimeout(server: RaftMember, system: System): void {
   armRequestTimeout(requests, system)
 }
 
-const TIMED_OUT = 'etcdserver: request timed out'
+const TIMED_OUT = internalErrorMessage('timed-out')
 /**
  * The error for a membership change or v3 request that was never proposed because there was no
  * leader. Upstream returns the error from `Propose` unchanged.

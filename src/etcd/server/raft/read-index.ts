@@ -1,6 +1,7 @@
 import { hashText } from '../../../base/hash.ts'
 import { type Micros, ms } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { internalErrorMessage } from '../../api/errors.ts'
 import { readIndex } from '../../raft/node.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { ReadState } from '../../raft/ready.ts'
@@ -135,7 +136,7 @@ export function retryReadIndex(
       fields: { timeout: '7s' },
       capnslog: [['W', 'etcdserver', `${warning} timeout: 7s`]],
     })
-    const outcome = { kind: 'timed-out', cause: 'etcdserver: request timed out' } as const
+    const outcome = { kind: 'timed-out', cause: internalErrorMessage('timed-out') } as const
     endRound(reads, requests.completed, outcome, system)
     return
   }
