@@ -183,7 +183,6 @@ class ExecJob {
     const tally = new SearchTally(listClientCoveragePoints(profile))
     const group = {
       name: 'exec',
-      file: 'exec',
       range: seeds,
       unit: 'seed',
       count,
@@ -242,7 +241,6 @@ class ExecJob {
       !hasFailed(shown) && executions.every(({ run }) => !run.evidence?.faults.effective)
     const group = {
       name: 'exec',
-      file,
       range: null,
       unit: 'seed',
       count: 1,

@@ -13,7 +13,6 @@ import type { RunReport } from './run-report.ts'
 /** The runs of one scenario, with a single seed, a range of seeds or a range of faults. */
 export interface RunGroup {
   readonly name: string
-  readonly file: string
   /** Null for a single run. */
   readonly range: SeedRange | null
   /** Whether `range` holds seeds or fault numbers. */

@@ -94,11 +94,10 @@ export function planRuns(requests: readonly ScenarioRequest[], options: PlanOpti
     options.inRounds === true && all.length > 1 ? splitIntoRounds(all, FIRST_ROUND_SIZE) : all
   const groups = batches.map((batch): RunGroup => {
     const { scenario, faults, note } = batch
-    const { name, file } = scenario
     const unit = faults === undefined ? 'seed' : 'fault'
     const range = rangeOf(batch)
     const count = range?.isOpen ? Infinity : countRuns(batch)
-    return { name, file: file ?? name, range, unit, count, note }
+    return { name: scenario.name, range, unit, count, note }
   })
   return {
     groups,
