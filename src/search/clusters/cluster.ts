@@ -3,6 +3,7 @@
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
+import { nameMachines } from '../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 
 export interface Cluster {
@@ -30,9 +31,6 @@ export interface ClusterRequest {
   /** If true, links and disks have their usual speed. Default: they are sometimes slow. */
   readonly isFast?: boolean
 }
-
-export const nameMachines = (count: number): readonly string[] =>
-  Array.from({ length: count }, (_, index) => `m${index + 1}`)
 
 export function drawCluster(
   random: Random,

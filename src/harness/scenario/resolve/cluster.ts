@@ -100,7 +100,7 @@ export function expandCluster(
   declared: readonly MachineShape[] = [],
 ): readonly MachineShape[] {
   const { size, spares = 0, flags = [], 'user-data': userData } = cluster
-  const entries = listNames(size + spares).map(
+  const entries = nameMachines(size + spares).map(
     (name): MachineShape => declared.find((entry) => entry.name === name) ?? { name },
   )
   // A private address is reachable only within its region. User-data chooses its own addresses.
@@ -149,7 +149,7 @@ export function listSrvRecords(
   if (cluster.bootstrap !== 'dns') return {}
   const { peerPort } = capabilitiesOf(version)
   const service = needsPeerTls(cluster, version) ? '_etcd-server-ssl' : '_etcd-server'
-  const targets = listNames(cluster.size).map((name) => `${name}.${DOMAIN}:${peerPort}`)
+  const targets = nameMachines(cluster.size).map((name) => `${name}.${DOMAIN}:${peerPort}`)
   return { [`${service}._tcp.${DOMAIN}`]: targets }
 }
 
@@ -158,7 +158,8 @@ interface Host {
   readonly ip: string
 }
 
-const listNames = (count: number): readonly string[] =>
+/** Returns the names of a cluster's first `count` machines: m1, m2 and so on. */
+export const nameMachines = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, index) => `m${index + 1}`)
 
 /** etcd 3.4 finds only https peers in DNS. */

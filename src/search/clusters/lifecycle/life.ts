@@ -6,8 +6,8 @@ import type { Random } from '../../../base/random.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { ms } from '../../../base/time.ts'
 import { staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
+import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput, Step } from '../../../harness/scenario/schema.ts'
-import { nameMachines } from '../cluster.ts'
 import type { Setup } from './setup.ts'
 
 type Expectation = NonNullable<ScenarioInput['expect']>[number]
@@ -170,9 +170,9 @@ export class Life {
   }
 
   /** Expects etcd to have logged `text` and exited. Any other error exit fails the scenario. */
-  expectExit(since: number, machine: string, text: string, code = 1): void {
+  expectExit(since: number, machine: string, text: string): void {
     this.failing.add(machine)
-    this.expectSince(since, { 'exit-code': code, journal: text, on: machine })
+    this.expectSince(since, { 'exit-code': 1, journal: text, on: machine })
   }
 
   /** Ends an episode. Every member must have the member list, a new write and all earlier ones. */

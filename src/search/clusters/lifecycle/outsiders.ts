@@ -3,7 +3,7 @@
 //
 // Source: Flatcar, "Cluster discovery"; etcd v3.5, "Clustering guide" and "Discovery service protocol".
 
-import { nameMachines } from '../cluster.ts'
+import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
 import { BOOT, ELECTION, type Episode, formatSeconds, type Life } from './life.ts'
 import { canGrow, formatAdd, joinCluster, reconnect, runEtcdctl } from './reconfiguration.ts'
 import { SPARE_TOKEN } from './setup.ts'
