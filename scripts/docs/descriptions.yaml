@@ -27,13 +27,13 @@ events:
   dial.blocked: A connection attempt was blocked, for a reason that the program cannot see.
   dial.tls-failed: A connection failed because its two ends disagree about TLS.
   discovery.registered: A member registered its peer URL under a token.
-  discovery.state-created: A member created the `_state` key, and so will bootstrap the cluster (etcd 0.4).
-  discovery.state-found: A member found that the `_state` key exists, and so will try to join (etcd 0.4).
+  discovery.state-created: A member created the `_state` key, and so will bootstrap the cluster.
+  discovery.state-found: A member found that the `_state` key exists, and so will try to join.
   discovery.peers-listed: A member read the registered peers.
   discovery.waiting: A member waits for more machines to register under its token.
   discovery.failed: A member gave up discovery.
   discovery.srv-resolved: A member looked up the SRV records of its domain.
-  discovery.heartbeat-sent: A member refreshed the TTL of its registration (etcd 0.4).
+  discovery.heartbeat-sent: A member refreshed the TTL of its registration.
   etcd.configured: etcd parsed its configuration and inspected its data directory.
   server.listening: etcd opened its ports.
   etcd.failed: etcd reported the error with which it exits.

@@ -23,8 +23,14 @@ import { ASSERTION_KEYS, QUALIFIER_KEYS } from '../../src/harness/scenario/resol
 import { TIMING_KEYS } from '../../src/harness/scenario/resolve/expectations.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
 import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
+import { FEATURE_NAMES } from '../../src/harness/scenario/vocabulary.ts'
 import { BUGS } from '../../src/world/bugs/registry.ts'
-import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../src/world/trace/event-schema.ts'
+import {
+  EVENT_KINDS,
+  eventFieldsOf,
+  eventNeedsOf,
+  type FieldType,
+} from '../../src/world/trace/event-schema.ts'
 import { findErrorCodes } from './error-codes.ts'
 import { code, codeBlock, createSectionTables, escapeText, type Row, table } from './markdown.ts'
 import {
@@ -191,6 +197,10 @@ function eventsPage(): string {
     [...(eventFieldsOf(kind) ?? [])]
       .map(([name, type]) => code(name) + FIELD_TYPES[type])
       .join(', ')
+  const needs = (kind: string): string =>
+    eventNeedsOf(kind)
+      .map((feature) => FEATURE_NAMES[feature])
+      .join(', ')
   const names = [
     ...new Set(EVENT_KINDS.flatMap((kind) => [...(eventFieldsOf(kind)?.keys() ?? [])])),
   ]
@@ -206,8 +216,13 @@ function eventsPage(): string {
     '`machine`, `name` and `memberId` identify the member that reports an event. If the event is about a second member, the **peer**, then `peerMachine`, `peerName` and `peerId` identify that one. For example, the member that was removed is the `peerId` of `member.removed`, and the one that was elected is the `memberId` of `raft.became-leader`.',
     '## Kinds',
     table(
-      ['Kind', 'Meaning', 'Fields'],
-      EVENT_KINDS.toSorted().map((kind) => [code(kind), escapeText(describe(kind)), fields(kind)]),
+      ['Kind', 'Meaning', 'Needs', 'Fields'],
+      EVENT_KINDS.toSorted().map((kind) => [
+        code(kind),
+        escapeText(describe(kind)),
+        needs(kind),
+        fields(kind),
+      ]),
     ),
     '## Fields',
     table(

@@ -113,7 +113,7 @@ export class Timeline {
     const width = shown.reduce((widest, { host }) => Math.max(widest, host.length), 0)
     const omitted = rows.length - shown.length
     return [
-      `Timeline${omitted === 0 ? '' : ` (${formatCount(omitted, 'earlier row')} omitted)`}:`,
+      `Timeline${omitted === 0 ? '' : ` (${formatCount(omitted, 'row')} omitted)`}:`,
       ...shown.map((row) => this.formatRow(row, width, isComplete)),
     ]
   }

@@ -36,7 +36,7 @@ type Configuration = Pick<Scenario, 'etcdVersion' | 'discovery' | 'machines' | '
 /** An `open` scenario may get further steps. A `closed` one has all its steps. */
 type Knowledge = 'open' | 'closed'
 
-const FEATURE_NAMES: Readonly<Record<Feature, string>> = {
+export const FEATURE_NAMES: Readonly<Record<Feature, string>> = {
   'etcd-0.4': 'etcd 0.4',
   'etcd-3': 'etcd 3.4 or later',
   'v2-api': 'the v2 API',
@@ -86,7 +86,7 @@ export class Vocabulary {
   }
 
   private checkField(kind: string, field: string, value: PatternValue): Impossibility | undefined {
-    if (field === 'action.kind') return this.checkString(ACTION_KINDS, value)
+    if (field === 'action.kind') return this.checkActionKind(value)
     if (field === 'machine' && listMachines({ machine: value }).length > 0) return undefined
     if (field === 'machine' || field === 'action.machine') return this.checkString('host', value)
     const domain = eventDomainsOf(kind).get(field)
@@ -95,6 +95,15 @@ export class Vocabulary {
     // On a list, `contains` matches a whole element.
     const elements = Object.values(value ?? []).flat()
     return elements.map((element) => this.checkString(domain, element)).find(Boolean)
+  }
+
+  /** The kind of an action can differ from the key of its step: `isolate` is a `partition`. */
+  private checkActionKind(value: PatternValue): Impossibility | undefined {
+    const problem = this.checkString(ACTION_KINDS, value)
+    const kinds = [...new Set(this.actions.map(({ kind }) => kind))]
+    if (problem === undefined || kinds.length === 0) return problem
+    const hint = `The actions of this scenario have the kinds ${kinds.join(', ')}. You can also name a step with \`as\`, and match \`action.id\`.`
+    return { ...problem, hint }
   }
 
   private checkString(domain: Domain, value: PatternValue): Impossibility | undefined {

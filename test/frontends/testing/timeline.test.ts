@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Etcd3 } from 'etcd3'
 import { afterAll, describe, expect, test } from 'vitest'
-import { simulate } from '../../../src/frontends/testing/testing.ts'
+import { passes, simulate } from '../../../src/frontends/testing/testing.ts'
 import { Timeline } from '../../../src/frontends/testing/timeline.ts'
 import { Simulation, type Step, scenario } from '../../../src/index.ts'
 
@@ -85,7 +85,7 @@ test('omits rows only from a timeline of more than 20', () => {
   expect(timeline.format(false, run)[0]).toBe('Timeline:')
 
   timeline.add('fault', '', 'power loss')
-  expect(timeline.format(false, run)[0]).toBe('Timeline (1 earlier row omitted):')
+  expect(timeline.format(false, run)[0]).toBe('Timeline (1 row omitted):')
 })
 
 test.each([false, true])('shows `heal` only after a fault (fault: %s)', async (hasFault) => {
@@ -138,4 +138,21 @@ describe('a failed test with a watch', () => {
     expect(report.match(/ step +.*/g)).toEqual([expect.stringMatching(/put k v.*"OK"/)])
     expect(report).not.toMatch(DEAD_WATCH)
   })
+})
+
+test('shows what a watch asks for, and that a fault delays the response', async () => {
+  const run = simulate(1, { seed: 1, name: 'slow', hosts: ['app'] }, async (world) => {
+    await world.eventually(passes(() => world.v3('m1').put('a', 'v')))
+    await world.apply({ 'delay-response': { from: 'app', path: '*/Watch', by: '5s' } })
+    world.start('app', async () => {
+      await new Etcd3({ hosts: world.url('m1') }).watch().key('k').startRevision('7').create()
+    })
+    await world.advance('10s')
+    throw new Error('Wrong value.')
+  })
+  const message = await run.then(String, (error: Error) => error.message)
+
+  expect(message).toMatch(/Watch\/Watch \{createRequest: \{key: "k", startRevision: 7/)
+  expect(message).toContain('{created: true} (the response is delayed by 5s)')
+  expect(message).not.toMatch(/operator +process/)
 })

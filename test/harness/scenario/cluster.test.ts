@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { scenario } from '../../../src/harness/scenario/build.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, SimError, Simulation, seconds } from '../../../src/index.ts'
@@ -231,4 +232,16 @@ describe('roles and aliases in steps', () => {
   ])('rejects %s', (step, code) => {
     expect(listErrors(withSteps(step))).toEqual([`3 ${code}`])
   })
+})
+
+test('rejects a narration that names a step instead of its action, and lists the actions', () => {
+  const when = { kind: 'action.applied', 'action.kind': 'isolate' }
+  const input = {
+    cluster: 3,
+    steps: [{ at: '9s', isolate: 'm1' }],
+    narration: [{ step: 1, text: 'm1 is cut off.', when }],
+    duration: '10s',
+  }
+
+  expect(() => scenario(input)).toThrow(/never has the value "isolate".*the kinds partition\./s)
 })

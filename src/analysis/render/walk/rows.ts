@@ -73,6 +73,8 @@ interface RowState {
   readonly lastMarkers: Map<string, string>
   /** Sequence numbers of the `raft.term-started` events that get a row. */
   readonly shownTerms: ReadonlySet<number>
+  /** See `findLastCampaigns`. */
+  readonly lastCampaigns: ReadonlySet<number>
   /** True during a narration step that shows replication. */
   isReplicationShown: boolean
 }
@@ -120,6 +122,7 @@ export function buildWalkRows(
     v3Discovery: new V3DiscoveryMessages(),
     lastMarkers: new Map(),
     shownTerms: findFollowedTerms(events),
+    lastCampaigns: findLastCampaigns(events),
     isReplicationShown: false,
   }
   const replication = steps.some((step) => step.replication)
@@ -199,6 +202,22 @@ function findFollowedTerms(events: readonly TraceRecord[]): ReadonlySet<number> 
       !roleChanges.has(`${t} ${machine}`),
   )
   return new Set(followed.map(({ seq }) => seq))
+}
+
+/**
+ * Returns the sequence number of the last event in each series of campaigns by one member. It gets a
+ * row although it is a repetition, because it shows how far the term has risen.
+ */
+function findLastCampaigns(events: readonly TraceRecord[]): ReadonlySet<number> {
+  const last = new Set<number>()
+  const nextRoles = new Map<string | null, string>()
+  for (const { seq, machine, event } of events.toReversed()) {
+    if (!event.kind.startsWith('raft.became-')) continue
+    if (event.kind === 'raft.became-candidate' && nextRoles.get(machine) !== event.kind)
+      last.add(seq)
+    nextRoles.set(machine, event.kind)
+  }
+  return last
 }
 
 function groupBySeq<T extends { readonly seq: number }>(items: readonly T[]): Map<number, T[]> {
@@ -477,7 +496,7 @@ function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefi
   if (event.kind === 'cluster.bootstrapped') state.owners.set(event.memberId, machine)
   const key = marker.repeats ?? `${marker.sign} ${marker.label[0]}`
   const isRepeat = marker.repeats !== undefined && state.lastMarkers.get(machine) === key
-  if (isRepeat && !state.showsRepeats) return undefined
+  if (isRepeat && !state.showsRepeats && !state.lastCampaigns.has(recorded.seq)) return undefined
   state.lastMarkers.set(machine, key)
   const label = event.kind === 'store.expired' ? expiryLabel(state, event.key) : marker.label
   return { kind: 'marker', t, actor: machine, ...marker, label }

@@ -33,6 +33,14 @@ export function describeCall(call: Call, body: string | GrpcBody): string {
   return [call.callee, describePath(call.path), ...messages].join(' ')
 }
 
+/** Describes the messages that a client sends on a watch stream, which give its keys and revision. */
+export function describeWatchRequests(call: Call, { messages }: GrpcBody): readonly string[] {
+  if (rpcOf(call) !== 'etcdserverpb.Watch/Watch') return []
+  return messages.map(
+    (message) => `${call.callee} ${describePath(call.path)} ${formatFields(message)}`,
+  )
+}
+
 /** Describes a response or one chunk of it, and reports whether the call failed. */
 export function describeResponse(
   call: Call,

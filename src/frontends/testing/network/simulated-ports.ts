@@ -1,4 +1,5 @@
 import { Socket } from 'node:net'
+import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { rawRequestProgram } from '../../../etcd/client/raw-request.ts'
@@ -10,7 +11,12 @@ import { attachSocket } from '../node/socket.ts'
 import { AppProcess, type Runtime } from '../runtime/process.ts'
 import type { SentCall } from '../slow-calls.ts'
 import type { Call } from './calls.ts'
-import { classifyAnswer, describeCall, describeResponse } from './describe-call.ts'
+import {
+  classifyAnswer,
+  describeCall,
+  describeResponse,
+  describeWatchRequests,
+} from './describe-call.ts'
 import type { TcpSocket } from './tcp.ts'
 
 /** An accepted connection, with the simulated process that parses its bytes into requests. */
@@ -203,10 +209,16 @@ export class SimulatedPorts {
   }
 
   private send(request: OpenRequest, body: Parameters<Exchange['send']>[0]): void {
-    const { id, unsent } = request
+    const { id, call, unsent } = request
     if (!this.requests.has(id)) return
-    if (unsent === undefined) this.runtime.scheduler.apply({ kind: 'send', id, body })
-    else unsent.push(body)
+    if (unsent !== undefined) {
+      unsent.push(body)
+      return
+    }
+    this.runtime.scheduler.apply({ kind: 'send', id, body })
+    if (typeof body !== 'object' || body === null || !('messages' in body)) return
+    for (const text of describeWatchRequests(call, body))
+      this.runtime.timeline.add('call', call.caller, text)
   }
 
   /** Returns false if the request had already ended. */
@@ -289,7 +301,10 @@ export class SimulatedPorts {
       // The client gets a reset at once, so this row says everything about the call.
       timeline.calls.answer(sent)
     } else {
-      const added = timeline.add(isFailure ? 'failed' : 'call', call.caller, row)
+      // `SlowCalls` shows the delay of any call but a stream.
+      const isDelayed = faultEffect > 0 && sent === undefined
+      const delay = isDelayed ? ` (the response is delayed by ${formatDuration(faultEffect)})` : ''
+      const added = timeline.add(isFailure ? 'failed' : 'call', call.caller, row + delay)
       sent?.responses.push(added)
     }
     return faultEffect

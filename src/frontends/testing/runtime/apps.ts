@@ -183,7 +183,9 @@ export class Apps {
       onOutput: (line) => app.output.push(line),
     })
     app.process = process
-    runtime.timeline.add('process', host, 'starts')
+    const row = runtime.timeline.add('process', host, 'starts')
+    // Each call of the test's own clients starts a process on `operator`.
+    if (host === 'operator') runtime.timeline.irrelevant.add(row)
     const run = async (): Promise<void> => {
       try {
         const returned = await main(process)

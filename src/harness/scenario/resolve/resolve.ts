@@ -180,7 +180,7 @@ export function resolveScenario(
       programs,
       vocabulary,
     }),
-    narration: resolveNarration({ ...context, roles }, shape, title),
+    narration: resolveNarration({ ...context, roles, vocabulary }, shape, title),
     endsAt,
     ...(shape['end-with-workload'] === true ? { endsWithWorkload: true } : {}),
     ...(shape.limits === undefined ? {} : { limits: resolveLimits(shape.limits) }),
@@ -315,8 +315,10 @@ function sortByTime(steps: readonly ScenarioStep[]): readonly ScenarioStep[] {
   return [...steps].sort((a, b) => a.at - b.at)
 }
 
+type NarrationContext = ResolveContext & { readonly vocabulary: Vocabulary }
+
 function resolveNarration(
-  context: ResolveContext,
+  context: NarrationContext,
   shape: ScenarioShape,
   title: string,
 ): Scenario['narration'] {
@@ -342,7 +344,7 @@ function resolveNarration(
 
 /** Accepts aliases but not roles, which cannot identify the machine of a past event. */
 function resolveNarratedEvent(
-  context: ResolveContext,
+  context: NarrationContext,
   path: DocumentPath,
   shape: ClauseShape['when'],
 ): EventPattern {
@@ -350,11 +352,11 @@ function resolveNarratedEvent(
     const data = { role, key: 'narration' }
     context.errors.push(createIssue('SCENARIO_ROLE_NOT_ALLOWED', [...path, 'machine'], data))
   }
-  return resolveEventPattern(context, path, shape)
+  return resolveEventPattern(context, path, shape, context.vocabulary)
 }
 
 function resolveClauses(
-  context: ResolveContext,
+  context: NarrationContext,
   path: DocumentPath,
   { fullText, clauses }: { readonly fullText: string; readonly clauses: readonly ClauseShape[] },
 ): readonly NarrationClause[] {

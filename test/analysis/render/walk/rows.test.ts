@@ -164,7 +164,7 @@ test('shows the first failure of each request and one row for the retries, unles
   expect([count(/✗─.*timeout/, null), count(/more times/, null)]).toEqual([18, 0])
 })
 
-test("shows only the first of a member's consecutive campaigns, unless expanded", () => {
+test("shows only the first and last of a member's consecutive campaigns, unless expanded", () => {
   const finished = run({
     cluster: { size: 3, flags: ['--pre-vote=false'] },
     steps: [{ at: '10s', isolate: 'follower' }],
@@ -175,7 +175,7 @@ test("shows only the first of a member's consecutive campaigns, unless expanded"
       (line) => /^ +1\d\.\d+s.*CANDIDATE term (\d+)/.exec(line)?.[1] ?? [],
     )
 
-  expect(termsOf('--all')).toEqual(['3'])
+  expect(termsOf('--all')).toEqual(['3', '5'])
   expect(termsOf(null)).toEqual(['3', '4', '5'])
 })
 
