@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import type { EtcdVersion } from '../../src/base/version.ts'
+import { tuneV8 } from '../../src/frontends/cli/v8-flags.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
 import { findMainFailure } from '../../src/search/attempt.ts'
 import { createGeneratedSubject } from '../../src/search/generated.ts'
@@ -47,6 +48,8 @@ function fuzz({ version, seed }: Job['runs'][number]): string | { readonly failu
   }
 }
 
+// The budget should buy as many runs as it does in `etcdsim fuzz`.
+tuneV8()
 const { runs, budgetSeconds }: Job = JSON.parse(readFileSync(0, 'utf8'))
 const affectsEveryRun = takeAffecting()
 const passed: PassedRun[] = []

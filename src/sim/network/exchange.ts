@@ -299,7 +299,12 @@ function countInPool(
   return count
 }
 
-/** Removes and returns the most recently used idle connection of a pool, closing expired ones. */
+/**
+ * Removes and returns the most recently used idle connection of a pool, closing expired ones.
+ *
+ * Departure: an idle connection sends no keep-alive probes. If its server has lost power and booted
+ * again, the next request fails, even a GET that Go would repeat on a new connection.
+ */
 function takeIdle(
   network: Network,
   env: NetworkEnv,

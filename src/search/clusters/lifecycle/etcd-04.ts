@@ -16,7 +16,7 @@ const SYNC = 8
 /** The seconds in which a machine tries all the registered peers once, including dead ones. */
 const joinTime = ({ machineCount }: Life): number => BOOT + 2 * machineCount
 
-const isFull = ({ members, setup }: Life): boolean => members.length >= setup.activeSize
+const isFull = ({ members, activeSize }: Life): boolean => members.length >= activeSize
 
 export function startRegistration({ registeredUntil, withoutToken }: Life, machine: string): void {
   if (!withoutToken.has(machine)) registeredUntil.set(machine, Infinity)
@@ -47,6 +47,10 @@ function bootMachine(life: Life, machine = life.newMachine()): string {
   life.do({ boot: withoutToken.has(machine) ? { machine, etcd } : machine }, joinTime(life))
   startRegistration(life, machine)
   return machine
+}
+
+function fillCluster(life: Life): void {
+  while (!isFull(life)) life.addMember(bootMachine(life))
 }
 
 function powerOff(life: Life, machine: string): void {
@@ -92,7 +96,7 @@ const grow: Episode = {
 const standBy: Episode = {
   allowsFaults: true,
   write(life) {
-    while (!isFull(life)) life.addMember(bootMachine(life))
+    fillCluster(life)
     const { random, now: start } = life
     const standby = bootMachine(life)
     life.expectSince(start, { event: { kind: 'standby.started', machine: standby } })
@@ -112,6 +116,28 @@ const standBy: Episode = {
   },
 }
 
+/** A standby follows the cluster's settings, and a change of one setting leaves the others as they are. */
+const raiseActiveSize: Episode = {
+  applies: ({ activeSize }) => activeSize === 3,
+  write(life) {
+    fillCluster(life)
+    callAdmin(life, 'PUT', 'config', JSON.stringify({ syncInterval: 1 }))
+    const standby = bootMachine(life)
+    life.wait(SYNC + life.random.between(0, 4))
+    const start = life.now
+    life.activeSize += 1
+    setActiveSize(life, life.activeSize)
+    life.wait(1)
+    life.expectSince(start, { event: { kind: 'standby.promoted', machine: standby } })
+    life.addMember(standby)
+    life.request(
+      { curl: { url: `${life.peerUrl(standby)}/v2/admin/config` } },
+      { body: { contains: `"removeDelay":${life.setup.removeDelay},"syncInterval":1}` } },
+    )
+    callAdmin(life, 'PUT', 'config', JSON.stringify({ syncInterval: 5 }))
+  },
+}
+
 /** A member that was removed in its absence joins again when it returns. */
 const outliveMember: Episode = {
   applies: ({ members }) => members.length > 2,
@@ -119,7 +145,7 @@ const outliveMember: Episode = {
   write(life) {
     const machine = loseMember(life)
     life.expect({ members: [...life.members] })
-    if (life.random.chance(50)) return
+    if (life.random.chance(30)) return
     life.addMember(bootMachine(life, machine))
     life.wait(SYNC)
   },
@@ -129,13 +155,14 @@ const outliveMember: Episode = {
 const demote: Episode = {
   applies: ({ members }) => members.length > 2,
   write(life) {
+    if (!life.setup.hasToken) fillCluster(life)
     const { members, setup, now: start } = life
     // A process that has registered for discovery hangs after its removal, until it is restarted.
     if (members.length > 3 && !setup.hasToken) {
       setActiveSize(life, 3)
       life.wait(2 * SYNC)
       life.expectNoneSince(start, { kind: 'standby.promoted' })
-      setActiveSize(life, setup.activeSize)
+      setActiveSize(life, life.activeSize)
     } else {
       const machine = life.anyMember()
       callAdmin(life, 'DELETE', `machines/${machine}`)
@@ -237,6 +264,7 @@ const reinstall: Episode = {
 export const EPISODES_04 = [
   grow,
   standBy,
+  raiseActiveSize,
   outliveMember,
   demote,
   useStaleToken,

@@ -50,6 +50,8 @@ export class Life {
   /** The former members. They are off, and keep their disks. */
   retired: readonly string[] = []
   machineCount: number
+  /** The number of members beyond which a machine of etcd 0.4 stands by. */
+  activeSize: number
   /** For each machine that has registered for discovery, the time until which it ran. */
   readonly registeredUntil = new Map<string, number>()
   /** The machines of etcd 0.4 whose discovery URL has been replaced with `-peers`. */
@@ -66,6 +68,7 @@ export class Life {
     this.members = nameMachines(setup.size)
     this.initialMembers = this.members
     this.machineCount = setup.size
+    this.activeSize = setup.activeSize
   }
 
   /** Returns a machine that has never been on. */

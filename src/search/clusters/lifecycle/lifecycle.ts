@@ -38,13 +38,13 @@ export function generateLifecycle(random: Random, version: EtcdVersion, needsFau
     life.settle()
   }
   life.do({ workload: { for: '0s', clients: 0 } }, ELECTION)
-  const { size, method, flags, hasToken, discovery, hasShortLogs } = setup
+  const { size, method, flags, hasToken, discovery, snapshotCount } = setup
   const spares = life.machineCount - size
   const input: ScenarioInput = {
     'etcd-version': version,
     ...(hasToken && { discovery }),
     cluster: { size, bootstrap: method, 'boot-at': bootAt.map(formatSeconds), spares, flags },
-    ...(hasShortLogs && { limits: { 'catch-up-entries': 2 } }),
+    ...(snapshotCount && { limits: { 'catch-up-entries': 2 } }),
     steps: life.steps,
     expect: life.expectations,
     duration: formatSeconds(life.now),
@@ -89,9 +89,13 @@ function awaitLastMember(life: Life, early: readonly string[]): void {
   if (random.chance(40)) interrupt()
   else life.wait(BOOT + 1)
   life.expect({ registry: [...early] })
-  if (random.chance(40)) life.do({ 'reset-connections': DISCOVERY_HOST }, life.now + 5)
+  if (random.chance(60)) {
+    // The watch for the other machines breaks, and the first attempt to renew it may fail too.
+    if (random.chance(60)) life.do({ discovery: 'refusing', duration: '1s' })
+    life.do({ 'reset-connections': DISCOVERY_HOST }, life.now + 5)
+  }
   if (random.chance(30) && isV3) life.do({ reboot: random.pick(early) }, ELECTION)
-  life.wait(random.pick([0, 0, 70, 130]))
+  life.wait(random.pick([0, 70, 130]))
   life.expectNoneSince(0, { kind: 'cluster.bootstrapped', machine: [...early] })
 }
 

@@ -4,7 +4,7 @@
 // Source: Flatcar, "Cluster discovery"; etcd v3.5, "Clustering guide" and "Discovery service protocol".
 
 import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
-import { BOOT, ELECTION, type Episode, formatSeconds, type Life } from './life.ts'
+import { BOOT, ELECTION, type Episode, formatSeconds, type Life, MINUTE } from './life.ts'
 import { canGrow, formatAdd, joinCluster, reconnect, runEtcdctl } from './reconfiguration.ts'
 import { SPARE_TOKEN } from './setup.ts'
 
@@ -75,6 +75,9 @@ const runProxy: Episode = {
       useProxy()
       life.do({ boot: contact }, BOOT + ELECTION)
     }
+    // If no member answers a fetch of the member list, the proxy keeps trying.
+    life.do({ stop: [...life.members], duration: '1m' }, MINUTE + BOOT + 4 * ELECTION)
+    useProxy()
     if (canGrow(life) && random.chance(50)) joinCluster(life, proxy)
     else life.do({ crash: proxy }, 3)
   },
@@ -88,7 +91,7 @@ const misconfigure: Episode = {
     const list = (...entries: string[]) => `--initial-cluster=${entries.join()}`
     const [self, existing] = [`${machine}=${own}`, '--initial-cluster-state=existing']
     const member = life.anyMember()
-    const closed = life.peerUrl(member).replace(/\d+$/, '9')
+    const closed = life.peerUrl(member).replace(/\d+$/, '1')
     const misconfigurations = [
       ["couldn't find local name", list(`other=${own}`)],
       ["couldn't find local name", list(`other=${own}`), existing],
@@ -104,6 +107,12 @@ const misconfigure: Episode = {
       ['error querying DNS SRV records', '--discovery-srv=unknown.test'],
       ['cannot fetch cluster info', list(self), existing],
       ['cannot fetch cluster info', list(self, `other=${closed}`), existing],
+      // The first peer does not answer, so the member list must come from the second.
+      [
+        'error validating peerURLs',
+        list(self, `other=${closed}`, `${member}=${life.listedUrl(member)}`),
+        existing,
+      ],
       ['member count is unequal', list(self, listMembers(life)), existing],
       ['cannot assign requested address', list(self), `--listen-peer-urls=${other}`],
       [

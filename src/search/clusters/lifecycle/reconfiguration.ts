@@ -26,6 +26,15 @@ export function reconnect(life: Life): void {
   if (life.members.length > 1) life.do({ 'reset-connections': [...life.members] }, CONNECTED)
 }
 
+/** If snapshots are frequent, makes every member take one and restart, so that it knows only what it has stored. */
+function restartFromSnapshots(life: Life): void {
+  const { snapshotCount, hasFaults } = life.setup
+  if (snapshotCount === undefined || hasFaults) return
+  for (let index = 0; index <= snapshotCount; index += 1)
+    life.do({ put: { key: '/filler', to: life.anyMember() } }, 0.1)
+  life.do({ crash: [...life.members], duration: '1s' }, BOOT + 2 * ELECTION)
+}
+
 export const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
 
 /** A second member waits for a quorum that depends on itself, until that request times out. */
@@ -83,6 +92,8 @@ const promoteLearner: Episode = {
     )
     life.expectSince(start, { event: { kind: 'member.promoted', machine: learner } })
     life.addMember(learner)
+    restartFromSnapshots(life)
+    runEtcdctl(life, 'get /k1', learner)
   },
 }
 
@@ -94,7 +105,7 @@ const removeMember: Episode = {
     const { random, members, setup } = life
     const machine = life.anyMember()
     reconnect(life)
-    const isDown = members.length > 2 && random.chance(40)
+    const isDown = members.length > 2 && random.chance(60)
     if (isDown) life.do({ stop: machine }, ELECTION)
     life.removeMember(machine)
     const url = `${life.clientUrl(life.anyMember())}/v2/members/$${machine}`
@@ -103,8 +114,8 @@ const removeMember: Episode = {
       life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
     else runEtcdctl(life, `member remove $${machine}`)
     life.wait(5)
-    if (!isDown)
-      life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
+    if (isDown) restartFromSnapshots(life)
+    else life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
     const returnedAt = life.now
     life.do(isDown ? { boot: machine } : { reboot: machine }, BOOT + 5)
     life.expectSince(returnedAt, { event: { kind: 'process.exited', program: 'etcd', machine } })
@@ -155,6 +166,7 @@ const updatePeerUrl: Episode = {
       life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
     else runEtcdctl(life, `member update $${machine} --peer-urls=${url}`)
     life.do({ reboot: { machine, etcd: { flags: life.flagsOf(machine) } } }, BOOT + 2 * ELECTION)
+    restartFromSnapshots(life)
     life.request(
       { etcdctl: { run: 'member list', to: life.anyMember() } },
       { output: { contains: `started, ${machine}, ${url}, ${life.clientUrl(machine)}` } },

@@ -41,7 +41,7 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
   const bootstrap = drawBootstrap(random, version)
   const { method, service } = bootstrap
   const size = random.pick([1, 2, 3, 3, 3, 3, 4])
-  const snapshotCount = random.chance(40) && hasV3Api ? random.scaled(4, 32) : undefined
+  const snapshotCount = random.chance(60) && hasV3Api ? random.scaled(4, 16) : undefined
   const settings = {
     maxLearners: hasV3Api && flagsOf(version).has('max-learners') ? random.between(1, 2) : 1,
     activeSize: Math.max(size, random.between(3, 4)),
@@ -68,7 +68,7 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
     previousVersion: previousVersionOf(version),
     size,
     flags,
-    hasShortLogs: snapshotCount !== undefined,
+    snapshotCount,
     peerScheme: method === 'dns' && !usesPlainSrvRecords ? 'https' : 'http',
     token: TOKEN,
     serviceUrl: SERVICE_URL,
