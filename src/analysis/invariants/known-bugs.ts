@@ -55,7 +55,7 @@ export const KNOWN_BUGS = {
   'added-but-never-joined':
     'an etcd 0.4 cluster counts a machine whose join it has committed, although that machine missed the response or lost its log, and so lacks the quorum to accept it again',
   'stuck-snapshotting':
-    'an etcd 0.4 member that has accepted a snapshot ignores the offer of another one until the next election',
+    'an etcd 0.4 member that has accepted a snapshot ignores the offer of another one until the next election. It does not campaign either, so the leader is not replaced if all followers joined by a snapshot',
   'logs-block-election':
     'an etcd 0.4 member refuses its vote to a candidate whose log is newer but shorter than its own, so a majority can run without electing a leader',
   'snapshot-from-deposed-leader':

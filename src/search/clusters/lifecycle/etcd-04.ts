@@ -46,7 +46,17 @@ function bootMachine(life: Life, machine = life.newMachine()): string {
   const etcd = { flags: life.flagsOf(machine, peersFlag(life)) }
   life.do({ boot: withoutToken.has(machine) ? { machine, etcd } : machine }, joinTime(life))
   startRegistration(life, machine)
+  if (life.now > HOUR) life.joinedBySnapshot.add(machine)
   return machine
+}
+
+/**
+ * Returns a member without which the others can elect a leader. One that has joined by a snapshot
+ * does not campaign: see the known upstream bug `stuck-snapshotting`.
+ */
+function anyDispensableMember(life: Life): string {
+  const candidates = life.membersExcept(...life.joinedBySnapshot)
+  return life.anyMember(...(candidates.length === 1 ? candidates : []))
 }
 
 function fillCluster(life: Life): void {
@@ -77,7 +87,7 @@ const setActiveSize = (life: Life, activeSize: number): void =>
 
 /** The leader removes a member once it has been silent for the remove delay, and no earlier. */
 function loseMember(life: Life): string {
-  const machine = life.anyMember()
+  const machine = anyDispensableMember(life)
   powerOff(life, machine)
   life.wait(life.setup.removeDelay - 2)
   life.expect({ members: [...life.members] })
@@ -164,7 +174,7 @@ const demote: Episode = {
       life.expectNoneSince(start, { kind: 'standby.promoted' })
       setActiveSize(life, life.activeSize)
     } else {
-      const machine = life.anyMember()
+      const machine = anyDispensableMember(life)
       callAdmin(life, 'DELETE', `machines/${machine}`)
       life.wait(2)
       life.expect({ members: [...life.membersExcept(machine)] })
@@ -228,7 +238,7 @@ const changeAddress: Episode = {
   applies: ({ members, setup }) => members.length > 2 && !setup.hasToken,
   write(life) {
     const { now: start } = life
-    const machine = life.anyMember()
+    const machine = anyDispensableMember(life)
     const restart = (...flags: string[]) => {
       life.do({ crash: machine }, 2)
       life.do(
@@ -249,7 +259,7 @@ const reinstall: Episode = {
   applies: (life) => life.members.length > 2 && !isFull(life),
   write(life) {
     const { now: start } = life
-    const machine = life.anyMember()
+    const machine = anyDispensableMember(life)
     powerOff(life, machine)
     life.do({ wipe: machine }, 2)
     life.removeMember(machine)

@@ -56,6 +56,8 @@ export class Life {
   readonly registeredUntil = new Map<string, number>()
   /** The machines of etcd 0.4 whose discovery URL has been replaced with `-peers`. */
   readonly withoutToken = new Set<string>()
+  /** The machines of etcd 0.4 that have joined so late that they may have needed a snapshot. */
+  readonly joinedBySnapshot = new Set<string>()
   private readonly peerPorts = new Map<string, number>()
   /** The machines on which the current episode makes etcd fail. */
   private readonly failing = new Set<string>()

@@ -83,10 +83,12 @@ function awaitLastMember(life: Life, early: readonly string[]): void {
   const interrupt = () => {
     const length = random.scaled(4, 40)
     const state = isV3 ? random.pick(['refusing', 'silent', 'hanging'] as const) : 'refusing'
+    // Only v3 discovery also retries its registration, which follows the first listing.
+    const start = isV3 && random.chance(60) ? { when: { kind: 'discovery.peers-listed' } } : {}
     // The delay between two attempts doubles.
-    life.do({ discovery: state, duration: formatSeconds(length) }, 3 * length + 15)
+    life.do({ ...start, discovery: state, duration: formatSeconds(length) }, 3 * length + 15)
   }
-  if (random.chance(40)) interrupt()
+  if (random.chance(60)) interrupt()
   else life.wait(BOOT + 1)
   life.expect({ registry: [...early] })
   if (random.chance(60)) {

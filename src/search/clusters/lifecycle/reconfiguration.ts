@@ -310,6 +310,25 @@ const stopLeader: Episode = {
   },
 }
 
+/** Each new leader gives a lease its whole TTL again, and the last one lets it expire. */
+const moveLeader: Episode = {
+  applies: ({ members }) => members.length > 1,
+  allowsFaults: true,
+  write(life) {
+    const [key, ttl, first] = ['/leased', 5, life.anyMember()]
+    reconnect(life)
+    life.do({ put: { key, value: 'v', ttl, to: first } }, 0.2)
+    for (const leader of [first, life.anyMember(first), first]) {
+      runEtcdctl(life, `move-leader $${leader}`, 'leader')
+      life.expect({ leader })
+      life.wait(ttl - 1.5)
+    }
+    life.expect({ store: { [key]: 'v' }, on: first })
+    life.wait(ttl)
+    life.expect({ store: { [key]: null }, on: first })
+  },
+}
+
 /** One member is left, and starts a cluster from its log or from a snapshot file. */
 const recoverFromDisaster: Episode = {
   applies: ({ members }) => members.length > 1,
@@ -366,5 +385,6 @@ export const RECONFIGURATIONS = [
   sendInvalidRequests,
   riskQuorum,
   stopLeader,
+  moveLeader,
   recoverFromDisaster,
 ]
