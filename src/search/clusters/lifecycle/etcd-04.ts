@@ -46,7 +46,6 @@ function bootMachine(life: Life, machine = life.newMachine()): string {
   const etcd = { flags: life.flagsOf(machine, peersFlag(life)) }
   life.do({ boot: withoutToken.has(machine) ? { machine, etcd } : machine }, joinTime(life))
   startRegistration(life, machine)
-  if (life.now > HOUR) life.joinedBySnapshot.add(machine)
   return machine
 }
 

@@ -56,7 +56,7 @@ export class Life {
   readonly registeredUntil = new Map<string, number>()
   /** The machines of etcd 0.4 whose discovery URL has been replaced with `-peers`. */
   readonly withoutToken = new Set<string>()
-  /** The machines of etcd 0.4 that have joined so late that they may have needed a snapshot. */
+  /** The machines that have joined so late that, on etcd 0.4, they may have needed a snapshot. */
   readonly joinedBySnapshot = new Set<string>()
   private readonly peerPorts = new Map<string, number>()
   /** The machines on which the current episode makes etcd fail. */
@@ -89,6 +89,7 @@ export class Life {
 
   addMember(machine: string): void {
     this.members = [...this.members, machine]
+    if (this.now > HOUR) this.joinedBySnapshot.add(machine)
     this.retired = this.retired.filter((name) => name !== machine)
   }
 
