@@ -55,7 +55,7 @@ events:
   standby.promoted: A standby became a member.
   proxy.started: etcd started as a v2 proxy instead of a member.
   raft.became-follower: A member became a follower.
-  raft.became-pre-candidate: A member asked whether it could win an election (a pre-vote), without raising its term.
+  raft.became-pre-candidate: A member started a pre-vote, which tests whether it could win an election without raising its term.
   raft.became-candidate: A member started an election.
   raft.became-leader: A member became the leader of a term.
   raft.leader-changed: A member learned that the peer is the leader. If it lost track of the leader, the peer's fields are empty.

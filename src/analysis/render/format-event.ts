@@ -6,10 +6,10 @@
 // and ansi.ts handle terminal layout and colour. `walk/` draws the walkthrough, `playback/` builds
 // the playground's frames, and `export/` writes the formats of other tools.
 
+import { formatTerm } from '../../base/term.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
-import { formatTerm } from '../../etcd/goraft/message.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'

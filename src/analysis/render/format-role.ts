@@ -1,4 +1,4 @@
-import { formatTerm } from '../../etcd/goraft/message.ts'
+import { formatTerm } from '../../base/term.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 
 /** Completes "m1 is ...": `candidate in term 4`, or `a proxy` or `joining`, which have no term. */

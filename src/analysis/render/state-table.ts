@@ -1,7 +1,7 @@
+import { formatTerm } from '../../base/term.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { seconds } from '../../base/time.ts'
-import { formatTerm } from '../../etcd/goraft/message.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { MemberRole } from '../../sim/host/member-view.ts'
 import type { Style } from './ansi.ts'

@@ -1,6 +1,7 @@
+import { REMOVED_TERM } from '../../base/term.ts'
 import type { RequestId } from './effect.ts'
 import { startLeading } from './leader.ts'
-import { REMOVED_TERM, type VoteReply, type VoteRequest } from './message.ts'
+import type { VoteReply, VoteRequest } from './message.ts'
 import { emit, type GoRaft } from './raft.ts'
 import { adoptTerm, armElection, becomeCandidate, becomeLeader, quorumOf } from './role.ts'
 

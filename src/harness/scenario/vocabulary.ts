@@ -101,7 +101,8 @@ export class Vocabulary {
   private checkActionKind(value: PatternValue): Impossibility | undefined {
     const problem = this.checkString(ACTION_KINDS, value)
     const kinds = [...new Set(this.actions.map(({ kind }) => kind))]
-    if (problem === undefined || kinds.length === 0) return problem
+    const isTypo = findClosestName(String(value), ACTION_KINDS) !== undefined
+    if (problem === undefined || isTypo || kinds.length === 0) return problem
     const hint = `The actions of this scenario have the kinds ${kinds.join(', ')}. You can also name a step with \`as\`, and match \`action.id\`.`
     return { ...problem, hint }
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { formatTerm, REMOVED_TERM } from '../../../src/base/term.ts'
 import { NOP_COMMAND } from '../../../src/etcd/goraft/leader.ts'
-import { formatTerm, REMOVED_TERM } from '../../../src/etcd/goraft/message.ts'
 import { createRaft } from '../../../src/etcd/goraft/raft.ts'
 import { feed, memberOf, settings } from './cluster.ts'
 

@@ -1,6 +1,6 @@
+import { formatTerm } from '../../../base/term.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
-import { formatTerm } from '../../goraft/message.ts'
 import { dateHeader } from '../../shared/date-header.ts'
 import {
   CHUNKED,

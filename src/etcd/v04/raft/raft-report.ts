@@ -1,7 +1,7 @@
 import { formatGoDuration } from '../../../base/go/duration.ts'
+import { formatTerm } from '../../../base/term.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Observation } from '../../goraft/effect.ts'
-import { formatTerm } from '../../goraft/message.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { logLine } from '../log.ts'
 import { describePeer, findMember } from '../registry.ts'

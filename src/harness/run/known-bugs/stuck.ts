@@ -1,10 +1,10 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
 // to which the whole chain of events has happened.
 
+import { REMOVED_TERM } from '../../../base/term.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
-import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
