@@ -4,11 +4,23 @@
 import { randomInt } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** These need real etcd or Chromium, and have configurations of their own. */
 const OTHER_SUITES = ['test/interop/**', 'test/page/**']
 
 const LONG_ONLY = ['test/property/**', 'test/**/*.long.test.ts']
+
+/** This small file takes a fifth of the long suite's time. */
+const SLOWEST_FILE = 'test/property/any-seed.test.ts'
+
+/** Without earlier timings, Vitest starts small files last, and one worker would finish minutes late. */
+class SlowestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => (moduleId.endsWith(SLOWEST_FILE) ? 0 : 1)
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
+  }
+}
 
 const TESTING_ENTRY = new URL('../src/frontends/testing/testing.ts', import.meta.url)
 
@@ -58,6 +70,7 @@ export default defineConfig(({ mode }) => {
       // Load the sources once per worker instead of once per file. They hold no state between runs.
       isolate: false,
       maxWorkers: '100%',
+      sequence: { sequencer: SlowestFirst },
       experimental: { fsModuleCache: true },
       coverage: {
         include: ['src/**/*.ts'],
