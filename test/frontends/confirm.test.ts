@@ -23,7 +23,12 @@ function planSteps(...steps: TimedStep[]) {
   return prepared.plan
 }
 
-const EMPTY_RUN: RealRun = { responses: new Map(), measurements: [], ids: new Map() }
+const EMPTY_RUN: RealRun = {
+  responses: new Map(),
+  measurements: [],
+  deposed: new Set(),
+  ids: new Map(),
+}
 
 /** Returns a real run in which the first request with `label` in its label printed a text. */
 function respond({ subjects }: Plan, label: string, text: string): RealRun {
@@ -259,3 +264,22 @@ describe('the answer', () => {
     expect(conclude(runs).answer).toBe(answer)
   })
 })
+
+test.for([
+  ['inconclusive', 'crash', true],
+  ['differs', 'crash', false],
+  ['differs', 'kill', true],
+] as const)(
+  'a real member that does not exit gives "%s" after the %s of a peer (led only in the real run: %s)',
+  ([answer, fault, hasLed]) => {
+    const plan = planSteps(
+      { at: '9s', [fault]: 'm2' },
+      { at: '15s', kill: { machine: 'm3', signal: 'SIGTERM' } },
+    )
+    const subjects = plan.subjects.filter(({ label }) => label.startsWith('etcd on m3'))
+    const responses = new Map(subjects.map((one) => [one, { status: 'running', text: '' }]))
+    const run = { ...EMPTY_RUN, responses, deposed: new Set(hasLed ? subjects : []) }
+
+    expect(conclude([compare(plan, run)]).answer).toBe(answer)
+  },
+)

@@ -45,7 +45,7 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
     at: subject.endedAt ?? plan.endsAt,
     simulated: describe(subject, simulatedResponse(others.get(subject.key) ?? subject), mask),
     real: describe(subject, real, mask),
-    caveat: subject.race ?? real.caveat,
+    caveat: subject.race ?? real.caveat ?? describeBlockedExit(subject, plan, run),
   }))
   const durations = run.measurements.flatMap((measurement) => {
     const { subject } = measurement
@@ -56,6 +56,21 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
     return { ...row, realLog: subject && run.responses.get(subject)?.text }
   })
   return [...outcomes, ...durations].sort((a, b) => a.at - b.at)
+}
+
+/**
+ * A former leader keeps the connections on which it requested its peers' versions. If it leads again
+ * after a peer has lost power, it waits on that connection and cannot exit. The simulator does the
+ * same, but only for a member that has led in the simulated run.
+ */
+function describeBlockedExit(subject: Subject, plan: Plan, run: RealRun): string | undefined {
+  const mayBeBlocked =
+    run.deposed.has(subject) &&
+    run.responses.get(subject)?.status === 'running' &&
+    plan.operations.some(({ kind }) => kind === 'power-off')
+  return mayBeBlocked
+    ? 'this member won an election only in the real run, and may be waiting for a peer that lost power'
+    : undefined
 }
 
 function compareDuration(

@@ -68,6 +68,8 @@ export interface RealRun {
   /** The real outcome of each request and process. The text of a process is its log. */
   readonly responses: ReadonlyMap<Subject, Response>
   readonly measurements: readonly Measurement[]
+  /** The processes that won a real election, and from which the replay then moved the leadership. */
+  readonly deposed: ReadonlySet<Subject>
   /** The real ID of each lease and added member, by its simulated ID. */
   readonly ids: ReadonlyMap<string, string>
 }
@@ -150,6 +152,7 @@ class Replay {
   private clientError: unknown
   private readonly stalls: Stalls
   private readonly measurements: Measurement[] = []
+  private readonly deposed = new Set<Subject>()
   /** The wall-clock times at which each subject started, became ready and ended. */
   private readonly timesMs = {
     start: new Map<Subject, number>(),
@@ -198,7 +201,12 @@ class Replay {
       )
         await this.measure('ready', subject, subject.endedAt ?? this.plan.endsAt)
     }
-    return { responses, measurements: this.measurements, ids: this.clients.ids }
+    return {
+      responses,
+      measurements: this.measurements,
+      deposed: this.deposed,
+      ids: this.clients.ids,
+    }
   }
 
   /** Waits until a subject is ready or has ended, which its simulated counterpart did at `at`. */
@@ -401,7 +409,7 @@ class Replay {
         .filter(
           ([subject]) => members.has(subject.host) && this.resultOf(subject).status === 'running',
         )
-        .map(([{ host, version }, state]) => ({ host, version, ...state }))
+        .map(([subject, state]) => ({ subject, host: subject.host, ...state }))
     const findLeader = () =>
       listStates().find(
         ({ role, term }, _, all) => role === 'leader' && all.every((other) => other.term <= term),
@@ -417,7 +425,11 @@ class Replay {
     const target = listStates().find(({ host }) => host === leader)
     if (current !== undefined && target !== undefined && current.host !== leader) {
       const args = [`--endpoints=${members.get(current.host)}`, 'move-leader', target.id]
-      await this.sandbox.start(current.host, { program: `${current.version}/etcdctl`, args }).ended
+      await this.sandbox.start(current.host, {
+        program: `${current.subject.version}/etcdctl`,
+        args,
+      }).ended
+      this.deposed.add(current.subject)
     }
     this.failedTransfer = findLeader()?.host === leader ? '' : attempt
   }
