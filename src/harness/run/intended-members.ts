@@ -96,7 +96,10 @@ export class IntendedMembers implements WorldSink {
     return this.wasHealthy
   }
 
-  /** Rules out health cheaply. While a large cluster boots, `findProblems` would take most of the time. */
+  /**
+   * Returns true if a machine has yet to start etcd, so that the cluster cannot be healthy. This is
+   * much cheaper than `findProblems`, which would dominate the boot of a large cluster.
+   */
   private awaitsMachine(): boolean {
     return this.machines.some(({ name }) => this.progress.get(name)?.kind === 'expected')
   }

@@ -221,7 +221,7 @@ export class SimulatedPorts {
       this.runtime.timeline.add('call', call.caller, text)
   }
 
-  /** Returns false if the request had already ended. */
+  /** Removes a request from the open ones. Returns false if it had already ended. */
   private end(request: OpenRequest): boolean {
     const { socket } = request.connection
     if (!socket.peer?.isHalfOpen) this.streams.delete(request)

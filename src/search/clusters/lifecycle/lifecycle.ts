@@ -83,7 +83,8 @@ function awaitLastMember(life: Life, early: readonly string[]): void {
   const interrupt = () => {
     const length = random.scaled(4, 40)
     const state = isV3 ? random.pick(['refusing', 'silent', 'hanging'] as const) : 'refusing'
-    // Only v3 discovery also retries its registration, which follows the first listing.
+    // An outage that starts after a machine has listed its peers makes its registration fail.
+    // v3 discovery retries that request, but v2 discovery does not.
     const start = isV3 && random.chance(60) ? { when: { kind: 'discovery.peers-listed' } } : {}
     // The delay between two attempts doubles.
     life.do({ ...start, discovery: state, duration: formatSeconds(length) }, 3 * length + 15)
