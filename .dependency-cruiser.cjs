@@ -84,6 +84,11 @@ module.exports = {
     ...ordered('world-order', 'src/world', ['bugs', 'trace']),
     // Importing a barrel would make every CLI command load the whole simulator.
     forbid('no-barrel-imports', { path: '^src/.+/' }, { path: '^src/(index|node)\\.ts$' }),
+    forbid(
+      'library-is-above-the-engine',
+      { path: '^src/(?!frontends/).+/' },
+      { path: '^src/library\\.ts$' },
+    ),
     // Diagnoses and renderings are functions of the trace: they may know the types of the
     // simulated programs, but must not run their code.
     forbid(

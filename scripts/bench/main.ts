@@ -9,7 +9,6 @@ import { importBenchmark } from './import.ts'
 import { pageBenchmark } from './page.ts'
 import { pauseBenchmark } from './pause.ts'
 import { propertiesBenchmark } from './properties.ts'
-import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
 import { serveBenchmark } from './serve.ts'
 import { startupBenchmark } from './startup.ts'
@@ -39,7 +38,6 @@ const BENCHMARKS: readonly Benchmark[] = [
   propertiesBenchmark,
   applyBenchmark,
   importBenchmark,
-  raftBenchmark,
   startupBenchmark,
   pageBenchmark,
 ]

@@ -1,6 +1,6 @@
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
-import { TOKEN, USER_DATA } from '../../test/support/seed-document.ts'
+import { TOKEN, USER_DATA } from '../../test/support/coreos-example.ts'
 
 /** Creates an auto-scaling group: `count` machines with one cloud-config that boot 100 ms apart. */
 export function autoScalingScenario(count: number): Scenario {

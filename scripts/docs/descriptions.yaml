@@ -89,7 +89,7 @@ events:
   app.responded: The response to a test's application left the server. Recorded only while a step waits for it.
   join.finished: The machine of a `join` or `replace-member` step has become a member and serves clients.
   join.failed: A `join` or `replace-member` step gave up.
-  workload.finished: The final audit of a workload succeeded.
+  workload.finished: An `audit` step, or the final audit of a workload, succeeded.
   action.applied: A step was carried out.
   fault.healed: A fault ended.
 

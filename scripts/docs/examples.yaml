@@ -414,6 +414,14 @@ steps:
       - { at: 19s, members: [m1, m3] }
       - { at: 30s, members: [m1, m2, m3], healthy: true }
     duration: 30s
+  audit: |
+    cluster: 3
+    steps:
+      - { at: 10s, crash: leader, duration: 2s }
+      - { at: 12s, audit: { min-members: 3 } }
+    expect:
+      - { by: 30s, event: { kind: workload.finished } }
+    duration: 30s
   workload: |
     cluster: 3
     steps:

@@ -276,7 +276,7 @@ function errorsPage(): string {
   )
   return page(
     'Error codes',
-    'Every error and warning about invalid input has a code. The CLI prints it in brackets, and exits with 2 after an error; the library throws a `SimError` whose `issues` have it. Programs should rely on the code, not on the message.',
+    'Every error and warning about invalid input has a code. The CLI prints it in brackets, and exits with 2 after an error; the library throws a `SimError` whose `issues` have it. Programs may rely on the prefix of a code, such as `SCENARIO_` or `CLI_`. The rest of the code and the message may change in any release.',
     'This page gives the problem that each code stands for; the error itself adds the location and usually a fix. `…` marks the variable parts of a message, and `FORMAT` stands for `CLOUD_CONFIG`, `BUTANE` or `IGNITION`.',
     codes
       .map(({ code: name, messages }) => {

@@ -1,6 +1,6 @@
 // What a search requires of a run with faults, beyond its verdict: a linearizable history, no
 // unexplained exit, and recovery. Every voter that served a write and a read at the end of the
-// baseline must do so again. The check is the audit of a `workload` step, so that a saved
+// baseline must do so again. The check is an `audit` step, so that a saved
 // counterexample can state it.
 
 import type { Violation } from '../analysis/invariants/invariant.ts'
@@ -10,7 +10,7 @@ import { checkRunLinearizability } from '../harness/run/assertions/linearizable.
 import { describeAudit } from '../harness/run/evidence/pending.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
 import { describeViolation, endSentence, type FailureFacts } from '../harness/run/failure.ts'
-import { explainFailure, isRecoveryFailure } from '../harness/run/known-bugs/explain.ts'
+import { explainFailure } from '../harness/run/known-bugs/explain.ts'
 import { checkEventually, recoveryTimeAfter } from '../harness/run/properties.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
@@ -61,20 +61,18 @@ export function observeBaseline(simulation: Simulation): Baseline {
         kind === 'learner' || (simulation.machine(machine)?.power ?? 'off') === 'off',
     )
   const hasFixedSize = changes.length === 0 && !mix.membership && serving.length > 1
-  const workload = {
-    for: '0s',
-    clients: 0,
+  const fields = {
     ...(!isWhole && { to: serving }),
     ...(hasFixedSize && { 'min-members': serving.length }),
     ...((mix.auth || mix.alarm) && { mix }),
   }
+  const step = { audit: Object.keys(fields).length === 0 || fields }
   const isAudited =
     simulation.scenario.endsWithWorkload === true &&
     simulation.workloads.every(({ isFinished }) => isFinished)
-  const isServing =
-    serving.length > 0 && (isAudited || runAudit(simulation.fork(), { workload }, AUDIT_US))
+  const isServing = serving.length > 0 && (isAudited || runAudit(simulation.fork(), step, AUDIT_US))
   return {
-    audit: isServing ? { workload } : null,
+    audit: isServing ? step : null,
     serving,
     exits: [...new Set(listErrorExits(simulation).map(({ reason }) => toExitKey(reason)))],
     violated: [...new Set(simulation.violations().map(({ invariant }) => invariant))],
@@ -126,8 +124,9 @@ export function checkAfterFaults(
       failures.push(
         explainFailure(fork, {
           kind: 'step',
-          name: 'workload',
-          signature: 'step workload unfinished',
+          name: 'audit',
+          signature: 'step audit unfinished',
+          isUnfinishedAudit: true,
           message,
           at: simulation.now,
           location: null,
@@ -210,7 +209,7 @@ export function findExcuse(
     if (knownBug !== undefined) return simulation.options.failOnKnownBugs ? undefined : knownBug
     if (failure.isEventual)
       return isUnmetByOwnStep(simulation, name, baseline) ? OWN_STEP : undefined
-    if (isRecoveryFailure(failure))
+    if (failure.isUnfinishedAudit)
       return isStuckByOwnStep(simulation, baseline) ? OWN_STEP : undefined
     const isErrorExit =
       failure.expectation?.timing.kind === 'never' &&

@@ -18,6 +18,7 @@ import { serializeExpectation } from '../harness/scenario/serialize/assertions.t
 import { mapExpectationTimes } from '../harness/scenario/timing.ts'
 
 import type { StopReason } from '../sim/kernel/run-loop.ts'
+import { isAudit } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
 import {
@@ -220,7 +221,7 @@ export class ScenarioSubject {
         Simulation.start(simulation.scenario, options.extensions),
       )
     // Under a workload, there is something for a fault to disturb at any time.
-    const isBusy = simulation.workloads.some(({ config }) => config.clients > 0)
+    const isBusy = simulation.workloads.some(({ config }) => !isAudit(config))
     const sequences = random.chance(isBusy ? 60 : 15) ? drawSequences(space, random) : []
     if (sequences.length > 0 && random.chance(60)) return sequences
     const max = space.options.max ?? (isBusy ? 8 : 3)

@@ -4,8 +4,8 @@ import { ms, seconds } from '../../src/base/time.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/actions/action.ts'
+import { TOKEN, USER_DATA } from '../support/coreos-example.ts'
 import { propertyRuns } from '../support/long-suite.ts'
-import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3', 'm4'] as const
 const RECOVERY_TIME_US = seconds(30)

@@ -1,7 +1,7 @@
-import { Simulation } from '../../src/harness/run/explain/library.ts'
 import { evaluateRun } from '../../src/harness/run/run.ts'
 import { explainFirstFailure } from '../../src/harness/run/view/violation-timeline.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
+import { Simulation } from '../../src/library.ts'
 
 /**
  * Runs a scenario and returns `facts`, which must not depend on the wording of our messages, and

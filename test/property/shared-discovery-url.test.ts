@@ -5,8 +5,8 @@ import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/actions/action.ts'
 import type { TraceRecord } from '../../src/world/trace-record.ts'
+import { TOKEN, USER_DATA } from '../support/coreos-example.ts'
 import { propertyRuns } from '../support/long-suite.ts'
-import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
 // Up to twelve machines share one discovery URL under random reboots, disk wipes and partitions.
 

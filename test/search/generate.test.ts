@@ -38,8 +38,8 @@ test('generates the same scenario from the same seed, and a different one from a
 test('generates only the selected kinds of scenario, and rejects one that the version lacks', () => {
   const kinds = listSeeds(20).map((seed) => {
     const { steps = [] } = generate(seed, '3.4', 'bootstrap', 'auth')
-    const { clients, mix } = steps.find(({ workload }) => workload)?.workload ?? {}
-    return clients === 0 ? 'bootstrap' : mix?.auth && 'auth'
+    const workload = steps.find((step) => step.workload)?.workload
+    return workload ? workload.mix?.auth && 'auth' : steps.at(-1)?.audit && 'bootstrap'
   })
 
   expect(new Set(kinds)).toEqual(new Set(['bootstrap', 'auth']))

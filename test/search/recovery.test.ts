@@ -13,7 +13,7 @@ duration: 8s
 
 test('a member that never recovers fails the search, and the shrunk file fails in the same way', async () => {
   const stuck = {
-    signature: 'step workload unfinished',
+    signature: 'step audit unfinished',
     message: expect.stringMatching(/m\d is a \w+ in term \d+ and follows no leader/),
   }
   const failing = findCase(
@@ -81,7 +81,7 @@ cluster: 4
 steps:
   - { at: 17.4s, packet-loss: { from: leader, to: "*", rate: 80% }, duration: 5s }
   - { at: 19.8s, partition-oneway: { from: leader, to: "*" }, duration: 1s }
-  - { at: 30s, workload: { for: 0s, clients: 0 } }
+  - { at: 30s, audit: true }
 duration: 45s
 `)
 

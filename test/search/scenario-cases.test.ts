@@ -37,7 +37,7 @@ test('a week in which a member keeps failing to start is cut short', () => {
 })
 
 test('idle time before the last workload is skipped', () => {
-  const steps = [{ at: '7d', workload: { for: '0s', clients: 0 } }]
+  const steps = [{ at: '7d', audit: true }] as const
   const week = scenario({ cluster: 3, steps, duration: '8d', 'end-with-workload': true })
 
   expect(Simulation.start(week).runToEnd({ maxEvents: 500_000 }).kind).toBe('time-reached')

@@ -1,6 +1,6 @@
 import { parseJsonObject } from '../../base/json.ts'
 import { seconds } from '../../base/time.ts'
-import { type CheckerEvent, createViolation, type Invariant } from './invariant.ts'
+import { type BuiltInInvariant, type CheckerEvent, createViolation } from './invariant.ts'
 
 const DEFAULTS = { activeSize: 9, removeDelay: 1800 }
 const [ADMITTED, NO_MORE_PEERS, EXISTING_PEER_ADDRESS] = [0, 103, 109]
@@ -13,8 +13,9 @@ const [ADMITTED, NO_MORE_PEERS, EXISTING_PEER_ADDRESS] = [0, 103, 109]
  * Source: etcd v0.4.9, server/join_command.go; server/peer_server.go, monitorActiveSize and
  * monitorPeerActivity.
  */
-export const activeSizeRespected: Invariant<null> = {
+export const activeSizeRespected: BuiltInInvariant<null> = {
   name: 'active-size-respected',
+  label: 'a wrong join or removal',
   description:
     'etcd 0.4 admits members up to its active size, and by itself removes only surplus or silent ones.',
   kinds: ['member.join-applied', 'member.removal-proposed'],

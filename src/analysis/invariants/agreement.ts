@@ -7,7 +7,7 @@ import {
   EPOCH_KINDS,
   trackEpochs,
 } from './bootstrap-epochs.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
 import { memberKey } from './running-members.ts'
 
 /** Number of recent log indexes compared per cluster. Must be a power of two. */
@@ -84,6 +84,7 @@ export interface AgreementState {
 /** Defines a value on which all members of a cluster must agree at each log index. */
 export interface AgreementOptions {
   readonly name: string
+  readonly label: string
   readonly description: string
   readonly unit: string
   readonly kind: TraceEvent['kind']
@@ -112,12 +113,13 @@ function getObservedValues(state: AgreementState, clusterId: string): ObservedVa
  */
 export function createAgreementInvariant({
   name,
+  label,
   description,
   unit,
   kind,
   read,
   formatMessage,
-}: AgreementOptions): Invariant<AgreementState> {
+}: AgreementOptions): BuiltInInvariant<AgreementState> {
   const onEvent = (state: AgreementState, record: TraceRecord): Violation | undefined => {
     const { event, machine, seq, t } = record
     const observation = read(event)
@@ -150,6 +152,7 @@ export function createAgreementInvariant({
   }
   return {
     name,
+    label,
     description,
     kinds: [kind, ...EPOCH_KINDS],
     unit,

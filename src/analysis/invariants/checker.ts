@@ -133,7 +133,10 @@ export class Checker implements WorldSink {
   get results(): readonly CheckResult[] {
     this.flush()
     const ofEvents = this.checks.flatMap(({ group, state }) =>
-      group.invariants.map((info) => ({ ...info, checked: group.countChecked(state, info.name) })),
+      group.invariants.map(({ label: _, ...info }) => ({
+        ...info,
+        checked: group.countChecked(state, info.name),
+      })),
     )
     const ofState = this.watched.map(({ property: { kind, name }, checked }) => ({
       kind,

@@ -8,7 +8,7 @@ import {
   EPOCH_KINDS,
   trackEpochs,
 } from './bootstrap-epochs.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
   cloneLeadersByTerm,
   findLeaderEvents,
@@ -75,8 +75,9 @@ interface State {
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Leader Completeness and State Machine Safety.
  */
-export const committedEntriesDurable: Invariant<State> = {
+export const committedEntriesDurable: BuiltInInvariant<State> = {
   name: 'committed-entries-durable',
+  label: 'a committed entry is lost',
   description: 'A committed log entry is never overwritten or truncated.',
   kinds: [
     'raft.applied',

@@ -1,8 +1,8 @@
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import {
+  type BuiltInInvariant,
   type CheckerEvent,
   createViolation,
-  type Invariant,
   normalizeCauses,
   type Violation,
 } from './invariant.ts'
@@ -42,8 +42,9 @@ interface State {
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster.
  */
-export const discoverySizeRespected: Invariant<State> = {
+export const discoverySizeRespected: BuiltInInvariant<State> = {
   name: 'discovery-size-respected',
+  label: 'wrong cluster size',
   description:
     'A cluster bootstrapped by v2 or v3 discovery has exactly the members selected by its token.',
   kinds: [

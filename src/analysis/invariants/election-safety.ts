@@ -7,7 +7,7 @@ import {
   EPOCH_KINDS,
   trackEpochs,
 } from './bootstrap-epochs.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
 import { formatMemberPair, machineOfKey, memberKey } from './running-members.ts'
 
 /** Maximum number of terms retained per cluster. The oldest are evicted. */
@@ -38,8 +38,9 @@ interface State {
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Election Safety.
  */
-export const electionSafety: Invariant<State> = {
+export const electionSafety: BuiltInInvariant<State> = {
   name: 'election-safety',
+  label: ({ term }) => `two leaders in term ${term}`,
   description: 'At most one leader is elected in a given term.',
   kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned', 'machine.wiped'],
   unit: 'elections',

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
   cloneRunningMembers,
   createRunningMembers,
@@ -29,8 +29,9 @@ interface State {
  *
  * Source: etcd v3.4.23, etcdserver/api/v2store/store.go: CurrentIndex counts changes.
  */
-export const indexesIncrease: Invariant<State> = {
+export const indexesIncrease: BuiltInInvariant<State> = {
   name: 'indexes-increase',
+  label: 'an index decreases',
   description: 'The v2 store index increases with every change.',
   kinds: ['store.changed', 'store.expired', 'standby.promoted', ...PROCESS_LIFECYCLE_KINDS],
   unit: 'changes',

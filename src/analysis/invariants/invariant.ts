@@ -125,6 +125,17 @@ export interface InvariantInfo {
   readonly description: string
   /** What the invariant's checks count, as a plural noun such as "elections". */
   readonly unit: string
+  /** Absent for a custom invariant. */
+  readonly label?: ViolationLabel | undefined
+}
+
+/** About five words that name a violation in a picture, such as "two logs diverge". */
+export type ViolationLabel = string | ((data: ViolationData) => string)
+
+/** An invariant of the registry. */
+export interface BuiltInInvariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
+  extends Invariant<S, H> {
+  readonly label: ViolationLabel
 }
 
 /** Invariants that share one state, because it is expensive to maintain. */
@@ -137,11 +148,11 @@ export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds' | 'create'
 
 /** Wraps a single invariant in an `InvariantGroup`. */
 export function toGroup<S>(
-  invariant: Invariant<S, TraceRecord<DomainEvent>>,
+  invariant: Invariant<S, TraceRecord<DomainEvent>> & Pick<InvariantInfo, 'label'>,
 ): InvariantGroup<{ readonly inner: S; events: number }> {
-  const { name, description = name, unit = 'events', kinds } = invariant
+  const { name, label, description = name, unit = 'events', kinds } = invariant
   return {
-    invariants: [{ name, description, unit }],
+    invariants: [{ name, label, description, unit }],
     // The cast is needed because a custom invariant can also subscribe to the events of a custom
     // program.
     kinds: kinds as readonly CheckerEventKind[],

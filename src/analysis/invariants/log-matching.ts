@@ -8,7 +8,12 @@ import {
   EPOCH_KINDS,
   trackEpochs,
 } from './bootstrap-epochs.ts'
-import { type CheckerEvent, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  type CheckerEvent,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
 import {
   cloneLeadersByTerm,
   findLeaderEvents,
@@ -54,8 +59,9 @@ interface State {
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Log Matching.
  */
-export const logMatching: Invariant<State> = {
+export const logMatching: BuiltInInvariant<State> = {
   name: 'log-matching',
+  label: 'two logs diverge',
   description:
     'If two logs contain an entry with the same index and term, they are identical up to that index.',
   kinds: [

@@ -7,6 +7,7 @@ import { createAgreementInvariant } from './agreement.ts'
  */
 export const membershipAgrees = createAgreementInvariant({
   name: 'membership-agrees',
+  label: 'member lists disagree',
   description: 'Members that have applied the same configuration change have the same member list.',
   unit: 'member list comparisons',
   kind: 'membership.applied',

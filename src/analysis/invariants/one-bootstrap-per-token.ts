@@ -1,5 +1,10 @@
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { createViolation, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  createViolation,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
 import {
   cloneDiscoveryHistories,
   DISCOVERY_HISTORY_KINDS,
@@ -36,8 +41,9 @@ interface State {
  * Source: etcd 0.4.9, discovery/discovery.go: `_state` is created with `prevExist=false`; etcd
  * v3.4.23, etcdserver/api/membership/cluster.go, genID.
  */
-export const oneBootstrapPerToken: Invariant<State> = {
+export const oneBootstrapPerToken: BuiltInInvariant<State> = {
   name: 'one-bootstrap-per-token',
+  label: 'one token bootstrapped twice',
   description: 'At most one cluster is bootstrapped with a given discovery token.',
   kinds: [...DISCOVERY_HISTORY_KINDS, 'cluster.created', 'cluster.bootstrapped'],
   unit: 'bootstraps',

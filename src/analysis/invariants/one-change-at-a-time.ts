@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
 import { memberKey } from './running-members.ts'
 
 interface MemberLog {
@@ -29,8 +29,9 @@ const CHANGES: ReadonlySet<string> = new Set([
  *
  * Source: Raft thesis, section 4.1; etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
  */
-export const oneChangeAtATime: Invariant<State> = {
+export const oneChangeAtATime: BuiltInInvariant<State> = {
   name: 'one-change-at-a-time',
+  label: 'two membership changes overlap',
   description: 'A leader appends a membership change only after it has applied the previous one.',
   kinds: [
     'raft.became-leader',

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
   cloneDiscoveryHistories,
   DISCOVERY_HISTORY_KINDS,
@@ -49,8 +49,9 @@ interface State {
  * Paused and partitioned members count, because they still serve the clients that reach them. A
  * cluster can become live again after a restart.
  */
-export const oneClusterPerToken: Invariant<State> = {
+export const oneClusterPerToken: BuiltInInvariant<State> = {
   name: 'one-cluster-per-token',
+  label: 'split-brain: two clusters, one token',
   description:
     'At most one running cluster was bootstrapped with a given discovery token (no split brain).',
   kinds: [

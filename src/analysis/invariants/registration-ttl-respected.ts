@@ -3,7 +3,12 @@ import type { Action } from '../../world/actions/action.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
-import { type CheckerEvent, createViolation, type Invariant, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  type CheckerEvent,
+  createViolation,
+  type Violation,
+} from './invariant.ts'
 
 const TTL_US = minutes(7 * 24 * 60)
 const REFRESH_INTERVAL_US = minutes(21 * 60)
@@ -36,8 +41,9 @@ interface State {
  *
  * Source: CoreOS cluster discovery, "Existing Clusters"; etcd v0.4.9, discovery/discovery.go.
  */
-export const registrationTtlRespected: Invariant<State> = {
+export const registrationTtlRespected: BuiltInInvariant<State> = {
   name: 'registration-ttl-respected',
+  label: 'a registration has the wrong TTL',
   description:
     'etcd 0.4 refreshes its registration while it runs, which expires 7 days after the last refresh.',
   kinds: [

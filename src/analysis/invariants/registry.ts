@@ -21,6 +21,7 @@ import { discoverySizeRespected } from './discovery-size-respected.ts'
 import { electionSafety } from './election-safety.ts'
 import { indexesIncrease } from './indexes-increase.ts'
 import {
+  type BuiltInInvariant,
   type Invariant,
   type InvariantGroup,
   type InvariantInfo,
@@ -40,7 +41,7 @@ import { ttlNeverEarly } from './ttl-never-early.ts'
 import { v2WatchReliable } from './v2-watch-reliable.ts'
 import { v3Api } from './v3/v3-api.ts'
 
-const SINGLE_INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [
+const SINGLE_INVARIANTS: readonly BuiltInInvariant<unknown, TraceRecord<DomainEvent>>[] = [
   electionSafety,
   logMatching,
   committedEntriesDurable,

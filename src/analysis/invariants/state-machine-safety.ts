@@ -8,6 +8,7 @@ import { createAgreementInvariant } from './agreement.ts'
  */
 export const stateMachineSafety = createAgreementInvariant({
   name: 'state-machine-safety',
+  label: 'members applied different entries',
   description: 'Members that have applied the same log index have the same state machine contents.',
   unit: 'state comparisons',
   kind: 'raft.applied',

@@ -1,4 +1,9 @@
-import { type CheckerEvent, createViolation, type Invariant, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  type CheckerEvent,
+  createViolation,
+  type Violation,
+} from './invariant.ts'
 
 /**
  * A v2 key never expires before its TTL has elapsed on the leader's clock, as recorded in the log.
@@ -7,8 +12,9 @@ import { type CheckerEvent, createViolation, type Invariant, type Violation } fr
  *
  * Source: etcd v0.4.9, store/v2/sync_command.go; etcd v3.4.23, etcdserver/apply_v2.go, Sync.
  */
-export const ttlNeverEarly: Invariant<null> = {
+export const ttlNeverEarly: BuiltInInvariant<null> = {
   name: 'ttl-never-early',
+  label: 'a key expires before its TTL',
   description: "A v2 key never expires before its TTL has elapsed on the leader's clock.",
   kinds: ['store.ttl-elapsed'],
   unit: 'expirations',

@@ -7,9 +7,9 @@ import {
   type TrackedWatch,
 } from './expected-watch-events.ts'
 import {
+  type BuiltInInvariant,
   type CheckerEvent,
   createViolation,
-  type Invariant,
   type Violation,
   type ViolationData,
 } from './invariant.ts'
@@ -54,8 +54,9 @@ const HISTORY_CAPACITY = 1000
  *
  * Source: etcd v3.4.23, etcdserver/api/v2store, watcher_hub.go and event_history.go.
  */
-export const v2WatchReliable: Invariant<State> = {
+export const v2WatchReliable: BuiltInInvariant<State> = {
   name: NAME,
+  label: 'a watch misses an event',
   description:
     'A v2 watch receives every matching change exactly once and in order, unless its index was cleared.',
   kinds: [

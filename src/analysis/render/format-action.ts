@@ -2,7 +2,7 @@ import { formatElapsed } from '../../base/text/format-time.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { Micros } from '../../base/time.ts'
 import type { Action, Fault } from '../../world/actions/action.ts'
-import { isFault } from '../../world/actions/action-properties.ts'
+import { isAudit, isFault } from '../../world/actions/action-properties.ts'
 import { formatPattern } from '../../world/pattern.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -148,8 +148,10 @@ const OTHER_ACTIONS: {
   respawn: { shows: 'lane', format: ({ machine }) => `start ${machine}` },
   workload: {
     shows: 'note',
-    format: ({ clients, lengthUs }) =>
-      `${clients} clients send random requests for ${formatElapsed(lengthUs)}`,
+    format: (action) =>
+      isAudit(action)
+        ? 'an audit writes and reads through every voter'
+        : `${action.clients} clients send random requests for ${formatElapsed(action.lengthUs)}`,
   },
   join: {
     shows: 'note',

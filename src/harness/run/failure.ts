@@ -86,6 +86,8 @@ export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
   readonly causes?: readonly number[]
   /** True for the failure of an `eventually` property. */
   readonly isEventual?: boolean
+  /** True for the failure of an `audit` or `workload` step whose audit has not finished. */
+  readonly isUnfinishedAudit?: boolean
   /** The expectation that failed. */
   readonly expectation?: Expectation
 }
@@ -111,7 +113,14 @@ export function addLeadingEvents(
 ): readonly RunFailure[] {
   const earliest = failures.toSorted((a, b) => a.at - b.at).slice(0, MAX_TIMELINES)
   return failures.map((original) => {
-    const { data = {}, causes = [], expectation, isEventual: _, ...facts } = original
+    const {
+      data = {},
+      causes = [],
+      expectation,
+      isEventual,
+      isUnfinishedAudit,
+      ...facts
+    } = original
     const failure = { ...facts, signature: signatureOf(facts) }
     const { at } = failure
     const { assertions = [] } = expectation ?? {}

@@ -102,7 +102,7 @@ interface Parts {
 
 /**
  * A running scenario: a simulated world with its trace, invariant checks and expectations. The
- * library exports it with diagnosis included (explain/library.ts).
+ * library exports it with diagnosis included (src/library.ts).
  */
 export class Simulation {
   /** The scenario that is being simulated. */

@@ -531,7 +531,7 @@ export const scenarioSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Ends the run once all workloads have finished and all steps have run. Expectations that are due at `duration` are decided then.',
+      'Ends the run once all workloads and audits have finished and all steps have run. Expectations that are due at `duration` are decided then.',
     ),
 })
 

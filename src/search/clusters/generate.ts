@@ -128,10 +128,7 @@ function generateBootstrap(random: Random, version: EtcdVersion): Generated {
     },
     steps: [
       ...(hasToken && random.chance(50) ? [distance] : []),
-      {
-        at: '0s',
-        workload: { for: formatDuration(spreadUs + seconds(2)), clients: 0, 'min-members': size },
-      },
+      { at: formatDuration(spreadUs + seconds(2)), audit: { 'min-members': size } },
     ],
     duration: formatDuration(AUDIT_US),
     'end-with-workload': true,

@@ -142,7 +142,7 @@ export function generateOperations(
     formatDuration(settledAt + ms(elections * ELECTION_MS)),
   )
   const endsAt = endOfSteps(steps) + seconds(1)
-  const audit = { at: formatDuration(endsAt), workload: { for: '0s', clients: 0 } }
+  const audit = { at: formatDuration(endsAt), audit: true } as const
   const duration = formatDuration(endsAt + seconds(30))
   return {
     input: {

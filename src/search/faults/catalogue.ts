@@ -97,6 +97,9 @@ export interface FaultSpec<Kind extends string = FaultKind> {
 /** What runs beside the cluster: nothing, the applications of a test, or a real command. */
 export type SubjectKind = 'scenario' | 'test' | 'command'
 
+export const isDefaultFor = ({ defaultFor }: FaultSpec, subject: SubjectKind): boolean =>
+  defaultFor?.includes(subject) ?? true
+
 /** A kind of fault with its target. */
 export interface Choice {
   readonly host: string

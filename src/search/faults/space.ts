@@ -33,6 +33,7 @@ import {
   FAULT_SPECS,
   type FaultKind,
   type FaultSpec,
+  isDefaultFor,
   type SubjectKind,
 } from './catalogue.ts'
 import type { ClusterProfile } from './cluster-profile.ts'
@@ -145,10 +146,10 @@ export function createFaultSpace(
   validateFaultOptions(options)
   const { kinds, exclude = [], etcdVersion = DEFAULT_ETCD_VERSION } = options
   const specs = FAULT_SPECS.filter(
-    ({ kind, needsV3, defaultFor }) =>
-      (kinds?.includes(kind) ?? defaultFor?.includes(subject) ?? true) &&
-      !exclude.includes(kind) &&
-      (hasV3Api(etcdVersion) || !needsV3),
+    (spec) =>
+      (kinds?.includes(spec.kind) ?? isDefaultFor(spec, subject)) &&
+      !exclude.includes(spec.kind) &&
+      (hasV3Api(etcdVersion) || !spec.needsV3),
   )
   const machines = hosts.filter(
     (name) => !NON_MACHINE_HOSTS.includes(name) && !ROLES.includes(name),

@@ -156,10 +156,11 @@ const simplifySteps: Pass = function* (input) {
     for (const key of ['crash', 'kill'])
       if (keysAt(step, [key]).length > 0)
         yield [set([...path, key], valueAt(step, [key, 'machine']))]
-    const isAudit = step.workload?.clients === 0
+    if (keysAt(step, ['audit']).length > 0) yield [set([...path, 'audit'], true)]
+    yield* removeKeys([...path, 'audit'], keysAt(step, ['audit']))
     yield* removeKeys(
       [...path, 'workload'],
-      keysAt(step, ['workload']).filter((key) => key !== 'for' && !(isAudit && key === 'clients')),
+      keysAt(step, ['workload']).filter((key) => key !== 'for'),
     )
     yield* removeKeys([...path, 'workload', 'mix'], keysAt(step, ['workload', 'mix']))
     yield* removeItems(input, [...path, 'workload', 'joiners'])

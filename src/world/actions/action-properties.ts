@@ -121,6 +121,9 @@ export const isFault = (action: Action): action is Fault => hasProperty(action, 
 export const isRequestAction = (action: Action): action is RequestAction =>
   hasProperty(action, 'request')
 
+/** Returns true for the workload of an `audit` step, which has no clients. */
+export const isAudit = ({ clients }: { readonly clients: number }): boolean => clients === 0
+
 /** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
 export const canFail = (action: Action): boolean =>
   action.kind !== 'trigger' && action.kind !== 'app-call'

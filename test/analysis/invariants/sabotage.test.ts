@@ -10,8 +10,8 @@ import type { InjectedBug, WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { World } from '../../../src/world/world.ts'
+import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
-import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
 

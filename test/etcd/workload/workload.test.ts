@@ -37,15 +37,15 @@ test('the audit does not pass while one member is cut off', () => {
   const run = runScenario(
     threeMembers([
       { at: '5s', isolate: 'follower' },
-      { at: '5s', workload: { for: '0s', clients: 0 } },
+      { at: '5s', audit: true },
     ]),
   )
   expect([run.verdict.kind, run.end.at]).toEqual(['failed', 12_000_000])
 })
 
-const runAudit = (steps: Steps, workload: object = {}, more: Partial<ScenarioInput> = {}) =>
+const runAudit = (steps: Steps, audit: object = {}, more: Partial<ScenarioInput> = {}) =>
   runScenario(
-    threeMembers([...steps, { at: '9s', workload: { for: '0s', clients: 0, ...workload } }], {
+    threeMembers([...steps, { at: '9s', audit }], {
       expect: [],
       ...more,
     }),
@@ -59,10 +59,10 @@ test.each<[RegExp, Steps, object?]>([
   ],
   [/the cluster has 3 of 4 members/, [], { 'min-members': 4 }],
   [/a write through m1 failed/, [{ at: '5s', partition: [['operator'], ['m1']] }]],
-])('an unfinished audit reports %s', (message, steps, workload) => {
-  expect(runAudit(steps, workload).failures).toContainEqual(
+])('an unfinished audit reports %s', (message, steps, audit) => {
+  expect(runAudit(steps, audit).failures).toContainEqual(
     expect.objectContaining({
-      signature: 'step workload unfinished',
+      signature: 'step audit unfinished',
       message: expect.stringMatching(message),
     }),
   )
@@ -81,8 +81,8 @@ test.each<[string, Steps, object?]>([
       { at: '6s', etcdctl: 'auth enable' },
     ],
   ],
-])('an audit passes although %s', (_, steps, workload) => {
-  expect(runAudit(steps, workload).verdict).toEqual({ kind: 'passed' })
+])('an audit passes although %s', (_, steps, audit) => {
+  expect(runAudit(steps, audit).verdict).toEqual({ kind: 'passed' })
 })
 
 test('an audit passes if clients must use TLS', () => {

@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest'
 import { ASSERTION_KEYS } from '../../../src/harness/scenario/resolve/assertions.ts'
 import { runScenario, type ScenarioInput, SimError, scenario } from '../../../src/index.ts'
-import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
+import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 type ExpectationInput = NonNullable<ScenarioInput['expect']>[number]

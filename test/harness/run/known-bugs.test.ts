@@ -333,7 +333,7 @@ discovery: { size: 4 }
 cluster: { size: 6, bootstrap: discovery }
 steps:
   - { at: 0s, when: { kind: discovery.registered }, pause: m1, duration: 100ms, allow-failure: true }
-  - { at: 10s, workload: { for: 0s, clients: 0, min-members: 4 } }
+  - { at: 10s, audit: { min-members: 4 } }
 duration: 30s`
     const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
     const { verdict } = runScenario(scenario, { bugs: [bug] })

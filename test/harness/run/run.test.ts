@@ -5,7 +5,7 @@ import { evaluateRun } from '../../../src/harness/run/run.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
 import { runScenario, Simulation } from '../../../src/index.ts'
-import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
+import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 
 /** Two machines that form a cluster within four seconds. */
 function input(more: Partial<ScenarioInput> = {}): ScenarioInput {

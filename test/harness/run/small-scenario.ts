@@ -1,5 +1,5 @@
 import { type Scenario, type ScenarioInput, scenario } from '../../../src/index.ts'
-import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
+import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 
 /** Three etcd 0.4 machines that form a cluster within seven seconds. */
 export function threeMachines(more: Partial<ScenarioInput> = {}): Scenario {

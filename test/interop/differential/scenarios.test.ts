@@ -17,7 +17,7 @@ import { check } from './check.ts'
 import { generateOperatorSequence } from './operator-sequences.ts'
 
 const TIMEOUT = { timeout: 1_800_000 }
-/** Sequences that have shown no race. `npm run search` runs others. */
+/** Sequences that have shown no race. `npm run differential` runs others. */
 const SEQUENCE_SEEDS = ['1', '2', '3']
 
 /** Another patch release has other bugs, so most tests need exactly the simulated one. */

@@ -4,7 +4,7 @@ import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/config.ts'
 import { World } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
-import { USER_DATA } from '../../support/seed-document.ts'
+import { USER_DATA } from '../../support/coreos-example.ts'
 
 const NO_DOCUMENT = { userData: null, userDataFile: null }
 

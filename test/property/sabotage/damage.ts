@@ -242,9 +242,9 @@ const faultAimedAtNothing: Damage = {
   apply(subject, pick, route) {
     const [type, values] = pick(Object.entries(FUTILE_FAULTS))
     const { machines = [] } = subject.scenario
-    // A workload would dial the idle machine too, as would a client of all of `world.endpoints`.
+    // A workload or audit would dial the idle machine too, as would a client of all of `world.endpoints`.
     const dialsEveryMachine =
-      subject.scenario.steps?.some((step) => 'workload' in step) ||
+      subject.scenario.steps?.some((step) => 'workload' in step || 'audit' in step) ||
       /endpoints(?!\[)/.test(String(subject.body))
     if (dialsEveryMachine || !machinesOf(subject).includes('m1')) return undefined
     const intact = edit(subject, { machines: [...machines, IDLE] })

@@ -7,9 +7,9 @@ import type { Action } from '../../../src/world/actions/action.ts'
 import type { WorldConfig } from '../../../src/world/config.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { World } from '../../../src/world/world.ts'
+import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 import { IDLE_34 } from '../../support/idle-34.ts'
 import { propertyRuns } from '../../support/long-suite.ts'
-import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
 

@@ -26,6 +26,7 @@ import {
   type CheckerEvent,
   createViolation,
   type InvariantGroup,
+  type InvariantInfo,
   type Violation,
 } from '../invariant.ts'
 import { memberKey } from '../running-members.ts'
@@ -102,41 +103,70 @@ import {
 } from './state.ts'
 import { checkWatchDeadlines, checkWatchResponse, prepareWatchersForSnapshot } from './watch.ts'
 
-/** The `description` and `unit` of each invariant. */
-const INVARIANTS: Readonly<Record<V3InvariantName, readonly [string, string]>> = {
-  'raft-quorum': [
-    'A leader is elected, commits and reads only with a majority of the voters.',
-    'decisions',
-  ],
-  'raft-promises-kept': [
-    'A member votes once per term, for an up-to-date log, and remembers what it acknowledged.',
-    'votes and restarts',
-  ],
-  'kv-matches-model': ['Every v3 KV response is that of a single sequential store.', 'responses'],
-  'revisions-increase': [
-    'A linearizable call never returns an older revision than a client knew before it.',
-    'responses',
-  ],
-  'watch-reliable': [
-    'A v3 watcher promptly receives every matching change exactly once and in revision order.',
-    'responses',
-  ],
-  'lease-matches-model': [
-    'Leases are granted, renewed, listed and revoked as by a single sequential store.',
-    'responses',
-  ],
-  'lease-never-early': [
-    'A lease never expires before its TTL has elapsed since its last renewal.',
-    'expirations',
-  ],
-  'lease-expires': ['A lease that is not renewed is revoked soon after its TTL.', 'expirations'],
-  'lock-exclusive': ['Only the oldest candidate holds a lock or leads an election.', 'responses'],
-  'lock-handed-over': ['The next candidate gets a free lock or leadership promptly.', 'hand-overs'],
-  'auth-enforced': ['Users can do exactly what their roles permit.', 'decisions'],
-  'membership-matches-model': [
-    'Member lists reflect exactly the valid membership changes.',
-    'changes and responses',
-  ],
+const INVARIANTS: Readonly<Record<V3InvariantName, Required<Omit<InvariantInfo, 'name'>>>> = {
+  'raft-quorum': {
+    label: 'a decision without a quorum',
+    description: 'A leader is elected, commits and reads only with a majority of the voters.',
+    unit: 'decisions',
+  },
+  'raft-promises-kept': {
+    label: 'a wrong vote or lost state',
+    description:
+      'A member votes once per term, for an up-to-date log, and remembers what it acknowledged.',
+    unit: 'votes and restarts',
+  },
+  'kv-matches-model': {
+    label: 'a wrong KV response',
+    description: 'Every v3 KV response is that of a single sequential store.',
+    unit: 'responses',
+  },
+  'revisions-increase': {
+    label: 'a stale read',
+    description:
+      'A linearizable call never returns an older revision than a client knew before it.',
+    unit: 'responses',
+  },
+  'watch-reliable': {
+    label: 'a watch has the wrong events',
+    description:
+      'A v3 watcher promptly receives every matching change exactly once and in revision order.',
+    unit: 'responses',
+  },
+  'lease-matches-model': {
+    label: 'a wrong lease response',
+    description: 'Leases are granted, renewed, listed and revoked as by a single sequential store.',
+    unit: 'responses',
+  },
+  'lease-never-early': {
+    label: 'a lease expires before its TTL',
+    description: 'A lease never expires before its TTL has elapsed since its last renewal.',
+    unit: 'expirations',
+  },
+  'lease-expires': {
+    label: 'a lease outlives its TTL',
+    description: 'A lease that is not renewed is revoked soon after its TTL.',
+    unit: 'expirations',
+  },
+  'lock-exclusive': {
+    label: 'a lock has the wrong holder',
+    description: 'Only the oldest candidate holds a lock or leads an election.',
+    unit: 'responses',
+  },
+  'lock-handed-over': {
+    label: 'a free lock is not taken',
+    description: 'The next candidate gets a free lock or leadership promptly.',
+    unit: 'hand-overs',
+  },
+  'auth-enforced': {
+    label: 'a wrong permission check',
+    description: 'Users can do exactly what their roles permit.',
+    unit: 'decisions',
+  },
+  'membership-matches-model': {
+    label: 'a wrong member list',
+    description: 'Member lists reflect exactly the valid membership changes.',
+    unit: 'changes and responses',
+  },
 }
 
 /** The invariants whose violation means that the KV history is not linearizable. */
@@ -151,11 +181,7 @@ const DEADLINE_CHECK_INTERVAL_US = ms(50)
 const MAX_SNAPSHOTS = 6
 
 export const v3Api: InvariantGroup<V3State> = {
-  invariants: Object.entries(INVARIANTS).map(([name, [description, unit]]) => ({
-    name,
-    description,
-    unit,
-  })),
+  invariants: Object.entries(INVARIANTS).map(([name, info]) => ({ name, ...info })),
   kinds: [
     'api.state-loaded',
     'api.state-saved',

@@ -1,6 +1,7 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import type { Violation } from '../../invariants/invariant.ts'
+import type { Violation, ViolationData } from '../../invariants/invariant.ts'
+import { INVARIANTS } from '../../invariants/registry.ts'
 import type { KeyEvent } from './key-events.ts'
 
 /** An invariant violation, with the events that led to it. */
@@ -29,7 +30,7 @@ export function toPlaybackViolations(
 ): readonly PlaybackViolation[] {
   const bySeq = new Map(events.map((recorded) => [recorded.seq, recorded]))
   const seen = new Set<string>()
-  return violations.flatMap(({ invariant, message, summary, at, seq, causes }) => {
+  return violations.flatMap(({ invariant, message, summary, data, at, seq, causes }) => {
     if (seen.has(invariant)) return []
     seen.add(invariant)
     const shown = causes.flatMap((cause) => bySeq.get(cause) ?? [])
@@ -43,7 +44,7 @@ export function toPlaybackViolations(
         t: at,
         invariant,
         message: summary ?? message,
-        short: summarize(invariant, shown),
+        short: formatLabel(invariant, data),
         machines,
         causes: involved.slice(-MAX_CAUSES).map(({ t, text }) => ({ t, text })),
       },
@@ -51,27 +52,8 @@ export function toPlaybackViolations(
   })
 }
 
-/** Short summaries by invariant name. */
-const SUMMARIES: Readonly<Record<string, string>> = {
-  'log-matching': 'two logs diverge',
-  'committed-entries-durable': 'a committed entry is lost',
-  'one-bootstrap-per-token': 'one token bootstrapped twice',
-  'one-cluster-per-token': 'split-brain: two clusters, one token',
-  'discovery-size-respected': 'wrong cluster size',
-  'registration-ttl-respected': 'a registration has the wrong lifetime',
-  'active-size-respected': 'a wrong join or removal',
-  'membership-agrees': 'member lists disagree',
-  'one-change-at-a-time': 'two membership changes overlap',
-  'state-machine-safety': 'members applied different entries',
-  'indexes-increase': 'an index decreases',
-  'ttl-never-early': 'a key expires before its TTL',
-  'v2-watch-reliable': 'a watch misses an event',
-}
-
-function summarize(invariant: string, shown: readonly TraceRecord[]): string {
-  if (invariant === 'election-safety') {
-    const led = shown.flatMap(({ event }) => (event.kind === 'raft.became-leader' ? [event] : []))
-    return `two leaders in term ${led.at(-1)?.term ?? ''}`.trim()
-  }
-  return SUMMARIES[invariant] ?? invariant.replaceAll('-', ' ')
+function formatLabel(invariant: string, data: ViolationData = {}): string {
+  const { label = invariant.replaceAll('-', ' ') } =
+    INVARIANTS.find(({ name }) => name === invariant) ?? {}
+  return typeof label === 'string' ? label : label(data)
 }

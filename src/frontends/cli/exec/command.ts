@@ -15,11 +15,11 @@ import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { markGenerated } from '../../../harness/run/evidence/faults.ts'
-import { Simulation } from '../../../harness/run/explain/library.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize/serialize.ts'
+import { Simulation } from '../../../library.ts'
 import {
   collectClientCoverage,
   formatCoverage,

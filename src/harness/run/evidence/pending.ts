@@ -2,6 +2,7 @@
 // started but not ended.
 
 import { formatDuration } from '../../../base/text/duration.ts'
+import { isAudit } from '../../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { formatPattern } from '../../../world/pattern.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
@@ -75,7 +76,7 @@ function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly F
     const step = simulation.steps.find(({ actions }) =>
       actions.map(withoutTrigger).some((one) => one.kind === 'workload' && one.id === config.id),
     )
-    const isIdle = completed === 0 && config.clients > 0
+    const isIdle = completed === 0 && !isAudit(config)
     if (step?.check === undefined || (isFinished ? !isIdle : isEndAsserted)) return []
     const unfinished =
       simulation.now <= endsAt
@@ -86,22 +87,22 @@ function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly F
     const remedy = isFinished
       ? 'Run it while the cluster is available'
       : 'Heal the faults and leave a few seconds after it'
-    // A workload without clients is only its audit, which is how a search checks recovery.
-    const text =
-      config.clients === 0
-        ? {
-            message: `The cluster did not recover between ${time} and the end of the run: ${received}.`,
-            expected: 'every voter to serve a write and a read',
-          }
-        : {
-            message: `The workload at ${time} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
-            expected: 'the workload to complete requests and finish',
-            hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
-          }
+    const name = isAudit(config) ? 'audit' : 'workload'
+    const text = isAudit(config)
+      ? {
+          message: `The cluster did not recover between ${time} and the end of the run: ${received}.`,
+          expected: 'every voter to serve a write and a read',
+        }
+      : {
+          message: `The workload at ${time} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
+          expected: 'the workload to complete requests and finish',
+          hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
+        }
     return {
       kind: 'step',
-      name: 'workload',
-      signature: `step workload ${isFinished ? 'idle' : 'unfinished'}`,
+      name,
+      signature: `step ${name} ${isFinished ? 'idle' : 'unfinished'}`,
+      isUnfinishedAudit: !isFinished,
       ...text,
       received,
       at: simulation.now,

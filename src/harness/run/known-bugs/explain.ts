@@ -28,10 +28,6 @@ function listRules({ scenario, isTraceComplete }: Simulation): readonly KnownBug
 export const isRecoveryAssertion = (assertion: Assertion): boolean =>
   assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
 
-/** Returns whether a failure is that of a workload whose audit has not finished. */
-export const isRecoveryFailure = ({ signature }: FailureFacts): boolean =>
-  signature === 'step workload unfinished'
-
 /** Returns the failure, with `knownBug` if a known upstream bug explains it. */
 export function explainFailure(run: Simulation, failure: FailureFacts): FailureFacts {
   const knownBug = failure.knownBug ?? findCause(run, failure)
@@ -45,7 +41,7 @@ const needsWorkingCluster = (assertion: Assertion): boolean =>
 function findCause(run: Simulation, failure: FailureFacts): string | undefined {
   const { expectation, data, at } = failure
   const asserts = (test: (assertion: Assertion) => boolean) => expectation?.assertions.every(test)
-  if (isRecoveryFailure(failure) || asserts(isRecoveryAssertion)) return explainStuckCluster(run)
+  if (failure.isUnfinishedAudit || asserts(isRecoveryAssertion)) return explainStuckCluster(run)
   if (at === run.now && asserts(needsWorkingCluster)) return explainStuckCluster(run)
   // A v3 history that is not linearizable has the cause of the violation that showed it.
   const anomaly =

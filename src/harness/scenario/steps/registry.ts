@@ -8,6 +8,7 @@
 import type * as z from 'zod'
 import { assert } from '../../../base/assert.ts'
 import type { Action, Fault } from '../../../world/actions/action.ts'
+import { isAudit } from '../../../world/actions/action-properties.ts'
 import { CLIENT_STEPS } from './clients.ts'
 import { CONNECTION_STEPS } from './connections.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
@@ -29,8 +30,8 @@ interface Serializer<K extends Action['kind']> {
 
 /**
  * Each action kind is serialized by the step type of the same name, except `request`,
- * `tamper-response`, `pause-program`, `respawn` and an `etcdctl` action that runs etcdutl. A
- * trigger is not a step type, but the `when` key of any step.
+ * `tamper-response`, `pause-program`, `respawn`, an `etcdctl` action that runs etcdutl, and a
+ * workload without clients. A trigger is not a step type, but the `when` key of any step.
  */
 type Serializers = {
   readonly [K in Exclude<
@@ -39,6 +40,7 @@ type Serializers = {
   >]: Serializer<K>
 } & {
   readonly etcdutl: Serializer<'etcdctl'>
+  readonly audit: Serializer<'workload'>
   readonly curl: Serializer<'request'>
   readonly 'drop-response': Serializer<'tamper-response'>
   readonly 'delay-response': Serializer<'tamper-response'>
@@ -93,11 +95,13 @@ export function serializeAction(action: Action, context: SerializeContext): obje
   return { [type]: serialize(action as never, context) }
 }
 
-function getStepType(action: Action): keyof Serializers {
+/** Returns the type of step as which an action is written. */
+export function getStepType(action: Action): keyof Serializers {
   assert(action.kind !== 'trigger', 'a trigger has no step type')
   if (action.kind === 'request') return 'curl'
   if (action.kind === 'pause-program') return 'pause'
   if (action.kind === 'respawn') return 'start'
+  if (action.kind === 'workload' && isAudit(action)) return 'audit'
   if (action.kind === 'etcdctl') return action.tool ?? 'etcdctl'
   if (action.kind !== 'tamper-response') return action.kind
   return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'

@@ -1,7 +1,8 @@
 import * as z from 'zod'
+import { isSameJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import { ms } from '../../../base/time.ts'
-import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { WORKLOAD_FEATURES } from '../../../etcd/workload/config.ts'
 import { addressOf, type MachineConfig } from '../../../world/config.ts'
 import { createIssue } from '../errors/issues.ts'
@@ -25,6 +26,14 @@ const joiner = z.strictObject({
   learner: z.boolean().optional().describe('Adds it as a learner. Default: false.'),
 })
 
+const mixSchema = z.partialRecord(z.enum(WORKLOAD_FEATURES), z.int().min(1)).optional()
+
+const minMembersSchema = z
+  .int()
+  .min(1)
+  .optional()
+  .describe('Members that the cluster must have at the end. Default: 1.')
+
 const workload = z
   .strictObject({
     for: durationSchema.describe('Time until the clients stop and the final audit starts.'),
@@ -32,16 +41,11 @@ const workload = z
       .array(machineNameSchema)
       .min(1)
       .optional()
-      .describe(
-        'The members to call. With `clients: 0`, the only ones to audit. Default: all machines but the joiners.',
-      ),
-    clients: z.int().min(0).max(100).optional().describe('Default: 3.'),
-    mix: z
-      .partialRecord(z.enum(WORKLOAD_FEATURES), z.int().min(1))
-      .optional()
-      .describe(
-        'Relative frequency of each group of operations. Default: kv, or v2 with etcd 0.4.',
-      ),
+      .describe('The members to call. Default: all machines but the joiners.'),
+    clients: z.int().min(1).max(100).optional().describe('Default: 3.'),
+    mix: mixSchema.describe(
+      'Relative frequency of each group of operations. Default: kv, or v2 with etcd 0.4.',
+    ),
     keys: z
       .int()
       .min(1)
@@ -52,27 +56,45 @@ const workload = z
       .optional()
       .describe('Mean pause between two requests of a client. Default: 100ms.'),
     timeout: durationSchema.optional().describe('Timeout of a request, at least 1ms. Default: 1s.'),
-    'min-members': z
-      .int()
-      .min(1)
-      .optional()
-      .describe('Members that the cluster must have at the end. Default: 1.'),
+    'min-members': minMembersSchema,
     joiners: z
       .array(joiner)
       .optional()
       .describe('Spare machines that membership operations add. Each boots once it is a member.'),
   })
   .describe(
-    'Starts clients that send random requests, and finally write and read through every member. Ends with the event workload.finished.',
+    'Starts clients that send random requests, followed by an audit. Ends with the event workload.finished.',
+  )
+
+const audit = z
+  .union([
+    z.literal(true),
+    z.strictObject({
+      to: z
+        .array(machineNameSchema)
+        .min(1)
+        .optional()
+        .describe('The machines whose members must serve. Default: all that are switched on.'),
+      'min-members': minMembersSchema,
+      mix: mixSchema.describe(
+        'The `mix` of an earlier workload. With `auth` the audit logs in as that workload did, and with `auth`, `alarm` or `v2` it also reads that state.',
+      ),
+    }),
+  ])
+  .describe(
+    'Checks that the cluster works: waits until its members follow one leader, and then writes and reads through every voter. Tries until the run ends, and then fails. Ends with the event workload.finished.',
   )
 
 export const WORKLOAD_STEPS = {
+  audit: defineInstantStep({ schema: audit, resolve: resolveAudit, serialize: serializeAudit }),
   workload: defineInstantStep({
     schema: workload,
     resolve: resolveWorkload,
     serialize: serializeWorkload,
   }),
 }
+
+const defaultMixOf = (version: EtcdVersion) => (hasV3Api(version) ? { kv: 1 } : { v2: 1 })
 
 const urlOf = (machine: MachineConfig | undefined, port: number): string =>
   `http://${machine === undefined ? '0.0.0.0' : addressOf(machine)}:${port}`
@@ -92,15 +114,12 @@ function resolveWorkload(
     validateMachineName(plain, [...path, 'to', index], machine)
   for (const [index, { machine }] of joiners.entries())
     validateMachineName(plain, [...path, 'joiners', index, 'machine'], machine)
-  const mix = input.mix ?? (hasV3Api(etcdVersion) ? { kv: 1 } : { v2: 1 })
+  const mix = input.mix ?? defaultMixOf(etcdVersion)
   const available = WORKLOAD_FEATURES.filter((feature) =>
     feature.startsWith('v2') ? hasV2Api : hasV3Api(etcdVersion),
   )
   const used = Object.keys(mix)
-  if (
-    (clients > 0 && used.length === 0) ||
-    used.some((key) => !available.some((feature) => feature === key))
-  ) {
+  if (used.length === 0 || used.some((key) => !available.some((feature) => feature === key))) {
     context.errors.push(
       createIssue('SCENARIO_BAD_MIX', [...path, 'mix'], { etcdVersion, available }),
     )
@@ -120,7 +139,6 @@ function resolveWorkload(
     timeoutUs,
     lengthUs: resolveDuration(context, [...path, 'for'], input.for),
     minMembers: input['min-members'] ?? 1,
-    ...(clients === 0 && input.to && { auditedMachines: input.to }),
     joiners: joiners.map(({ machine, learner = false }) => {
       return { machine, peerUrl: urlOf(machines.get(machine), peerPort), isLearner: learner }
     }),
@@ -139,7 +157,7 @@ function serializeWorkload(
   )
   return {
     for: formatDuration(lengthUs),
-    ...((clients > 0 || action.auditedMachines) && { to }),
+    to,
     clients,
     mix,
     keys,
@@ -148,4 +166,25 @@ function serializeWorkload(
     'min-members': minMembers,
     ...(joiners.length === 0 ? {} : { joiners }),
   }
+}
+
+/** An audit is a workload without clients. */
+function resolveAudit(step: StepContext, input: z.output<typeof audit>): ActionOfKind<'workload'> {
+  const fields = input === true ? {} : input
+  return {
+    ...resolveWorkload(step, { ...fields, for: '0s', clients: 0 }),
+    ...(fields.to && { auditedMachines: fields.to }),
+  }
+}
+
+function serializeAudit(
+  { auditedMachines, minMembers, mix }: ActionOfKind<'workload'>,
+  { etcdVersion }: SerializeContext,
+): z.input<typeof audit> {
+  const fields = {
+    ...(auditedMachines && { to: [...auditedMachines] }),
+    ...(minMembers > 1 && { 'min-members': minMembers }),
+    ...(!isSameJson(mix, defaultMixOf(etcdVersion)) && { mix }),
+  }
+  return Object.keys(fields).length === 0 || fields
 }

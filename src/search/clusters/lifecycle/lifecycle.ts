@@ -37,7 +37,7 @@ export function generateLifecycle(random: Random, version: EtcdVersion, needsFau
     episode.write(life)
     life.settle()
   }
-  life.do({ workload: { for: '0s', clients: 0 } }, ELECTION)
+  life.do({ audit: true }, ELECTION)
   const { size, method, flags, hasToken, discovery, snapshotCount } = setup
   const spares = life.machineCount - size
   const input: ScenarioInput = {

@@ -1,4 +1,4 @@
-// `npm run search -- KIND COUNT [SEED]` compares the simulator with each real release on random
+// `npm run differential -- KIND COUNT [SEED]` compares the simulator with each real release on random
 // inputs, for longer than the test suite does. Without SEED, it takes seeds that it has not used before.
 // releases.ts says where it finds the releases.
 
@@ -60,6 +60,6 @@ const SEARCHES = new Map([
 const [kind = '', count = '', seed = Date.now().toString(36)] = process.argv.slice(2)
 const search = SEARCHES.get(kind)
 if (search === undefined || !(Number(count) > 0)) {
-  console.error(`Usage: npm run search -- ${[...SEARCHES.keys()].join('|')} COUNT [SEED]`)
+  console.error(`Usage: npm run differential -- ${[...SEARCHES.keys()].join('|')} COUNT [SEED]`)
   process.exitCode = 2
 } else process.exitCode = (await search(Number(count), seed)) > 0 ? 1 : 0

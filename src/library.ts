@@ -1,12 +1,17 @@
 // The engine as the library exports it. The library is synchronous, so it cannot load diagnosis on
 // demand as the CLI does, and passes the diagnoser to every simulation.
 
-import { validateOptions } from '../../../base/arguments.ts'
-import type { Scenario } from '../../scenario/scenario.ts'
-import { RUN_OPTIONS, type Run, type RunOptions, runScenario as runOnEngine } from '../run.ts'
-import { Simulation as Engine } from '../simulation.ts'
-import { SIMULATION_OPTIONS, type SimulationOptions } from '../simulation-options.ts'
-import { diagnoser } from './diagnoser.ts'
+import { validateOptions } from './base/arguments.ts'
+import { diagnoser } from './harness/run/explain/diagnoser.ts'
+import {
+  RUN_OPTIONS,
+  type Run,
+  type RunOptions,
+  runScenario as runOnEngine,
+} from './harness/run/run.ts'
+import { Simulation as Engine } from './harness/run/simulation.ts'
+import { SIMULATION_OPTIONS, type SimulationOptions } from './harness/run/simulation-options.ts'
+import type { Scenario } from './harness/scenario/scenario.ts'
 
 /**
  * A running scenario: a simulated world with its trace, invariant checks and expectations.

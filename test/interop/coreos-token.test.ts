@@ -28,7 +28,7 @@ async function curl(...args: readonly string[]): Promise<unknown> {
 
 test('curl gets the documented registry JSON after the documented registrations are replayed', async () => {
   world = await serve(
-    scenarioPath('seed-token.yaml'),
+    scenarioPath('coreos-token.yaml'),
     '--at',
     '10s',
     '--speed',
