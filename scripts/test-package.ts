@@ -1,6 +1,7 @@
 // Tests the packed tarball as a user would install it: in an empty project, by following the README,
 // the tutorials and the guides, and in each Node example.
-// `npm run test:package -- TARBALL` tests that tarball instead of building one.
+// `npm run test:package -- TARBALL` tests that tarball instead of building one. With `--readme`, it
+// stops after the installation page and the README.
 // Needs access to the npm registry. After a failure the temporary projects are kept for inspection.
 
 import assert from 'node:assert/strict'
@@ -17,6 +18,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { PACKAGE_FOLDER, packageVersion } from '../src/frontends/files/package.ts'
 import { PAGES_FOR_NODE } from './docs/followed-pages.ts'
 import { findDeadLinks } from './docs/links.ts'
@@ -248,7 +250,7 @@ function checkExample(name: string): void {
 }
 
 /** Follows the installation page in a new project, and then each of the other pages from there. */
-async function followDocumentation(): Promise<void> {
+async function followDocumentation(pages: readonly string[]): Promise<void> {
   const project = join(workspace, 'reader')
   const follow = (page: string): Promise<void> =>
     step(`follow ${page}`, () => {
@@ -258,10 +260,32 @@ async function followDocumentation(): Promise<void> {
   mkdirSync(project)
   await follow('docs/install.md')
   const installed = readdirSync(project)
-  for (const page of PAGES_FOR_NODE) {
+  for (const page of pages) {
     await follow(page)
     for (const name of readdirSync(project)) {
       if (!installed.includes(name)) rmSync(join(project, name), { recursive: true })
+    }
+  }
+}
+
+async function checkEveryUse(): Promise<void> {
+  await step('stack traces are readable', () => checkStackTrace(emptyProject))
+  await step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
+  await step('an entry point reaches every declaration', () =>
+    checkDeclarationsAreReached(emptyProject),
+  )
+  await step('TypeScript 5 finds the types from CommonJS', () => checkCommonJsTypes(emptyProject))
+  await step('only decorators and namespaces need esbuild', () =>
+    checkOptionalEsbuild(emptyProject),
+  )
+  await step('a failed node:test prints a command that replays it', () =>
+    checkNodeTest(emptyProject),
+  )
+  await step('Jest runs applications', () => checkJest(emptyProject))
+  await followDocumentation(PAGES_FOR_NODE)
+  for (const name of readdirSync(EXAMPLES)) {
+    if (existsSync(join(EXAMPLES, name, 'package.json'))) {
+      await step(`example ${name}`, () => checkExample(name))
     }
   }
 }
@@ -271,7 +295,10 @@ const tarball = join(workspace, `etcdsim-${packageVersion()}.tgz`)
 const emptyProject = join(workspace, 'empty')
 console.log(`Testing the package in ${workspace}`)
 
-const [givenTarball] = process.argv.slice(2)
+const {
+  positionals: [givenTarball],
+  values: { readme: isReadmeOnly },
+} = parseArgs({ options: { readme: { type: 'boolean' } }, allowPositionals: true })
 if (givenTarball === undefined) {
   await step('pack', () =>
     exec(PACKAGE_FOLDER, 'npm', 'pack', '--silent', '--pack-destination', workspace),
@@ -286,21 +313,7 @@ await step('install into an empty project', () => {
 })
 await step('no page has a dead link', () => checkLinks(emptyProject))
 await step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
-await step('stack traces are readable', () => checkStackTrace(emptyProject))
-await step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
-await step('an entry point reaches every declaration', () =>
-  checkDeclarationsAreReached(emptyProject),
-)
-await step('TypeScript 5 finds the types from CommonJS', () => checkCommonJsTypes(emptyProject))
-await step('only decorators and namespaces need esbuild', () => checkOptionalEsbuild(emptyProject))
-await step('a failed node:test prints a command that replays it', () => checkNodeTest(emptyProject))
-await step('Jest runs applications', () => checkJest(emptyProject))
-await followDocumentation()
-for (const name of readdirSync(EXAMPLES)) {
-  if (existsSync(join(EXAMPLES, name, 'package.json'))) {
-    await step(`example ${name}`, () => checkExample(name))
-  }
-}
+await (isReadmeOnly ? followDocumentation(['README.md']) : checkEveryUse())
 
 rmSync(workspace, { recursive: true })
 console.log('The package works.')

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
 import { runScenario } from '../src/index.ts'
+import { longTest, sampleCases } from './support/long-suite.ts'
 
 const MAX_LINES = 12
 
@@ -50,13 +51,13 @@ duration: 8d10s`,
 
 const parse = (text: string) => parseScenario(text, { file: 'a.yaml', read: () => undefined })
 
-test.each(EXAMPLES)('$name is short, and passes with several seeds', ({ text }) => {
+longTest.each(EXAMPLES)('$name is short, and passes with several seeds', ({ text }) => {
   expect(text.split('\n').length).toBeLessThanOrEqual(MAX_LINES)
   for (const seed of ['1', '2', '3'])
     expect(runScenario(parse(text), { seed }).failures).toEqual([])
 })
 
-test.each(EXAMPLES)('$name fails without its $fault', ({ text, fault }) => {
+test.each(sampleCases(EXAMPLES))('$name fails without its $fault', ({ text, fault }) => {
   const without = text
     .replace(new RegExp(`.* ${fault}: .*\n`), '')
     .replace('steps:\nexpect', 'expect')

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { sampleCases } from './support/long-suite.ts'
 
 /** The `@example` blocks in the docstrings of the public API. scripts/test-package.ts runs the guides. */
 const examples = ['index.ts', 'frontends/files/load-scenario.ts', 'frontends/testing/testing.ts']
@@ -45,7 +46,7 @@ test('the public docstrings have examples', () => {
   expect(examples.length).toBeGreaterThan(10)
 })
 
-describe.each(examples)('$name runs', async ({ name, text }) => {
+describe.each(sampleCases(examples))('$name runs', async ({ name, text }) => {
   const file = new URL(`${name}.readme.ts`, import.meta.url)
   files.push(file)
   writeFileSync(file, withSource(text))

@@ -5,7 +5,7 @@ import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
 import { runScenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
-import { sampleCases } from './support/long-suite.ts'
+import { longTest, sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */
 function comparableParts(run: Run) {
@@ -23,10 +23,13 @@ const FIRST_LESSONS = [
 /** The most lines that one of the first lessons may take at a width of 80 columns. */
 const MAX_LESSON_LINES = 85
 
-const CORE_SCENARIOS = [...FIRST_LESSONS, 'one-write', 'add-a-member', 'new-cluster-v2-discovery']
-
-/** `npm test` runs the core scenarios and a sample of the others. The long suite and `npm run golden` run all. */
-const SCENARIOS = [...new Set([...CORE_SCENARIOS, ...sampleCases(builtinScenarios())])]
+/** `npm test` runs the scenarios of the two source documents, and one for current etcd. */
+const SCENARIOS = sampleCases(builtinScenarios(), [
+  'new-cluster',
+  'stale-token',
+  'split-brain',
+  'add-a-member',
+])
 const FORKED_SCENARIOS = sampleCases(SCENARIOS)
 
 describe.each(SCENARIOS)('%s', (name) => {
@@ -82,6 +85,14 @@ describe.each(SCENARIOS)('%s', (name) => {
       }
     })
 
+  if (name === 'ttl-expiry')
+    test('calls every successful registration "registered"', () => {
+      expect(renderWalkthrough(run).filter((line) => /stored|─ registered/.test(line))).toEqual([
+        expect.stringContaining('registered'),
+        expect.stringContaining('registered'),
+      ])
+    })
+
   test('survives being sent to a worker process as JSON', () => {
     expect(JSON.parse(JSON.stringify(scenario))).toEqual(scenario)
   })
@@ -91,26 +102,20 @@ describe.each(SCENARIOS)('%s', (name) => {
   })
 })
 
-test('ttl-expiry calls every successful registration "registered"', () => {
-  const lines = renderWalkthrough(runScenario(loadScenario('scenarios/ttl-expiry.yaml')))
-
-  expect(lines.filter((line) => /stored|─ registered/.test(line))).toEqual([
-    expect.stringContaining('registered'),
-    expect.stringContaining('registered'),
-  ])
-})
-
 // The old leader steps down before the next election with seed 4, and after it with seed 9.
-test.each(['4', '9'])('leader-partition announces the step-down in time with seed %s', (seed) => {
-  const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
+longTest.each(['4', '9'])(
+  'leader-partition announces the step-down in time with seed %s',
+  (seed) => {
+    const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
 
-  const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
+    const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
 
-  expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes blue/)
-  expect(text.match(/step(ped)? down/g)).toHaveLength(1)
-})
+    expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes blue/)
+    expect(text.match(/step(ped)? down/g)).toHaveLength(1)
+  },
+)
 
-test.each(['9', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
+longTest.each(['9', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
   const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
 
   const text = renderWalkthrough(run).join(' ')
@@ -122,7 +127,7 @@ test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of
   expect(() => loadScenario(name)).toThrow(/Only the command line accepts.*etcdsim\/testing/)
 })
 
-test('a fixed-seed scenario that fails with another seed says so', () => {
+longTest('a fixed-seed scenario that fails with another seed says so', () => {
   const { failures } = runScenario(loadScenario('scenarios/late-joiner.yaml'), { seed: '2' })
 
   expect(failures[0]?.hint).toMatch(/`fixed-seed: true`: it is written for seed \d+ only/)

@@ -1,5 +1,5 @@
-// `npm test` runs the default mode. `npm run test:long` runs `--mode long`: the same tests with
-// full property run counts (support/long-suite.ts), plus LONG_ONLY.
+// `npm test` runs the default mode, `npm run test:long` the mode `long`, and `npm run test:full` the
+// mode `full`. Each adds files, and the tests and cases that support/long-suite.ts selects.
 
 import { randomInt } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
@@ -9,15 +9,22 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 /** These need real etcd or Chromium, and have configurations of their own. */
 const OTHER_SUITES = ['test/interop/**', 'test/page/**']
 
-const LONG_ONLY = ['test/property/**', 'test/**/*.long.test.ts']
+const FULL_ONLY = ['test/**/*.full.test.ts']
 
-/** This small file takes a fifth of the long suite's time. */
-const SLOWEST_FILE = 'test/property/any-seed.test.ts'
+const EXCLUDED = {
+  default: [...OTHER_SUITES, ...FULL_ONLY, 'test/property/**', 'test/**/*.long.test.ts'],
+  long: [...OTHER_SUITES, ...FULL_ONLY],
+  full: OTHER_SUITES,
+}
+
+/** These files are small, but each takes a minute or more. */
+const SLOWEST_FILES =
+  /\/(any-seed|applications\.full|client-kinds\.long|long-pause\.long)\.test\.ts$/
 
 /** Without earlier timings, Vitest starts small files last, and one worker would finish minutes late. */
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification) => (moduleId.endsWith(SLOWEST_FILE) ? 0 : 1)
+    const rank = ({ moduleId }: TestSpecification) => (SLOWEST_FILES.test(moduleId) ? 0 : 1)
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
   }
 }
@@ -26,6 +33,8 @@ const TESTING_ENTRY = new URL('../src/frontends/testing/testing.ts', import.meta
 
 /** Fixed by default, so that a property that fails in CI fails on every machine. */
 const DEFAULT_PROPERTY_SEED = '20140810'
+
+const SMALL_SCALE = '0.1'
 
 /** Reads `ETCDSIM_PROPERTY_SEED`: an integer, or `random`. */
 function choosePropertySeed(): string {
@@ -36,35 +45,37 @@ function choosePropertySeed(): string {
 }
 
 /** Reads `ETCDSIM_PROPERTY_SCALE`: the factor by which `propertyRuns` multiplies run counts. */
-function choosePropertyScale(isLong: boolean): string {
-  const requested = process.env.ETCDSIM_PROPERTY_SCALE ?? (isLong ? '1' : '0.1')
+function choosePropertyScale(isFull: boolean): string {
+  const requested = process.env.ETCDSIM_PROPERTY_SCALE ?? (isFull ? '1' : SMALL_SCALE)
   if (Number(requested) > 0) return requested
   throw new Error(`ETCDSIM_PROPERTY_SCALE must be a positive number, not "${requested}".`)
 }
 
 export default defineConfig(({ mode }) => {
-  const isLong = mode === 'long'
+  const suite = mode === 'long' || mode === 'full' ? mode : 'default'
   const seed = choosePropertySeed()
-  const scale = choosePropertyScale(isLong)
-  if (isLong || seed !== DEFAULT_PROPERTY_SEED) {
+  const scale = choosePropertyScale(suite === 'full')
+  if (suite !== 'default' || seed !== DEFAULT_PROPERTY_SEED) {
     console.error(
       `Property tests use ETCDSIM_PROPERTY_SEED=${seed} ETCDSIM_PROPERTY_SCALE=${scale}`,
     )
   }
+  // Another seed or scale changes what the property tests simulate.
+  const hasBudget = suite === 'default' && seed === DEFAULT_PROPERTY_SEED && scale === SMALL_SCALE
   return {
     // The example projects import the package by its name.
     resolve: { alias: { 'etcdsim/testing': fileURLToPath(TESTING_ENTRY) } },
     test: {
       root: fileURLToPath(new URL('..', import.meta.url)),
       include: ['test/**/*.test.ts'],
-      exclude: isLong ? OTHER_SUITES : [...OTHER_SUITES, ...LONG_ONLY],
+      exclude: EXCLUDED[suite],
       env: {
-        ETCDSIM_SUITE: isLong ? 'long' : 'default',
+        ETCDSIM_SUITE: suite,
         ETCDSIM_PROPERTY_SEED: seed,
         ETCDSIM_PROPERTY_SCALE: scale,
       },
       globalSetup: ['test/support/temporary-folder.ts'],
-      setupFiles: ['test/support/setup.ts'],
+      setupFiles: ['test/support/setup.ts', ...(hasBudget ? ['test/support/event-budget.ts'] : [])],
       testTimeout: 600_000,
       hookTimeout: 600_000,
       // Load the sources once per worker instead of once per file. They hold no state between runs.

@@ -16,17 +16,17 @@ env:
   RAFT_COMMIT: cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
 
 jobs:
-  gate:
+  ci:
     runs-on: ubuntu-latest
+    # .ci/run installs packages of Debian 12.
+    container: { image: "node:20-bookworm", options: --init }
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         with: { path: etcdsim }
       - uses: actions/checkout@v5
         with: { repository: etcd-io/raft, ref: "${{ env.RAFT_COMMIT }}", path: raft }
-      - uses: actions/setup-node@v5
-        with: { node-version: 20 }
-      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run gate
+      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run
 
   test:
     strategy:
@@ -53,7 +53,7 @@ jobs:
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    # The second stage installs packages of Debian 12, and runs real etcd in network namespaces.
+    # The full tier installs packages of Debian 12, and runs real etcd in network namespaces.
     container: { image: "node:20-bookworm", options: --privileged --init }
     timeout-minutes: 120
     env:
@@ -66,4 +66,4 @@ jobs:
         with: { repository: etcd-io/raft, ref: "${{ env.RAFT_COMMIT }}", path: raft }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
-      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run
+      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run full

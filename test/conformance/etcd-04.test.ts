@@ -10,8 +10,16 @@ const ALL = readdirSync(FOLDER)
   .map((file) => file.replace('.json', ''))
   .sort()
 
+const SHORT = [
+  'bad-flags-and-config',
+  'late-joins-to-six',
+  'removal-without-discovery',
+  'stale-token-silent-hosts',
+  'unreachable-peer-second',
+]
+
 describe('the simulation matches the etcd 0.4.9 recording', () => {
-  test.each(sampleCases(ALL))('%s', (name) => {
+  test.each(sampleCases(ALL, SHORT))('%s', (name) => {
     const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
 
     expect(etcd04.play(text, name)).toBeUndefined()

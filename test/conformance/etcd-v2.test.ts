@@ -10,9 +10,23 @@ const ALL = readdirSync(FOLDER)
   .map((file) => file.replace('.json', ''))
   .sort()
 
-// A recorded value that no draw can produce throws, which also fails the test.
-test.each(sampleCases(ALL))('the simulation matches the etcd 3.4.23 recording %s', (name) => {
-  const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
+const SHORT = [
+  '01a-bootstrap-3',
+  '03b-duplicate-name',
+  '04e-size-abc',
+  '04m-endpoint-200-json-no-node',
+  '04u-register-500',
+  '08b-learner-v3',
+  '13a-read-only-at-the-end',
+  'r06-waiting-founders-killed',
+]
 
-  expect(etcdV2.play(text, name)).toBeUndefined()
-})
+// A recorded value that no draw can produce throws, which also fails the test.
+test.each(sampleCases(ALL, SHORT))(
+  'the simulation matches the etcd 3.4.23 recording %s',
+  (name) => {
+    const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
+
+    expect(etcdV2.play(text, name)).toBeUndefined()
+  },
+)

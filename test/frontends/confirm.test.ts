@@ -8,6 +8,7 @@ import { explainRun } from '../../src/frontends/confirm/other-seeds.ts'
 import { createPlan, type Plan } from '../../src/frontends/confirm/plan.ts'
 import type { RealRun } from '../../src/frontends/confirm/replay.ts'
 import { type Step, scenario } from '../../src/index.ts'
+import { longTest, sampleCases } from '../support/long-suite.ts'
 import { runCli } from './cli/run-cli.ts'
 
 type TimedStep = Step & { readonly at: string }
@@ -112,33 +113,41 @@ describe('the comparison ignores', () => {
   const lease = (keys: string) => `{"grantedTTL":"9","keys":[${keys}]}`
 
   // Each row has a step, an output, an equivalent output and a different one.
-  test.for<[string, Step, string, string, string]>([
-    ['a hash', url('/'), '{"hash":1,"a":1}', '{"hash":2,"a":1}', '{"hash":1,"a":2}'],
-    ['the time of a defragmentation', url('/'), '[a]. took 1s', '[a]. took 2s', '[b]. took 1s'],
-    [
-      'the repeated message of a gateway error',
-      url('/'),
-      '{"error":"a","code":3,"message":"a"}',
-      '{"code":3,"message":"a"}',
-      '{"code":3,"message":"b"}',
-    ],
-    ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],
-    ['the order of lease keys in JSON', url('/'), lease('"a","b"'), lease('"b","a"'), lease('"a"')],
-    [
-      'the order of lease keys',
-      { etcdctl: 'get a' },
-      'attached keys([a b])',
-      'attached keys([b a])',
-      'attached keys([a])',
-    ],
-    [
-      'the usage',
-      { etcdctl: 'get a' },
-      'Error: a\n\nError: a',
-      `Error: a\n${usage}Error: a`,
-      `Error: a\n${usage}Error: b`,
-    ],
-  ])('%s', ([, step, simulated, same, other]) => {
+  test.for<[string, Step, string, string, string]>(
+    sampleCases([
+      ['a hash', url('/'), '{"hash":1,"a":1}', '{"hash":2,"a":1}', '{"hash":1,"a":2}'],
+      ['the time of a defragmentation', url('/'), '[a]. took 1s', '[a]. took 2s', '[b]. took 1s'],
+      [
+        'the repeated message of a gateway error',
+        url('/'),
+        '{"error":"a","code":3,"message":"a"}',
+        '{"code":3,"message":"a"}',
+        '{"code":3,"message":"b"}',
+      ],
+      ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],
+      [
+        'the order of lease keys in JSON',
+        url('/'),
+        lease('"a","b"'),
+        lease('"b","a"'),
+        lease('"a"'),
+      ],
+      [
+        'the order of lease keys',
+        { etcdctl: 'get a' },
+        'attached keys([a b])',
+        'attached keys([b a])',
+        'attached keys([a])',
+      ],
+      [
+        'the usage',
+        { etcdctl: 'get a' },
+        'Error: a\n\nError: a',
+        `Error: a\n${usage}Error: a`,
+        `Error: a\n${usage}Error: b`,
+      ],
+    ]),
+  )('%s', ([, step, simulated, same, other]) => {
     const plan = planSteps({ ...step, at: '6s' })
     const normalFormOf = (text: string) => compare(plan, respond(plan, '6.0s', text))[0]?.real
 
@@ -147,11 +156,13 @@ describe('the comparison ignores', () => {
   })
 })
 
-test.for([
-  ['1700000000001', '1700000000002'],
-  ['2024-01-01T10:00:00Z', '2024-01-01T11:00:00Z'],
-  ['694d77aa9e38260f', '694d77aa9e382610'],
-])('the value %s is not masked', ([old, current]) => {
+test.for(
+  sampleCases([
+    ['1700000000001', '1700000000002'],
+    ['2024-01-01T10:00:00Z', '2024-01-01T11:00:00Z'],
+    ['694d77aa9e38260f', '694d77aa9e382610'],
+  ]),
+)('the value %s is not masked', ([old, current]) => {
   const plan = planSteps(
     { at: '6s', etcdctl: `put a ${old}` },
     { at: '7s', etcdctl: `put a ${current}` },
@@ -165,14 +176,16 @@ test.for([
   expect(rows.map(differs)).toEqual([true, false])
 })
 
-test.for([
-  ['ready', 2, 0],
-  ['ready', 7, 1],
-  ['leader', 2, 0],
-  ['leader', 7, 1],
-  ['end', 7, 1],
-  ['end', 12, 0],
-] as const)('a real wait for "%s" of %i s gives %i differences', ([kind, took, count]) => {
+test.for(
+  sampleCases([
+    ['ready', 2, 0],
+    ['ready', 7, 1],
+    ['leader', 2, 0],
+    ['leader', 7, 1],
+    ['end', 7, 1],
+    ['end', 12, 0],
+  ] as const),
+)('a real wait for "%s" of %i s gives %i differences', ([kind, took, count]) => {
   const plan = planSteps({ at: '15s', kill: 'm1' })
   const [subject] = plan.subjects
   const about = kind === 'leader' || subject === undefined ? {} : { subject }
@@ -214,7 +227,7 @@ test('an assertion is probed at its time, or named as skipped', () => {
   expect(plan.skipped).toEqual(['leader at 9.0s'])
 })
 
-test('another seed explains the outcomes of a race, and no other', () => {
+longTest('another seed explains the outcomes of a race, and no other', () => {
   const plan = planSteps(
     { at: '6s', etcdctl: { run: 'put a 1', to: 'm1' } },
     { at: '6s', etcdctl: { run: 'put a 2', to: 'm1' } },
@@ -265,11 +278,13 @@ describe('the answer', () => {
   })
 })
 
-test.for([
-  ['inconclusive', 'crash', true],
-  ['differs', 'crash', false],
-  ['differs', 'kill', true],
-] as const)(
+test.for(
+  sampleCases([
+    ['inconclusive', 'crash', true],
+    ['differs', 'crash', false],
+    ['differs', 'kill', true],
+  ] as const),
+)(
   'a real member that does not exit gives "%s" after the %s of a peer (led only in the real run: %s)',
   ([answer, fault, hasLed]) => {
     const plan = planSteps(

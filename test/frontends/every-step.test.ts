@@ -14,7 +14,7 @@ import type { ScenarioInput, Step } from '../../src/harness/scenario/schema.ts'
 import { STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
 import { type Scenario, Simulation, scenario } from '../../src/index.ts'
 import { type ServedCluster, serve } from '../../src/node.ts'
-import { sampleCases } from '../support/long-suite.ts'
+import { longTest } from '../support/long-suite.ts'
 
 const TYPES = Object.keys(STEP_TYPES)
 
@@ -94,7 +94,7 @@ test('every step type has an example', () => {
   expect(TYPES.filter((type) => !(type in EXAMPLES.steps))).toEqual([])
 })
 
-test.each(sampleCases(TYPES))(
+longTest.each(TYPES)(
   '%s gives the same events in a scenario, in world.apply and in the control API',
   async (type) => {
     const example = splitExample(type)

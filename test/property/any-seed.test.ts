@@ -1,4 +1,4 @@
-// The counterpart of test/sabotage.test.ts: the evidence that a pass needs must not depend on luck.
+// The counterpart of test/property/sabotage.test.ts: the evidence that a pass needs must not depend on luck.
 // The built-in scenarios and the documented examples pass with any seed, unless they fix theirs.
 
 import { expect, test } from 'vitest'
@@ -9,10 +9,12 @@ import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import { listDocumentedScenarios } from '../support/documented-scenarios.ts'
-import { propertyRuns } from '../support/long-suite.ts'
+import { IS_FULL_SUITE, propertyRuns } from '../support/long-suite.ts'
 import { DOCUMENTED_APPLICATIONS } from './sabotage/applications.ts'
 
-const SEEDS = Array.from({ length: propertyRuns(100) }, (_, index) => String(index + 1))
+const SEEDS = Array.from({ length: IS_FULL_SUITE ? propertyRuns(100) : 3 }, (_, index) =>
+  String(index + 1),
+)
 
 const SCENARIOS = [
   ...builtinScenarios().map((name) => loadScenario(`scenarios/${name}.yaml`, name)),

@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { fullTest } from '../support/long-suite.ts'
 
 /** Creates a checkout whose CLI prints a constant from another source file, and its first argument. */
 function createCheckout(): string {
@@ -81,7 +82,7 @@ test('npm start names an alternative if it cannot write its bundle', () => {
   expect(start(root)).toMatchObject({ status: 1, stderr: expect.stringContaining('npx tsx') })
 })
 
-test('every command that npm start suggests works in a checkout that was never built', () => {
+fullTest('every command that npm start suggests works in a checkout that was never built', () => {
   const root = createCheckout()
   for (const folder of ['src', 'scenarios', 'scripts/build']) {
     cpSync(join(PACKAGE_FOLDER, folder), join(root, folder), { recursive: true })

@@ -18,7 +18,7 @@ steps:
 duration: 15s
 `
 
-test.each(sampleCases(FAULT_KINDS))('%s takes effect in a scenario', (kind) => {
+test.each(sampleCases(FAULT_KINDS, ['delay', 'crash']))('%s takes effect in a scenario', (kind) => {
   const { faults, run } = findCase(
     SCENARIO,
     { faults: { kinds: [kind], max: 1 } },

@@ -7,7 +7,7 @@ import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../src/search/clusters/names.ts'
 import { formatDocument } from '../../src/search/document.ts'
 import { createGeneratedSubject } from '../../src/search/generated.ts'
-import { longTest, propertyRuns, sampleCases } from '../support/long-suite.ts'
+import { longTest, propertyRuns } from '../support/long-suite.ts'
 import { listSeeds, parseText } from './subjects.ts'
 
 const generate = (seed: string, etcdVersion: EtcdVersion, ...kinds: FuzzKind[]) =>
@@ -17,7 +17,7 @@ const RUNS = ETCD_VERSIONS.flatMap((version, index) =>
   listSeeds(propertyRuns(8)).map((seed) => [version, `${index + 1}${seed}`] as const),
 )
 
-test.each(sampleCases(RUNS))(
+longTest.each(RUNS)(
   'a run of etcd %s with seed %s keeps its fingerprint and verdict when it is saved and loaded',
   (etcdVersion, seed) => {
     const { run, document } = createGeneratedSubject({ etcdVersion }, seed).run()
@@ -56,19 +56,14 @@ longTest('some upgrades raise the cluster version', () => {
   expect(listSeeds(20).some(raisesVersion)).toBe(true)
 })
 
-test.each(sampleCases(listSeeds(12)))(
-  'the operation of seed %s fails on a slow network',
-  (seed) => {
-    const input = generate(seed, '3.4', 'operations')
-    const { steps = [] } = input
-    const delay = { at: steps[0]?.at ?? '0s', delay: { from: '*', to: '*', by: '6s' } }
+longTest.each(listSeeds(12))('the operation of seed %s fails on a slow network', (seed) => {
+  const input = generate(seed, '3.4', 'operations')
+  const { steps = [] } = input
+  const delay = { at: steps[0]?.at ?? '0s', delay: { from: '*', to: '*', by: '6s' } }
 
-    expect(runScenario(scenario(input)).verdict).toMatchObject({ kind: 'passed' })
-    expect(runScenario(scenario({ ...input, steps: [delay, ...steps] })).verdict.kind).toBe(
-      'failed',
-    )
-  },
-)
+  expect(runScenario(scenario(input)).verdict).toMatchObject({ kind: 'passed' })
+  expect(runScenario(scenario({ ...input, steps: [delay, ...steps] })).verdict.kind).toBe('failed')
+})
 
 longTest('a fork in the middle of a workload continues like the original', () => {
   const { run } = createGeneratedSubject({ etcdVersion: '3.4', kinds: ['membership'] }, '1').run()

@@ -4,7 +4,7 @@ import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { edit, set } from '../../src/search/document.ts'
 import { ScenarioSubject } from '../../src/search/scenario-subject.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
-import { longTest, sampleCases } from '../support/long-suite.ts'
+import { longTest } from '../support/long-suite.ts'
 import { listSeeds, runText } from './subjects.ts'
 
 /** Runs the first life without generated faults that mentions `text`, with a flag that its model does not know. */
@@ -22,17 +22,15 @@ function runLife(etcdVersion: EtcdVersion, text: string, flags: readonly string[
   throw new Error(`No life mentions "${text}".`)
 }
 
-test.each(
-  sampleCases([
-    ['3.6', 'unhealthy cluster', '--strict-reconfig-check=false'],
-    ['3.7', 'too many learner members', '--max-learners=3'],
-    ['3.5', 'cluster.bootstrapped', '--no-such-flag'],
-    ['3.5', '/v2/members', '--enable-v2=false'],
-    ['0.4', 'standby.started', '-cluster-active-size=9'],
-    ['0.4', 'standby.started', '-cluster-remove-delay=40'],
-    ['0.4', 'standby.started', '-cluster-sync-interval=600'],
-  ]),
-)('a life of etcd %s with "%s" passes, but not with %s', (version, text, flag) => {
+longTest.each<[EtcdVersion, string, string]>([
+  ['3.6', 'unhealthy cluster', '--strict-reconfig-check=false'],
+  ['3.7', 'too many learner members', '--max-learners=3'],
+  ['3.5', 'cluster.bootstrapped', '--no-such-flag'],
+  ['3.5', '/v2/members', '--enable-v2=false'],
+  ['0.4', 'standby.started', '-cluster-active-size=9'],
+  ['0.4', 'standby.started', '-cluster-remove-delay=40'],
+  ['0.4', 'standby.started', '-cluster-sync-interval=600'],
+])('a life of etcd %s with "%s" passes, but not with %s', (version, text, flag) => {
   expect(runLife(version, text, []).run.verdict.kind).toBe('passed')
   expect(runLife(version, text, [flag]).run.verdict.kind).toBe('failed')
 })
@@ -50,7 +48,7 @@ longTest('a shrunk life fails only because etcd differs from the model', async (
 
 // The defects that these scenarios have shown in the simulator.
 
-test('a member joins after more exchanges than there are timer keys', () => {
+longTest('a member joins after more exchanges than there are timer keys', () => {
   const { verdict } = runText(`
 cluster: 3
 steps: [{ at: 400d, join: m4 }]

@@ -3,6 +3,7 @@ import { runScenario, Simulation, seconds } from '../../src/index.ts'
 import { formatDocument } from '../../src/search/document.ts'
 import { checkAfterFaults, observeBaseline } from '../../src/search/recovery.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
+import { longTest } from '../support/long-suite.ts'
 import { createSubject, findCase, hasFailed, parseText, runText } from './subjects.ts'
 
 const HEALTHY = `etcd-version: "3.4"
@@ -11,23 +12,26 @@ expect: [{ at: 8s, healthy: true }]
 duration: 8s
 `
 
-test('a member that never recovers fails the search, and the shrunk file fails in the same way', async () => {
-  const stuck = {
-    signature: 'step audit unfinished',
-    message: expect.stringMatching(/m\d is a \w+ in term \d+ and follows no leader/),
-  }
-  const failing = findCase(
-    `${HEALTHY}bugs: [stale-term-ignored]\n`,
-    { faults: { kinds: ['isolate'], max: 1 } },
-    hasFailed,
-  )
-  const shrunk = parseText((await shrinkScenario(failing, { maxTimeUs: seconds(3) })).yaml)
+longTest(
+  'a member that never recovers fails the search, and the shrunk file fails in the same way',
+  async () => {
+    const stuck = {
+      signature: 'step audit unfinished',
+      message: expect.stringMatching(/m\d is a \w+ in term \d+ and follows no leader/),
+    }
+    const failing = findCase(
+      `${HEALTHY}bugs: [stale-term-ignored]\n`,
+      { faults: { kinds: ['isolate'], max: 1 } },
+      hasFailed,
+    )
+    const shrunk = parseText((await shrinkScenario(failing, { maxTimeUs: seconds(3) })).yaml)
 
-  expect(failing).toMatchObject({ failsWithoutFaults: false, excuse: undefined })
-  expect(failing.run.failures).toMatchObject([stuck])
-  expect(runScenario(shrunk).failures).toMatchObject([stuck])
-  expect(runScenario({ ...shrunk, bugs: [] }).verdict).toEqual({ kind: 'passed' })
-})
+    expect(failing).toMatchObject({ failsWithoutFaults: false, excuse: undefined })
+    expect(failing.run.failures).toMatchObject([stuck])
+    expect(runScenario(shrunk).failures).toMatchObject([stuck])
+    expect(runScenario({ ...shrunk, bugs: [] }).verdict).toEqual({ kind: 'passed' })
+  },
+)
 
 test('a run ends as soon as the cluster has recovered', () => {
   const { run } = createSubject(HEALTHY, { faults: { kinds: ['pause'] } }).run()
@@ -37,7 +41,7 @@ test('a run ends as soon as the cluster has recovered', () => {
   expect(run.end.at).toBeLessThan(run.scenario.endsAt)
 })
 
-test('a known bug excuses a case and its saved file, unless known bugs must fail', () => {
+longTest('a known bug excuses a case and its saved file, unless known bugs must fail', () => {
   const name = 'registered-but-never-started'
   const text = 'etcd-version: "3.5"\ncluster: { size: 3, bootstrap: discovery }\nduration: 8s\n'
   const faults = { kinds: ['crash'] } as const
@@ -75,7 +79,7 @@ test('a full disk explains an exit for lack of space', () => {
   })
 })
 
-test('a short one-way partition of a lossy link does not stall a stream for minutes', () => {
+longTest('a short one-way partition of a lossy link does not stall a stream for minutes', () => {
   const run = runText(`seed: "8"
 cluster: 4
 steps:

@@ -23,7 +23,7 @@ test.each(['random', 'every-step', 'branches'] as const)(
   },
 )
 
-test('random faults keep to the options', () => {
+longTest('random faults keep to the options', () => {
   const faults = {
     kinds: ['isolate'],
     max: 2,

@@ -1,16 +1,28 @@
-import { describe, test } from 'vitest'
+// Assigns tests to the three suites: `npm test`, `npm run test:long` and `npm run test:full`. Each
+// includes the one before it. docs/CONTRIBUTING.md says which test belongs where.
 
-export const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
+import { describe, type TestAPI, test } from 'vitest'
 
-/**
- * Declares a slow test under `npm run test:long`. `npm test` does not list it, so that "skipped"
- * always means a missing input. For a whole file, use `*.long.test.ts`.
- */
-export function longTest(name: string, body: () => void | Promise<void>, timeoutMs?: number): void {
-  if (IS_LONG_SUITE) test(name, body, timeoutMs)
-}
+export const IS_FULL_SUITE = process.env.ETCDSIM_SUITE === 'full'
 
-/** Declares a group of slow tests, as `longTest` declares one. */
+/** True in the full suite too. */
+export const IS_LONG_SUITE = IS_FULL_SUITE || process.env.ETCDSIM_SUITE === 'long'
+
+type DeclareTest = ((name: string, body: () => unknown, timeoutMs?: number) => void) &
+  Pick<TestAPI, 'each' | 'for'>
+
+const ignore = (): void => {}
+
+/** Unlike `test.skip`, this lists no test, so that "skipped" always means a missing input. */
+const unlistedTest: DeclareTest = Object.assign(() => {}, { each: () => ignore, for: () => ignore })
+
+/** Declares a test that `npm test` leaves out. For a whole file, use `*.long.test.ts`. */
+export const longTest: DeclareTest = IS_LONG_SUITE ? test : unlistedTest
+
+/** Declares a test that only the full suite runs. For a whole file, use `*.full.test.ts`. */
+export const fullTest: DeclareTest = IS_FULL_SUITE ? test : unlistedTest
+
+/** Declares a group of tests that `npm test` leaves out. */
 export function describeLong(name: string, body: () => void): void {
   if (IS_LONG_SUITE) describe(name, body)
 }
@@ -18,16 +30,19 @@ export function describeLong(name: string, body: () => void): void {
 const SAMPLE_INTERVAL = 8
 
 /**
- * Selects from many slow cases of one test: all of them under `npm run test:long`, and every eighth
- * under `npm test`.
+ * Selects from the slow cases of one test: a sample under `npm test`, and otherwise all.
+ * @param sample Default: every eighth case. Name the cases if some exceed the budget of events.
  */
-export function sampleCases<const T>(cases: readonly T[]): readonly T[] {
-  return IS_LONG_SUITE ? cases : cases.filter((_, index) => index % SAMPLE_INTERVAL === 0)
+export function sampleCases<const T>(
+  cases: readonly T[],
+  sample: readonly NoInfer<T>[] = cases.filter((_, index) => index % SAMPLE_INTERVAL === 0),
+): readonly T[] {
+  return IS_LONG_SUITE ? cases : sample
 }
 
 /**
  * Scales the run count of an expensive property by `ETCDSIM_PROPERTY_SCALE`. By default that gives
- * all of `full` under `npm run test:long`, and a tenth under `npm test`.
+ * all of `full` in the full suite, and a tenth in the others.
  */
 export function propertyRuns(full: number): number {
   return Math.ceil(full * Number(process.env.ETCDSIM_PROPERTY_SCALE))

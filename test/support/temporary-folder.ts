@@ -5,8 +5,8 @@ import type { TestProject } from 'vitest/node'
 import { toPortablePath } from '../../src/frontends/files/platform.ts'
 
 /**
- * Global setup: points `tmpdir()` at a new directory and removes it after all tests. In the default
- * and long suites its name has a space, to expose paths that lack quoting.
+ * Global setup: points `tmpdir()` at a new directory and removes it after all tests. In the suites
+ * of test/vitest.config.ts its name has a space, to expose paths that lack quoting.
  */
 export default function setup({ config }: TestProject): () => void {
   const prefix = config.env?.ETCDSIM_SUITE === undefined ? 'etcdsim-tests-' : 'etcdsim tests-'

@@ -1,11 +1,11 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import { compile } from '../../src/harness/run/compile.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/actions/action.ts'
 import { World } from '../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../support/coreos-example.ts'
-import { sampleCases } from '../support/long-suite.ts'
+import { longTest } from '../support/long-suite.ts'
 import { freezeAll, sharedBetween } from './shared.ts'
 import { NULL_SINK, toyWorld } from './toy.ts'
 
@@ -79,7 +79,7 @@ const CASES: readonly Case[] = [
 ]
 
 describe.each(CASES)('$name', ({ create, forkTimes, end }) => {
-  test.each(sampleCases(forkTimes))('forked at %i shares no mutable state with its fork', (at) => {
+  longTest.each(forkTimes)('forked at %i shares no mutable state with its fork', (at) => {
     const world = create()
     world.runUntil(at)
     const fork = world.fork(NULL_SINK)
@@ -93,7 +93,7 @@ describe.each(CASES)('$name', ({ create, forkTimes, end }) => {
   })
 })
 
-test('actions on a fork do not affect the original', () => {
+longTest('actions on a fork do not affect the original', () => {
   const control = etcdWorld()
   control.runUntil(seconds(40))
   const world = etcdWorld()

@@ -5,6 +5,7 @@ import { TORN_RECORD } from '../../src/sim/host/disk.ts'
 import { eraseProgramTypes } from '../../src/world/processes/programs.ts'
 import { FanOut } from '../../src/world/trace/fan-out.ts'
 import { World } from '../../src/world/world.ts'
+import { longTest } from '../support/long-suite.ts'
 import {
   eventsOfKind,
   leaky,
@@ -39,7 +40,7 @@ test('the number of sinks does not affect the run', () => {
   expect(new Set(fingerprints).size).toBe(1)
 })
 
-test('a fork taken at any time continues exactly like the original', () => {
+longTest('a fork taken at any time continues exactly like the original', () => {
   for (const at of [0, 1, 1_234_567, 2_000_000, 3_999_999]) {
     const tape = new RecordingSink()
     const world = toyWorld('s', tape)

@@ -4,7 +4,7 @@ import { findKnownMessage } from '../../../scripts/docs/log-messages.ts'
 import { openScenario } from '../../../src/frontends/cli/open-scenario.ts'
 import { runScenario } from '../../../src/index.ts'
 import { writeTempFile } from '../../frontends/cli/run-cli.ts'
-import { longTest, sampleCases } from '../../support/long-suite.ts'
+import { describeLong, longTest } from '../../support/long-suite.ts'
 import { INPUTS, type Input, MISTAKES } from './inputs.ts'
 
 test('every documented diagnosis has an input', () => {
@@ -43,8 +43,8 @@ describe('a run reports', () => {
   }
 })
 
-describe('the cause is complete for', () => {
-  test.each(sampleCases(MISTAKES))('%s', async (_, input, text) => {
+describeLong('the cause is complete for', () => {
+  test.each(MISTAKES)('%s', async (_, input, text) => {
     const texts = (await explain(input)).map(({ name, cause, effects, fix }) =>
       [name, cause, ...effects, fix?.text].join(' '),
     )

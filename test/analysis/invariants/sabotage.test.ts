@@ -11,7 +11,7 @@ import { FanOut } from '../../../src/world/trace/fan-out.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { World } from '../../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
-import { longTest, sampleCases } from '../../support/long-suite.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
 
@@ -89,7 +89,7 @@ const withGoraft =
   (rules: WorldHooks): WorldHooks => ({ ...rules, goraft: { ...rules.goraft, ...rule } })
 
 describe('an injected bug violates', () => {
-  test('election-safety when a candidate wins with only its own vote', () => {
+  longTest('election-safety when a candidate wins with only its own vote', () => {
     const world = new BuggyWorld(withGoraft({ winsElection: () => true })).at(20, isolateAll)
 
     const violation = world.firstOf('election-safety')
@@ -118,25 +118,28 @@ describe('an injected bug violates', () => {
     ])
   })
 
-  test('committed-entries-durable when a stale log wins an election and followers skip the consistency check', () => {
-    const rules = withGoraft({
-      mayGrantVote: () => true,
-      logMatches: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
-    })
-    const world = new BuggyWorld(rules)
-      .at(20, { kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
-      .at(25, put('m1', 'green'))
-      .at(28, { kind: 'crash', machine: 'm1', disk: 'kept' }, { kind: 'heal' })
+  longTest(
+    'committed-entries-durable when a stale log wins an election and followers skip the consistency check',
+    () => {
+      const rules = withGoraft({
+        mayGrantVote: () => true,
+        logMatches: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
+      })
+      const world = new BuggyWorld(rules)
+        .at(20, { kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
+        .at(25, put('m1', 'green'))
+        .at(28, { kind: 'crash', machine: 'm1', disk: 'kept' }, { kind: 'heal' })
 
-    const violation = world.firstOf('committed-entries-durable')
+      const violation = world.firstOf('committed-entries-durable')
 
-    expect(violation?.message).toMatch(
-      /^m2 truncated its log from index \d+, although its commit index is/,
-    )
-    expect(world.causesOf(violation)).toContain('m2 raft.truncated')
-  })
+      expect(violation?.message).toMatch(
+        /^m2 truncated its log from index \d+, although its commit index is/,
+      )
+      expect(world.causesOf(violation)).toContain('m2 raft.truncated')
+    },
+  )
 
-  test('ttl-never-early when members use their local clocks', () => {
+  longTest('ttl-never-early when members use their local clocks', () => {
     const ownClock = (rules: WorldHooks): WorldHooks => ({
       ...rules,
       expiry: { dueBy: ({ localUs }) => localUs },
@@ -172,7 +175,7 @@ describe('an injected bug violates', () => {
   })
 })
 
-test.each(sampleCases(['1', '2', '3', '4', '5']))(
+longTest.each(['1', '2', '3', '4', '5'])(
   'the same faults violate nothing without an injected bug (seed %s)',
   (seed) => {
     const healthy = new BuggyWorld((rules) => rules, seed)

@@ -13,6 +13,7 @@ import type { Message } from '../../../src/etcd/raft/message.ts'
 import type { Ready } from '../../../src/etcd/raft/ready.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 /** Uses every service of a cluster, and returns the events that the invariants received. */
 function record(): readonly CheckerEvent[] {
@@ -163,313 +164,321 @@ test('every invariant has something to check, and holds', () => {
   expect(checker.results.filter(({ checked }) => checked === 0)).toEqual([])
 })
 
-test.each<readonly [string, string, Tamper, RegExp]>([
-  [
-    'kv-matches-model',
-    'a comparison is always true',
-    replacing('api.sent', '"succeeded":false', '"succeeded":true'),
-    /a Txn returned succeeded true instead of unset/,
-  ],
-  [
-    'kv-matches-model',
-    'a read returns a wrong version',
-    replacing('api.sent', /("RangeResponse".*"version":)3/, '$12'),
-    /a Range of a returned kvs\[0\].version 2 instead of 3/,
-  ],
-  [
-    'kv-matches-model',
-    'the log holds another request than the client sent',
-    replacing('api.received', '"value":"2"', '"value":"two"'),
-    /a Put of a was committed with value "2" instead of "two"/,
-  ],
-  [
-    'kv-matches-model',
-    'a put is committed twice',
-    onEvents('api.applied', (event) => [
-      event,
-      { ...event, index: event.index + 0.5, exchange: 0 },
-    ]),
-    /committed more often than clients sent it/,
-  ],
-  [
-    'revisions-increase',
-    'a linearizable read is stale',
-    replacing('api.sent', /("RangeResponse".*"revision":)\d+/, '$13'),
-    /a Range returned revision 3, although m\d had returned revision \d+ before/,
-  ],
-  [
-    'watch-reliable',
-    'an event is skipped',
-    repeating('WatchResponse', '"kv":{"key":"a","createRevision":2,"modRevision":3', 0),
-    /missed the put of a at revision 3/,
-  ],
-  [
-    'watch-reliable',
-    'the last event never comes',
-    repeating('WatchResponse', '"modRevision":4', 0),
-    /missed the put of a at revision 4/,
-  ],
-  [
-    'watch-reliable',
-    'an event is repeated',
-    repeating('WatchResponse', '"modRevision":4', 2),
-    /repeated or unexpected event for a at revision 4/,
-  ],
-  [
-    'watch-reliable',
-    'prev_kv is missing',
-    replacing('api.sent', /"prevKv"/, '"other"'),
-    /got prevKv.key unset instead of "a"/,
-  ],
-  [
-    'watch-reliable',
-    'progress is reported past an event',
-    replacing('api.sent', /"events":\[.*"modRevision":4.*\]/, '"events":[]'),
-    /notified of progress to revision 4, but missed/,
-  ],
-  [
-    'lease-matches-model',
-    'a lease does not list its key',
-    replacing('api.sent', '"keys":["b"]', '"keys":[]'),
-    /LeaseTimeToLive returned keys.length 0 instead of 1/,
-  ],
-  [
-    'lease-matches-model',
-    'a keep-alive does not reach the leader',
-    onEvents('lease.renewed', () => []),
-    /no leader renewed lease 0{15}3/,
-  ],
-  [
-    'lease-never-early',
-    'a lease expires early',
-    replacing('api.applied', '"ttl":2', '"ttl":4'),
-    /lease 0{15}3 expired \d+ us early/,
-  ],
-  [
-    'lease-expires',
-    'a lease never expires',
-    (event) => (/lease\.scanned|lease-revoke/.test(JSON.stringify(event)) ? [] : [event]),
-    /the revocation of lease 0{15}3 is \d+ us overdue/,
-  ],
-  [
-    'lease-expires',
-    'a checkpoint is not taken',
-    onEvents('api.state-loaded', (event) => [
-      { ...event, checkpoints: 'persisted', limits: { leaseCheckpointSeconds: 1 } },
-    ]),
-    /the checkpoint of lease 0{15}1 is overdue/,
-  ],
-  [
-    'lease-never-early',
-    'a checkpoint shortens a lease',
-    onEvents('lease.renewed', (event) => [event, checkpointAfter(event, 1)]),
-    /lease 0{15}3 was checkpointed with 1 s left instead of 2 s/,
-  ],
-  [
-    'lease-expires',
-    'a checkpoint extends a lease',
-    onEvents('lease.renewed', (event) => [event, checkpointAfter(event, 3)]),
-    /lease 0{15}3 was checkpointed with 3 s left instead of 2 s/,
-  ],
-  [
-    'kv-matches-model',
-    'a key is deleted in a nested transaction and put outside it',
-    replacing(
-      'api.applied',
-      /"requestPut":\{"key":"y".*?\}/,
-      '"requestTxn":{"compare":[],"failure":[],"success":[{"requestDeleteRange":{"key":"x","rangeEnd":""}}]}',
-    ),
-    /writes a key twice/,
-  ],
-  [
-    'lock-exclusive',
-    'a lock is granted before it is released',
-    replacing('api.applied', /("delete-range".*)"l\/1"/, '$1"other"'),
-    /succeeded for l\/2, although the older l\/1 exists/,
-  ],
-  [
-    'lock-handed-over',
-    'a waiter is not woken',
-    repeating('LockResponse', 'l/2', 0),
-    /a Lock is still waiting, although it is the turn of l\/2/,
-  ],
-  [
-    'auth-enforced',
-    'an anonymous put is executed',
-    replacing('api.applied', '"refusal":"user-name-empty"', '"other":0'),
-    /user "" was allowed a forbidden put/,
-  ],
-  [
-    'auth-enforced',
-    'an anonymous caller may defragment',
-    succeedingWith('Defragment'),
-    /user "" was allowed a forbidden Defragment/,
-  ],
-  [
-    'auth-enforced',
-    'a wrong password is accepted',
-    replacing('api.received', /(Authenticate.*)secret/, '$1guess'),
-    /a wrong password of user "root" was accepted/,
-  ],
-  [
-    'membership-matches-model',
-    'a voter is listed as a learner',
-    replacing('api.sent', '"isLearner":false', '"isLearner":true'),
-    /a MemberList listed .*\(learner\)/,
-  ],
-  [
-    'raft-quorum',
-    'a leader has no votes',
-    replacing('raft.messages-sent', '"vote-resp"', '"other"'),
-    /was elected without the votes of a majority/,
-  ],
-  [
-    'raft-quorum',
-    'a commit has no acknowledgements',
-    replacing('raft.messages-sent', /"app-resp"/g, '"other"'),
-    /committed index \d+, which no majority has acknowledged/,
-  ],
-  [
-    'raft-promises-kept',
-    'acknowledged entries are lost in a restart',
-    replacing('api.state-loaded', /"lastIndex":\d+/, '"lastIndex":3'),
-    /restarted with a log up to index 3, after acknowledging/,
-  ],
-  [
-    'raft-promises-kept',
-    'a late append truncates the log',
-    onEvents('raft.ready', (event) => {
-      const entries = event.ready.entries.map((entry) => ({ ...entry, index: entry.index - 2 }))
-      return entries[0]?.index === 10 ? [{ ...event, ready: { ...event.ready, entries } }] : [event]
-    }),
-    /cut its log back to index 10, after acknowledging index 11/,
-  ],
-  [
-    'raft-quorum',
-    'a leader reads without asking anyone',
-    onEvents('raft.confirmation-received', () => []),
-    /served a read that no majority had confirmed/,
-  ],
-  [
-    'raft-quorum',
-    'a leader returns an outdated read index',
-    replacing('raft.ready', /("read-index-resp".*?"index":)\d\d/, '$19'),
-    /served a read at an index below its commit index/,
-  ],
-  ['raft-quorum', 'a learner campaigns', asLearners, /a learner stood for election/],
-  ['membership-matches-model', 'a learner accepts writes', asLearners, /a learner accepted a /],
-  [
-    'kv-matches-model',
-    'members hash one revision differently',
-    onEvents('api.sent', (event) => {
-      const fields = { ...event.response.fields, hash: event.source.clockUs }
-      const isHash = event.response.name === 'HashKVResponse'
-      return [isHash ? { ...event, response: { ...event.response, fields } } : event]
-    }),
-    /a HashKV of revision 4 returned \d+, but m\d returned/,
-  ],
-  [
-    'kv-matches-model',
-    'a transaction puts one key twice',
-    replacing('api.applied', '"key":"y"', '"key":"x"'),
-    /a Txn was committed, although it writes a key twice/,
-  ],
-  [
-    'watch-reliable',
-    'progress goes backwards',
-    onEvents('api.sent', (event) => {
-      const response = typedMessage('WatchResponse', { header: { revision: 2 } })
-      const isLast = /WatchResponse.*"modRevision":4/.test(JSON.stringify(event))
-      return isLast ? [event, { ...event, response }] : [event]
-    }),
-    /notified of progress to revision 2, but is already at 4/,
-  ],
-  [
-    'lease-expires',
-    'the revocation of a lease is lost',
-    (event) =>
-      event.kind === 'api.applied' && /lease-revoke/.test(JSON.stringify(event)) ? [] : [event],
-    /lease 0{15}3 expired, but was not revoked/,
-  ],
-  [
-    'raft-promises-kept',
-    'a follower does not wait for its disk',
-    onEvents('raft.messages-sent', (event) => [{ ...event, isAfterSync: false }]),
-    /sent a vote or an acknowledgement before it was on disk/,
-  ],
-  [
-    'raft-quorum',
-    'a read uses the read index of another',
-    replacing('raft.read-requested', '"token":"', '"token":"other'),
-    /a Range was served without a read index that was requested after it arrived/,
-  ],
-  [
-    'raft-quorum',
-    'a term starts without a candidate',
-    replacing('raft.ready', /"hardState":\{"term":2,"vote":\d+/, '"hardState":{"term":9,"vote":0'),
-    /entered term 9, in which nobody has campaigned/,
-  ],
-  [
-    'raft-quorum',
-    'a heartbeat commits entries that may not match',
-    replacing('raft.ready', /"kind":"app"(.*?)"to":\d+/, '"kind":"heartbeat"$1"to":7'),
-    /told a member to commit index \d+, although it has acknowledged nothing/,
-  ],
-  [
-    'raft-promises-kept',
-    'a term goes back',
-    changingReady(() => ({ hardState: { term: 1, vote: 0, commit: 11 } })),
-    /went back from term 2 to term 1/,
-  ],
-  [
-    'raft-promises-kept',
-    'a commit index goes back',
-    changingReady(() => ({ hardState: { term: 2, vote: 0, commit: 3 } })),
-    /lowered its commit index from \d+ to 3/,
-  ],
-  [
-    'raft-promises-kept',
-    'a leader rewrites its log',
-    changingReady(({ entries }) => ({
-      entries: entries.map((entry) => ({ ...entry, index: 11 })),
-    })),
-    /the leader of term 2 overwrote its own entry at index 11/,
-  ],
-  [
-    'raft-promises-kept',
-    'a follower obeys a member that does not lead',
-    changingMessages('app-resp', ({ from }) => ({ to: from })),
-    /acknowledged a message from a member that is not the leader of term 2/,
-  ],
-  [
-    'raft-quorum',
-    'a member outside the configuration campaigns',
-    (event) => (event.kind === 'api.applied' && event.command.api === 'members' ? [] : [event]),
-    /a member that is not a voter stood for election/,
-  ],
-  [
-    'raft-quorum',
-    'a candidate overrides the leader unasked',
-    changingMessages('vote', () => ({ context: 'CampaignTransfer' })),
-    /forced an election in term 2, although no leader had transferred/,
-  ],
-  [
-    'raft-quorum',
-    'leadership goes to a member that is behind',
-    changingMessages('timeout-now', ({ from }) => ({ to: from })),
-    /transferred leadership to a member that had not acknowledged index/,
-  ],
-  [
-    'raft-quorum',
-    'a leader accepts proposals during a transfer',
-    (event) => [
-      'source' in event && 'leaderTerm' in Object(event.source)
-        ? { ...event, source: { ...Object(event.source), isTransferring: true } }
-        : event,
+test.each<readonly [string, string, Tamper, RegExp]>(
+  sampleCases([
+    [
+      'kv-matches-model',
+      'a comparison is always true',
+      replacing('api.sent', '"succeeded":false', '"succeeded":true'),
+      /a Txn returned succeeded true instead of unset/,
     ],
-    /accepted a proposal while it was transferring leadership/,
-  ],
-])('%s fails if %s', (name, _, tamper, message) => {
+    [
+      'kv-matches-model',
+      'a read returns a wrong version',
+      replacing('api.sent', /("RangeResponse".*"version":)3/, '$12'),
+      /a Range of a returned kvs\[0\].version 2 instead of 3/,
+    ],
+    [
+      'kv-matches-model',
+      'the log holds another request than the client sent',
+      replacing('api.received', '"value":"2"', '"value":"two"'),
+      /a Put of a was committed with value "2" instead of "two"/,
+    ],
+    [
+      'kv-matches-model',
+      'a put is committed twice',
+      onEvents('api.applied', (event) => [
+        event,
+        { ...event, index: event.index + 0.5, exchange: 0 },
+      ]),
+      /committed more often than clients sent it/,
+    ],
+    [
+      'revisions-increase',
+      'a linearizable read is stale',
+      replacing('api.sent', /("RangeResponse".*"revision":)\d+/, '$13'),
+      /a Range returned revision 3, although m\d had returned revision \d+ before/,
+    ],
+    [
+      'watch-reliable',
+      'an event is skipped',
+      repeating('WatchResponse', '"kv":{"key":"a","createRevision":2,"modRevision":3', 0),
+      /missed the put of a at revision 3/,
+    ],
+    [
+      'watch-reliable',
+      'the last event never comes',
+      repeating('WatchResponse', '"modRevision":4', 0),
+      /missed the put of a at revision 4/,
+    ],
+    [
+      'watch-reliable',
+      'an event is repeated',
+      repeating('WatchResponse', '"modRevision":4', 2),
+      /repeated or unexpected event for a at revision 4/,
+    ],
+    [
+      'watch-reliable',
+      'prev_kv is missing',
+      replacing('api.sent', /"prevKv"/, '"other"'),
+      /got prevKv.key unset instead of "a"/,
+    ],
+    [
+      'watch-reliable',
+      'progress is reported past an event',
+      replacing('api.sent', /"events":\[.*"modRevision":4.*\]/, '"events":[]'),
+      /notified of progress to revision 4, but missed/,
+    ],
+    [
+      'lease-matches-model',
+      'a lease does not list its key',
+      replacing('api.sent', '"keys":["b"]', '"keys":[]'),
+      /LeaseTimeToLive returned keys.length 0 instead of 1/,
+    ],
+    [
+      'lease-matches-model',
+      'a keep-alive does not reach the leader',
+      onEvents('lease.renewed', () => []),
+      /no leader renewed lease 0{15}3/,
+    ],
+    [
+      'lease-never-early',
+      'a lease expires early',
+      replacing('api.applied', '"ttl":2', '"ttl":4'),
+      /lease 0{15}3 expired \d+ us early/,
+    ],
+    [
+      'lease-expires',
+      'a lease never expires',
+      (event) => (/lease\.scanned|lease-revoke/.test(JSON.stringify(event)) ? [] : [event]),
+      /the revocation of lease 0{15}3 is \d+ us overdue/,
+    ],
+    [
+      'lease-expires',
+      'a checkpoint is not taken',
+      onEvents('api.state-loaded', (event) => [
+        { ...event, checkpoints: 'persisted', limits: { leaseCheckpointSeconds: 1 } },
+      ]),
+      /the checkpoint of lease 0{15}1 is overdue/,
+    ],
+    [
+      'lease-never-early',
+      'a checkpoint shortens a lease',
+      onEvents('lease.renewed', (event) => [event, checkpointAfter(event, 1)]),
+      /lease 0{15}3 was checkpointed with 1 s left instead of 2 s/,
+    ],
+    [
+      'lease-expires',
+      'a checkpoint extends a lease',
+      onEvents('lease.renewed', (event) => [event, checkpointAfter(event, 3)]),
+      /lease 0{15}3 was checkpointed with 3 s left instead of 2 s/,
+    ],
+    [
+      'kv-matches-model',
+      'a key is deleted in a nested transaction and put outside it',
+      replacing(
+        'api.applied',
+        /"requestPut":\{"key":"y".*?\}/,
+        '"requestTxn":{"compare":[],"failure":[],"success":[{"requestDeleteRange":{"key":"x","rangeEnd":""}}]}',
+      ),
+      /writes a key twice/,
+    ],
+    [
+      'lock-exclusive',
+      'a lock is granted before it is released',
+      replacing('api.applied', /("delete-range".*)"l\/1"/, '$1"other"'),
+      /succeeded for l\/2, although the older l\/1 exists/,
+    ],
+    [
+      'lock-handed-over',
+      'a waiter is not woken',
+      repeating('LockResponse', 'l/2', 0),
+      /a Lock is still waiting, although it is the turn of l\/2/,
+    ],
+    [
+      'auth-enforced',
+      'an anonymous put is executed',
+      replacing('api.applied', '"refusal":"user-name-empty"', '"other":0'),
+      /user "" was allowed a forbidden put/,
+    ],
+    [
+      'auth-enforced',
+      'an anonymous caller may defragment',
+      succeedingWith('Defragment'),
+      /user "" was allowed a forbidden Defragment/,
+    ],
+    [
+      'auth-enforced',
+      'a wrong password is accepted',
+      replacing('api.received', /(Authenticate.*)secret/, '$1guess'),
+      /a wrong password of user "root" was accepted/,
+    ],
+    [
+      'membership-matches-model',
+      'a voter is listed as a learner',
+      replacing('api.sent', '"isLearner":false', '"isLearner":true'),
+      /a MemberList listed .*\(learner\)/,
+    ],
+    [
+      'raft-quorum',
+      'a leader has no votes',
+      replacing('raft.messages-sent', '"vote-resp"', '"other"'),
+      /was elected without the votes of a majority/,
+    ],
+    [
+      'raft-quorum',
+      'a commit has no acknowledgements',
+      replacing('raft.messages-sent', /"app-resp"/g, '"other"'),
+      /committed index \d+, which no majority has acknowledged/,
+    ],
+    [
+      'raft-promises-kept',
+      'acknowledged entries are lost in a restart',
+      replacing('api.state-loaded', /"lastIndex":\d+/, '"lastIndex":3'),
+      /restarted with a log up to index 3, after acknowledging/,
+    ],
+    [
+      'raft-promises-kept',
+      'a late append truncates the log',
+      onEvents('raft.ready', (event) => {
+        const entries = event.ready.entries.map((entry) => ({ ...entry, index: entry.index - 2 }))
+        return entries[0]?.index === 10
+          ? [{ ...event, ready: { ...event.ready, entries } }]
+          : [event]
+      }),
+      /cut its log back to index 10, after acknowledging index 11/,
+    ],
+    [
+      'raft-quorum',
+      'a leader reads without asking anyone',
+      onEvents('raft.confirmation-received', () => []),
+      /served a read that no majority had confirmed/,
+    ],
+    [
+      'raft-quorum',
+      'a leader returns an outdated read index',
+      replacing('raft.ready', /("read-index-resp".*?"index":)\d\d/, '$19'),
+      /served a read at an index below its commit index/,
+    ],
+    ['raft-quorum', 'a learner campaigns', asLearners, /a learner stood for election/],
+    ['membership-matches-model', 'a learner accepts writes', asLearners, /a learner accepted a /],
+    [
+      'kv-matches-model',
+      'members hash one revision differently',
+      onEvents('api.sent', (event) => {
+        const fields = { ...event.response.fields, hash: event.source.clockUs }
+        const isHash = event.response.name === 'HashKVResponse'
+        return [isHash ? { ...event, response: { ...event.response, fields } } : event]
+      }),
+      /a HashKV of revision 4 returned \d+, but m\d returned/,
+    ],
+    [
+      'kv-matches-model',
+      'a transaction puts one key twice',
+      replacing('api.applied', '"key":"y"', '"key":"x"'),
+      /a Txn was committed, although it writes a key twice/,
+    ],
+    [
+      'watch-reliable',
+      'progress goes backwards',
+      onEvents('api.sent', (event) => {
+        const response = typedMessage('WatchResponse', { header: { revision: 2 } })
+        const isLast = /WatchResponse.*"modRevision":4/.test(JSON.stringify(event))
+        return isLast ? [event, { ...event, response }] : [event]
+      }),
+      /notified of progress to revision 2, but is already at 4/,
+    ],
+    [
+      'lease-expires',
+      'the revocation of a lease is lost',
+      (event) =>
+        event.kind === 'api.applied' && /lease-revoke/.test(JSON.stringify(event)) ? [] : [event],
+      /lease 0{15}3 expired, but was not revoked/,
+    ],
+    [
+      'raft-promises-kept',
+      'a follower does not wait for its disk',
+      onEvents('raft.messages-sent', (event) => [{ ...event, isAfterSync: false }]),
+      /sent a vote or an acknowledgement before it was on disk/,
+    ],
+    [
+      'raft-quorum',
+      'a read uses the read index of another',
+      replacing('raft.read-requested', '"token":"', '"token":"other'),
+      /a Range was served without a read index that was requested after it arrived/,
+    ],
+    [
+      'raft-quorum',
+      'a term starts without a candidate',
+      replacing(
+        'raft.ready',
+        /"hardState":\{"term":2,"vote":\d+/,
+        '"hardState":{"term":9,"vote":0',
+      ),
+      /entered term 9, in which nobody has campaigned/,
+    ],
+    [
+      'raft-quorum',
+      'a heartbeat commits entries that may not match',
+      replacing('raft.ready', /"kind":"app"(.*?)"to":\d+/, '"kind":"heartbeat"$1"to":7'),
+      /told a member to commit index \d+, although it has acknowledged nothing/,
+    ],
+    [
+      'raft-promises-kept',
+      'a term goes back',
+      changingReady(() => ({ hardState: { term: 1, vote: 0, commit: 11 } })),
+      /went back from term 2 to term 1/,
+    ],
+    [
+      'raft-promises-kept',
+      'a commit index goes back',
+      changingReady(() => ({ hardState: { term: 2, vote: 0, commit: 3 } })),
+      /lowered its commit index from \d+ to 3/,
+    ],
+    [
+      'raft-promises-kept',
+      'a leader rewrites its log',
+      changingReady(({ entries }) => ({
+        entries: entries.map((entry) => ({ ...entry, index: 11 })),
+      })),
+      /the leader of term 2 overwrote its own entry at index 11/,
+    ],
+    [
+      'raft-promises-kept',
+      'a follower obeys a member that does not lead',
+      changingMessages('app-resp', ({ from }) => ({ to: from })),
+      /acknowledged a message from a member that is not the leader of term 2/,
+    ],
+    [
+      'raft-quorum',
+      'a member outside the configuration campaigns',
+      (event) => (event.kind === 'api.applied' && event.command.api === 'members' ? [] : [event]),
+      /a member that is not a voter stood for election/,
+    ],
+    [
+      'raft-quorum',
+      'a candidate overrides the leader unasked',
+      changingMessages('vote', () => ({ context: 'CampaignTransfer' })),
+      /forced an election in term 2, although no leader had transferred/,
+    ],
+    [
+      'raft-quorum',
+      'leadership goes to a member that is behind',
+      changingMessages('timeout-now', ({ from }) => ({ to: from })),
+      /transferred leadership to a member that had not acknowledged index/,
+    ],
+    [
+      'raft-quorum',
+      'a leader accepts proposals during a transfer',
+      (event) => [
+        'source' in event && 'leaderTerm' in Object(event.source)
+          ? { ...event, source: { ...Object(event.source), isTransferring: true } }
+          : event,
+      ],
+      /accepted a proposal while it was transferring leadership/,
+    ],
+  ]),
+)('%s fails if %s', (name, _, tamper, message) => {
   const violations = check(tamper).violations.filter(({ invariant }) => invariant === name)
 
   expect(violations.map((violation) => violation.message).join('\n')).toMatch(message)

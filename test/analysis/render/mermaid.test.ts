@@ -4,6 +4,7 @@ import type { WalkRow } from '../../../src/analysis/render/walk/row.ts'
 import { renderMermaid } from '../../../src/harness/run/view/mermaid.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 /** The subset of Mermaid's sequence diagram grammar that the renderer uses. */
 const LINE =
@@ -46,7 +47,7 @@ test('truncates a long run and reports the number of omitted rows', () => {
   )
 })
 
-test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])(
+longTest.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])(
   'renders %s as valid Mermaid',
   (name) => {
     const lines = renderMermaid(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
@@ -55,7 +56,7 @@ test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])(
   },
 )
 
-test('draws messages dropped by a partition with a cross', () => {
+longTest('draws messages dropped by a partition with a cross', () => {
   const run = runScenario(loadScenario('scenarios/leader-partition.yaml'))
 
   expect(

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import {
   runScenario,
   type ScenarioInput,
@@ -7,7 +7,7 @@ import {
   seconds,
 } from '../../../src/index.ts'
 import { roundTrip } from '../../harness/scenario/round-trip.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { addressOf, journalOf } from '../server/bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3']
@@ -43,16 +43,19 @@ describe('v3 discovery', () => {
     start(at, machine, `--discovery-token=${token}`, `--discovery-endpoints=${endpoints}`)
   const discovery = { token: 'blue', size: 3 }
 
-  it.each([1, 3])('has the token from the start, on a service of %i members', (members) => {
-    const steps = ALL.map((name) => discover('0s', name))
-    const run = runScenario(
-      world({ discovery: { ...discovery, members }, steps, expect: formed('10s') }),
-    )
-    expect(run.verdict).toEqual({ kind: 'passed' })
-    expect(run.registry).toMatchObject({ size: '3', entries: { length: 3 } })
-  })
+  test.each(sampleCases([1, 3]))(
+    'has the token from the start, on a service of %i members',
+    (members) => {
+      const steps = ALL.map((name) => discover('0s', name))
+      const run = runScenario(
+        world({ discovery: { ...discovery, members }, steps, expect: formed('10s') }),
+      )
+      expect(run.verdict).toEqual({ kind: 'passed' })
+      expect(run.registry).toMatchObject({ size: '3', entries: { length: 3 } })
+    },
+  )
 
-  it('fails on a token that does not exist yet, and succeeds once its size is put', () => {
+  test('fails on a token that does not exist yet, and succeeds once its size is put', () => {
     const steps = [
       discover('1s', 'm1', 'green'),
       {
@@ -90,7 +93,7 @@ describe('v3 discovery', () => {
     expect(run.verdict).toEqual({ kind: 'passed' })
   })
 
-  it('continues identically in a fork taken while members wait', () => {
+  test('continues identically in a fork taken while members wait', () => {
     const steps = [discover('0s', 'm1'), discover('0s', 'm2'), discover('5s', 'm3')]
     const original = Simulation.start(world({ discovery, steps }))
     original.runUntil(seconds(2))
@@ -100,7 +103,7 @@ describe('v3 discovery', () => {
     expect(fork.fingerprint).toBe(original.fingerprint)
   })
 
-  it('violates a token invariant if discovery admits too many members', () => {
+  test('violates a token invariant if discovery admits too many members', () => {
     const steps = ALL.map((name, index) => discover(`${index * 2}s`, name))
     const small = world({ discovery: { ...discovery, size: 2 }, steps })
     const { violations } = runScenario(small, { bugs: ['discovery-over-admission'] })
@@ -113,19 +116,19 @@ describe('SRV discovery', () => {
   const network = { srv: { '_etcd-server._tcp.example.com': targets } }
   const steps = ALL.map((name) => start('0s', name, '--discovery-srv=example.com'))
 
-  it('raises no alarm although each member numbers the others differently', () => {
+  test('raises no alarm although each member numbers the others differently', () => {
     const run = runScenario(world({ network, steps, expect: formed('10s') }))
     expect(run.verdict).toEqual({ kind: 'passed' })
   })
 
-  it('diagnoses a member that has no record', () => {
+  test('diagnoses a member that has no record', () => {
     const srv = { '_etcd-server._tcp.example.com': targets.slice(0, 2) }
     const diagnosis = [{ at: '10s', diagnosis: 'not-in-srv-records' }]
     const run = runScenario(world({ network: { srv }, steps, expect: diagnosis }))
     expect(run.verdict).toEqual({ kind: 'passed' })
   })
 
-  it('ignores the records for http in etcd 3.4', () => {
+  test('ignores the records for http in etcd 3.4', () => {
     const run = runScenario(world({ 'etcd-version': '3.4', network, steps }))
     expect(journalOf(run, 'm1')).toContain('error querying DNS SRV records for _etcd-server-ssl')
     expect(journalOf(run, 'm1')).not.toContain('starting member')
@@ -133,7 +136,7 @@ describe('SRV discovery', () => {
 })
 
 describe('the scenario keys', () => {
-  it('survive serialization', () => {
+  test('survive serialization', () => {
     const original = world({
       discovery: { token: 'blue', endpoint: 'https://registry.example.com:443', tokens: ['red'] },
       network: { srv: { '_etcd-server._tcp.example.com': ['m1.example.com:2380', 'b:1'] } },
@@ -145,7 +148,7 @@ describe('the scenario keys', () => {
     })
   })
 
-  it.each<[Partial<ScenarioInput>, string]>([
+  test.each<[Partial<ScenarioInput>, string]>([
     [{ discovery: { token: 'a', service: 'registry' } }, 'another discovery protocol'],
     [{ discovery: { token: 'a', endpoint: 'http://a/b' } }, 'expected http://HOST:PORT'],
     [{ network: { srv: { 'example.com': [] } } }, 'Invalid SRV record "example.com"'],

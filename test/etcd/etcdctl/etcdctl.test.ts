@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { runScenario, Simulation, scenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { startMembers } from '../server/api/v3-world.ts'
 import { resultsOf } from '../server/bare-cluster.ts'
 import { Player, type Session } from './sessions.ts'
@@ -8,23 +9,25 @@ import { Player, type Session } from './sessions.ts'
 const loadSession = (name: string): Session =>
   JSON.parse(readFileSync(`test/fixtures/v3-etcdctl/${name}.json`, 'utf8'))
 
-test.each([
-  'put-get',
-  'delete',
-  'txn',
-  'watch-plain',
-  'lease',
-  'lock',
-  'compaction',
-  'members',
-  'endpoints',
-  'auth-users',
-  'no-quorum',
-  'one-member-down',
-  'quota',
-  'maintenance',
-  'usage',
-])('reproduces a recorded session of real etcdctl: %s', (name) => {
+test.each(
+  sampleCases([
+    'put-get',
+    'delete',
+    'txn',
+    'watch-plain',
+    'lease',
+    'lock',
+    'compaction',
+    'members',
+    'endpoints',
+    'auth-users',
+    'no-quorum',
+    'one-member-down',
+    'quota',
+    'maintenance',
+    'usage',
+  ]),
+)('reproduces a recorded session of real etcdctl: %s', (name) => {
   const session = loadSession(name)
   // Skip the first step: the recorded members had started more recently than ours.
   const steps = name === 'members' ? session.steps.slice(1) : session.steps

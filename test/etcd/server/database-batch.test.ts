@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
 
@@ -49,7 +50,7 @@ describe('the database of a member that commits once a minute', () => {
       version,
     )
 
-  it.each([
+  test.each([
     ['3.6', 'del leased', 1],
     ['3.6', 'compaction 2', 2],
     ['3.6', 'snapshot save backup.db', 2],
@@ -59,12 +60,12 @@ describe('the database of a member that commits once a minute', () => {
     expect(restore(version, command)).toBe(`${value}\n`)
   })
 
-  it('is committed on SIGTERM, and when the batch is full', () => {
+  test('is committed on SIGTERM, and when the batch is full', () => {
     expect(restore('3.6', 'get a', { signal: 'SIGTERM' })).toBe('2\n')
     expect(restore('3.6', 'get a', { flags: ['--backend-batch-limit=1'] })).toBe('2\n')
   })
 
-  it.each(['lease revoke $l', 'del leased', 'put b 1 --lease=$l'])(
+  test.each(['lease revoke $l', 'del leased', 'put b 1 --lease=$l'])(
     'has the lease as it was before `%s`',
     (command) => {
       expect(restore('3.4', command, { read: 'lease timetolive $l --keys' })).toContain(
@@ -74,10 +75,12 @@ describe('the database of a member that commits once a minute', () => {
   )
 })
 
-it.each([
-  ['4.05s', ['1\n', '2\n']],
-  ['4.15s', ['2\n']],
-])('--force-new-cluster after a write at 4s and SIGKILL at %s finds %j', (at, values) => {
+test.each(
+  sampleCases([
+    ['4.05s', ['1\n', '2\n']],
+    ['4.15s', ['2\n']],
+  ]),
+)('--force-new-cluster after a write at 4s and SIGKILL at %s finds %j', (at, values) => {
   const steps = [
     start('0s'),
     etcdctl('3s', 'put a 1'),

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { journalOf, resultsOf, runOnBareMachines, start } from './bare-cluster.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
@@ -145,18 +146,21 @@ describe('with two learners on 3.6', () => {
   })
 })
 
-test('a second member with --force-new-cluster may learn from the first that it was removed', () => {
-  const names = ['m1', 'm2', 'm3']
-  const steps = [
-    ...names.flatMap((name) => [launch(0, name, 3), kill(6, name)]),
-    launch(7, 'm1', 3, '--force-new-cluster'),
-    launch(11, 'm2', 3, '--force-new-cluster'),
-  ]
-  const outcomes = ['1', '2', '3', '4', '5', '6'].map((seed) =>
-    exitsOf(onBare('3.5', steps, 14, seed), 'm2').join(),
-  )
-  expect(new Set(outcomes)).toEqual(new Set(['', '0']))
-})
+longTest(
+  'a second member with --force-new-cluster may learn from the first that it was removed',
+  () => {
+    const names = ['m1', 'm2', 'm3']
+    const steps = [
+      ...names.flatMap((name) => [launch(0, name, 3), kill(6, name)]),
+      launch(7, 'm1', 3, '--force-new-cluster'),
+      launch(11, 'm2', 3, '--force-new-cluster'),
+    ]
+    const outcomes = ['1', '2', '3', '4', '5', '6'].map((seed) =>
+      exitsOf(onBare('3.5', steps, 14, seed), 'm2').join(),
+    )
+    expect(new Set(outcomes)).toEqual(new Set(['', '0']))
+  },
+)
 
 test.each([
   ['3.5', /^0 OK/],
@@ -292,7 +296,7 @@ describe('a downgrade', () => {
   })
 })
 
-test.each([
+longTest.each([
   ['3.4', false],
   ['3.5', true],
 ] as const)('on %s, a message for the previous member at a URL is rejected: %s', (version, is) => {
@@ -329,7 +333,7 @@ test('3.6 panics on the data directory of a proxy', () => {
   expect(exitsOf(onBare('3.5', steps, 9), 'm2')).toEqual([2])
 })
 
-test('a proxy answers a peer request that reaches its client port', () => {
+longTest('a proxy answers a peer request that reaches its client port', () => {
   const run = onBare('3.4', [
     launch(0, 'm1', 1),
     {
@@ -345,7 +349,7 @@ test('a proxy answers a peer request that reaches its client port', () => {
   expect(journalOf(run, 'm1')).not.toContain('i/o timeout')
 })
 
-test('a member that boots late does not stay inactive on the leader', () => {
+longTest('a member that boots late does not stay inactive on the leader', () => {
   // Real 3.4.23 accepted the addition in 12 of 12 runs.
   const add = { at: '45s', etcdctl: { run: addLearner(4), to: 'leader' }, as: 'add' }
   const cluster = { size: 3, 'boot-at': '0s..20s' }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
 import { etcdctl, journalOf, runOnBareMachines, start } from './bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3'] as const
@@ -10,7 +11,7 @@ const read = (machine: string) => ({
   as: machine,
 })
 
-test('a member that rejoins a rebootstrapped cluster keeps its old data and diverges', () => {
+longTest('a member that rejoins a rebootstrapped cluster keeps its old data and diverges', () => {
   const run = runOnBareMachines(ALL, {
     steps: [
       ...startAll,
@@ -114,7 +115,7 @@ test('a learner panics under --force-new-cluster, but runs again without the fla
   expect(plain).not.toContain('panic')
 })
 
-test('a member learns about new members from a snapshot', () => {
+longTest('a member learns about new members from a snapshot', () => {
   const four = [...ALL, 'm4']
   const frequentSnapshots = { args: ['--snapshot-count=1', '--strict-reconfig-check=false'] }
   const joins = { ...frequentSnapshots, env: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } }

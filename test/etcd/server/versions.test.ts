@@ -8,6 +8,7 @@ import { findAssumptions } from '../../../src/harness/scenario/errors/warnings.t
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { parseScenarioWithWarnings } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 /** A cluster whose members have been connected for long enough to change the membership. */
 function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] = []) {
@@ -120,10 +121,12 @@ describe('upgrades', () => {
     expect(refusals).toEqual([`m1 ${reason}`])
   })
 
-  test.each([
-    ['3.5', '3.6', 1],
-    ['3.6', '3.7', 2],
-  ] as const)('%s exits on applying the cluster version %s, with code %i', (older, newer, code) => {
+  test.each(
+    sampleCases([
+      ['3.5', '3.6', 1],
+      ['3.6', '3.7', 2],
+    ] as const),
+  )('%s exits on applying the cluster version %s, with code %i', (older, newer, code) => {
     const { run, refusals, upgrade } = startCluster(older)
     const codes = new Map<string | null, unknown>()
     run.on('process.exited', ({ machine, event }) => codes.set(machine, event.code))
@@ -160,10 +163,12 @@ describe('upgrades', () => {
   })
 })
 
-test.each([
-  ['3.5', false],
-  ['3.6', true],
-] as const)(
+test.each(
+  sampleCases([
+    ['3.5', false],
+    ['3.6', true],
+  ] as const),
+)(
   'on %s, a follower far behind needs a snapshot before --snapshot-count: %s',
   (version, isSent) => {
     const { run, etcdctl, wait } = startCluster(version, 3, [

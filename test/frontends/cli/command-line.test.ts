@@ -205,7 +205,7 @@ describe('walk', () => {
     expect(out.split('\n').filter((line) => line.length > 60 || /[^ -~]/.test(line))).toEqual([])
   })
 
-  test('--color always adds colors without changing the text', async () => {
+  longTest('--color always adds colors without changing the text', async () => {
     const plain = await etcdsim('walk', 'new-cluster')
     const colored = await etcdsim('walk', 'new-cluster', '--color', 'always')
 

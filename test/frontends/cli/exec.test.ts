@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Execution } from '../../../src/frontends/cli/exec/execution.ts'
 import { formatFaults } from '../../../src/frontends/cli/exec/report.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 import { etcdsim, writeTempFile } from './run-cli.ts'
 
@@ -21,13 +21,15 @@ const withStep = (step: string): string =>
     `cluster: 3\nmachines: [{ name: client-1, private-ipv4: 10.1.0.1, bare: true }]\nsteps: [{ ${step}, allow-failure: true }]\nduration: 20s\n`,
   )
 
-test.each([
-  ['EXEC_CANNOT_START', ['--', 'no-such-program']],
-  ['CLI_CANNOT_WRITE', ['--output', join(process.execPath, 'out'), ...node('')]],
-  ['greater than zero', ['--timeout', '0s', ...node('')]],
-  ['EXEC_NO_REQUEST', node('')],
-  ['EXEC_FAILS_WITHOUT_FAULTS', node(`${PUT}; process.exit(3)`)],
-])('rejects a command with %s', async (issue, command) => {
+test.each(
+  sampleCases([
+    ['EXEC_CANNOT_START', ['--', 'no-such-program']],
+    ['CLI_CANNOT_WRITE', ['--output', join(process.execPath, 'out'), ...node('')]],
+    ['greater than zero', ['--timeout', '0s', ...node('')]],
+    ['EXEC_NO_REQUEST', node('')],
+    ['EXEC_FAILS_WITHOUT_FAULTS', node(`${PUT}; process.exit(3)`)],
+  ]),
+)('rejects a command with %s', async (issue, command) => {
   expect(await etcdsim('exec', ...command)).toMatchObject({
     code: 2,
     out: '',

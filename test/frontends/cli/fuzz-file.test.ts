@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
 import type { RunReport } from '../../../src/frontends/cli/reporters/run-report.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { etcdsim, normalizeOutput, writeTempFile } from './run-cli.ts'
 
 const folder = dirname(writeTempFile('fuzz-file', ''))
@@ -20,6 +20,10 @@ const everyStep = (options: string) => run(`fuzz new-cluster --every-step ${opti
 const CRASHES = '--kind crash --within 1200ms'
 const single = writeTempFile('single.yaml', 'cluster: 1\nduration: 3s\n')
 const three = writeTempFile('three.yaml', 'cluster: 3\nduration: 4s\n')
+const registrant = writeTempFile(
+  'registrant.yaml',
+  'cluster: { size: 1, bootstrap: discovery }\nduration: 5s\n',
+)
 /** A single member sends no message that could be lost. */
 const IDLE = '--kind packet-loss'
 
@@ -55,21 +59,23 @@ test('a search that only --max-time ends is complete', async () => {
 })
 
 test.each([
-  'new-cluster --kind packet-loss',
-  'new-cluster --kind discovery',
-  '--generate bootstrap --kind crash',
-])('fuzz %s injects that kind of fault', async (options) => {
-  const { runs } = await reportOf(`fuzz ${options} --runs 2 --shrink-time 0s`)
-
-  expect(runs.flatMap(({ injected }: RunReport) => injected).join()).toContain(
-    ` ${options.split(' ').at(-1)}: `,
+  ['a file', 'packet-loss', registrant],
+  ['a file', 'discovery', registrant],
+  ['a generated scenario', 'crash', '--generate bootstrap'],
+])('fuzz injects into %s the selected kind %s', async (_, kind, subject) => {
+  const { runs } = await reportOf(
+    `fuzz ${subject} --kind ${kind} --max-duration 1s --runs 1 --shrink-time 0s`,
   )
+
+  expect(runs.flatMap(({ injected }: RunReport) => injected).join()).toContain(` ${kind}: `)
 })
 
-test.each([
-  '--kind crash --exclude pause --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
-  '--kind pause --every-step',
-])('the command that reproduces a run repeats %s', async (options) => {
+test.each(
+  sampleCases([
+    '--kind crash --exclude pause --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
+    '--kind pause --every-step',
+  ]),
+)('the command that reproduces a run repeats %s', async (options) => {
   const [, { reproCommand, stats }] = (await reportOf(`fuzz ${three} ${options} --runs 2`)).runs
 
   expect(reproCommand).toContain(options)
@@ -101,7 +107,7 @@ longTest('fails a cluster that never recovers, and saves a scenario that fails t
   expect(await run(`${search} --runs 20`)).toMatchObject({ code: 0 })
 })
 
-test('counts the excused runs, and shows the faults of one', async () => {
+longTest('counts the excused runs, and shows the faults of one', async () => {
   const { code, out } = await everyStep(CRASHES)
 
   expect(out).toMatch(/^xfail .*seed 1, fault \d+ .*Generated faults:.*crash: /s)

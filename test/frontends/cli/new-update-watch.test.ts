@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
+import { sampleCases } from '../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from './run-cli.ts'
 
 const folder = mkdtempSync(join(dirname(writeTempFile('lonely.yaml', IDLE_MACHINE)), 'writing-'))
@@ -88,13 +89,15 @@ update.yaml: 2 values updated
     )
   })
 
-  test.each([
-    ['store: { /b: gone }, on: m1', '/b no longer has a value'],
-    ['response: bad, exit-code: 0', 'the step now fails (exit-code: 1)'],
-    ['response: bad, output: OK', 'the step now fails (exit-code: 1)'],
-    ['response: read, output: value', '"output" is now empty'],
-    ['response: missing, status: 200', 'the step now fails (status: 404)'],
-  ])('does not weaken { %s }', async (assertion, reason) => {
+  test.each(
+    sampleCases([
+      ['store: { /b: gone }, on: m1', '/b no longer has a value'],
+      ['response: bad, exit-code: 0', 'the step now fails (exit-code: 1)'],
+      ['response: bad, output: OK', 'the step now fails (exit-code: 1)'],
+      ['response: read, output: value', '"output" is now empty'],
+      ['response: missing, status: 200', 'the step now fails (status: 404)'],
+    ]),
+  )('does not weaken { %s }', async (assertion, reason) => {
     const text = `etcd-version: "3.4"
 cluster: { size: 1, flags: [--enable-v2] }
 steps:

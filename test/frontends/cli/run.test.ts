@@ -9,7 +9,7 @@ const bad = writeTempFile('bad.yaml', `${IDLE_MACHINE}expect: [{ by: 3s, leader:
 const odd = writeTempFile('odd.yaml', IDLE_MACHINE.replace('One machine', 'Odd <&"> #1'))
 
 describe('reporters', () => {
-  test('tap writes a test point per run', async () => {
+  longTest('tap writes a test point per run', async () => {
     const { code, out } = await etcdsim('run', good, bad, '--reporter', 'tap')
 
     expect(code).toBe(1)

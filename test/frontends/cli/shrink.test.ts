@@ -92,7 +92,7 @@ async function shrinkFile(name: string, text: string, ...args: string[]): Promis
   return readFileSync(path, 'utf8')
 }
 
-test('keeps the spelling, roles and aliases of the steps that the failure needs', async () => {
+longTest('keeps the spelling, roles and aliases of the steps that the failure needs', async () => {
   const text = `title: A lease is lost
 cluster: 3
 steps:

@@ -91,7 +91,7 @@ test('i shows the state of each machine at the current step', async () => {
   `)
 })
 
-test('prints the summary after quitting at the last step', async () => {
+longTest('prints the summary after quitting at the last step', async () => {
   const { out } = await walkWithKeys(
     'new-cluster',
     ...Array.from({ length: 20 }, () => ' '),
@@ -110,7 +110,7 @@ test('prints the summary after quitting at the last step', async () => {
   ])
 })
 
-test('o expands and collapses the bootstrap without changing the step', async () => {
+longTest('o expands and collapses the bootstrap without changing the step', async () => {
   const screens = splitScreens(await walkWithKeys('wiped-disk-same-name', '\r', 'o', 'o', 'q'))
 
   expect(screens[1]).toContain('… m1 to m3 bootstrap a cluster led by m1 (32 lines: o)')

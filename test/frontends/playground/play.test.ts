@@ -75,7 +75,7 @@ longTest(
   },
 )
 
-test('runs a typed command and shows its response in the journal', () => {
+longTest('runs a typed command and shows its response in the journal', () => {
   const typed = (line: string) => parseCommand({ line, machine: 'm2', etcdVersion: '0.4' })
   const url = 'http://127.0.0.1:4001/v2/keys/color'
 
@@ -106,18 +106,22 @@ longTest('keeps the frames before a fault and generates captions after it', () =
   ])
 })
 
-test('records contact with the leader until it is partitioned, and none between followers', () => {
-  const at = 12_000_000
-  const steps = appendStep([], at, { isolate: 'm1' })
-  const { simulation } = execute({ scenarioName: NAME, steps, edits: {} }, library)
-  const { m2 = [] } = simulation === null ? {} : computeContactIntervals(simulation)
+longTest(
+  'records contact with the leader until it is partitioned, and none between followers',
+  () => {
+    const at = 12_000_000
+    const steps = appendStep([], at, { isolate: 'm1' })
+    const { simulation } = execute({ scenarioName: NAME, steps, edits: {} }, library)
+    const { m2 = [] } = simulation === null ? {} : computeContactIntervals(simulation)
 
-  const lastOf = (name: string) => m2.filter(({ peer, from }) => peer === name && from <= at).at(-1)
-  expect(Math.abs((lastOf('m1')?.to ?? 0) - at)).toBeLessThan(100_000)
-  expect(lastOf('m3')?.to ?? 0).toBeLessThan(10_000_000)
-  // m3 wins the election and starts sending heartbeats to m2.
-  expect(m2.some(({ peer, to }) => peer === 'm3' && to > 40_000_000)).toBe(true)
-})
+    const lastOf = (name: string) =>
+      m2.filter(({ peer, from }) => peer === name && from <= at).at(-1)
+    expect(Math.abs((lastOf('m1')?.to ?? 0) - at)).toBeLessThan(100_000)
+    expect(lastOf('m3')?.to ?? 0).toBeLessThan(10_000_000)
+    // m3 wins the election and starts sending heartbeats to m2.
+    expect(m2.some(({ peer, to }) => peer === 'm3' && to > 40_000_000)).toBe(true)
+  },
+)
 
 test('reports a scenario error with its line number and does not run the scenario', () => {
   const scenario = text.replace('machine: m2, path', 'machine: m9, path')

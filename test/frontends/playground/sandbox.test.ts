@@ -59,7 +59,7 @@ longTest(
   },
 )
 
-test('the steps of a link give the same run when they are pasted into a scenario', () => {
+longTest('the steps of a link give the same run when they are pasted into a scenario', () => {
   const steps = session({ put: { key: 'a', value: 'b', from: 'm1' } }, { isolate: 'leader' })
   const sandbox = formatSandboxScenario({ version: '3.6', size: 3, bootstrap: 'static' }, [])
   const text = `${sandbox.replace('15s', '75s')}steps: ${JSON.stringify(steps)}`

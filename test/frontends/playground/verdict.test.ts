@@ -8,7 +8,7 @@ import type { RunSpec } from '../../../src/frontends/playground/run-spec.ts'
 import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario, seconds } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { fullTest, longTest } from '../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, writeTempFile } from '../cli/run-cli.ts'
 import { FAILING_SCENARIO, LIBRARY, playValid, saveScenario, specOf } from './library.ts'
 
@@ -52,7 +52,7 @@ describe('the page gives the verdict of the CLI', () => {
   })
 
   // test/scenarios.test.ts checks that the CLI passes them.
-  longTest('for every built-in scenario', () => {
+  fullTest('for every built-in scenario', () => {
     const failing = Object.keys(LIBRARY.scenarios).filter((scenarioName) => {
       const spec = specOf({ scenarioName })
       return createRunResult(execute(spec, LIBRARY), spec).outcome !== 'passed'

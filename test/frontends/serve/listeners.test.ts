@@ -3,8 +3,9 @@ import { connect, createServer } from 'node:net'
 import { setTimeout as after } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { Listeners } from '../../../src/frontends/serve/listeners.ts'
+import { longTest } from '../../support/long-suite.ts'
 
-test('retries a port that is in use and reports the error once', async () => {
+longTest('retries a port that is in use and reports the error once', async () => {
   const address = '127.0.0.1'
   const other = createServer().listen(0, address)
   await new Promise((resolve) => other.once('listening', resolve))

@@ -8,7 +8,7 @@ import {
   scenario,
 } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 const SCENARIOS = [
@@ -68,7 +68,7 @@ function httpGet(run: Simulation, url: string) {
 }
 
 describe('a relocated scenario', () => {
-  test.each(sampleCases(SCENARIOS))('still meets its expectations: %s', (name) => {
+  longTest.each(SCENARIOS)('still meets its expectations: %s', (name) => {
     const moved = relocateToLoopback(loadScenario(`scenarios/${name}.yaml`, name))
 
     expect(runScenario(moved).verdict).toEqual({ kind: 'passed' })

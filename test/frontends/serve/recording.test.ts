@@ -8,6 +8,7 @@ import { Session } from '../../../src/frontends/serve/session.ts'
 import { runScenario, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 /** An exception in the simulation fails the test. */
 const onError = (error: Error): never => {
@@ -56,7 +57,7 @@ function rawRequest(
 
 const FORM = ['Content-Type', 'application/x-www-form-urlencoded'] as const
 
-test.each([
+longTest.each([
   ['new-cluster', 4001],
   ['new-cluster-v2-discovery', 2379],
 ])('a recorded session of %s replays with the same fingerprint', (name, port) => {

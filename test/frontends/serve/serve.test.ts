@@ -267,7 +267,7 @@ describe('control', () => {
     await expect.poll(isolated, { timeout: 20_000 }).toEqual([])
   })
 
-  test.each(['manual', 1] as const)('apply and advance work at speed %s', async (speed) => {
+  longTest.each(['manual', 1] as const)('apply and advance work at speed %s', async (speed) => {
     const etcd = await start({ speed })
 
     const watched = etcd.apply({ watch: { key: 'a' } })
@@ -300,18 +300,21 @@ describe('control', () => {
     await watched
   })
 
-  test('close checks the expectations of the scenario, even those that are not due', async () => {
-    const served = { cluster: 3, expect: [{ at: '40s', store: { a: 'green' }, on: 'm1' }] }
-    const [written, unwritten] = [await start({}, served), await start({}, served)]
+  longTest(
+    'close checks the expectations of the scenario, even those that are not due',
+    async () => {
+      const served = { cluster: 3, expect: [{ at: '40s', store: { a: 'green' }, on: 'm1' }] }
+      const [written, unwritten] = [await start({}, served), await start({}, served)]
 
-    await written.apply({ put: { key: 'a', value: 'green' } })
+      await written.apply({ put: { key: 'a', value: 'green' } })
 
-    await written.close()
-    await expect(unwritten.close()).rejects.toThrow(/Expected: .*green/)
-    await expect(get(unwritten.control)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
-  })
+      await written.close()
+      await expect(unwritten.close()).rejects.toThrow(/Expected: .*green/)
+      await expect(get(unwritten.control)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
+    },
+  )
 
-  test('a recording has the steps as they were written, and replays the session', async () => {
+  longTest('a recording has the steps as they were written, and replays the session', async () => {
     const etcd = await start({ record: true })
     await post(etcd.endpoints[0], 'kv/put', { key: KEY })
     await etcd.apply({ isolate: 'follower', duration: '2s' })

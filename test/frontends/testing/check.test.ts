@@ -15,7 +15,7 @@ import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import type { Step } from '../../../src/index.ts'
 import { FAULT_KINDS } from '../../../src/search/faults/catalogue.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
 const printed: string[] = []
@@ -102,7 +102,7 @@ describe('check', () => {
     expect(body).toHaveBeenCalledOnce()
   })
 
-  test('finds a bug that needs a crash at an event of the cluster', async () => {
+  longTest('finds a bug that needs a crash at an event of the cluster', async () => {
     const scenario = { 'etcd-version': '3.4', cluster: 1, bugs: ['single-node-early-ack'] }
     const result = check(scenario, { ...OPTIONS, shrinkTime: '0s' }, async (world) => {
       for (const command of ['put a 1', 'put a 2', 'get a']) {
@@ -114,7 +114,7 @@ describe('check', () => {
     expect(await messageOf(result)).toMatch(/^Scenario: .*when: .*crash: /m)
   })
 
-  test('fails if the cluster does not recover, and so does the replay', async () => {
+  longTest('fails if the cluster does not recover, and so does the replay', async () => {
     const scenario = { 'etcd-version': '3.4', cluster: 3, bugs: ['stale-term-ignored'] }
     const faults = fc.constant([{ at: '0s', isolate: 'follower', duration: '5s' }])
     const search = () =>
@@ -125,7 +125,7 @@ describe('check', () => {
     expect(await search()).toMatch(/^The cluster did not recover.*m\d/)
   })
 
-  test('counts the runs in which a lasting step excuses that', async () => {
+  longTest('counts the runs in which a lasting step excuses that', async () => {
     const faults = fc.constant([{ at: '0s', isolate: 'm2' }])
 
     const { excused } = await check(3, { ...OPTIONS, runs: 1, faults }, (world) =>
@@ -175,21 +175,28 @@ describe('check', () => {
     const timelineOf = (message: string) =>
       /^ {2}Received: .*\n([\s\S]*?)^ {2}Source:/m.exec(message)?.[1]
 
-    test.each([
-      ['at a time', { faults: { kinds: ['drop-response'] } }, writesOnce(false), /'drop-response'/],
-      [
-        'on a call',
-        { everyStep: true, faults: { kinds: ['kill'] } },
-        writesOnce(false),
-        /when: .*program: 'app'/,
-      ],
-      [
-        'at a step of the cluster',
-        { everyStep: true, faults: { kinds: ['crash'] } },
-        readsAfterWrite,
-        /crash: 'm1'/,
-      ],
-    ] as const)('%s', async (_, options, body, expected) => {
+    test.each(
+      sampleCases([
+        [
+          'at a time',
+          { faults: { kinds: ['drop-response'] } },
+          writesOnce(false),
+          /'drop-response'/,
+        ],
+        [
+          'on a call',
+          { everyStep: true, faults: { kinds: ['kill'] } },
+          writesOnce(false),
+          /when: .*program: 'app'/,
+        ],
+        [
+          'at a step of the cluster',
+          { everyStep: true, faults: { kinds: ['crash'] } },
+          readsAfterWrite,
+          /crash: 'm1'/,
+        ],
+      ] as const),
+    )('%s', async (_, options, body, expected) => {
       const message = await messageOf(check(1, { ...OPTIONS, ...options }, body))
       const [, printed = ''] = /^Scenario: (.*)/m.exec(message) ?? []
       const pasted = { cluster: 1, ...runInThisContext(`(${printed})`) }
@@ -225,7 +232,7 @@ duration: 1m
     })
   })
 
-  test('generates only steps that run without a violation', async () => {
+  longTest('generates only steps that run without a violation', async () => {
     const options = {
       ...OPTIONS,
       runs: 4,

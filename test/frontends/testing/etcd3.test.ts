@@ -33,56 +33,59 @@ async function errorOf(call: () => unknown): Promise<string> {
   }
 }
 
-test('etcd3 runs watches, transactions, leases, locks and elections in virtual time', async () => {
-  const seen: unknown[] = []
+longTest(
+  'etcd3 runs watches, transactions, leases, locks and elections in virtual time',
+  async () => {
+    const seen: unknown[] = []
 
-  await simulate(3, { seed: 7 }, (world) =>
-    world.runApp(
-      async (machine) => {
-        const etcd = new Etcd3({ hosts: world.endpoints })
-        const watcher = await etcd.watch().prefix('colour/').create()
-        watcher.on('put', ({ key, value }) => seen.push(`${key} is ${value}`))
-        watcher.on('delete', ({ key }) => seen.push(`${key} is gone`))
-        await etcd.put('colour/sky').value('grün')
-        await etcd.stm().transact(async (keys) => {
-          await keys.put('colour/sky').value(`${await keys.get('colour/sky')}blau`)
-        })
-        seen.push(await etcd.getAll().prefix('colour/').strings())
-        await etcd.delete().key('colour/sky')
+    await simulate(3, { seed: 7 }, (world) =>
+      world.runApp(
+        async (machine) => {
+          const etcd = new Etcd3({ hosts: world.endpoints })
+          const watcher = await etcd.watch().prefix('colour/').create()
+          watcher.on('put', ({ key, value }) => seen.push(`${key} is ${value}`))
+          watcher.on('delete', ({ key }) => seen.push(`${key} is gone`))
+          await etcd.put('colour/sky').value('grün')
+          await etcd.stm().transact(async (keys) => {
+            await keys.put('colour/sky').value(`${await keys.get('colour/sky')}blau`)
+          })
+          seen.push(await etcd.getAll().prefix('colour/').strings())
+          await etcd.delete().key('colour/sky')
 
-        const lease = etcd.lease(3)
-        await lease.put('here').value(machine)
-        await sleep(20_000)
-        seen.push(await etcd.get('here').string())
-        lease.release()
-        await sleep(20_000)
-        seen.push(await etcd.get('here').string())
+          const lease = etcd.lease(3)
+          await lease.put('here').value(machine)
+          await sleep(20_000)
+          seen.push(await etcd.get('here').string())
+          lease.release()
+          await sleep(20_000)
+          seen.push(await etcd.get('here').string())
 
-        const lock = await etcd.lock('door').acquire()
-        seen.push(await errorOf(() => etcd.lock('door').acquire()))
-        await lock.release()
-        const campaign = etcd.election('chair').campaign(machine)
-        await new Promise<void>((elected) => campaign.on('elected', () => elected()))
-        seen.push(await etcd.election('chair').leader())
-        seen.push(await errorOf(() => etcd.put('a').value(1).lease('5')))
-        etcd.close()
-      },
-      { on: ['m1'] },
-    ),
-  )
+          const lock = await etcd.lock('door').acquire()
+          seen.push(await errorOf(() => etcd.lock('door').acquire()))
+          await lock.release()
+          const campaign = etcd.election('chair').campaign(machine)
+          await new Promise<void>((elected) => campaign.on('elected', () => elected()))
+          seen.push(await etcd.election('chair').leader())
+          seen.push(await errorOf(() => etcd.put('a').value(1).lease('5')))
+          etcd.close()
+        },
+        { on: ['m1'] },
+      ),
+    )
 
-  expect(seen).toEqual([
-    'colour/sky is grün',
-    'colour/sky is grünblau',
-    { 'colour/sky': 'grünblau' },
-    'colour/sky is gone',
-    'm1',
-    null,
-    'EtcdLockFailedError: Failed to acquire a lock on door',
-    'm1',
-    expect.stringMatching(/^EtcdLeaseInvalidError: .*etcdserver: requested lease not found/),
-  ])
-})
+    expect(seen).toEqual([
+      'colour/sky is grün',
+      'colour/sky is grünblau',
+      { 'colour/sky': 'grünblau' },
+      'colour/sky is gone',
+      'm1',
+      null,
+      'EtcdLockFailedError: Failed to acquire a lock on door',
+      'm1',
+      expect.stringMatching(/^EtcdLeaseInvalidError: .*etcdserver: requested lease not found/),
+    ])
+  },
+)
 
 /** Writes the values 1 to 25, one per second, and returns those that a watch received. */
 async function watchCounter(world: World, options: Partial<IOptions>): Promise<readonly number[]> {
@@ -195,7 +198,7 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
   `)
 })
 
-test('one reset ends all streams of a client, because they share a connection', async () => {
+longTest('one reset ends all streams of a client, because they share a connection', async () => {
   const seen: string[] = []
 
   await simulate(3, { seed: 1, faults: [outage('m1', 'crash', 1, 2)] }, (world) =>

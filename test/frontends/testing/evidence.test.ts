@@ -22,6 +22,7 @@ import {
   type World,
   type WorldOptions,
 } from '../../../src/frontends/testing/testing.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 type Body = (world: World) => unknown
 
@@ -55,7 +56,7 @@ const put = (world: World) => world.v3('m1').put('a', '1')
 const serveHello = () => http.createServer((_, response) => response.end('hi')).listen(80)
 
 describe('a condition', () => {
-  test.each([false, null, undefined, 0, '', { ok: false }])(
+  test.each(sampleCases([false, null, undefined, 0, '', { ok: false }]))(
     'does not hold if it returns %o',
     async (result) => {
       const cause = `() returned ${inspect(result)}.`
@@ -80,58 +81,68 @@ describe('a condition', () => {
       ),
   )
 
-  test.each<readonly [string, Body, RegExp]>([
-    [
-      'an assertion in passes',
-      (world) => world.eventually(passes(async () => assert.equal(1, 1))),
-      PASSED,
-    ],
-    ['false in passes', (world) => world.assert(passes(() => false)), /returned false/],
-    ['null in passes', (world) => world.assert(passes(() => null)), /returned null/],
-    ['a list of false in passes', (world) => world.assert(passes(() => [false])), /returned false/],
-    ['a response in passes', (world) => world.eventually(passes(() => put(world))), PASSED],
-    ['expect without a matcher', (world) => world.eventually(() => expect(false)), /neither true/],
-    [
-      'a promise that passes does not return',
-      (world) => world.eventually(passes(() => void put(world).then(() => assert.fail()))),
-      /left a promise unawaited/,
-    ],
-    [
-      'a promise that passes does not await',
-      (world) => world.eventually(passes(async () => void put(world).then(() => assert.fail()))),
-      /left a promise unawaited/,
-    ],
-    ['an error in passes', (world) => world.assert(passes(() => new Error('Caught'))), /^Caught/],
-    ['a body that returns a function', () => put, /^The body .* never called/],
-    ['a body that returns a list with false', () => [true, false], /returned \[ true, false \]/],
-    [
-      'a service that returns false',
-      (world) => world.start('a', () => put(world).then(() => false)) && world.advance('1s'),
-      /^The application on a returned false/,
-    ],
-    [
-      'a thenable in always',
-      (world) => world.always(() => new Etcd3().get('a')),
-      /synchronous|outside an app/,
-    ],
-    [
-      'an application that returns false',
-      (world) => world.runApp(async () => false),
-      /^The application on m1 returned false/,
-    ],
-    ['a body that returns false', async () => false, /^The body of the test returned false/],
-    [
-      'an attempt that times out',
-      (world) => {
-        world.start('a', () => http.createServer().listen(80))
-        return world.eventually(() => fetch('http://a', { signal: AbortSignal.timeout(100) }), {
-          within: '1s',
-        })
-      },
-      /^eventually\(\) timed out after 1s: .*timeout/,
-    ],
-    ['a slow attempt', (world) => world.eventually(() => sleep(50_000, true)), PASSED],
-  ])('%s', async (_, body, message) => expect(await run(body)).toMatch(message))
+  test.each<readonly [string, Body, RegExp]>(
+    sampleCases([
+      [
+        'an assertion in passes',
+        (world) => world.eventually(passes(async () => assert.equal(1, 1))),
+        PASSED,
+      ],
+      ['false in passes', (world) => world.assert(passes(() => false)), /returned false/],
+      ['null in passes', (world) => world.assert(passes(() => null)), /returned null/],
+      [
+        'a list of false in passes',
+        (world) => world.assert(passes(() => [false])),
+        /returned false/,
+      ],
+      ['a response in passes', (world) => world.eventually(passes(() => put(world))), PASSED],
+      [
+        'expect without a matcher',
+        (world) => world.eventually(() => expect(false)),
+        /neither true/,
+      ],
+      [
+        'a promise that passes does not return',
+        (world) => world.eventually(passes(() => void put(world).then(() => assert.fail()))),
+        /left a promise unawaited/,
+      ],
+      [
+        'a promise that passes does not await',
+        (world) => world.eventually(passes(async () => void put(world).then(() => assert.fail()))),
+        /left a promise unawaited/,
+      ],
+      ['an error in passes', (world) => world.assert(passes(() => new Error('Caught'))), /^Caught/],
+      ['a body that returns a function', () => put, /^The body .* never called/],
+      ['a body that returns a list with false', () => [true, false], /returned \[ true, false \]/],
+      [
+        'a service that returns false',
+        (world) => world.start('a', () => put(world).then(() => false)) && world.advance('1s'),
+        /^The application on a returned false/,
+      ],
+      [
+        'a thenable in always',
+        (world) => world.always(() => new Etcd3().get('a')),
+        /synchronous|outside an app/,
+      ],
+      [
+        'an application that returns false',
+        (world) => world.runApp(async () => false),
+        /^The application on m1 returned false/,
+      ],
+      ['a body that returns false', async () => false, /^The body of the test returned false/],
+      [
+        'an attempt that times out',
+        (world) => {
+          world.start('a', () => http.createServer().listen(80))
+          return world.eventually(() => fetch('http://a', { signal: AbortSignal.timeout(100) }), {
+            within: '1s',
+          })
+        },
+        /^eventually\(\) timed out after 1s: .*timeout/,
+      ],
+      ['a slow attempt', (world) => world.eventually(() => sleep(50_000, true)), PASSED],
+    ]),
+  )('%s', async (_, body, message) => expect(await run(body)).toMatch(message))
 
   test('of always is checked during an election that no step or application accompanies', async () => {
     const body: Body = async (world) => {
@@ -293,30 +304,42 @@ describe('a service', () => {
     new Etcd3({ hosts }).put('a').value('1').exec().catch(String)
   const idles = () => () => setInterval(() => undefined, 1000)
 
-  test.each<readonly [string, (world: World) => App, ServiceOptions, RegExp]>([
-    [
-      'that cannot load',
-      () => entry('nope.cjs', "require('nope')"),
-      RESTARTS,
-      /^The application on a failed to start: .*Cannot find module 'nope'/,
-    ],
-    ['that keeps crashing', crashes, RESTARTS, /^The application on a kept crashing .*Broken/],
-    ['that may keep crashing', crashes, { ...RESTARTS, allow: ['exit'] }, PASSED],
-    ['that exits', exits, {}, /^The application on a exited by itself/],
-    ['that may exit', exits, { allow: ['exit'] }, PASSED],
-    ['whose module has nothing to do', () => entry('empty.cjs', ''), {}, /no timer or socket left/],
-    ['whose function finishes', (world) => () => put(world), {}, PASSED],
-    [
-      'with an unknown host',
-      misdials('etcd:2379'),
-      {},
-      /never reached etcd: no host is named "etcd"/,
-    ],
-    ['with a wrong port', misdials('m1:4001'), {}, /never reached etcd: it tried 10.10.10.1:4001/],
-    ['that uses no network', idles, {}, /never reached etcd: it opened no connection/],
-    ['that need not use the network', idles, { allow: ['no-etcd'] }, PASSED],
-    ['that no client calls', () => serveHello, {}, /never reached etcd/],
-  ])('%s', async (_, createApp, options, message) => {
+  test.each<readonly [string, (world: World) => App, ServiceOptions, RegExp]>(
+    sampleCases([
+      [
+        'that cannot load',
+        () => entry('nope.cjs', "require('nope')"),
+        RESTARTS,
+        /^The application on a failed to start: .*Cannot find module 'nope'/,
+      ],
+      ['that keeps crashing', crashes, RESTARTS, /^The application on a kept crashing .*Broken/],
+      ['that may keep crashing', crashes, { ...RESTARTS, allow: ['exit'] }, PASSED],
+      ['that exits', exits, {}, /^The application on a exited by itself/],
+      ['that may exit', exits, { allow: ['exit'] }, PASSED],
+      [
+        'whose module has nothing to do',
+        () => entry('empty.cjs', ''),
+        {},
+        /no timer or socket left/,
+      ],
+      ['whose function finishes', (world) => () => put(world), {}, PASSED],
+      [
+        'with an unknown host',
+        misdials('etcd:2379'),
+        {},
+        /never reached etcd: no host is named "etcd"/,
+      ],
+      [
+        'with a wrong port',
+        misdials('m1:4001'),
+        {},
+        /never reached etcd: it tried 10.10.10.1:4001/,
+      ],
+      ['that uses no network', idles, {}, /never reached etcd: it opened no connection/],
+      ['that need not use the network', idles, { allow: ['no-etcd'] }, PASSED],
+      ['that no client calls', () => serveHello, {}, /never reached etcd/],
+    ]),
+  )('%s', async (_, createApp, options, message) => {
     const body: Body = async (world) => {
       world.start('a', createApp(world), options)
       await world.advance('5s')
@@ -335,7 +358,7 @@ describe('a service', () => {
     }),
   )
 
-  test('may crash until its dependency is ready, and because of a fault', async () => {
+  longTest('may crash until its dependency is ready, and because of a fault', async () => {
     const body: Body = async (world) => {
       const app = async () => {
         await fetch('http://b')
@@ -404,7 +427,7 @@ describe('check', () => {
     messageOf(check(cluster, { ...OPTIONS, runs: 2, ...options }, body))
   const wait: Body = (world) => world.advance('10s')
 
-  test('places its faults within a test that lasts milliseconds', async () => {
+  longTest('places its faults within a test that lasts milliseconds', async () => {
     const { faults: counts } = await check(3, { seed: 1, runs: 5 }, (world) =>
       world.apply({ etcdctl: 'put /a 1', 'allow-failure': true }),
     )
@@ -412,27 +435,29 @@ describe('check', () => {
     expect(counts.effective).toBeGreaterThanOrEqual(4)
   })
 
-  test.each<readonly [string, Body, CheckOptions, RegExp]>([
-    ['no time passes', () => undefined, {}, /had an effect. It made 30 runs/],
-    [
-      'the test heals first',
-      (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
-      {},
-      /Received: 0 faults injected.*Faults need time/s,
-    ],
-    [
-      'no fault touches anything',
-      (world) => world.advance('1s'),
-      { faults: { kinds: ['drop-response'] } },
-      /none of its faults had an effect/,
-    ],
-    [
-      'no application uses the network',
-      (world) => world.runApp(() => sleep(1000)),
-      {},
-      /never reached etcd/,
-    ],
-  ])('fails if %s', async (_, body, options, message) =>
+  test.each<readonly [string, Body, CheckOptions, RegExp]>(
+    sampleCases([
+      ['no time passes', () => undefined, {}, /had an effect. It made 30 runs/],
+      [
+        'the test heals first',
+        (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
+        {},
+        /Received: 0 faults injected.*Faults need time/s,
+      ],
+      [
+        'no fault touches anything',
+        (world) => world.advance('1s'),
+        { faults: { kinds: ['drop-response'] } },
+        /none of its faults had an effect/,
+      ],
+      [
+        'no application uses the network',
+        (world) => world.runApp(() => sleep(1000)),
+        {},
+        /never reached etcd/,
+      ],
+    ]),
+  )('fails if %s', async (_, body, options, message) =>
     expect(await search(body, options)).toMatch(message),
   )
 

@@ -2,6 +2,7 @@ import http from 'node:http'
 import { expect, test } from 'vitest'
 import { simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import type { Step } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 /** Sends a request every 3 s on a connection that it keeps, and on a new one. */
 function poll(url: string): void {
@@ -23,20 +24,22 @@ const run = (fault: Step, host: string) =>
     await world.advance('5s')
   })
 
-test.each<Step>([
-  { isolate: 'a' },
-  { delay: { from: 'a', to: 'm1', by: '10ms' } },
-  { 'packet-loss': { from: 'm1', to: 'a', rate: '0.001%' } },
-  { firewall: { from: 'a' } },
-  { host: { host: 'a', state: 'silent' } },
-  { 'reset-connections': 'a' },
-  { 'half-open': 'a' },
-  { 'idle-drop': 'a' },
-  { 'drop-response': { from: 'a', nth: 2 } },
-  { 'clock-skew': { machine: 'a', by: '1s' } },
-  { pause: { machine: 'a', program: 'app' } },
-  { kill: { machine: 'a', program: 'app' } },
-])('%j has an effect only if an application runs on its host', async (fault) => {
+test.each<Step>(
+  sampleCases([
+    { isolate: 'a' },
+    { delay: { from: 'a', to: 'm1', by: '10ms' } },
+    { 'packet-loss': { from: 'm1', to: 'a', rate: '0.001%' } },
+    { firewall: { from: 'a' } },
+    { host: { host: 'a', state: 'silent' } },
+    { 'reset-connections': 'a' },
+    { 'half-open': 'a' },
+    { 'idle-drop': 'a' },
+    { 'drop-response': { from: 'a', nth: 2 } },
+    { 'clock-skew': { machine: 'a', by: '1s' } },
+    { pause: { machine: 'a', program: 'app' } },
+    { kill: { machine: 'a', program: 'app' } },
+  ]),
+)('%j has an effect only if an application runs on its host', async (fault) => {
   await run(fault, 'a')
   await expect(run(fault, 'b')).rejects.toThrow(/had no effect, because/)
 })

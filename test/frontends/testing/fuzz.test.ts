@@ -8,6 +8,7 @@ import { type InjectedBug, type Invariant, scenario } from '../../../src/index.t
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { shrinkScenario } from '../../../src/search/shrink/scenario.ts'
 import { injectBugs } from '../../../src/world/bug-hooks.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')
@@ -57,33 +58,40 @@ describe('the tutorial: a removed member is never elected', () => {
     expect(readBlock('removed.ts').trimEnd().split('\n').length).toBeLessThanOrEqual(15)
   })
 
-  test('passes under the fuzzer, which counts the coverage points that it reached', async () => {
-    const { properties } = load()
-    const result = await fuzz({ generate: ['membership'], runs: 5, properties })
+  longTest(
+    'passes under the fuzzer, which counts the coverage points that it reached',
+    async () => {
+      const { properties } = load()
+      const result = await fuzz({ generate: ['membership'], runs: 5, properties })
 
-    expect(result).toMatchObject({ runs: 5, coverage: { 'discovery.failed': 0 } })
-    expect(result.coverage['member.removed']).toBeGreaterThan(0)
-  })
+      expect(result).toMatchObject({ runs: 5, coverage: { 'discovery.failed': 0 } })
+      expect(result.coverage['member.removed']).toBeGreaterThan(0)
+    },
+  )
 
-  test('fails with an injected bug, and so does the saved scenario', async () => {
-    const { properties, bugs } = load()
-    const search = (seed: number) =>
-      fuzz({ generate: ['membership'], seed, runs: 1, properties, bugs, shrinkTime: '0s' }).then(
-        String,
-        String,
-      )
-    let message = ''
-    // With some seeds, only a built-in invariant notices the bug.
-    for (let seed = 1; seed <= 60 && !message.includes('never-elected was violated'); seed += 1)
-      message = await search(seed)
+  longTest(
+    'fails with an injected bug, and so does the saved scenario',
+    async () => {
+      const { properties, bugs } = load()
+      const search = (seed: number) =>
+        fuzz({ generate: ['membership'], seed, runs: 1, properties, bugs, shrinkTime: '0s' }).then(
+          String,
+          String,
+        )
+      let message = ''
+      // With some seeds, only a built-in invariant notices the bug.
+      for (let seed = 1; seed <= 60 && !message.includes('never-elected was violated'); seed += 1)
+        message = await search(seed)
 
-    const file = /Scenario: (.*shrunk.yaml)/.exec(message)?.[1] ?? ''
-    const { code, out } = await etcdsim('run', file, '--module', 'removed-stays.ts', '--verbose')
-    expect([code, out]).toEqual([
-      1,
-      expect.stringContaining('removed-is-never-elected was violated'),
-    ])
-  }, 120_000)
+      const file = /Scenario: (.*shrunk.yaml)/.exec(message)?.[1] ?? ''
+      const { code, out } = await etcdsim('run', file, '--module', 'removed-stays.ts', '--verbose')
+      expect([code, out]).toEqual([
+        1,
+        expect.stringContaining('removed-is-never-elected was violated'),
+      ])
+    },
+    120_000,
+  )
 })
 
 test('shrinks a failure, and prints a command that reruns the test on it', async () => {
@@ -128,7 +136,7 @@ test('fails if a bug changed no decision', async () => {
   )
 })
 
-test('rejects an invariant whose forks share their state', async () => {
+longTest('rejects an invariant whose forks share their state', async () => {
   const shared: Invariant<{ last: number }> = {
     ...forbid('raft.became-leader'),
     kinds: ['raft.applied'],
@@ -159,7 +167,7 @@ test('names the seed in which an invariant throws, and keeps the error', async (
   })
 })
 
-test('shrinking skips a candidate in which a custom bug throws', async () => {
+longTest('shrinking skips a candidate in which a custom bug throws', async () => {
   let hasShrunk = false
   let hasThrown = false
   const inject: InjectedBug['inject'] = (hooks) => {
@@ -233,13 +241,17 @@ describe('the command', () => {
       module,
     )
 
-  test('shrinks the failure of a module, and prints a command that reproduces it', async () => {
-    const { code, err } = await search(writeModule('leader.mjs', 'raft.became-leader'))
-    const command = /Reproduce: etcdsim (.*)/.exec(err)?.[1]?.split(' ') ?? []
+  longTest(
+    'shrinks the failure of a module, and prints a command that reproduces it',
+    async () => {
+      const { code, err } = await search(writeModule('leader.mjs', 'raft.became-leader'))
+      const command = /Reproduce: etcdsim (.*)/.exec(err)?.[1]?.split(' ') ?? []
 
-    expect([code, command.slice(2)]).toEqual([1, ['--module', 'leader.mjs']])
-    expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
-  }, 120_000)
+      expect([code, command.slice(2)]).toEqual([1, ['--module', 'leader.mjs']])
+      expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
+    },
+    120_000,
+  )
 
   test('fails if an invariant of the module received no event', async () => {
     const { code, err } = await search(writeModule('idle.ts', 'member.removed'))
@@ -259,42 +271,49 @@ describe('the command', () => {
     ])
   })
 
-  test('applies a module to the faults that it adds to a file', async () => {
-    writeFileSync('one.yaml', 'cluster: 1\nexpect: [{ at: 5s, healthy: true }]\nduration: 5s\n')
-    const searchFile = (name: string, kind: string, fault: string) =>
-      etcdsim(
-        'fuzz',
-        'one.yaml',
-        '--kind',
-        fault,
-        '--seeds',
-        '1..2',
-        '--module',
-        writeModule(name, kind),
-      )
-    const found = await searchFile('crash.mjs', 'machine.crashed', 'crash')
-    const command = /Reproduce: etcdsim (run .*)/.exec(found.err)?.[1]?.split(' ') ?? []
-    const idle = await searchFile('no-crash.mjs', 'machine.crashed', 'pause')
-    writeFileSync('holds.mjs', readFileSync('crash.mjs', 'utf8').replace('=> (', '=> void ('))
+  longTest(
+    'applies a module to the faults that it adds to a file',
+    async () => {
+      writeFileSync('one.yaml', 'cluster: 1\nexpect: [{ at: 5s, healthy: true }]\nduration: 5s\n')
+      const searchFile = (name: string, kind: string, fault: string) =>
+        etcdsim(
+          'fuzz',
+          'one.yaml',
+          '--kind',
+          fault,
+          '--seeds',
+          '1..2',
+          '--module',
+          writeModule(name, kind),
+        )
+      const found = await searchFile('crash.mjs', 'machine.crashed', 'crash')
+      const command = /Reproduce: etcdsim (run .*)/.exec(found.err)?.[1]?.split(' ') ?? []
+      const idle = await searchFile('no-crash.mjs', 'machine.crashed', 'pause')
+      writeFileSync('holds.mjs', readFileSync('crash.mjs', 'utf8').replace('=> (', '=> void ('))
 
-    expect([found.code, found.out]).toEqual([1, expect.stringContaining('own was violated: Seen.')])
-    expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
-    expect([idle.code, idle.err]).toEqual([1, expect.stringContaining('"own" received no event')])
-    expect(
-      await etcdsim(
-        'fuzz',
-        'one.yaml',
-        '--kind',
-        'crash',
-        '--seeds',
-        '1..2',
-        '--module',
-        'holds.mjs',
-      ),
-    ).toMatchObject({ code: 0 })
-  }, 120_000)
+      expect([found.code, found.out]).toEqual([
+        1,
+        expect.stringContaining('own was violated: Seen.'),
+      ])
+      expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
+      expect([idle.code, idle.err]).toEqual([1, expect.stringContaining('"own" received no event')])
+      expect(
+        await etcdsim(
+          'fuzz',
+          'one.yaml',
+          '--kind',
+          'crash',
+          '--seeds',
+          '1..2',
+          '--module',
+          'holds.mjs',
+        ),
+      ).toMatchObject({ code: 0 })
+    },
+    120_000,
+  )
 
-  test('leaves the verdict on a whole search to merge-reports', async () => {
+  longTest('leaves the verdict on a whole search to merge-reports', async () => {
     writeFileSync('late.yaml', 'cluster: { size: 1, bootstrap: discovery }\nduration: 22s\n')
     const module = writeModule('unused.mjs', 'member.removed')
     const searchPart = (args: string) =>
@@ -357,7 +376,7 @@ describe('the command', () => {
     expect(err).not.toMatch(/bug in etcdsim|export const/)
   })
 
-  test('lists only coverage points of the version', async () => {
+  longTest('lists only coverage points of the version', async () => {
     const { code, out } = await etcdsim('fuzz', '--seeds', '1..2')
 
     expect(out).toMatch(/never: /)

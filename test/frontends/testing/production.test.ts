@@ -16,6 +16,7 @@ import { Etcd3 } from 'etcd3'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import WebSocket from 'ws'
 import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 const OPTIONS = { seed: 1, hosts: ['a', 'b'], echo: false }
 
@@ -106,7 +107,7 @@ describe('the names of a deployment', () => {
   const MEMBERS = ['m1', 'm2', 'm3']
   const names = { etcd: MEMBERS, 'etcd-0.etcd.svc': 'm1', '10.96.0.7': 'm2', localhost: 'm3' }
 
-  test.each(['etcd', 'etcd-0.etcd.svc', '10.96.0.7', '127.0.0.1', 'localhost'])(
+  test.each(sampleCases(['etcd', 'etcd-0.etcd.svc', '10.96.0.7', '127.0.0.1', 'localhost']))(
     '%s reaches etcd',
     (host) => onA(() => putAndGet({ hosts: `${host}:2379` }), { names }, 3),
   )

@@ -23,7 +23,7 @@ import {
 } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { ScenarioSubject } from '../../../src/search/scenario-subject.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { describeLong, fullTest, longTest } from '../../support/long-suite.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-properties-'))
@@ -39,6 +39,8 @@ const oneLeader = always('there is never more than one leader', ({ leaders }) =>
 const heals = eventually('the cluster forms', ({ healthy }) => healthy)
 const neverTrue = sometimes('nine lead', ({ leaders }) => leaders.length === 9)
 const wait = (world: World) => world.advance('10s')
+/** A single member leads in term 2, and in term 3 once it has restarted. */
+const SINGLE = { cluster: 1, duration: '5s' }
 const messageOf = (result: Promise<unknown>): Promise<string> =>
   result.then(
     () => 'passed',
@@ -56,7 +58,7 @@ async function failAndReplay(search: () => Promise<unknown>): Promise<string> {
 }
 
 describe('check', () => {
-  longTest('passes three true properties of a cluster that bootstraps by discovery', async () => {
+  fullTest('passes three true properties of a cluster that bootstraps by discovery', async () => {
     const { runs } = await check(
       { cluster: { size: 3, bootstrap: 'discovery' }, duration: '30s' },
       {
@@ -79,7 +81,7 @@ describe('check', () => {
     expect(runs).toBe(100)
   })
 
-  test('shrinks two leaders to one fault', async () => {
+  longTest('shrinks two leaders to one fault', async () => {
     const message = await failAndReplay(() => check(3, { seed: 1, properties: [oneLeader] }))
 
     expect(message).toContain('always("there is never more than one leader") is false at')
@@ -87,7 +89,7 @@ describe('check', () => {
     expect(message.match(/- \{ at: /g)).toHaveLength(1)
   })
 
-  test('shows the fault and both bootstraps of a split cluster', async () => {
+  longTest('shows the fault and both bootstraps of a split cluster', async () => {
     const oneCluster = always(
       'a token has one cluster',
       ({ members }) => new Set(members.flatMap(({ clusterId }) => clusterId ?? [])).size <= 1,
@@ -109,7 +111,7 @@ describe('check', () => {
 
   test('starts no fault before the cluster is up, by default', async () => {
     const gaps: number[] = []
-    await check(3, {
+    await check(SINGLE, {
       seed: 1,
       runs: 5,
       faults: { within: '1s' },
@@ -137,42 +139,54 @@ describe('check', () => {
   })
 
   describe.each([false, true])('with a body: %s', (hasBody) => {
+    let finishedRuns = 0
     const search = (cluster: Parameters<typeof check>[0], properties: Property[], runs = 30) => {
-      const options = { seed: 1, runs, properties, faults: { kinds: ['pause'] } } as const
-      return hasBody ? check(cluster, options, wait) : check(cluster, options)
+      const faults = { kinds: ['crash'], max: 1, within: '1s', maxDuration: '1s' } as const
+      const options = { seed: 1, runs, properties, faults }
+      const onRun = () => {
+        finishedRuns += 1
+      }
+      finishedRuns = 0
+      return hasBody
+        ? check(cluster, options, (world) => world.advance('2s').then(onRun))
+        : check(cluster, { ...options, onRun })
     }
 
     test('decides `sometimes` from all runs', async () => {
-      const two = sometimes('two lead', ({ leaders }) => leaders.length === 2)
-      const message = await messageOf(search(3, [two, neverTrue, heals]))
+      const once = sometimes('in the fourth run', () => finishedRuns === 3)
+      const message = await messageOf(search(SINGLE, [once, neverTrue, heals], 5))
 
-      expect(message).toMatch(/^The property sometimes\("nine lead"\) was never true in 30 runs/)
-      expect(message).not.toContain('two lead')
+      expect(message).toMatch(/^The property sometimes\("nine lead"\) was never true in 5 runs/)
+      expect(message).not.toContain('fourth run')
     })
 
-    test('fails an `eventually` that a fault makes false', async () => {
+    longTest('fails an `eventually` that a fault makes false', async () => {
       const early = eventually('early', ({ leaders }) => leaders[0]?.term === 2)
 
-      expect(await failAndReplay(() => search(3, [early]))).toMatch(
-        /eventually\("early"\) is false.*Members: .*pause/s,
+      expect(await failAndReplay(() => search(SINGLE, [early]))).toMatch(
+        /eventually\("early"\) is false.*Members: .*crash/s,
       )
     })
 
     test('shrinks an arbitrary of scenarios with the faults', async () => {
       const scenarios = fc
-        .integer({ min: 1, max: 900 })
-        .map((n) => ({ cluster: 3, steps: [{ at: '5s', etcdctl: `put n ${n}` }] }))
+        .integer({ min: 1, max: 9 })
+        .map((n) => ({
+          cluster: 1,
+          steps: [{ at: '10s', etcdctl: `put n ${n}` }],
+          duration: '11s',
+        }))
       const property = always(
         'p',
-        ({ leaders }) => leaders.length < 2 || !leaders.some(({ keys }) => keys.has('n')),
+        ({ leaders }) => !leaders.some(({ term, keys }) => term === 3 && keys.has('n')),
       )
 
       expect(await failAndReplay(() => search(scenarios, [property]))).toMatch(
-        /(Generated|Scenario): .*put n 1\b/s,
+        /always\("p"\) is false.*(Generated|Scenario): .*put n 1\b/s,
       )
     })
 
-    test('shrinks an arbitrary of scenarios that fail without faults', async () => {
+    longTest('shrinks an arbitrary of scenarios that fail without faults', async () => {
       const small = always('small', ({ members }) => members.length < 2)
 
       expect(await failAndReplay(() => search(fc.integer({ min: 1, max: 7 }), [small]))).toMatch(
@@ -186,7 +200,7 @@ describe('a single run', () => {
   const run = (property: Property, steps: Step[] = []) =>
     runScenario(
       scenario({
-        cluster: 3,
+        cluster: 1,
         steps: steps.map((step) => ({ ...step, at: '9s' })),
         duration: '10s',
       }),
@@ -258,14 +272,14 @@ describe('a single run', () => {
     }
   })
 
-  test.each(['0.4', '3.6'])('still skips an idle week on etcd %s', (version) => {
+  longTest.each(['0.4', '3.6'])('still skips an idle week on etcd %s', (version) => {
     const week = scenario({ 'etcd-version': version, cluster: 3, duration: '7d' })
     const { end, failures } = runScenario(week, { properties: [oneLeader, heals], maxEvents: 2e6 })
 
     expect([failures, end.at, end.events > 2e7]).toEqual([[], week.endsAt, true])
   })
 
-  test.each(['0.4', '3.6'])('never shows an outdated state of etcd %s', (version) => {
+  longTest.each(['0.4', '3.6'])('never shows an outdated state of etcd %s', (version) => {
     const steps = [{ at: '9s', crash: 'leader', duration: '5s' }]
     const format = ({ role, term, commitIndex }: Partial<Omit<MemberState, 'keys'>>) =>
       `${role} ${term} ${commitIndex}`
@@ -298,7 +312,7 @@ describe('a single run', () => {
   })
 })
 
-describe('generated scenarios', () => {
+describeLong('generated scenarios', () => {
   test('excuse an `eventually` only if they end unhealthy by themselves', () => {
     const run = (property: Property, steps: { at: string; stop: string }[]) => {
       const given = documentFromScenario(scenario({ cluster: 3, steps, duration: '10s' }))
@@ -327,20 +341,22 @@ describe('generated scenarios', () => {
 })
 
 test('the command decides `sometimes` from all shards, and from resumed runs', async () => {
-  const count = (n: number) =>
-    `{ kind: 'sometimes', name: '${n} lead', predicate: ({ leaders }) => leaders.length === ${n} }`
-  writeFileSync('own.mjs', `export const properties = [${count(2)}, ${count(9)}]`)
-  writeFileSync('three.yaml', 'cluster: 3\nduration: 15s\n')
+  const inTerm = (n: number) =>
+    `{ kind: 'sometimes', name: 'term ${n}', predicate: ({ leaders }) => leaders[0]?.term === ${n} }`
+  writeFileSync('own.mjs', `export const properties = [${inTerm(3)}, ${inTerm(9)}]`)
+  writeFileSync('one.yaml', 'cluster: 1\nduration: 5s\n')
+  // Only seed 6, in the middle of the first shard, crashes the member.
+  const faults = '--kind crash pause --max-faults 1 --after 4s --max-duration 1s'
   const search = (args: string) =>
-    etcdsim(...`fuzz three.yaml --kind pause --runs 20 --module own.mjs ${args}`.split(' '))
+    etcdsim(...`fuzz one.yaml ${faults} --seeds 4..8 --module own.mjs ${args}`.split(' '))
   const listUnmet = ({ code, out, err }: Awaited<ReturnType<typeof etcdsim>>) => [
     code,
-    ...((out + err).match(/\d lead(?="\) was never)/g) ?? []),
+    ...((out + err).match(/term \d(?="\) was never)/g) ?? []),
   ]
 
   for (const shard of [1, 2])
     expect(listUnmet(await search(`--shard ${shard}/2 --resume ${shard}.ndjson`))).toEqual([0])
-  expect(listUnmet(await etcdsim('merge-reports', '1.ndjson', '2.ndjson'))).toEqual([1, '9 lead'])
+  expect(listUnmet(await etcdsim('merge-reports', '1.ndjson', '2.ndjson'))).toEqual([1, 'term 9'])
   for (const _ of ['partly resumed', 'wholly resumed'])
-    expect(listUnmet(await search('--resume 1.ndjson'))).toEqual([1, '9 lead'])
+    expect(listUnmet(await search('--resume 1.ndjson'))).toEqual([1, 'term 9'])
 })

@@ -8,7 +8,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type App, faults, simulate } from '../../../src/frontends/testing/testing.ts'
 import type { Step } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { runMixedApp } from './mixed-app.ts'
 
 longTest('concurrent application code is deterministic for the same seed and faults', async () => {
@@ -88,7 +88,7 @@ describe('fails the test when the application', () => {
     ['busy-waits on the clock', spin, /busy-wait on the clock/],
   ]
 
-  test.each(CASES)('%s', async (_, app, message) => {
+  test.each(sampleCases(CASES))('%s', async (_, app, message) => {
     const result = simulate(1, { seed: 1 }, (world) => world.runApp(app))
 
     await expect(result).rejects.toThrow(message)
@@ -119,7 +119,7 @@ function spin(): void {
   while (Date.now() < end);
 }
 
-test('leaves the real clock alone and isolates concurrent simulations', async () => {
+longTest('leaves the real clock alone and isolates concurrent simulations', async () => {
   const startedAt = Date.now()
   const run = (seed: number) =>
     simulate(1, { seed }, async (world) => {

@@ -6,6 +6,7 @@ import {
   type World,
 } from '../../../src/frontends/testing/testing.ts'
 import { type Step, scenario } from '../../../src/index.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const run = <T>(body: (world: World) => T | Promise<T>, cluster: ScenarioArgument = 3) =>
   simulate(cluster, { seed: 1, echo: false }, body)
@@ -27,7 +28,7 @@ describe('a write survives the loss of the leader', () => {
   test('fails without the crash', () => expect(run(body([]))).rejects.toThrow(/^the leader/))
 })
 
-test('one discovery token gives one cluster', () =>
+longTest('one discovery token gives one cluster', () =>
   check(
     { cluster: { size: 3, bootstrap: 'discovery' } },
     { from: 'power-on', seed: 1, runs: 3 },
@@ -35,37 +36,40 @@ test('one discovery token gives one cluster', () =>
       await world.advance('80s')
       expect(world.simulation.registry()).toBeDefined()
     },
-  ))
+  ),
+)
 
 describe('the scenario of a test', () => {
   const noLeader = { cluster: 3, expect: [{ at: '10s', leader: 'none' }] }
 
-  test.each<readonly [string, ScenarioArgument, RegExp]>([
-    ['an expectation', scenario({ ...noLeader, duration: '20s' }), /Expected: leader: "none"/],
-    ['an expectation after the body', noLeader, /Expected: leader: "none"/],
-    [
-      'a step',
-      { cluster: 3, steps: [{ at: '20s', resume: 'm1' }], duration: '21s' },
-      /m1 was not paused/,
-    ],
-    [
-      'a request',
-      { cluster: 3, steps: [{ at: '20s', etcdctl: 'get a --rev=9' }], duration: '21s' },
-      /^A step failed/,
-    ],
-    [
-      'an expectation without an end',
-      {
-        cluster: 3,
-        steps: [
-          { at: '8s', kill: 'm1' },
-          { at: '9s', kill: 'm2' },
-        ],
-        expect: [{ never: { event: { kind: 'process.exited' } }, since: '7s' }],
-      },
-      /Expected: never/,
-    ],
-  ])('fails it through %s', (_, cluster, message) =>
+  test.each<readonly [string, ScenarioArgument, RegExp]>(
+    sampleCases([
+      ['an expectation', scenario({ ...noLeader, duration: '20s' }), /Expected: leader: "none"/],
+      ['an expectation after the body', noLeader, /Expected: leader: "none"/],
+      [
+        'a step',
+        { cluster: 3, steps: [{ at: '20s', resume: 'm1' }], duration: '21s' },
+        /m1 was not paused/,
+      ],
+      [
+        'a request',
+        { cluster: 3, steps: [{ at: '20s', etcdctl: 'get a --rev=9' }], duration: '21s' },
+        /^A step failed/,
+      ],
+      [
+        'an expectation without an end',
+        {
+          cluster: 3,
+          steps: [
+            { at: '8s', kill: 'm1' },
+            { at: '9s', kill: 'm2' },
+          ],
+          expect: [{ never: { event: { kind: 'process.exited' } }, since: '7s' }],
+        },
+        /Expected: never/,
+      ],
+    ]),
+  )('fails it through %s', (_, cluster, message) =>
     expect(run(() => undefined, cluster)).rejects.toThrow(message),
   )
 

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { runScenario, Simulation, type Step, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 function startCluster(): Simulation {
   const run = Simulation.start(scenario({ cluster: 3, duration: '1m' }))
@@ -9,7 +10,7 @@ function startCluster(): Simulation {
 
 const listOff = (run: Simulation) => run.machines().filter(({ power }) => power === 'off')
 
-test('applied steps give the same history as the steps of a scenario', () => {
+longTest('applied steps give the same history as the steps of a scenario', () => {
   const steps = [
     { at: '11s', etcdctl: 'put /a 1' },
     { at: '12s', crash: 'leader', duration: '5s' },

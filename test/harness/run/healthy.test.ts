@@ -3,6 +3,7 @@ import { ETCD_VERSIONS } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 function run(input: Partial<ScenarioInput>): Simulation {
   const simulation = Simulation.start(scenario({ cluster: 3, duration: '25s', ...input }))
@@ -50,7 +51,7 @@ describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
     expect(simulation.members().map(({ view }) => view.members.length)).toEqual([3, 3, 3])
   })
 
-  test('ends at once when a member is paused or cut off', () => {
+  longTest('ends at once when a member is paused or cut off', () => {
     const at = (steps: Steps) =>
       check({ 'etcd-version': version, steps, expect: [{ at: '10s', healthy: true }] })[0]
     expect(at([{ at: '10s', pause: 'follower' }])).toMatch(/leaves m\d stopped/)

@@ -4,7 +4,7 @@ import { scenario } from '../../../src/harness/scenario/build.ts'
 import { listBootstraps } from '../../../src/harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
 import { Simulation } from '../../../src/index.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
 
 const start = (input: Partial<ScenarioInput>): Simulation =>
   Simulation.start(scenario({ cluster: 3, duration: '60s', ...input }))
@@ -37,34 +37,30 @@ const CLUSTERS = ETCD_VERSIONS.flatMap((version) =>
     .map((bootstrap) => ({ version, bootstrap })),
 )
 
-describe.each(sampleCases(CLUSTERS))(
-  'etcd $version, $bootstrap bootstrap',
-  ({ version, bootstrap }) => {
-    test.each(sampleCases(['1', '2', '3']))(
-      'a machine joins, restarts and one is replaced: seed %s',
-      (seed) => {
-        const simulation = run({
-          'etcd-version': version,
-          seed,
-          cluster: { size: 3, bootstrap },
-          steps: [
-            { at: '15s', join: 'm4' },
-            { at: '25s', reboot: 'm4' },
-            { at: '35s', 'replace-member': 'm1', duration: '10s' },
-          ],
-          expect: [
-            { at: '24s', healthy: true, members: FOUR },
-            { at: '34s', healthy: true, members: FOUR },
-            { at: '44s', healthy: true, members: ['m2', 'm3', 'm4'] },
-            { at: '60s', healthy: true, members: FOUR },
-          ],
-        })
-        expect(failuresOf(simulation)).toEqual([])
-        expect(simulation.diagnoses()?.map(({ name }) => name)).toEqual([])
-      },
-    )
-  },
-)
+describeLong('a handoff', () => {
+  describe.each(CLUSTERS)('etcd $version, $bootstrap bootstrap', ({ version, bootstrap }) => {
+    test.each(['1', '2', '3'])('a machine joins, restarts and one is replaced: seed %s', (seed) => {
+      const simulation = run({
+        'etcd-version': version,
+        seed,
+        cluster: { size: 3, bootstrap },
+        steps: [
+          { at: '15s', join: 'm4' },
+          { at: '25s', reboot: 'm4' },
+          { at: '35s', 'replace-member': 'm1', duration: '10s' },
+        ],
+        expect: [
+          { at: '24s', healthy: true, members: FOUR },
+          { at: '34s', healthy: true, members: FOUR },
+          { at: '44s', healthy: true, members: ['m2', 'm3', 'm4'] },
+          { at: '60s', healthy: true, members: FOUR },
+        ],
+      })
+      expect(failuresOf(simulation)).toEqual([])
+      expect(simulation.diagnoses()?.map(({ name }) => name)).toEqual([])
+    })
+  })
+})
 
 const CLOUD_CONFIG = `#cloud-config
 coreos:
@@ -100,39 +96,33 @@ systemd:
               --advertise-client-urls http://\${COREOS_EC2_IPV4_LOCAL}:2379
 `
 
-test.each(sampleCases(ETCD_VERSIONS.filter(hasV3Api)))(
-  'the leader is replaced on etcd %s',
-  (version) => {
-    const steps = [
-      { at: '10s', put: { key: '/job', value: 'worker-1' } },
-      { at: '15s', crash: 'leader', as: 'old' },
-      { at: '25s', etcdctl: 'member remove $old' },
-      { at: '35s', join: 'm4' },
-    ]
-    const input = {
-      'etcd-version': version,
-      expect: [{ at: '45s', healthy: true, store: { '/job': 'worker-1' }, on: 'm4' }],
-      duration: '45s',
-    }
-    expect(check({ ...input, steps })).toEqual([])
-    // Without the removal, only 3.4 refuses the join: later releases still count the dead member as
-    // connected, and have no quorum while m4 waits for its peers.
-    expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toEqual(
-      version === '3.4'
-        ? [
-            expect.stringContaining('unhealthy cluster'),
-            expect.stringMatching(/^the scenario leaves m\d stopped/),
-          ]
-        : [
-            expect.stringContaining('had not finished'),
-            expect.stringMatching(/^there is no leader/),
-          ],
-    )
-  },
-)
+longTest.each(ETCD_VERSIONS.filter(hasV3Api))('the leader is replaced on etcd %s', (version) => {
+  const steps = [
+    { at: '10s', put: { key: '/job', value: 'worker-1' } },
+    { at: '15s', crash: 'leader', as: 'old' },
+    { at: '25s', etcdctl: 'member remove $old' },
+    { at: '35s', join: 'm4' },
+  ]
+  const input = {
+    'etcd-version': version,
+    expect: [{ at: '45s', healthy: true, store: { '/job': 'worker-1' }, on: 'm4' }],
+    duration: '45s',
+  }
+  expect(check({ ...input, steps })).toEqual([])
+  // Without the removal, only 3.4 refuses the join: later releases still count the dead member as
+  // connected, and have no quorum while m4 waits for its peers.
+  expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toEqual(
+    version === '3.4'
+      ? [
+          expect.stringContaining('unhealthy cluster'),
+          expect.stringMatching(/^the scenario leaves m\d stopped/),
+        ]
+      : [expect.stringContaining('had not finished'), expect.stringMatching(/^there is no leader/)],
+  )
+})
 
 describe('join', () => {
-  test.each([
+  longTest.each([
     ['0.4', CLOUD_CONFIG],
     ['3.4', BUTANE],
     ['3.5', BUTANE],
@@ -161,7 +151,7 @@ describe('join', () => {
     'advertise-client-urls: http://10.10.10.4:2379',
   ].join('\n')
 
-  test.each([
+  longTest.each([
     ['no settings', m4],
     ['no settings, bare', { ...m4, bare: true }],
     [
@@ -266,7 +256,7 @@ describe('join', () => {
     expect(failures).toEqual([])
   })
 
-  test('continues identically in a fork, and is reproduced by toScenario', () => {
+  longTest('continues identically in a fork, and is reproduced by toScenario', () => {
     const simulation = start({ cluster: { size: 3, spares: 1 } })
     simulation.runUntil('10s')
     simulation.apply({ join: 'm4' })
@@ -283,56 +273,58 @@ describe('join', () => {
     expect(() => start({}).apply({ join: 'm4' })).toThrow(/spares: 1/)
   })
 
-  test.each<[Partial<ScenarioInput>, string]>([
-    [
-      { steps: [{ at: '10s', join: 'm2' }] },
-      'The step at 10s (join m2) failed, because m2 is already a member.',
-    ],
-    [
-      {
-        // Later releases need more than a minute to notice the power loss.
-        'etcd-version': '3.4',
-        steps: [
-          { at: '10s', crash: 'follower' },
-          { at: '15s', join: 'm4' },
-        ],
-      },
-      'it timed out after 30s: "member add" failed with "etcdserver: unhealthy cluster"',
-    ],
-    [
-      {
-        steps: [
-          { at: '10s', crash: ['m1', 'm2'] },
-          { at: '50s', join: 'm4' },
-        ],
-      },
-      'had not finished when the run ended, because the cluster has no leader',
-    ],
-    [
-      {
-        machines: [{ ...m4, 'boot-at': 'never', etcd: { flags: ['--no-such-flag'] } }],
-        steps: [{ at: '10s', join: 'm4' }],
-      },
-      'etcd on m4 rejects its settings: flag provided but not defined: -no-such-flag',
-    ],
-    [
-      {
-        steps: [
-          { at: '10s', isolate: 'm4' },
-          { at: '10s', join: 'm4' },
-        ],
-      },
-      'it timed out after 30s: etcd on m4 ',
-    ],
-    [
-      { 'etcd-version': '0.4', cluster: 9, steps: [{ at: '20s', join: 'm10' }] },
-      'm10 is a standby, because the cluster is full',
-    ],
-  ])('fails the step with the reason: %#', (input, reason) => {
+  test.each<[Partial<ScenarioInput>, string]>(
+    sampleCases([
+      [
+        { steps: [{ at: '10s', join: 'm2' }] },
+        'The step at 10s (join m2) failed, because m2 is already a member.',
+      ],
+      [
+        {
+          // Later releases need more than a minute to notice the power loss.
+          'etcd-version': '3.4',
+          steps: [
+            { at: '10s', crash: 'follower' },
+            { at: '15s', join: 'm4' },
+          ],
+        },
+        'it timed out after 30s: "member add" failed with "etcdserver: unhealthy cluster"',
+      ],
+      [
+        {
+          steps: [
+            { at: '10s', crash: ['m1', 'm2'] },
+            { at: '50s', join: 'm4' },
+          ],
+        },
+        'had not finished when the run ended, because the cluster has no leader',
+      ],
+      [
+        {
+          machines: [{ ...m4, 'boot-at': 'never', etcd: { flags: ['--no-such-flag'] } }],
+          steps: [{ at: '10s', join: 'm4' }],
+        },
+        'etcd on m4 rejects its settings: flag provided but not defined: -no-such-flag',
+      ],
+      [
+        {
+          steps: [
+            { at: '10s', isolate: 'm4' },
+            { at: '10s', join: 'm4' },
+          ],
+        },
+        'it timed out after 30s: etcd on m4 ',
+      ],
+      [
+        { 'etcd-version': '0.4', cluster: 9, steps: [{ at: '20s', join: 'm10' }] },
+        'm10 is a standby, because the cluster is full',
+      ],
+    ]),
+  )('fails the step with the reason: %#', (input, reason) => {
     expect(check(input)).toEqual([expect.stringContaining(reason)])
   })
 
-  test('leaves a machine off if it was refused', () => {
+  longTest('leaves a machine off if it was refused', () => {
     const simulation = run({
       'etcd-version': '3.4',
       steps: [
@@ -364,7 +356,7 @@ describe('replace-member', () => {
     expect(failures).toEqual([])
   })
 
-  test('joins again after a long idle period', () => {
+  longTest('joins again after a long idle period', () => {
     const failures = check({
       steps: [{ at: '10s', 'replace-member': 'm2', duration: '24h' }],
       expect: [{ at: '25h', healthy: true, members: THREE }],

@@ -3,6 +3,7 @@ import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const TARGETS = [
@@ -41,7 +42,7 @@ function resultsOf(target: Target, requests: readonly Request[]) {
 
 const MAY_FAIL = { 'allow-failure': true }
 
-describe.each(TARGETS)('$name', (target) => {
+describe.each(sampleCases(TARGETS))('$name', (target) => {
   test('a write is read, watched and deleted without naming a machine', () => {
     const [watched, put, got, deleted, missing] = resultsOf(target, [
       ['watch', { key: '/job' }],
@@ -71,7 +72,7 @@ describe.each(TARGETS)('$name', (target) => {
     expect(results.map((result) => result?.value)).toEqual(TEXTS.flatMap((text) => [text, text]))
   })
 
-  test.each(['', 'two\nlines\n'])('the value %j is stored', (value) => {
+  test.each(sampleCases(['', 'two\nlines\n']))('the value %j is stored', (value) => {
     const [, got] = resultsOf(target, [
       ['put', { key: '/a', value }],
       ['get', { key: '/a' }],

@@ -14,7 +14,7 @@ import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../..
 import { runScenario } from '../../../src/index.ts'
 import { createGeneratedSubject } from '../../../src/search/generated.ts'
 import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
 
@@ -56,34 +56,41 @@ const defect = <K extends keyof WorldHooks>(
   inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], ...change } }),
 })
 
-test.each(SHOWN)('%s: its scenario shows that bug and no other failure', (name) => {
+longTest.each(SHOWN)('%s: its scenario shows that bug and no other failure', (name) => {
   expect(Object.keys(KNOWN_BUGS)).toContain(name)
   expect(runEdited(name).verdict).toMatchObject({ kind: 'expected-failure', knownBugs: [name] })
 })
 
-test('registered-but-never-started: a member may also give up because the service is unreachable', () => {
-  const when = 'when: { kind: discovery.peers-listed, machine: m1 }'
-  const edit = withSteps(`{ at: 0s, ${when}, discovery: unknown-host, duration: 100ms }`)
+longTest(
+  'registered-but-never-started: a member may also give up because the service is unreachable',
+  () => {
+    const when = 'when: { kind: discovery.peers-listed, machine: m1 }'
+    const edit = withSteps(`{ at: 0s, ${when}, discovery: unknown-host, duration: 100ms }`)
 
-  expect(runEdited('registered-but-never-started', [edit]).verdict.kind).toBe('expected-failure')
-})
+    expect(runEdited('registered-but-never-started', [edit]).verdict.kind).toBe('expected-failure')
+  },
+)
 
-test.each<[string, Edit, string]>([
-  ['3.4 has it too', onVersion('3.4'), 'failed'],
-  ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
-  ['one member starts earlier', ['at: 14s', 'at: 13.5s'], 'passed'],
-])('joiners-wait-for-each-other: %s', (_, edit, kind) => {
+test.each<[string, Edit, string]>(
+  sampleCases([
+    ['3.4 has it too', onVersion('3.4'), 'failed'],
+    ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
+    ['one member starts earlier', ['at: 14s', 'at: 13.5s'], 'passed'],
+  ]),
+)('joiners-wait-for-each-other: %s', (_, edit, kind) => {
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
-test.each([
-  ['removed-before-commit-spread', 'removed-member-restarts'],
-  ['removed-before-commit-spread', 'unwritten-commit-index'],
-  ['removed-before-commit-spread', 'removal-blocks-joiner'],
-  ['stuck-snapshotting', 'snapshot-before-heartbeat'],
-  ['told-it-was-removed', 'candidate-learned-late'],
-  ['logs-block-election', 'three-votes-needed'],
-])('%s is recognized in the variant %s', (name, fixture) => {
+test.each(
+  sampleCases([
+    ['removed-before-commit-spread', 'removed-member-restarts'],
+    ['removed-before-commit-spread', 'unwritten-commit-index'],
+    ['removed-before-commit-spread', 'removal-blocks-joiner'],
+    ['stuck-snapshotting', 'snapshot-before-heartbeat'],
+    ['told-it-was-removed', 'candidate-learned-late'],
+    ['logs-block-election', 'three-votes-needed'],
+  ]),
+)('%s is recognized in the variant %s', (name, fixture) => {
   expect(explainFixture(fixture)).toEqual([name])
 })
 
@@ -113,7 +120,7 @@ describe('snapshot-from-deposed-leader: a fork of the log', () => {
     return runEdited(BUG, [NOT_EXPECTED, steps, [/^duration:/m, `${audit}\nduration:`]])
   }
 
-  test('explains a panic, that members differ, and that clients see both branches', () => {
+  longTest('explains a panic, that members differ, and that clients see both branches', () => {
     const scenario = loadFixture('forked-log')
 
     expect(listCauses(runScenario(scenario))).toEqual([
@@ -124,15 +131,15 @@ describe('snapshot-from-deposed-leader: a fork of the log', () => {
     ])
   })
 
-  test('explains the panic of a successor with a shorter log', () => {
+  longTest('explains the panic of a successor with a shorter log', () => {
     expect(listCauses(runFork(0))).toEqual([['exit', BUG]])
   })
 
-  test('explains that a successor with a longer log cannot commit', () => {
+  longTest('explains that a successor with a longer log cannot commit', () => {
     expect(listCauses(runFork(8))).toEqual([['event', BUG]])
   })
 
-  test('is not excused if the receiver of the snapshot never knew of the successor', () => {
+  longTest('is not excused if the receiver of the snapshot never knew of the successor', () => {
     const steps = withSteps(
       '{ at: 10s, stop: m3, duration: 7.5s }',
       '{ at: 17s, when: { kind: raft.snapshot-awaited }, isolate: m2, duration: 4s }',
@@ -292,23 +299,26 @@ describe('another cause with the same symptom is not excused', () => {
     ],
   ]
 
-  test.each(cases)('%s: %s', (name, _, edits, bugs = []) => {
+  test.each(sampleCases(cases))('%s: %s', (name, _, edits, bugs = []) => {
     const { verdict, failures } = runEdited(name, [NOT_EXPECTED, ...edits], { bugs })
 
     expect(failures.map(({ kind }) => kind)).toContain('expectation')
     expect(verdict.knownBugs).toBeUndefined()
   })
 
-  test('token-state-without-cluster: no fuzz run is excused if no machine may bootstrap', () => {
-    const bugs = [defect('discovery', { mayBootstrap: () => false })]
-    const kinds = ['1', '2', '3'].map(
-      (seed) =>
-        createGeneratedSubject({ etcdVersion: '0.4' }, seed, { extensions: { bugs } }).run().run
-          .verdict.kind,
-    )
+  longTest(
+    'token-state-without-cluster: no fuzz run is excused if no machine may bootstrap',
+    () => {
+      const bugs = [defect('discovery', { mayBootstrap: () => false })]
+      const kinds = ['1', '2', '3'].map(
+        (seed) =>
+          createGeneratedSubject({ etcdVersion: '0.4' }, seed, { extensions: { bugs } }).run().run
+            .verdict.kind,
+      )
 
-    expect(kinds).toEqual(['failed', 'failed', 'failed'])
-  })
+      expect(kinds).toEqual(['failed', 'failed', 'failed'])
+    },
+  )
 
   test('removed-before-commit-spread: a member that knows of the removal could be elected', () => {
     const bug = defect('raft', {
@@ -321,7 +331,7 @@ describe('another cause with the same symptom is not excused', () => {
     expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
   })
 
-  test('a defect that turns away the last member of a token with surplus machines', () => {
+  longTest('a defect that turns away the last member of a token with surplus machines', () => {
     const { selectMembers } = CORRECT_HOOKS.discovery
     const bug = defect('discovery', {
       selectMembers: (all, size, ownId) =>
@@ -342,7 +352,7 @@ duration: 30s`
     expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
   })
 
-  test('snapshot-from-deposed-leader: a later violation of another invariant', () => {
+  longTest('snapshot-from-deposed-leader: a later violation of another invariant', () => {
     const late: Invariant<null, TraceRecord> = {
       name: 'no-late-fault',
       description: 'No fault starts after 30 s.',
@@ -407,20 +417,22 @@ duration: 30s`
   )
 })
 
-describe.each([
-  'watch-misses-compacted-deletion',
-  'progress-overtakes-events',
-  'progress-before-start-revision',
-  'lock-without-lease',
-  'nested-txn-unchecked',
-  'alarm-disables-auth',
-  'transfer-before-change-applied',
-  'open-watch-unchecked',
-  'watch-restarts-after-snapshot',
-  'watch-forgets-start-revision',
-  'stalled-leader-keeps-leases',
-  'update-unlists-learner',
-])('an invariant exempts %s', (name) => {
+describe.each(
+  sampleCases([
+    'watch-misses-compacted-deletion',
+    'progress-overtakes-events',
+    'progress-before-start-revision',
+    'lock-without-lease',
+    'nested-txn-unchecked',
+    'alarm-disables-auth',
+    'transfer-before-change-applied',
+    'open-watch-unchecked',
+    'watch-restarts-after-snapshot',
+    'watch-forgets-start-revision',
+    'stalled-leader-keeps-leases',
+    'update-unlists-learner',
+  ]),
+)('an invariant exempts %s', (name) => {
   test('and names it in a verdict that passes', () => {
     expect(runEdited(name, [NOT_EXPECTED]).verdict).toEqual({ kind: 'passed', knownBugs: [name] })
   })
@@ -447,7 +459,7 @@ describe('a leader that resumes after a lease has expired by its clock', () => {
     return { read: outputs.at(-1), verdict: run.verdict }
   }
 
-  test.each(V3_VERSIONS)('revokes it despite a renewal with some seeds, on %s', (version) => {
+  longTest.each(V3_VERSIONS)('revokes it despite a renewal with some seeds, on %s', (version) => {
     const outcomes = Array.from({ length: 20 }, (_, seed) =>
       outcomeOf(onVersion(version), [/^seed:.*/m, `seed: ${seed}`]),
     )
@@ -482,20 +494,22 @@ function checkAltered(name: string, alter: (event: Event) => Event, edits: reado
 }
 
 describe('a release that has fixed a bug is not excused for it', () => {
-  test.each<[KnownBugName, keyof ServerProfile]>([
-    ['watch-misses-compacted-deletion', 'keepsTombstoneAtCompaction'],
-    ['progress-overtakes-events', 'ignoresProgressUnlessSynced'],
-    ['progress-before-start-revision', 'ignoresProgressUnlessSynced'],
-    ['lock-without-lease', 'checksLockKey'],
-    ['nested-txn-unchecked', 'hasStrictAuth'],
-    ['alarm-disables-auth', 'keepsChecksUnderAlarm'],
-    ['open-watch-unchecked', 'checksOpenWatchRange'],
-    ['watch-restarts-after-snapshot', 'resumesWatchersAfterSnapshot'],
-    ['watch-forgets-start-revision', 'resumesWatchersAfterSnapshot'],
-    ['stalled-leader-keeps-leases', 'confirmsLeadershipForLeases'],
-    ['update-unlists-learner', 'keepsLearnerOnUpdate'],
-    ['read-index-retry', 'renewsReadIndexId'],
-  ])('%s', (name, fix) => {
+  test.each<[KnownBugName, keyof ServerProfile]>(
+    sampleCases([
+      ['watch-misses-compacted-deletion', 'keepsTombstoneAtCompaction'],
+      ['progress-overtakes-events', 'ignoresProgressUnlessSynced'],
+      ['progress-before-start-revision', 'ignoresProgressUnlessSynced'],
+      ['lock-without-lease', 'checksLockKey'],
+      ['nested-txn-unchecked', 'hasStrictAuth'],
+      ['alarm-disables-auth', 'keepsChecksUnderAlarm'],
+      ['open-watch-unchecked', 'checksOpenWatchRange'],
+      ['watch-restarts-after-snapshot', 'resumesWatchersAfterSnapshot'],
+      ['watch-forgets-start-revision', 'resumesWatchersAfterSnapshot'],
+      ['stalled-leader-keeps-leases', 'confirmsLeadershipForLeases'],
+      ['update-unlists-learner', 'keepsLearnerOnUpdate'],
+      ['read-index-retry', 'renewsReadIndexId'],
+    ]),
+  )('%s', (name, fix) => {
     const [symptom] = checkAltered(name, (event) => event).exemptions
     const { violations, exemptions } = checkAltered(name, (event) =>
       'profile' in event ? { ...event, profile: { ...event.profile, [fix]: true } } : event,
@@ -516,115 +530,117 @@ describe('an invariant does not exempt the symptom of a bug without its cause', 
       return edited === text ? event : JSON.parse(edited)
     }
 
-  test.each<[KnownBugName, string, (event: Event) => Event, RegExp, Edit[]?]>([
-    [
-      'progress-before-start-revision',
-      'the revision is older than the watcher',
-      replacing([/^(?!.*"created")(.*"WatchResponse".*?"revision":)1/, '$10']),
-      /notified of progress to revision 0/,
-    ],
-    [
-      'progress-overtakes-events',
-      'the requested progress goes backwards',
-      replacing([/^(?=.*"watchId":"-1")(.*?"revision":)2/, '$10']),
-      /notified of progress to revision 0/,
-    ],
-    [
-      'progress-before-start-revision',
-      'the member has not reached the revision',
-      replacing([/^(?!.*"created")(.*"WatchResponse".*?"revision":)1/, '$12']),
-      /notified of progress to revision 2/,
-    ],
-    [
-      'lock-without-lease',
-      'the candidate did not wait',
-      replacing([/"k\/1"/g, '"j/1"']),
-      /succeeded, although k\/2 was deleted/,
-      [[/.*"aw==","lease":1.*/, '  - { at: 6s, etcdctl: put k/1 v --lease=1 }']],
-    ],
-    [
-      'nested-txn-unchecked',
-      'the forbidden key is not nested',
-      replacing([
-        /^(?=.*"kind":"txn")(?!.*"requestTxn":\{)(.*)"refusal":"permission-denied"/,
-        '$1"_":0',
-      ]),
-      /allowed a forbidden txn/,
-    ],
-    [
-      'alarm-disables-auth',
-      'no alarm is active',
-      replacing([/("kind":"alarm".*?"action":)1/, '$10']),
-      /allowed a forbidden/,
-    ],
-    [
-      'open-watch-unchecked',
-      'the first key is forbidden too',
-      replacing([/("createRequest".*?"key":)"a"/, '$1"b"']),
-      /allowed to watch b/,
-    ],
-    [
-      'watch-restarts-after-snapshot',
-      'the watcher gets an event from before its creation',
-      replacing([/("WatchResponse".*"modRevision":)6/, '$12']),
-      /unexpected event for k at revision 2/,
+  test.each<[KnownBugName, string, (event: Event) => Event, RegExp, Edit[]?]>(
+    sampleCases([
       [
-        ['  - { at: 9s', '  - { at: 8.5s, etcdctl: put k 0 }\n  - { at: 9s'],
-        [/.*put k 1.*\n/, ''],
-        ['put other 3', 'put k 1'],
+        'progress-before-start-revision',
+        'the revision is older than the watcher',
+        replacing([/^(?!.*"created")(.*"WatchResponse".*?"revision":)1/, '$10']),
+        /notified of progress to revision 0/,
       ],
-    ],
-    [
-      'watch-restarts-after-snapshot',
-      'the watcher goes back further than where it caught up',
-      replacing([/("WatchResponse".*"modRevision":)6/, '$12']),
-      /unexpected event for k at revision 2/,
       [
-        ['at: 10s', 'at: 8.5s'],
-        ['watch k', 'watch k --rev=2'],
-        ['put other 3', 'put k 1'],
+        'progress-overtakes-events',
+        'the requested progress goes backwards',
+        replacing([/^(?=.*"watchId":"-1")(.*?"revision":)2/, '$10']),
+        /notified of progress to revision 0/,
       ],
-    ],
-    [
-      'watch-forgets-start-revision',
-      'the watcher gets events from before the snapshot',
-      replacing(['"startRevision":2', '"startRevision":100']),
-      /unexpected event for k at revision/,
       [
-        ['--rev=100', '--rev=2'],
-        ['put other 1', 'put k 0'],
+        'progress-before-start-revision',
+        'the member has not reached the revision',
+        replacing([/^(?!.*"created")(.*"WatchResponse".*?"revision":)1/, '$12']),
+        /notified of progress to revision 2/,
       ],
-    ],
-    [
-      'watch-forgets-start-revision',
-      'the member has received no snapshot',
-      replacing(['"startRevision":0', '"startRevision":100']),
-      /unexpected event for k/,
       [
-        ['--rev=100', ''],
-        [/.*pause: m3.*\n/, ''],
+        'lock-without-lease',
+        'the candidate did not wait',
+        replacing([/"k\/1"/g, '"j/1"']),
+        /succeeded, although k\/2 was deleted/,
+        [[/.*"aw==","lease":1.*/, '  - { at: 6s, etcdctl: put k/1 v --lease=1 }']],
       ],
-    ],
-    [
-      'stalled-leader-keeps-leases',
-      'the member has handled its step-down',
-      replacing([/("raft.ready".*"leaderTerm":)\d+/, '$10']),
-      /only its leader may expire it/,
-    ],
-    [
-      'transfer-before-change-applied',
-      'the campaign is not part of a transfer',
-      replacing([/CampaignTransfer/g, '']),
-      /before it had applied the membership change/,
-    ],
-    [
-      'update-unlists-learner',
-      'the learner was not updated',
-      replacing([/("api.sent".*"isLearner":)true/, '$1false']),
-      /a Member\w+ listed/,
-      [[/member update .* }/, 'member list }']],
-    ],
-  ])('%s: %s', (name, _, alter, message, edits) => {
+      [
+        'nested-txn-unchecked',
+        'the forbidden key is not nested',
+        replacing([
+          /^(?=.*"kind":"txn")(?!.*"requestTxn":\{)(.*)"refusal":"permission-denied"/,
+          '$1"_":0',
+        ]),
+        /allowed a forbidden txn/,
+      ],
+      [
+        'alarm-disables-auth',
+        'no alarm is active',
+        replacing([/("kind":"alarm".*?"action":)1/, '$10']),
+        /allowed a forbidden/,
+      ],
+      [
+        'open-watch-unchecked',
+        'the first key is forbidden too',
+        replacing([/("createRequest".*?"key":)"a"/, '$1"b"']),
+        /allowed to watch b/,
+      ],
+      [
+        'watch-restarts-after-snapshot',
+        'the watcher gets an event from before its creation',
+        replacing([/("WatchResponse".*"modRevision":)6/, '$12']),
+        /unexpected event for k at revision 2/,
+        [
+          ['  - { at: 9s', '  - { at: 8.5s, etcdctl: put k 0 }\n  - { at: 9s'],
+          [/.*put k 1.*\n/, ''],
+          ['put other 3', 'put k 1'],
+        ],
+      ],
+      [
+        'watch-restarts-after-snapshot',
+        'the watcher goes back further than where it caught up',
+        replacing([/("WatchResponse".*"modRevision":)6/, '$12']),
+        /unexpected event for k at revision 2/,
+        [
+          ['at: 10s', 'at: 8.5s'],
+          ['watch k', 'watch k --rev=2'],
+          ['put other 3', 'put k 1'],
+        ],
+      ],
+      [
+        'watch-forgets-start-revision',
+        'the watcher gets events from before the snapshot',
+        replacing(['"startRevision":2', '"startRevision":100']),
+        /unexpected event for k at revision/,
+        [
+          ['--rev=100', '--rev=2'],
+          ['put other 1', 'put k 0'],
+        ],
+      ],
+      [
+        'watch-forgets-start-revision',
+        'the member has received no snapshot',
+        replacing(['"startRevision":0', '"startRevision":100']),
+        /unexpected event for k/,
+        [
+          ['--rev=100', ''],
+          [/.*pause: m3.*\n/, ''],
+        ],
+      ],
+      [
+        'stalled-leader-keeps-leases',
+        'the member has handled its step-down',
+        replacing([/("raft.ready".*"leaderTerm":)\d+/, '$10']),
+        /only its leader may expire it/,
+      ],
+      [
+        'transfer-before-change-applied',
+        'the campaign is not part of a transfer',
+        replacing([/CampaignTransfer/g, '']),
+        /before it had applied the membership change/,
+      ],
+      [
+        'update-unlists-learner',
+        'the learner was not updated',
+        replacing([/("api.sent".*"isLearner":)true/, '$1false']),
+        /a Member\w+ listed/,
+        [[/member update .* }/, 'member list }']],
+      ],
+    ]),
+  )('%s: %s', (name, _, alter, message, edits) => {
     const { violations } = checkAltered(name, alter, edits)
 
     expect(violations.map((violation) => violation.message).join('\n')).toMatch(message)
@@ -658,12 +674,15 @@ describe.each([
       invariant === 'revisions-increase' ? (knownBug ?? 'unexplained') : [],
     )
 
-  test.each(V3_VERSIONS)('occurs on etcd %s only if that release has it', (version) => {
-    const run = runEdited(name, [NOT_EXPECTED, onVersion(version)])
-    const expected = affected.includes(version) ? [name] : []
+  test.each(sampleCases(V3_VERSIONS))(
+    'occurs on etcd %s only if that release has it',
+    (version) => {
+      const run = runEdited(name, [NOT_EXPECTED, onVersion(version)])
+      const expected = affected.includes(version) ? [name] : []
 
-    expect([listCauses(run), run.verdict.knownBugs ?? []]).toEqual([expected, expected])
-  })
+      expect([listCauses(run), run.verdict.knownBugs ?? []]).toEqual([expected, expected])
+    },
+  )
 
   test('does not excuse the same stale value from a member that skips ReadIndex', () => {
     const run = runEdited(name, [], { bugs: ['read-without-index'] })
@@ -749,6 +768,9 @@ longTest(
   },
 )
 
-test('a transfer that a slow disk delays until after the next election violates nothing', () => {
-  expect(runScenario(loadFixture('delayed-transfer')).violations).toEqual([])
-})
+longTest(
+  'a transfer that a slow disk delays until after the next election violates nothing',
+  () => {
+    expect(runScenario(loadFixture('delayed-transfer')).violations).toEqual([])
+  },
+)

@@ -6,6 +6,7 @@ import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
 import { runScenario, Simulation } from '../../../src/index.ts'
 import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 /** Two machines that form a cluster within four seconds. */
 function input(more: Partial<ScenarioInput> = {}): ScenarioInput {
@@ -49,74 +50,76 @@ describe('an expectation', () => {
     expect(run.expectations[0]?.at).toBeLessThan(seconds(4))
   })
 
-  test.each<[string, Line, string]>([
-    ['is too early', { by: '1s', leader: 'm1' }, 'fails: no etcd is running'],
-    [
-      'names another leader',
-      { by: '9s', leader: 'm2' },
-      'fails: m1 is leader in term 0, m2 is follower in term 0',
-    ],
-    ['with `at` is checked at that time', { at: '9s', leader: 'm1' }, 'holds'],
-    [
-      'with `at` fails before the leader is elected',
-      { at: '500ms', leader: 'm1' },
-      'fails: no etcd is running',
-    ],
-    ['finds no leader before the first boot', { at: '500ms', leader: 'none' }, 'holds'],
-    ['lists leaders', { at: '9s', leaders: ['m1'] }, 'holds'],
-    ['lists members', { at: '9s', members: ['m2', 'm1'], on: 'm2' }, 'holds'],
-    ['misses a member', { at: '9s', members: ['m1'] }, 'fails: the members are m1, m2'],
-    [
-      'lists the registry',
-      { at: '9s', registry: ['m1', 'm2'], 'discovery-state': 'started' },
-      'holds',
-    ],
-    [
-      'finds the registry longer',
-      { at: '9s', registry: ['m1'] },
-      'fails: the registry lists m1, m2',
-    ],
-    [
-      'finds no _state before bootstrap',
-      { at: '500ms', 'discovery-state': 'started' },
-      'fails: _state does not exist',
-    ],
-    ['finds a journal line', { by: '9s', journal: 'initial leader', on: 'm1' }, 'holds'],
-    [
-      'searches the journal of one machine only',
-      { by: '9s', journal: 'initial leader', on: 'm2' },
-      'fails: no journal line matched',
-    ],
-    ['checks an invariant', { always: 'election-safety' }, 'holds'],
-    [
-      'expects a violation that does not occur',
-      { by: '9s', violated: 'log-matching' },
-      'fails: log-matching was not violated',
-    ],
-    ['never sees a candidate', { never: { event: { kind: 'raft.became-candidate' } } }, 'holds'],
-    [
-      'with `never` fails once it is true',
-      { never: { leader: 'm1' } },
-      'fails: m1 was leader since 1.041s',
-    ],
-    ['with `always` starts at `since`', { always: { leader: 'm1' }, since: '3s' }, 'holds'],
-    [
-      'does not hold all the time',
-      { always: { leader: 'm1' } },
-      'fails: there was no leader at 0s',
-    ],
-    [
-      'counts events',
-      { at: '9s', event: { kind: 'cluster.created', machine: 'm1' }, count: 1 },
-      'holds',
-    ],
-    [
-      'counts other events',
-      { at: '9s', event: { kind: 'unit.started' }, count: 1 },
-      'fails: the count of unit.started was 2',
-    ],
-    ['has no diagnosis', { at: '9s', diagnosis: 'stale-token' }, 'fails: there was no diagnosis'],
-  ])('%s', (_, line, outcome) => {
+  test.each<[string, Line, string]>(
+    sampleCases([
+      ['is too early', { by: '1s', leader: 'm1' }, 'fails: no etcd is running'],
+      [
+        'names another leader',
+        { by: '9s', leader: 'm2' },
+        'fails: m1 is leader in term 0, m2 is follower in term 0',
+      ],
+      ['with `at` is checked at that time', { at: '9s', leader: 'm1' }, 'holds'],
+      [
+        'with `at` fails before the leader is elected',
+        { at: '500ms', leader: 'm1' },
+        'fails: no etcd is running',
+      ],
+      ['finds no leader before the first boot', { at: '500ms', leader: 'none' }, 'holds'],
+      ['lists leaders', { at: '9s', leaders: ['m1'] }, 'holds'],
+      ['lists members', { at: '9s', members: ['m2', 'm1'], on: 'm2' }, 'holds'],
+      ['misses a member', { at: '9s', members: ['m1'] }, 'fails: the members are m1, m2'],
+      [
+        'lists the registry',
+        { at: '9s', registry: ['m1', 'm2'], 'discovery-state': 'started' },
+        'holds',
+      ],
+      [
+        'finds the registry longer',
+        { at: '9s', registry: ['m1'] },
+        'fails: the registry lists m1, m2',
+      ],
+      [
+        'finds no _state before bootstrap',
+        { at: '500ms', 'discovery-state': 'started' },
+        'fails: _state does not exist',
+      ],
+      ['finds a journal line', { by: '9s', journal: 'initial leader', on: 'm1' }, 'holds'],
+      [
+        'searches the journal of one machine only',
+        { by: '9s', journal: 'initial leader', on: 'm2' },
+        'fails: no journal line matched',
+      ],
+      ['checks an invariant', { always: 'election-safety' }, 'holds'],
+      [
+        'expects a violation that does not occur',
+        { by: '9s', violated: 'log-matching' },
+        'fails: log-matching was not violated',
+      ],
+      ['never sees a candidate', { never: { event: { kind: 'raft.became-candidate' } } }, 'holds'],
+      [
+        'with `never` fails once it is true',
+        { never: { leader: 'm1' } },
+        'fails: m1 was leader since 1.041s',
+      ],
+      ['with `always` starts at `since`', { always: { leader: 'm1' }, since: '3s' }, 'holds'],
+      [
+        'does not hold all the time',
+        { always: { leader: 'm1' } },
+        'fails: there was no leader at 0s',
+      ],
+      [
+        'counts events',
+        { at: '9s', event: { kind: 'cluster.created', machine: 'm1' }, count: 1 },
+        'holds',
+      ],
+      [
+        'counts other events',
+        { at: '9s', event: { kind: 'unit.started' }, count: 1 },
+        'fails: the count of unit.started was 2',
+      ],
+      ['has no diagnosis', { at: '9s', diagnosis: 'stale-token' }, 'fails: there was no diagnosis'],
+    ]),
+  )('%s', (_, line, outcome) => {
     expect(evaluate(line)).toBe(outcome)
   })
 
@@ -262,34 +265,37 @@ describe('a simulation', () => {
     expect(simulation.expectations()).toEqual(run.expectations)
   })
 
-  test('with retainEvents still checks all events, and reports what needs the full trace', () => {
-    const expectations: readonly Line[] = [
-      { at: '9s', event: { kind: 'machine.powered-on', machine: 'm1' } },
-      { at: '9s', registry: ['m1', 'm2'] },
-      { at: '9s', diagnosis: 'stale-token' },
-    ]
-    const step = { step: 1, text: 'It boots.', when: { kind: 'machine.powered-on' } }
-    const built = scenario(input({ expect: [...expectations], narration: [step] }))
-    const [whole, short] = [{}, { retainEvents: 100 }].map((options) => {
-      const simulation = Simulation.start(built, options)
-      simulation.runUntil(seconds(8))
-      for (let count = 0; count < 2000; count += 1) simulation.applyAction({ kind: 'heal' })
-      return evaluateRun(simulation, simulation.runUntil(built.endsAt))
-    })
+  longTest(
+    'with retainEvents still checks all events, and reports what needs the full trace',
+    () => {
+      const expectations: readonly Line[] = [
+        { at: '9s', event: { kind: 'machine.powered-on', machine: 'm1' } },
+        { at: '9s', registry: ['m1', 'm2'] },
+        { at: '9s', diagnosis: 'stale-token' },
+      ]
+      const step = { step: 1, text: 'It boots.', when: { kind: 'machine.powered-on' } }
+      const built = scenario(input({ expect: [...expectations], narration: [step] }))
+      const [whole, short] = [{}, { retainEvents: 100 }].map((options) => {
+        const simulation = Simulation.start(built, options)
+        simulation.runUntil(seconds(8))
+        for (let count = 0; count < 2000; count += 1) simulation.applyAction({ kind: 'heal' })
+        return evaluateRun(simulation, simulation.runUntil(built.endsAt))
+      })
 
-    expect(short?.fingerprint).toBe(whole?.fingerprint)
-    expect(short?.registry).toEqual(whole?.registry)
-    expect([short?.diagnoses, short?.narration]).toEqual([null, null])
-    expect(() => [...(short?.trace ?? [])]).toThrow('TRACE_NOT_RETAINED')
-    expect(short?.verdict).toEqual({
-      kind: 'failed',
-      reasons: [
-        'Expected { at: 9s, diagnosis: stale-token }, but it cannot be checked, because the start of the trace was not retained.',
-        'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
-      ],
-    })
-    expect(() => Simulation.start(built, { retainEvents: -1 })).toThrow('BAD_ARGUMENT')
-  })
+      expect(short?.fingerprint).toBe(whole?.fingerprint)
+      expect(short?.registry).toEqual(whole?.registry)
+      expect([short?.diagnoses, short?.narration]).toEqual([null, null])
+      expect(() => [...(short?.trace ?? [])]).toThrow('TRACE_NOT_RETAINED')
+      expect(short?.verdict).toEqual({
+        kind: 'failed',
+        reasons: [
+          'Expected { at: 9s, diagnosis: stale-token }, but it cannot be checked, because the start of the trace was not retained.',
+          'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
+        ],
+      })
+      expect(() => Simulation.start(built, { retainEvents: -1 })).toThrow('BAD_ARGUMENT')
+    },
+  )
 
   test('can schedule actions and stub random draws', () => {
     const simulation = Simulation.start(scenario(input()))

@@ -9,6 +9,7 @@ import {
   Simulation,
   scenario,
 } from '../../../src/index.ts'
+import { describeLong, sampleCases } from '../../support/long-suite.ts'
 
 /** Returns "passed", or "rejected: ", "warned: " or "failed: " with the reasons. */
 function outcomeOf(text: string): string {
@@ -31,7 +32,7 @@ const PASSED = /^passed$/
 
 function describeCases(name: string, base: string, cases: readonly Case[]): void {
   describe(name, () => {
-    test.each(cases)('%s', (expectation, outcome) => {
+    test.each(sampleCases(cases))('%s', (expectation, outcome) => {
       expect(outcomeOf(`${base}\nexpect: [{ ${expectation} }]`)).toMatch(outcome)
     })
   })
@@ -245,20 +246,22 @@ steps: [{ at: 10s, upgrade: { machine: m1, to: "3.6" } }]`,
 
 const TOKEN_URL = 'http://10.10.10.202:4001/v2/keys/_etcd/registry/6a28e078895c5ec737174db2419bb2f3'
 
-describeCases(
-  'a discovery service whose first member is cut off',
-  `etcd-version: "0.4"
+describeLong('with four members of etcd 0.4', () =>
+  describeCases(
+    'a discovery service whose first member is cut off',
+    `etcd-version: "0.4"
 discovery: { url: "${TOKEN_URL}", ip: 10.10.10.200, members: 3 }
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
 steps:
   - { at: 5s, partition: [[discovery], [discovery-2, discovery-3, m1]], allow-failure: true }
   - { at: 10s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, "-discovery=${TOKEN_URL}"] } }`,
-  [
-    ['at: 20s, discovery-state: started, registry: [m1]', PASSED],
-    ['at: 20s, discovery-state: none, registry: []', /^failed/],
-    ['at: 9s, event: { kind: raft.became-leader }', /^failed/],
-    ['at: 9s, event: { kind: raft.became-leader, machine: discovery }', PASSED],
-  ],
+    [
+      ['at: 20s, discovery-state: started, registry: [m1]', PASSED],
+      ['at: 20s, discovery-state: none, registry: []', /^failed/],
+      ['at: 9s, event: { kind: raft.became-leader }', /^failed/],
+      ['at: 9s, event: { kind: raft.became-leader, machine: discovery }', PASSED],
+    ],
+  ),
 )
 
 describe('the library', () => {

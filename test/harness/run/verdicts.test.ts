@@ -7,6 +7,7 @@ import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { type Run, runScenario, SimError, Simulation } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const DOWN = '{ at: 6s, crash: [m1, m2, m3], as: down }'
@@ -112,7 +113,7 @@ describe('a step', () => {
   ]
   const crash = '{ at: 5s, crash: m3 }'
 
-  test.each(failing)('with { %s } fails the run', (step, message) => {
+  test.each(sampleCases(failing))('with { %s } fails the run', (step, message) => {
     expect(run([crash, `{ at: 10s, ${step} }`]).failures).toMatchObject([
       { kind: 'step', message: expect.stringContaining(message) },
     ])

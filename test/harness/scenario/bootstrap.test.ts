@@ -6,7 +6,7 @@ import { ETCD_VERSIONS } from '../../../src/base/version.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, Simulation } from '../../../src/index.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 const read = (name: string) =>
@@ -64,7 +64,7 @@ describe('cluster.bootstrap', () => {
     ETCD_VERSIONS.map((version) => ({ bootstrap, version, has: versions.includes(version) })),
   )
 
-  test.each(sampleCases(cases.filter(({ has }) => has)))(
+  longTest.each(cases.filter(({ has }) => has))(
     '$bootstrap forms a cluster of etcd $version',
     ({ bootstrap, version }) => {
       const text = declare(version, `cluster: { size: 3, bootstrap: ${bootstrap} }\n${FORMED}`)
@@ -131,16 +131,19 @@ steps: [{ at: 0s, ${fault}, duration: 1s }]`
     },
   )
 
-  test.each(services)('etcd %s with the service %s finds it at once', (version, discovery) => {
-    const hosts = `discovery: ${discovery}\ncluster: { size: 3, bootstrap: discovery }`
-    const run = simulate(declare(version, hosts))
-    expect(machinesWith(run, 'process.exited')).toEqual([])
-    expect(run.members()).toHaveLength(3)
-  })
+  test.each(sampleCases(services))(
+    'etcd %s with the service %s finds it at once',
+    (version, discovery) => {
+      const hosts = `discovery: ${discovery}\ncluster: { size: 3, bootstrap: discovery }`
+      const run = simulate(declare(version, hosts))
+      expect(machinesWith(run, 'process.exited')).toEqual([])
+      expect(run.members()).toHaveLength(3)
+    },
+  )
 })
 
 describe('cluster.user-data', () => {
-  test.each([
+  longTest.each([
     ['0.4', 'new-cluster.cloud-config.yaml'],
     ['3.4', 'flatcar-document.butane.yaml'],
     ['3.5', 'flatcar-document.butane.yaml'],

@@ -3,6 +3,7 @@ import { scenario } from '../../../src/harness/scenario/build.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, SimError, Simulation, seconds } from '../../../src/index.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'a.yaml', read: () => undefined })
@@ -33,7 +34,7 @@ const listActions = ({ trace }: Simulation) =>
   [...trace].flatMap(({ event }) => (event.kind === 'action.applied' ? [event.action] : []))
 
 describe('cluster', () => {
-  test.each(['0.4', '3.4'])(
+  longTest.each(['0.4', '3.4'])(
     'members of etcd %s rejoin after a crash, a stop and a kill',
     (version) => {
       const simulation = simulate(
@@ -175,12 +176,14 @@ describe('roles and aliases in steps', () => {
     expect(applied(`${step}`)).toEqual([{ kind: 'partition', groups }])
   })
 
-  test.each([
-    'isolate: leader',
-    'isolate: followers',
-    'pause: followers',
-    'etcdctl: member remove $follower',
-  ])('%s runs the same after serialization', (step) => {
+  test.each(
+    sampleCases([
+      'isolate: leader',
+      'isolate: followers',
+      'pause: followers',
+      'etcdctl: member remove $follower',
+    ]),
+  )('%s runs the same after serialization', (step) => {
     const scenario = parse(withSteps(`${step}`))
 
     expect(runScenario(roundTrip(scenario)).fingerprint).toBe(runScenario(scenario).fingerprint)

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { roundTrip } from './round-trip.ts'
 import { parse } from './scenario-texts.ts'
 
@@ -58,7 +59,7 @@ describe('a list of machines', () => {
     ])
   })
 
-  test('in `on` is checked on each machine', () => {
+  longTest('in `on` is checked on each machine', () => {
     const steps = ['{ at: 10s, isolate: m3 }', '{ at: 20s, put: { key: /a, value: b, to: m1 } }']
     const check = (expectation: string) => failuresOf(toText(steps, [expectation]))
 
@@ -86,7 +87,7 @@ describe('`when`', () => {
     `{ at: 11s, when: { kind: machine.crashed, machine: ${machine} }, boot: event-machine }`
   const onlyOldBoots = '{ at: 25s, since: 19s, event: { kind: machine.powered-on, machine: old } }'
 
-  test.each(['old', 'leader', '[leader]'])('waits for an event on %s', (machine) => {
+  longTest.each(['old', 'leader', '[leader]'])('waits for an event on %s', (machine) => {
     const scenario = parse(toText([...crashes, waitFor(machine)], [onlyOldBoots]))
 
     expect(runScenario(scenario).failures).toEqual([])

@@ -2,11 +2,12 @@ import { expect, test } from 'vitest'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'a.yaml', read: () => undefined })
 const HEALTHY = 'expect: [{ at: 40s, healthy: true }]\nduration: 40s'
 
-test.each(['static', 'discovery', 'dns'])(
+longTest.each(['static', 'discovery', 'dns'])(
   'a %s cluster in two regions forms, grows and pays the latency',
   (bootstrap) => {
     const scenario = parse(`

@@ -88,7 +88,7 @@ describe('a machine that reboots', () => {
     expect(verdictOf(three, expectations, steps)).toBe('passed')
   })
 
-  test("with another member's address is rejected by etcd 0.4", () => {
+  longTest("with another member's address is rejected by etcd 0.4", () => {
     const steps: Steps = [
       { at: '20s', stop: 'm3' },
       { at: '25s', reboot: { machine: 'm2', 'private-ipv4': '10.10.10.3' } },
@@ -113,7 +113,7 @@ describe('a machine that reboots', () => {
     )
   })
 
-  test('from an old disk backup catches up on the entries that it missed', () => {
+  longTest('from an old disk backup catches up on the entries that it missed', () => {
     const steps: Steps = [
       { at: '15s', 'backup-disk': 'm3' },
       { at: '16s', put: { key: '/a', value: '1', from: 'm1' } },

@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { decideVerdict } from '../../../src/harness/run/verdict.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 /** Runs the steps one second apart, and then a request whose output is returned. */
 function run(version: '3.4' | '3.6', steps: readonly Step[], request: Step) {
@@ -25,10 +26,12 @@ const ENABLE_AUTH: readonly Step[] = [
 ]
 
 describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
-  it.each([
-    ['holder', {}, ['/lock/a', '/other']],
-    ['waiter', { nth: 2 }, ['/lock/z']],
-  ])('revokes only the lease of the %s, without credentials', (_, which, remaining) => {
+  test.each(
+    sampleCases([
+      ['holder', {}, ['/lock/a', '/other']],
+      ['waiter', { nth: 2 }, ['/lock/z']],
+    ]),
+  )('revokes only the lease of the %s, without credentials', (_, which, remaining) => {
     const steps: readonly Step[] = [
       { etcdctl: 'lease grant 60', as: 'waiter' },
       { etcdctl: 'lease grant 60', as: 'holder' },
@@ -44,7 +47,7 @@ describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
     expect(result.violations).toEqual([])
   })
 
-  it('compacts the history, without credentials', () => {
+  test('compacts the history, without credentials', () => {
     const steps = [{ etcdctl: 'put a 1' }, { etcdctl: 'put a 2' }, ...ENABLE_AUTH]
     const result = run(version, [...steps, { expire: 'history' }], {
       etcdctl: 'get a --rev 2 --user root:secret',
@@ -55,7 +58,7 @@ describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
   })
 })
 
-it.each<[Step['expire'] & {}, string]>([
+test.each<[Step['expire'] & {}, string]>([
   [{ 'lease-of': '/lock/' }, 'no running leader had a leased key with that prefix'],
   ['history', 'no running leader had a revision to compact'],
   ['auth-tokens', 'no running member had an auth token'],

@@ -6,19 +6,18 @@ import { attempt } from '../../../src/search/attempt.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 
-test.each(sampleCases(BUG_NAMES))(
-  '%s: its scenario fails with the bug and passes without it',
-  (name) => {
-    const scenario = loadScenario(`scenarios/bugs/${name}.yaml`)
+test.each(
+  sampleCases(BUG_NAMES, ['assume-dead-means-new', 'single-node-early-ack', 'short-log-elected']),
+)('%s: its scenario fails with the bug and passes without it', (name) => {
+  const scenario = loadScenario(`scenarios/bugs/${name}.yaml`)
 
-    const { verdict } = attempt(scenario)
-    const controlFailures = attempt({ ...scenario, bugs: [] }).failures
+  const { verdict } = attempt(scenario)
+  const controlFailures = attempt({ ...scenario, bugs: [] }).failures
 
-    expect(scenario.bugs).toEqual([name])
-    expect(verdict).toMatchObject({ kind: 'expected-failure' })
-    expect(controlFailures).toEqual([])
-  },
-)
+  expect(scenario.bugs).toEqual([name])
+  expect(verdict).toMatchObject({ kind: 'expected-failure' })
+  expect(controlFailures).toEqual([])
+})
 
 test('a fix can be tried that moves a data directory while its unit has restarted etcd', () => {
   const run = runScenario(loadScenario('scenarios/bugs/rejoin-empty-directory.yaml'))

@@ -98,7 +98,7 @@ describe('v3 discovery', () => {
   })
 })
 
-test.each([
+longTest.each([
   ['3.4', 'etcd 3.4.23 adds a member only if it counts all voting members as connected'],
   [
     '3.6',

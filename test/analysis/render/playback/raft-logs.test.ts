@@ -6,6 +6,7 @@ import {
 import { memberAt } from '../../../../src/analysis/render/playback/raft-state.ts'
 import { layoutRaft } from '../../../../src/frontends/playground/stage/raft/layout.ts'
 import { playValid } from '../../../frontends/playground/library.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 /** Returns what the Raft view shows in a run's last frame: by group, the columns of each machine. */
 function showLastFrame(spec: Parameters<typeof playValid>[0]) {
@@ -51,7 +52,7 @@ test('does not collapse a member that joins later', () => {
   expect(group?.logs[0]?.slice(0, 2)).toEqual(['1-4', '+ m2'])
 })
 
-test('gives each cluster of a split brain its own columns, which have no sync entries', () => {
+longTest('gives each cluster of a split brain its own columns, which have no sync entries', () => {
   const groups = showLastFrame({ scenarioName: 'split-brain' })
 
   expect(groups.map(({ label }) => label)).toEqual(['cluster 1', 'cluster 2'])

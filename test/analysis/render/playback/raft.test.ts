@@ -4,7 +4,7 @@ import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario, type Scenario, Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { longTest } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 
 const parse = (text: string): Scenario =>
   parseScenario(`title: A test\nseed: "1"\n${text}`, { file: 'a.yaml', read: () => undefined })
@@ -55,23 +55,26 @@ describe.each(Object.entries(CLUSTERS))('etcd %s', (_, scenario) => {
     expect(plain.raftHistory).toBeUndefined()
   })
 
-  test.each([null, 'accepted'])('drops exactly the chosen heartbeat: response %s', (response) => {
-    const chosen = history.messages.find(
-      (message) => message.sentAt > seconds(12) && message.response === response,
-    )
-    const { from = '', to = '', nth = 0, arrivesAt = 0, name } = chosen ?? {}
+  test.each(sampleCases([null, 'accepted']))(
+    'drops exactly the chosen heartbeat: response %s',
+    (response) => {
+      const chosen = history.messages.find(
+        (message) => message.sentAt > seconds(12) && message.response === response,
+      )
+      const { from = '', to = '', nth = 0, arrivesAt = 0, name } = chosen ?? {}
 
-    const { history: after, simulation: changed } = observe(scenario, (run) =>
-      run.schedule(arrivesAt, { kind: 'drop-message', from, to, nth }),
-    )
+      const { history: after, simulation: changed } = observe(scenario, (run) =>
+        run.schedule(arrivesAt, { kind: 'drop-message', from, to, nth }),
+      )
 
-    expect(after.messages.filter(({ fate }) => fate === 'dropped')).toEqual([
-      { ...chosen, fate: 'dropped' },
-    ])
-    const arrivals = after.messages.filter((message) => message.arrivesAt === arrivesAt)
-    expect(arrivals.filter((message) => message.name === name)).toHaveLength(1)
-    expect(changed.violations()).toEqual([])
-  })
+      expect(after.messages.filter(({ fate }) => fate === 'dropped')).toEqual([
+        { ...chosen, fate: 'dropped' },
+      ])
+      const arrivals = after.messages.filter((message) => message.arrivesAt === arrivesAt)
+      expect(arrivals.filter((message) => message.name === name)).toHaveLength(1)
+      expect(changed.violations()).toEqual([])
+    },
+  )
 
   test('starts an election when the timer that it shows expires', () => {
     const leader = simulation.members().find(({ view }) => view.role === 'leader')?.machine ?? ''

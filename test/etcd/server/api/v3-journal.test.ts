@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../../../src/base/time.ts'
 import { COMPARE_TARGET } from '../../../../src/etcd/mvcc/request.ts'
 import type { Simulation } from '../../../../src/harness/run/simulation.ts'
-import { IS_LONG_SUITE } from '../../../support/long-suite.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
 
 const PUT = 'etcdserverpb.KV/Put'
@@ -142,33 +142,32 @@ test('serves the KV hash on the peer port, and drops a request for a future revi
   ])
 })
 
-if (IS_LONG_SUITE)
-  test.each([
-    ['kept', ['--experimental-enable-lease-checkpoint-persist'], 300],
-    ['none', [], 600],
-  ])(
-    'a new leader restores the TTL of a 10-minute lease according to its checkpoints (%s)',
-    (_, extraFlags, expectedTtl) => {
-      const flags =
-        extraFlags.length === 0 ? [] : ['--experimental-enable-lease-checkpoint', ...extraFlags]
-      const run = startMembers(3, flags)
-      callRpc(run, 'm1', 'etcdserverpb.Lease/LeaseGrant', { id: '1', ttl: 600 })
-      run.runUntil(run.now + minutes(5) + seconds(2))
-      const { leader } = callRpc(run, 'm1', 'etcdserverpb.Maintenance/Status', {}).messages[0] ?? {}
-      const { members = [] } =
-        callRpc(run, 'm1', 'etcdserverpb.Cluster/MemberList', {}).messages[0] ?? {}
-      const [other = ''] = members.flatMap(({ id, name = '' }) => (id === leader ? [] : [name]))
+longTest.each([
+  ['kept', ['--experimental-enable-lease-checkpoint-persist'], 300],
+  ['none', [], 600],
+])(
+  'a new leader restores the TTL of a 10-minute lease according to its checkpoints (%s)',
+  (_, extraFlags, expectedTtl) => {
+    const flags =
+      extraFlags.length === 0 ? [] : ['--experimental-enable-lease-checkpoint', ...extraFlags]
+    const run = startMembers(3, flags)
+    callRpc(run, 'm1', 'etcdserverpb.Lease/LeaseGrant', { id: '1', ttl: 600 })
+    run.runUntil(run.now + minutes(5) + seconds(2))
+    const { leader } = callRpc(run, 'm1', 'etcdserverpb.Maintenance/Status', {}).messages[0] ?? {}
+    const { members = [] } =
+      callRpc(run, 'm1', 'etcdserverpb.Cluster/MemberList', {}).messages[0] ?? {}
+    const [other = ''] = members.flatMap(({ id, name = '' }) => (id === leader ? [] : [name]))
 
-      stop(run, members.find(({ id }) => id === leader)?.name ?? '')
-      run.runUntil(run.now + seconds(5))
-      const remainingTtl = callRpc(run, other, TIME_TO_LIVE, { id: '1' }).messages[0]?.ttl ?? 0
+    stop(run, members.find(({ id }) => id === leader)?.name ?? '')
+    run.runUntil(run.now + seconds(5))
+    const remainingTtl = callRpc(run, other, TIME_TO_LIVE, { id: '1' }).messages[0]?.ttl ?? 0
 
-      expect(remainingTtl).toBeGreaterThan(expectedTtl - 10)
-      expect(remainingTtl).toBeLessThanOrEqual(expectedTtl + 1)
-    },
-  )
+    expect(remainingTtl).toBeGreaterThan(expectedTtl - 10)
+    expect(remainingTtl).toBeLessThanOrEqual(expectedTtl + 1)
+  },
+)
 
-test('an idle leader keeps taking checkpoints of a lease', () => {
+longTest('an idle leader keeps taking checkpoints of a lease', () => {
   const flag = '--experimental-enable-lease-checkpoint'
   const run = startMembers(1, [flag, `${flag}-persist`])
   callRpc(run, 'm1', 'etcdserverpb.Lease/LeaseGrant', { id: '1', ttl: 3600 })

@@ -9,6 +9,7 @@ import type { MessageInit } from '../../../../src/etcd/api/schema.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../../src/index.ts'
 import type { HttpRequest } from '../../../../src/sim/network/http.ts'
+import { sampleCases } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
 
 /** Starts a cluster, with helpers that send requests to m1. */
@@ -272,7 +273,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
   },
 }
 
-describe.each(Object.entries(CHANGES))('%s', (_, { observe, since, flags, size }) => {
+describe.each(sampleCases(Object.entries(CHANGES)))('%s', (_, { observe, since, flags, size }) => {
   const cases = V3_VERSIONS.map((version) => {
     const [, expected] = Object.entries(since).findLast(([from]) => from <= version) ?? []
     return [version, expected] as const
@@ -307,7 +308,7 @@ steps:
   return { outputOf, violated: run.violations.map(({ invariant }) => invariant) }
 }
 
-describe.each(V3_VERSIONS)('etcd %s', (version) => {
+describe.each(sampleCases(V3_VERSIONS))('etcd %s', (version) => {
   test('a late response to a retried ReadIndex confirms a stale read only on 3.4', () => {
     const run = runSteps(
       version,
@@ -418,32 +419,35 @@ describe.each(V3_VERSIONS)('etcd %s', (version) => {
   })
 })
 
-describe.each(V3_VERSIONS)('a member of %s that has missed a login (source)', (version) => {
-  /** Reads from a follower with a token that m1 has issued during a short partition. */
-  function readBehind(missedWrites: number) {
-    const { run, wait, call, login, enableAuth } = start(version, [], 3)
-    const { root } = enableAuth()
-    const status = callRpc(run, 'm2', 'etcdserverpb.Maintenance/Status', {}, root).messages[0]
-    const lagging = status?.leader === status?.header?.memberId ? 'm3' : 'm2'
-    wait(1)
-    run.apply({
-      partition: [[lagging], ['m1', 'm2', 'm3'].filter((name) => name !== lagging)],
-      duration: '1s',
+describe.each(sampleCases(V3_VERSIONS))(
+  'a member of %s that has missed a login (source)',
+  (version) => {
+    /** Reads from a follower with a token that m1 has issued during a short partition. */
+    function readBehind(missedWrites: number) {
+      const { run, wait, call, login, enableAuth } = start(version, [], 3)
+      const { root } = enableAuth()
+      const status = callRpc(run, 'm2', 'etcdserverpb.Maintenance/Status', {}, root).messages[0]
+      const lagging = status?.leader === status?.header?.memberId ? 'm3' : 'm2'
+      wait(1)
+      run.apply({
+        partition: [[lagging], ['m1', 'm2', 'm3'].filter((name) => name !== lagging)],
+        duration: '1s',
+      })
+      for (let count = 0; count < missedWrites; count += 1)
+        call('etcdserverpb.KV/Put', { key: 'a' }, root)
+      const token = login('root').response?.token
+      return callRpc(run, lagging, 'etcdserverpb.KV/Range', { key: 'a', serializable: true }, token)
+    }
+
+    test('answers once it has caught up', () => {
+      expect(readBehind(1)).toMatchObject({ failure: undefined, messages: [{ count: 1 }] })
     })
-    for (let count = 0; count < missedWrites; count += 1)
-      call('etcdserverpb.KV/Put', { key: 'a' }, root)
-    const token = login('root').response?.token
-    return callRpc(run, lagging, 'etcdserverpb.KV/Range', { key: 'a', serializable: true }, token)
-  }
 
-  test('answers once it has caught up', () => {
-    expect(readBehind(1)).toMatchObject({ failure: undefined, messages: [{ count: 1 }] })
-  })
-
-  test('rejects the token from 3.5 on, if it has missed nothing else', () => {
-    expect(readBehind(0).failure?.code).toBe(version === '3.4' ? undefined : 16)
-  })
-})
+    test('rejects the token from 3.5 on, if it has missed nothing else', () => {
+      expect(readBehind(0).failure?.code).toBe(version === '3.4' ? undefined : 16)
+    })
+  },
+)
 
 // Measured on 3.6.14 and 3.7.1.
 test.for(['3.6', '3.7'] as const)('%s reports the errors of a txn in request order', (version) => {

@@ -1,15 +1,18 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { sampleCases } from '../../../support/long-suite.ts'
 import { addressOf, runOnBareMachines, start } from '../bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3']
 
-test.each([
-  ['3.4', 30, 31],
-  ['3.5', 30, 31],
-  ['3.6', 17, 21],
-] as const)(
+test.each(
+  sampleCases([
+    ['3.4', 30, 31],
+    ['3.5', 30, 31],
+    ['3.6', 17, 21],
+  ] as const),
+)(
   'on %s, a leader with a frozen peer refuses clients after SIGTERM, and exits late',
   (version, earliest, latest) => {
     const run = runOnBareMachines(ALL, {

@@ -1,6 +1,7 @@
 import { assert, expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { sampleCases } from '../../../support/long-suite.ts'
 import { etcdctl } from '../bare-cluster.ts'
 
 const SINGLE = { size: 1, spares: 3 }
@@ -21,12 +22,14 @@ function joinSeconds({ steps = [], ...input }: Partial<ScenarioInput>): number |
   return end && Math.floor((end.t - start.t) / seconds(1))
 }
 
-test.each([
-  ['3.4', 0],
-  ['3.5', 7],
-  ['3.6', 7],
-  ['3.7', 7],
-] as const)('on %s, the second voter starts after %d s', (version, delay) => {
+test.each(
+  sampleCases([
+    ['3.4', 0],
+    ['3.5', 7],
+    ['3.6', 7],
+    ['3.7', 7],
+  ] as const),
+)('on %s, the second voter starts after %d s', (version, delay) => {
   expect(joinSeconds({ 'etcd-version': version, cluster: SINGLE })).toBe(delay)
 })
 
@@ -39,18 +42,17 @@ test('a join takes 18 s while one of three members is down', () => {
   expect(joinSeconds({ 'etcd-version': '3.5', steps: [{ at: '9s', crash: 'm3' }] })).toBe(18)
 })
 
-test.each([
-  ['3.4', undefined],
-  ['3.5', undefined],
-  ['3.6', 28],
-  ['3.7', 28],
-] as const)(
-  'a paused member blocks a join only if requests have no timeout: %s',
-  (version, delay) => {
-    const steps = [{ at: '12s', pause: 'm3' }]
-    expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
-  },
-)
+test.each(
+  sampleCases([
+    ['3.4', undefined],
+    ['3.5', undefined],
+    ['3.6', 28],
+    ['3.7', 28],
+  ] as const),
+)('a paused member blocks a join only if requests have no timeout: %s', (version, delay) => {
+  const steps = [{ at: '12s', pause: 'm3' }]
+  expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
+})
 
 test('a paused member that is asked first for the member list adds 10 s', () => {
   expect(joinSeconds({ steps: [{ at: '9s', pause: 'm1' }], duration: '55s' })).toBe(38)

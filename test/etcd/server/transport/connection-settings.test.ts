@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { createPeerDialer, findHttpProxy } from '../../../../src/etcd/server/options/peer-dialer.ts'
 import { findAssumptions } from '../../../../src/harness/scenario/errors/warnings.ts'
 import { longTest } from '../../../support/long-suite.ts'
@@ -25,7 +25,7 @@ const startWithTls = (name: string, args: readonly string[]) =>
     },
   })
 
-it('gives up dialling a silent peer after 1 s plus the election timeout, and joins through the next', () => {
+test('gives up dialling a silent peer after 1 s plus the election timeout, and joins through the next', () => {
   const args = ['--initial-cluster-state=existing', '--election-timeout=1500']
   const run = runOnBareMachines([...ALL, 'm4'], {
     steps: [
@@ -41,7 +41,7 @@ it('gives up dialling a silent peer after 1 s plus the election timeout, and joi
 })
 
 describe('peer TLS', () => {
-  it('runs a cluster whose certificate files exist nowhere, and states the assumption', () => {
+  test('runs a cluster whose certificate files exist nowhere, and states the assumption', () => {
     const args = [...PEER_FILES, '--peer-trusted-ca-file=ca.pem', '--peer-client-cert-auth']
     const run = runOnBareMachines(ALL, {
       steps: [
@@ -83,7 +83,7 @@ describe('peer TLS', () => {
     },
   )
 
-  it('migrates to https with member update, one member at a time', () => {
+  test('migrates to https with member update, one member at a time', () => {
     const steps = ALL.flatMap((name, index) => [
       { at: '0s', ...start(name, ALL, { args: PEER_FILES }) },
       etcdctl(
@@ -123,7 +123,7 @@ describe('client TLS', () => {
     '--endpoints=10.10.10.1:2379 --cacert=ca.pem --cert=c.pem --key=c.key',
   ]
 
-  it.each([
+  test.each([
     ['http://0.0.0.0:2379', [], [true, true, true, false, false]],
     ['https://0.0.0.0:2379', [], [true, false, false, true, true]],
     ['https://0.0.0.0:2379', ['--trusted-ca-file=ca.pem'], [true, false, false, false, true]],
@@ -148,7 +148,7 @@ describe('HTTP_PROXY', () => {
       duration: '20s',
     })
 
-  it('keeps a member from joining, unless its peers are in NO_PROXY', () => {
+  test('keeps a member from joining, unless its peers are in NO_PROXY', () => {
     const env = { HTTP_PROXY: 'http://127.0.0.1:9' }
     const run = join(env)
     expect(run.verdict).toEqual({ kind: 'passed' })
@@ -158,7 +158,7 @@ describe('HTTP_PROXY', () => {
     expect(journalOf(join({ ...env, no_proxy: '10.0.0.0/8' }), 'm2')).toContain('ready to serve')
   })
 
-  it.each([
+  test.each([
     ['*', 'a.example', false],
     ['example', 'a.example', false],
     ['.example', 'example', true],
@@ -176,16 +176,19 @@ describe('HTTP_PROXY', () => {
   })
 })
 
-it('warns every 30 s about a peer whose clock is behind, but not about one that is ahead', () => {
-  const run = runOnBareMachines(ALL, {
-    steps: [
-      ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
-      { at: '10s', 'clock-skew': { machine: 'm3', by: '-8s' } },
-    ],
-    duration: '70s',
-  })
-  const warning = /the clock difference against peer \w+ is too high \[8\.\d+s > 1s\]/g
-  // Two probers, at 35 s and at 65 s.
-  expect(journalOf(run, 'm1').match(warning)).toHaveLength(4)
-  expect(journalOf(run, 'm3')).not.toMatch(warning)
-})
+longTest(
+  'warns every 30 s about a peer whose clock is behind, but not about one that is ahead',
+  () => {
+    const run = runOnBareMachines(ALL, {
+      steps: [
+        ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
+        { at: '10s', 'clock-skew': { machine: 'm3', by: '-8s' } },
+      ],
+      duration: '70s',
+    })
+    const warning = /the clock difference against peer \w+ is too high \[8\.\d+s > 1s\]/g
+    // Two probers, at 35 s and at 65 s.
+    expect(journalOf(run, 'm1').match(warning)).toHaveLength(4)
+    expect(journalOf(run, 'm3')).not.toMatch(warning)
+  },
+)

@@ -7,6 +7,7 @@ import type { EtcdVersion } from '../../../../src/base/version.ts'
 import { assessHealth } from '../../../../src/harness/run/explain/health.ts'
 import { Simulation } from '../../../../src/harness/run/simulation.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { describeLong, longTest } from '../../../support/long-suite.ts'
 import { resultsOf } from '../bare-cluster.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
@@ -43,7 +44,7 @@ describe('a member that loses power', () => {
     expect(secondsUntil(run, 'm2', 'became inactive')).toBeLessThanOrEqual(5)
   })
 
-  test('is noticed by the write timeout and by TCP keep-alive from 3.5 on', () => {
+  longTest('is noticed by the write timeout and by TCP keep-alive from 3.5 on', () => {
     const run = runScenario(withLeaderM1('3.5', [crash], '200s'))
     // 69.2 to 70.4 s on the leader, and 165 to 166 s on the follower.
     expect(secondsUntil(run, 'm1', 'became inactive')).toBeCloseTo(70, -0.5)
@@ -52,7 +53,7 @@ describe('a member that loses power', () => {
     expect(secondsUntil(run, 'm2', 'read: connection timed out')).toBeCloseTo(165, -0.6)
   })
 
-  test('is noticed by a member whose clock drifts', () => {
+  longTest('is noticed by a member whose clock drifts', () => {
     const drift = { at: '0s', 'clock-skew': { machine: 'm2', drift: 100 } }
     const run = runScenario(withLeaderM1('3.5', [drift, crash], '200s'))
     expect(secondsUntil(run, 'm2', 'read: connection timed out')).toBeCloseTo(165, -0.6)
@@ -73,7 +74,7 @@ describe('a member that loses power', () => {
     })
   })
 
-  test.each([
+  longTest.each([
     ['3.5', '0 a\n1'],
     ['3.6', '1 '],
   ] as const)('on %s, decides when a removed leader exits', (version, read) => {
@@ -107,7 +108,7 @@ describe('a member that loses power', () => {
   })
 })
 
-describe('an isolated follower', () => {
+describeLong('an isolated follower', () => {
   const isolate = (duration: number) => ({ at: '12s', isolate: 'm3', duration: `${duration}s` })
 
   // 3.5.30 served the first read 3.2, 4.0, 24.0 and 1.5 s after the heal.
@@ -139,7 +140,7 @@ describe('an isolated follower', () => {
   })
 })
 
-test('a paused member stays active from 3.5 on, because its kernel answers the probes', () => {
+longTest('a paused member stays active from 3.5 on, because its kernel answers the probes', () => {
   const pause = [{ at: '12s', pause: 'm3' }]
   const inactiveOn = (version: EtcdVersion) =>
     secondsUntil(runScenario(withLeaderM1(version, pause, '200s')), 'm2', 'became inactive')

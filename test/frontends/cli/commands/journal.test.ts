@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, writeTempFile } from '../run-cli.ts'
 
 test("-u shows a unit's own entries and systemd's messages about it", async () => {
@@ -35,7 +36,7 @@ test('_EXE filters by executable path', async () => {
   expect(out).not.toContain('systemd[1]')
 })
 
-test('--since and --until accept virtual times and dates', async () => {
+longTest('--since and --until accept virtual times and dates', async () => {
   const baseArgs = ['inspect', 'journal', 'new-cluster', '--machine', 'm2', '-u', 'etcd.service']
   const byTime = await etcdsim(...baseArgs, '--since', '4s', '--until', '4970ms')
   const byDate = await etcdsim(...baseArgs, '--until', '2014-08-10 14:00:04.970')

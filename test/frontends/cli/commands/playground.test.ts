@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
 import { PLAYGROUND_PAGE } from '../../../../src/frontends/files/package.ts'
 import { type EmbeddedContent, HELP_LINK } from '../../../../src/frontends/playground/embedded.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from '../run-cli.ts'
 
 /** Serves the playground until the page has been fetched. Returns the page, its URL and its guide. */
@@ -36,7 +37,7 @@ test('serves the built page at a URL that selects the scenario', async () => {
   expect(guide).toMatch(/^# Explore a run in the playground/)
 })
 
-test('accepts a playground link and keeps its fragment', async () => {
+longTest('accepts a playground link and keeps its fragment', async () => {
   const link = '#p=1&s=split-brain&seed=5&c=12'
 
   const { address } = await fetchPlayground(`file:///tmp/playground.html${link}`)
@@ -44,14 +45,14 @@ test('accepts a playground link and keeps its fragment', async () => {
   expect(address.replace(/^.*#/, '#')).toBe(link)
 })
 
-test('embeds a custom scenario in the page', async () => {
+longTest('embeds a custom scenario in the page', async () => {
   const { html, address } = await fetchPlayground(writeTempFile('lonely.yaml', IDLE_MACHINE))
 
   expect(address).toMatch(/#p=1&s=lonely$/)
   expect(html).toContain('"title":"One machine"')
 })
 
-test('reports errors in a custom scenario before serving', async () => {
+longTest('reports errors in a custom scenario before serving', async () => {
   const file = writeTempFile('invalid.yaml', IDLE_MACHINE.replace('etcd-version', 'etcd-verson'))
 
   const { code, err } = await etcdsim('playground', file, '--no-open')
@@ -60,7 +61,7 @@ test('reports errors in a custom scenario before serving', async () => {
   expect(err).toContain('invalid.yaml:2:1: ')
 })
 
-test('--save writes the page with a custom scenario', async () => {
+longTest('--save writes the page with a custom scenario', async () => {
   const page = join(dirname(writeTempFile('lonely.yaml', IDLE_MACHINE)), 'page.html')
 
   const { code, out } = await etcdsim(
@@ -74,7 +75,7 @@ test('--save writes the page with a custom scenario', async () => {
   expect(readFileSync(page, 'utf8')).toContain('"title":"One machine"')
 })
 
-test('refuses a request for another host, as sent after DNS rebinding', async () => {
+longTest('refuses a request for another host, as sent after DNS rebinding', async () => {
   let address = ''
   const statuses: (number | undefined)[] = []
   const requestWith = (host: string) =>
@@ -101,7 +102,7 @@ const FAILING = `${IDLE_MACHINE}expect: [{ at: 1s, leader: any }] # </script><!-
 const contentOf = (html: string): EmbeddedContent =>
   JSON.parse(/id="embedded-content">(.*?)<\/script>/s.exec(html)?.[1] ?? '')
 
-test('embeds a trace, and rejects a damaged one before serving', async () => {
+longTest('embeds a trace, and rejects a damaged one before serving', async () => {
   const folder = dirname(writeTempFile('c.yaml', FAILING))
   await etcdsim('run', join(folder, 'c.yaml'), '--seed', '1', '--trace', folder)
   const trace = readFileSync(join(folder, 'c-1.ndjson'), 'utf8')
@@ -118,7 +119,7 @@ test('embeds a trace, and rejects a damaged one before serving', async () => {
   }
 })
 
-test('run and merge-reports write an HTML report that holds the failed scenarios', async () => {
+longTest('run and merge-reports write an HTML report that holds the failed scenarios', async () => {
   const file = writeTempFile('c.yaml', FAILING)
   const [own, merged, resume] = ['own.html', 'merged.html', 'part.ndjson'].map((name) =>
     join(dirname(file), name),

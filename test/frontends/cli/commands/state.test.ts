@@ -90,7 +90,7 @@ longTest('shows no log for standbys and powered-off machines', async () => {
   `)
 })
 
-test('shows learners and v3 keys', async () => {
+longTest('shows learners and v3 keys', async () => {
   const learner = await stateAt('learner-too-early', '--at', '27s')
 
   expect(learner).toMatch(/^ m4 +on +learner /m)

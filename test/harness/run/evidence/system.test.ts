@@ -10,7 +10,7 @@ import { type Assertions, runScenario, Simulation, scenario } from '../../../../
 import { documentFromScenario } from '../../../../src/search/document.ts'
 import { ScenarioSubject } from '../../../../src/search/scenario-subject.ts'
 import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
 
 /** Parses the keys of a scenario in flow style. It has three members unless the keys differ. */
 function parse(keys: string) {
@@ -91,21 +91,26 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
   ],
 ]
 
-test.each([
-  ['one member keeps exiting', WIPED],
-  ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`],
-  ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
-  [
-    'an outage is asserted only before the election',
-    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
-  ],
-  ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`],
-  [
-    'the members stay separated',
-    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
-  ],
-  ['all packets are lost', 'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]'],
-])('a run warns, and fails under strict, if %s', (_, keys) => {
+test.each(
+  sampleCases([
+    ['one member keeps exiting', WIPED],
+    ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`],
+    ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
+    [
+      'an outage is asserted only before the election',
+      `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
+    ],
+    ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`],
+    [
+      'the members stay separated',
+      `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
+    ],
+    [
+      'all packets are lost',
+      'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]',
+    ],
+  ]),
+)('a run warns, and fails under strict, if %s', (_, keys) => {
   expect(runScenario(parse(keys))).toMatchObject({
     failures: [],
     warnings: [{ kind: 'unhealthy', subject: 'ends unhealthy' }],
@@ -118,36 +123,38 @@ test.each([
   ])
 })
 
-test.each(FAILING)('a run fails if %s', (_, keys, signature) => {
+test.each(sampleCases(FAILING))('a run fails if %s', (_, keys, signature) => {
   expect(signaturesOf(keys)).toContain(signature)
 })
 
-test.each([
-  ['its exit code', `${BAD_FLAG}, expect: [{ by: 5s, exit-code: 2 }]`],
-  ['its error', `${BAD_FLAG}, expect: [{ by: 5s, journal: flag provided but not defined }]`],
-  ['an unhealthy cluster', `${WIPED}, expect: [{ at: 20s, healthy: false }]`],
-  ['allow-etcd-failure', `${BAD_FLAG}, allow-etcd-failure: true`],
-  ['no leader', `steps: [${DOWN}], expect: [{ at: 9s, leader: none }]`],
-  ['no leader from the start', `${ALONE}, expect: [{ at: 9s, leader: none }]`],
-  ['a removal', 'steps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }]'],
-  ['a restart', 'steps: [{ at: 5s, kill: m1 }, { at: 6s, reboot: m2 }]'],
-  ['a lost quorum', `${NO_QUORUM}, expect: [${STORED}, { at: 20s, healthy: false }]`],
-  [
-    'an election in progress',
-    `steps: [${PUT}, { at: 19.9s, crash: leader }], expect: [{ at: 20s, holds: election-safety }]`,
-  ],
-  [
-    'the immediate effect of a fault',
-    'steps: [{ at: 20s, crash: leader }], expect: [{ at: 20s, leader: none }]',
-  ],
-  [
-    'a request after a fault',
-    'steps: [{ at: 6s, crash: m3 }, { at: 12s, etcdctl: { run: put a 1, to: m1 } }], expect: [{ at: 5s, leader: any }]',
-  ],
-  ['a silent watch', `steps: [${DEAD_WATCH}], expect: [{ at: 20s, response: w, output: "" }]`],
-  ['an empty v2 watch', `${V2_WATCH}, expect: [{ at: 20s, response: w, body: "" }]`],
-  ['an optional step', `steps: [{ ${NEVER_VOTES}, allow-failure: true }]`],
-])('a scenario allows its outcome with %s', (_, keys) => {
+test.each(
+  sampleCases([
+    ['its exit code', `${BAD_FLAG}, expect: [{ by: 5s, exit-code: 2 }]`],
+    ['its error', `${BAD_FLAG}, expect: [{ by: 5s, journal: flag provided but not defined }]`],
+    ['an unhealthy cluster', `${WIPED}, expect: [{ at: 20s, healthy: false }]`],
+    ['allow-etcd-failure', `${BAD_FLAG}, allow-etcd-failure: true`],
+    ['no leader', `steps: [${DOWN}], expect: [{ at: 9s, leader: none }]`],
+    ['no leader from the start', `${ALONE}, expect: [{ at: 9s, leader: none }]`],
+    ['a removal', 'steps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }]'],
+    ['a restart', 'steps: [{ at: 5s, kill: m1 }, { at: 6s, reboot: m2 }]'],
+    ['a lost quorum', `${NO_QUORUM}, expect: [${STORED}, { at: 20s, healthy: false }]`],
+    [
+      'an election in progress',
+      `steps: [${PUT}, { at: 19.9s, crash: leader }], expect: [{ at: 20s, holds: election-safety }]`,
+    ],
+    [
+      'the immediate effect of a fault',
+      'steps: [{ at: 20s, crash: leader }], expect: [{ at: 20s, leader: none }]',
+    ],
+    [
+      'a request after a fault',
+      'steps: [{ at: 6s, crash: m3 }, { at: 12s, etcdctl: { run: put a 1, to: m1 } }], expect: [{ at: 5s, leader: any }]',
+    ],
+    ['a silent watch', `steps: [${DEAD_WATCH}], expect: [{ at: 20s, response: w, output: "" }]`],
+    ['an empty v2 watch', `${V2_WATCH}, expect: [{ at: 20s, response: w, body: "" }]`],
+    ['an optional step', `steps: [{ ${NEVER_VOTES}, allow-failure: true }]`],
+  ]),
+)('a scenario allows its outcome with %s', (_, keys) => {
   expect(signaturesOf(keys)).toEqual([])
 })
 
@@ -247,7 +254,7 @@ describe('simulate', () => {
     })
   })
 
-  test.each(['eventually', 'always', 'assert'] as const)(
+  test.each(sampleCases(['eventually', 'always', 'assert'] as const))(
     '%s notices a false or invalid assertion',
     async (method) => {
       const run = (assertions: Assertions) =>
@@ -277,12 +284,12 @@ describe('simulate', () => {
     ).rejects.toThrow("add `'allow-failure': true` to the step, and check `ok`")
   })
 
-  test('waits for a workload to finish', async () => {
+  longTest('waits for a workload to finish', async () => {
     await simulate(3, { seed: 1 }, (world) => world.apply({ workload: { for: '2s' } }))
   })
 })
 
-describe('a sweep', () => {
+describeLong('a sweep', () => {
   const sweep = (at: string, ...args: string[]) => {
     const yaml = `cluster: { size: 1, bootstrap: discovery, boot-at: 0s..10s }
 steps: [{ at: ${at}, discovery: refusing, duration: 5s }]

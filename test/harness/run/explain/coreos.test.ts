@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 
 // Problems that CoreOS users reported publicly from 2014 to 2017. Each is one change to a working
 // cloud-config.
@@ -351,7 +351,7 @@ test('reports an enabled unit that starts etcd 0.4 before it is configured', () 
   ])
 })
 
-test('reports no diagnosis for working cloud-configs, and --explain says so', () => {
+longTest('reports no diagnosis for working cloud-configs, and --explain says so', () => {
   expect(summarize(worldOf(CONFIG_2014, unchanged))).toEqual([])
   const run = runScenario(worldOf(CONFIG_2015, unchanged))
 

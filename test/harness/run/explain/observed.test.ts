@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../../src/index.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 
 const run = (text: string) =>
   runScenario(parseScenario(text, { file: 'a.yaml', read: () => undefined }))
@@ -29,7 +30,7 @@ duration: 30s
     expect(text).toMatch(/etcd log .* sync duration of/)
   })
 
-  test('shows the step-down before a failed write, and the election after it', () => {
+  longTest('shows the step-down before a failed write, and the election after it', () => {
     const text = explain(`
 etcd-version: "3.4"
 cluster: { size: 3, flags: [--heartbeat-interval=3000, --election-timeout=15000] }
@@ -60,12 +61,14 @@ duration: 10s
 })
 
 describe('the survivor of a lost quorum', () => {
-  test.each([
-    ['m1', 'm2', 'm3'],
-    ['m2', 'm1', 'm3'],
-    ['m1', 'm2', 'm1'],
-    ['m2', 'm1', 'm2'],
-  ])('is %s if %s missed a write, also after %s has stopped', (current, lagging, stopped) => {
+  test.each(
+    sampleCases([
+      ['m1', 'm2', 'm3'],
+      ['m2', 'm1', 'm3'],
+      ['m1', 'm2', 'm1'],
+      ['m2', 'm1', 'm2'],
+    ]),
+  )('is %s if %s missed a write, also after %s has stopped', (current, lagging, stopped) => {
     const diagnoses = run(`
 etcd-version: "3.5"
 cluster: 5
@@ -126,7 +129,7 @@ duration: 40s
   ).toMatchObject([{ name: 'lossy-network' }])
 })
 
-test.each(['60ms', '200ms'])(
+longTest.each(['60ms', '200ms'])(
   'advises timeouts with which etcd 0.4 works at a latency of %s',
   (latency) => {
     const withFlags = (flags: readonly string[]) =>
@@ -158,19 +161,22 @@ duration: 30s
   ).toMatch(/rejected adding 10.10.10.3 .* had not been connected to all others for 5 s/)
 })
 
-test('recognizes a registration whose response was lost, and quotes the error of the restart', () => {
-  expect(
-    run(`
+longTest(
+  'recognizes a registration whose response was lost, and quotes the error of the restart',
+  () => {
+    expect(
+      run(`
 etcd-version: "3.5"
 cluster: { size: 3, bootstrap: discovery, boot-at: [0s, 1s, 10s] }
 steps:
   - { at: 10s, when: { kind: discovery.registered, machine: m3 }, reset-connections: discovery }
 duration: 60s
 `).explain(),
-  ).toMatchObject([
-    { name: 'already-registered', effects: [expect.stringContaining('previously registered')] },
-  ])
-})
+    ).toMatchObject([
+      { name: 'already-registered', effects: [expect.stringContaining('previously registered')] },
+    ])
+  },
+)
 
 test('says with which URL a member was added', () => {
   expect(
@@ -187,7 +193,7 @@ duration: 30s
   ).toContain('the new member was added with http://10.10.10.3:2379.')
 })
 
-test('explains member lists that differ because of SRV records', () => {
+longTest('explains member lists that differ because of SRV records', () => {
   expect(
     run(`
 cluster: { size: 3, bootstrap: dns }

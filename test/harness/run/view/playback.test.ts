@@ -3,7 +3,7 @@ import { Replay } from '../../../../src/harness/run/replay.ts'
 import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
 import { Simulation } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 
 const UNCHANGED = { changedAt: null, pauses: [], frameStarts: [] }
 
@@ -78,7 +78,7 @@ test.each(sampleCases(['new-cluster', 'vote-lost-on-restart', 'reboot-leader', '
   },
 )
 
-test('lists the machines and events that led to a violation', () => {
+longTest('lists the machines and events that led to a violation', () => {
   const [first] = playScenario('vote-lost-on-restart').violations
 
   expect(first).toMatchObject({ short: 'two leaders in term 1', machines: ['m2', 'm3'] })

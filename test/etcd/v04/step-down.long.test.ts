@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { longTest } from '../../support/long-suite.ts'
 import { Lab } from './lab.ts'
 
 /**
@@ -43,7 +42,7 @@ test('an old leader steps down immediately when all peers respond', () => {
   for (const seed of ['1', '2', '3']) expect(measureStepDown(seed, false).afterMs).toBeLessThan(60)
 })
 
-longTest('a hanging follower delays the step-down by one or two RPC timeouts', () => {
+test('a hanging follower delays the step-down by one or two RPC timeouts', () => {
   const runs = Array.from({ length: 8 }, (_, seed) => measureStepDown(String(seed), true))
 
   const calls = runs.map(({ afterMs }) => Math.round(afterMs / 355))

@@ -2,24 +2,18 @@
 //
 // It fails, gets a new warning, or is rejected with an input error that is about the damage.
 // The only exception is a
-// test that asserts the outcome of the damage. property/sabotage/ has the tests and the damages.
-// This file is outside property/ so that `npm test` runs a sample.
+// test that asserts the outcome of the damage. sabotage/ has the tests and the damages.
 
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { hashText } from '../src/base/hash.ts'
-import { ASSERTION_KEYS } from '../src/harness/scenario/resolve/assertions.ts'
-import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../src/harness/scenario/steps/registry.ts'
-import {
-  ALL_TESTS,
-  APPLICATION_TESTS,
-  type CaseResult,
-  runCase,
-} from './property/sabotage/cases.ts'
-import { DAMAGES, FUTILE_FAULTS } from './property/sabotage/damage.ts'
-import { GENERATED } from './property/sabotage/scenarios.ts'
-import type { Route, Subject } from './property/sabotage/subject.ts'
-import { IS_LONG_SUITE, longTest, propertyRuns } from './support/long-suite.ts'
+import { hashText } from '../../src/base/hash.ts'
+import { ASSERTION_KEYS } from '../../src/harness/scenario/resolve/assertions.ts'
+import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
+import { fullTest, IS_FULL_SUITE, propertyRuns } from '../support/long-suite.ts'
+import { ALL_TESTS, APPLICATION_TESTS, type CaseResult, runCase } from './sabotage/cases.ts'
+import { DAMAGES, FUTILE_FAULTS } from './sabotage/damage.ts'
+import { GENERATED } from './sabotage/scenarios.ts'
+import type { Route, Subject } from './sabotage/subject.ts'
 
 /** The number of cases of each damage, 2,000 in all. Applications are few, and slow to run. */
 const PLAN = [
@@ -33,11 +27,11 @@ const PLAN = [
   ['the application cannot connect', APPLICATION_TESTS, 50],
 ] as const
 
-/** The long suite needs 50 cases of a damage to reach every route. */
+/** The full suite needs 50 cases of a damage to reach every route. */
 const scale = (count: number): number =>
-  IS_LONG_SUITE ? Math.max(50, propertyRuns(count)) : count / 50
+  IS_FULL_SUITE ? Math.max(50, propertyRuns(count)) : count / 50
 /** A damage is starved, and its property fails, if it discards more tests than this for each case. */
-const MAX_SKIPS_PER_RUN = IS_LONG_SUITE ? 4 : 20
+const MAX_SKIPS_PER_RUN = IS_FULL_SUITE ? 4 : 20
 const MAX_ASSERTED_SHARE = 0.1
 
 interface Case {
@@ -88,7 +82,7 @@ function countCases(damage: string): Readonly<Record<string, number>> {
   return counts
 }
 
-longTest('each damage reached every route, and few tests assert its outcome', () => {
+fullTest('each damage reached every route, and few tests assert its outcome', () => {
   console.table(Object.fromEntries(PLAN.map(([damage]) => [damage, countCases(damage)])))
   for (const [damage, tests, count] of PLAN) {
     const counts = countCases(damage)
@@ -106,18 +100,17 @@ function usesKey({ scenario: { steps = [], expect = [] } }: Subject, key: string
 }
 
 // A random sample may miss a step type or an assertion, so each of them gets a case of its own.
-if (IS_LONG_SUITE)
-  test.each([...new Set([...DOCUMENTED_STEP_TYPES, ...ASSERTION_KEYS])])(
-    'a generated test with %s passes, but not once it is damaged',
-    (key) =>
-      fc.assert(
-        fc.asyncProperty(
-          GENERATED.filter((subject) => usesKey(subject, key)),
-          fc.constantFrom(...Object.values(DAMAGES)),
-          fc.gen(),
-          async (subject, damage, generate) =>
-            requireNoticed(await runCase(damage, subject, 'run', generate)),
-        ),
-        { numRuns: 1, maxSkipsPerRun: 500, unbiased: true },
+test.each([...new Set([...DOCUMENTED_STEP_TYPES, ...ASSERTION_KEYS])])(
+  'a generated test with %s passes, but not once it is damaged',
+  (key) =>
+    fc.assert(
+      fc.asyncProperty(
+        GENERATED.filter((subject) => usesKey(subject, key)),
+        fc.constantFrom(...Object.values(DAMAGES)),
+        fc.gen(),
+        async (subject, damage, generate) =>
+          requireNoticed(await runCase(damage, subject, 'run', generate)),
       ),
-  )
+      { numRuns: 1, maxSkipsPerRun: 500, unbiased: true },
+    ),
+)

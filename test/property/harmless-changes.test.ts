@@ -2,19 +2,19 @@
 
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { formatDuration } from '../src/base/text/duration.ts'
-import type { World } from '../src/frontends/testing/testing.ts'
-import { Simulation } from '../src/index.ts'
-import { requirePass } from './property/sabotage/cases.ts'
-import { DOCUMENTED, GENERATED } from './property/sabotage/scenarios.ts'
+import { formatDuration } from '../../src/base/text/duration.ts'
+import type { World } from '../../src/frontends/testing/testing.ts'
+import { Simulation } from '../../src/index.ts'
+import { propertyRuns } from '../support/long-suite.ts'
+import { requirePass } from './sabotage/cases.ts'
+import { DOCUMENTED, GENERATED } from './sabotage/scenarios.ts'
 import {
   execute,
   type Fields,
   type Route,
   resolveDocument,
   type Subject,
-} from './property/sabotage/subject.ts'
-import { propertyRuns } from './support/long-suite.ts'
+} from './sabotage/subject.ts'
 
 const SCENARIOS = fc.oneof(DOCUMENTED, GENERATED)
 

@@ -1,0 +1,37 @@
+// A setup file of `npm test`, which fails a test that simulates too much. It counts events, because
+// their number is the same on every machine, and the time that they take is not.
+
+import { afterAll, afterEach, beforeEach } from 'vitest'
+import { countEvents } from './event-count.ts'
+
+/** About a minute of three idle members of etcd 3.6. */
+const MAX_EVENTS_PER_TEST = 5000
+
+/** For the runs that a file starts while it is loaded or in `beforeAll`, and that its tests share. */
+const MAX_SHARED_EVENTS = 50_000
+
+function requireWithinBudget(subject: string, events: number, budget: number): void {
+  if (events <= budget) return
+  throw new Error(
+    `${subject} simulated ${events} events, and \`npm test\` allows ${budget}. Use fewer members, runs or seconds, or see "Where a test belongs" in docs/CONTRIBUTING.md.`,
+  )
+}
+
+const beforeFile = countEvents()
+let beforeTest = 0
+let inTests = 0
+
+beforeEach(() => {
+  beforeTest = countEvents()
+})
+
+afterEach(() => {
+  const events = countEvents() - beforeTest
+  inTests += events
+  requireWithinBudget('This test', events, MAX_EVENTS_PER_TEST)
+})
+
+afterAll(() => {
+  const events = countEvents() - beforeFile - inTests
+  requireWithinBudget('The code outside the tests', events, MAX_SHARED_EVENTS)
+})
