@@ -1,11 +1,11 @@
-import { describe, expect } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import { compile } from '../../src/harness/run/compile.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/actions/action.ts'
 import { World } from '../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../support/coreos-example.ts'
-import { longTest } from '../support/long-suite.ts'
+import { longTest, sampleCases } from '../support/long-suite.ts'
 import { freezeAll, sharedBetween } from './shared.ts'
 import { NULL_SINK, toyWorld } from './toy.ts'
 
@@ -78,19 +78,22 @@ const CASES: readonly Case[] = [
   },
 ]
 
-describe.each(CASES)('$name', ({ create, forkTimes, end }) => {
-  longTest.each(forkTimes)('forked at %i shares no mutable state with its fork', (at) => {
-    const world = create()
-    world.runUntil(at)
-    const fork = world.fork(NULL_SINK)
-    const grandchild = fork.fork(NULL_SINK)
+describe.each(sampleCases(CASES))('$name', ({ create, forkTimes, end }) => {
+  test.each(sampleCases(forkTimes, forkTimes.slice(-1)))(
+    'forked at %i shares no mutable state with its fork',
+    (at) => {
+      const world = create()
+      world.runUntil(at)
+      const fork = world.fork(NULL_SINK)
+      const grandchild = fork.fork(NULL_SINK)
 
-    freezeAll(new Set([...sharedBetween(world, fork), ...sharedBetween(fork, grandchild)]))
+      freezeAll(new Set([...sharedBetween(world, fork), ...sharedBetween(fork, grandchild)]))
 
-    for (const copy of [fork, world, grandchild]) copy.runUntil(end)
-    expect(fork.fingerprint).toBe(world.fingerprint)
-    expect(grandchild.fingerprint).toBe(world.fingerprint)
-  })
+      for (const copy of [fork, world, grandchild]) copy.runUntil(end)
+      expect(fork.fingerprint).toBe(world.fingerprint)
+      expect(grandchild.fingerprint).toBe(world.fingerprint)
+    },
+  )
 })
 
 longTest('actions on a fork do not affect the original', () => {

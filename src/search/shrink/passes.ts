@@ -156,8 +156,9 @@ const simplifySteps: Pass = function* (input) {
     for (const key of ['crash', 'kill'])
       if (keysAt(step, [key]).length > 0)
         yield [set([...path, key], valueAt(step, [key, 'machine']))]
-    if (keysAt(step, ['audit']).length > 0) yield [set([...path, 'audit'], true)]
-    yield* removeKeys([...path, 'audit'], keysAt(step, ['audit']))
+    const auditKeys = keysAt(step, ['audit'])
+    if (auditKeys.length > 0) yield [set([...path, 'audit'], true)]
+    if (auditKeys.length > 1) for (const key of auditKeys) yield [remove([...path, 'audit', key])]
     yield* removeKeys(
       [...path, 'workload'],
       keysAt(step, ['workload']).filter((key) => key !== 'for'),

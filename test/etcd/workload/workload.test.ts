@@ -85,6 +85,41 @@ test.each<[string, Steps, object?]>([
   expect(runAudit(steps, audit).verdict).toEqual({ kind: 'passed' })
 })
 
+test('an unfinished audit fails although an expectation saw another one finish', () => {
+  const run = (expectation: object) =>
+    runScenario(
+      scenario({
+        cluster: 1,
+        steps: [
+          { at: '5s', audit: true, as: 'before' },
+          { at: '7s', crash: 'm1' },
+          { at: '8s', audit: { to: 'm1' }, as: 'after' },
+        ],
+        expect: [expectation],
+        duration: '9s',
+      }),
+    ).failures.map(({ signature }) => signature)
+  const finished = (id?: string) => ({ event: { kind: 'workload.finished', ...(id && { id }) } })
+
+  expect(run({ by: '7s', ...finished() })).toEqual(['step audit unfinished'])
+  expect(run({ never: finished('before'), since: '8s' })).toEqual(['step audit unfinished'])
+  expect(run({ never: finished('after') })).toEqual([])
+})
+
+test('an audit that has had no time says so, and does not hide a misspelt key', () => {
+  const { failures, warnings } = runScenario(
+    scenario({
+      cluster: 1,
+      steps: [{ at: '5s', audit: true }],
+      expect: [{ at: '5s', on: 'm1', store: { typo: null } }],
+      duration: '5s',
+    }),
+  )
+
+  expect(failures).toMatchObject([{ received: expect.stringContaining('had not yet written') }])
+  expect(warnings).toMatchObject([{ kind: 'idle-assertion' }])
+})
+
 test('an audit passes if clients must use TLS', () => {
   const url = 'https://10.10.10.1:2379'
   const tls = ['--auto-tls', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]

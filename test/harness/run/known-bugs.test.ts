@@ -14,7 +14,7 @@ import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../..
 import { runScenario } from '../../../src/index.ts'
 import { createGeneratedSubject } from '../../../src/search/generated.ts'
 import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
-import { longTest, sampleCases } from '../../support/long-suite.ts'
+import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
 
@@ -94,7 +94,7 @@ test.each(
   expect(explainFixture(fixture)).toEqual([name])
 })
 
-describe('snapshot-from-deposed-leader: a fork of the log', () => {
+describeLong('snapshot-from-deposed-leader: a fork of the log', () => {
   const BUG = 'snapshot-from-deposed-leader'
   const listCauses = ({ failures }: Run) =>
     failures.map(({ signature, knownBug }) => [signature.split(' ')[1], knownBug])
@@ -120,7 +120,7 @@ describe('snapshot-from-deposed-leader: a fork of the log', () => {
     return runEdited(BUG, [NOT_EXPECTED, steps, [/^duration:/m, `${audit}\nduration:`]])
   }
 
-  longTest('explains a panic, that members differ, and that clients see both branches', () => {
+  test('explains a panic, that members differ, and that clients see both branches', () => {
     const scenario = loadFixture('forked-log')
 
     expect(listCauses(runScenario(scenario))).toEqual([
@@ -131,15 +131,15 @@ describe('snapshot-from-deposed-leader: a fork of the log', () => {
     ])
   })
 
-  longTest('explains the panic of a successor with a shorter log', () => {
+  test('explains the panic of a successor with a shorter log', () => {
     expect(listCauses(runFork(0))).toEqual([['exit', BUG]])
   })
 
-  longTest('explains that a successor with a longer log cannot commit', () => {
+  test('explains that a successor with a longer log cannot commit', () => {
     expect(listCauses(runFork(8))).toEqual([['event', BUG]])
   })
 
-  longTest('is not excused if the receiver of the snapshot never knew of the successor', () => {
+  test('is not excused if the receiver of the snapshot never knew of the successor', () => {
     const steps = withSteps(
       '{ at: 10s, stop: m3, duration: 7.5s }',
       '{ at: 17s, when: { kind: raft.snapshot-awaited }, isolate: m2, duration: 4s }',

@@ -1,6 +1,7 @@
 // Decides whether a run tried to write a key, so that asserting its absence means something.
 
 import type { Action } from '../../../world/actions/action.ts'
+import { isAudit } from '../../../world/actions/action-properties.ts'
 import { type RunView, recordsOf } from '../run-view.ts'
 
 /** Returns true if a request, even one that failed, may have written the key or a key below it. */
@@ -13,7 +14,7 @@ export const mayHaveBeenWritten = (key: string, view: RunView): boolean =>
 
 /** Returns true if the requests of an action are random, or have encoded keys and values. */
 const isOpaqueTraffic = (action: Action): boolean =>
-  action.kind === 'workload' ||
+  (action.kind === 'workload' && !isAudit(action)) ||
   action.kind === 'raw-request' ||
   (action.kind === 'request' && action.url.includes('/v3'))
 

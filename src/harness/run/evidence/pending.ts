@@ -4,7 +4,7 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import { isAudit } from '../../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
-import { formatPattern } from '../../../world/pattern.ts'
+import { formatPattern, matchesValue } from '../../../world/pattern.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { type FailureFacts, failureNameOf } from '../failure.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
@@ -69,17 +69,20 @@ export function describeAudit(simulation: Simulation, id: string): string {
 
 /** Reports each workload that must succeed, and is unfinished or completed no request. */
 function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly FailureFacts[] {
-  const isEndAsserted = expectations.some(({ expectation }) =>
-    expectation.assertions.some(isRecoveryAssertion),
+  // An expectation that has failed already reports the workload, and `never` intends that outcome.
+  const assertions = expectations.flatMap(({ expectation, holds }) =>
+    !holds || expectation.timing.kind === 'never' ? expectation.assertions : [],
   )
+  const isEndAsserted = (id: string) =>
+    assertions.some((one) => isRecoveryAssertion(one) && matchesValue(one.pattern.id ?? id, id))
   return simulation.workloads.flatMap(({ config, endsAt, completed, isFinished }) => {
     const step = simulation.steps.find(({ actions }) =>
       actions.map(withoutTrigger).some((one) => one.kind === 'workload' && one.id === config.id),
     )
     const isIdle = completed === 0 && !isAudit(config)
-    if (step?.check === undefined || (isFinished ? !isIdle : isEndAsserted)) return []
+    if (step?.check === undefined || (isFinished ? !isIdle : isEndAsserted(config.id))) return []
     const unfinished =
-      simulation.now <= endsAt
+      simulation.now <= endsAt && !isAudit(config)
         ? 'its clients were still running'
         : describeAudit(simulation, config.id)
     const received = isFinished ? 'none of its requests succeeded' : unfinished

@@ -25,7 +25,9 @@ function listRules({ scenario, isTraceComplete }: Simulation): readonly KnownBug
 }
 
 /** Returns whether an assertion requires a workload's audit to finish. */
-export const isRecoveryAssertion = (assertion: Assertion): boolean =>
+export const isRecoveryAssertion = (
+  assertion: Assertion,
+): assertion is Extract<Assertion, { kind: 'event' }> =>
   assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
 
 /** Returns the failure, with `knownBug` if a known upstream bug explains it. */

@@ -7,7 +7,7 @@ import { WORKLOAD_FEATURES } from '../../../etcd/workload/config.ts'
 import { addressOf, type MachineConfig } from '../../../world/config.ts'
 import { createIssue } from '../errors/issues.ts'
 import { resolveDuration, validateMachineName } from '../resolve/context.ts'
-import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
+import { durationSchema, machineNameSchema, oneOrMoreNamesSchema } from '../schema-primitives.ts'
 import {
   type ActionOfKind,
   defineInstantStep,
@@ -42,7 +42,12 @@ const workload = z
       .min(1)
       .optional()
       .describe('The members to call. Default: all machines but the joiners.'),
-    clients: z.int().min(1).max(100).optional().describe('Default: 3.'),
+    clients: z
+      .int()
+      .min(1)
+      .max(100)
+      .optional()
+      .describe('Default: 3. For no clients, use the step `audit`.'),
     mix: mixSchema.describe(
       'Relative frequency of each group of operations. Default: kv, or v2 with etcd 0.4.',
     ),
@@ -70,11 +75,11 @@ const audit = z
   .union([
     z.literal(true),
     z.strictObject({
-      to: z
-        .array(machineNameSchema)
-        .min(1)
+      to: oneOrMoreNamesSchema
         .optional()
-        .describe('The machines whose members must serve. Default: all that are switched on.'),
+        .describe(
+          'Audits only these machines, given by name. Default: all. A machine that is off is skipped in either case.',
+        ),
       'min-members': minMembersSchema,
       mix: mixSchema.describe(
         'The `mix` of an earlier workload. With `auth` the audit logs in as that workload did, and with `auth`, `alarm` or `v2` it also reads that state.',
@@ -82,7 +87,7 @@ const audit = z
     }),
   ])
   .describe(
-    'Checks that the cluster works: waits until its members follow one leader, and then writes and reads through every voter. Tries until the run ends, and then fails. Ends with the event workload.finished.',
+    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads through every voter whose machine is on. It tries until the run ends, and then fails. Ends with the event workload.finished.',
   )
 
 export const WORKLOAD_STEPS = {
@@ -170,10 +175,11 @@ function serializeWorkload(
 
 /** An audit is a workload without clients. */
 function resolveAudit(step: StepContext, input: z.output<typeof audit>): ActionOfKind<'workload'> {
-  const fields = input === true ? {} : input
+  const { to, ...fields } = input === true ? {} : input
+  const machines = to === undefined ? undefined : [to].flat()
   return {
-    ...resolveWorkload(step, { ...fields, for: '0s', clients: 0 }),
-    ...(fields.to && { auditedMachines: fields.to }),
+    ...resolveWorkload(step, { ...fields, to: machines, for: '0s', clients: 0 }),
+    ...(machines && { auditedMachines: machines }),
   }
 }
 

@@ -1,6 +1,5 @@
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
 import { resultsOf } from '../server/bare-cluster.ts'
 
 type Step = NonNullable<ScenarioInput['steps']>[number]
@@ -18,17 +17,17 @@ function resultsAfter(fault: Step, etcdctl: string) {
   return [...new Set(results)].sort()
 }
 
-longTest.each(['m1', 'm3'])('a read times out with some seeds while %s is isolated', (isolate) => {
+test.each(['m1', 'm3'])('a read times out with some seeds while %s is isolated', (isolate) => {
   expect(resultsAfter({ at: '4s', isolate }, 'get a')).toEqual([
     '0 ',
     '1 Error: context deadline exceeded',
   ])
 })
 
-longTest('a retry moves on from an isolated member', () => {
+test('a retry moves on from an isolated member', () => {
   expect(resultsAfter({ at: '4s', isolate: 'm1' }, 'get a --command-timeout=9s')).toEqual(['0 '])
 })
 
-longTest.each([{ pause: 'm1' }, { crash: 'm1' }])('a command loses no time after %j', (fault) => {
+test.each([{ pause: 'm1' }, { crash: 'm1' }])('a command loses no time after %j', (fault) => {
   expect(resultsAfter({ at: '4s', ...fault }, 'get a --command-timeout=50ms')).toEqual(['0 '])
 })

@@ -1,11 +1,10 @@
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../../src/analysis/linearizability/v2-history.ts'
 import { Simulation, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { longTest } from '../../support/long-suite.ts'
 
-longTest.each(['new-cluster', 'new-cluster-v2-discovery'])(
+test.each(['new-cluster', 'new-cluster-v2-discovery'])(
   "excludes the discovery service's requests in %s",
   (name) => {
     const run = Simulation.start(loadScenario(`scenarios/${name}.yaml`))
