@@ -59,6 +59,15 @@ test('every-step tries each fault once, in shuffled order, and hits the window b
   expect(new Set(results.map(hasFailed))).toEqual(new Set([true, false]))
 })
 
+test('branches returns the steps of one branch, and they pass from time 0', () => {
+  const faults = { kinds: ['pause'], after: '5s', maxDuration: '100ms' } as const
+
+  const result = createSubject(ONE_WRITE, { strategy: 'branches', faults }).run()
+
+  expect(result.faults.filter(({ pause }) => pause)).toHaveLength(1)
+  expect(result.run.verdict).toEqual({ kind: 'passed' })
+})
+
 longTest('a failing branch also fails from time 0, and only with the injected bug', () => {
   const { run } = findCase(`${BUSY}bugs: [short-log-elected]`, { strategy: 'branches' }, hasFailed)
 

@@ -169,13 +169,11 @@ describe('check', () => {
     })
 
     test('shrinks an arbitrary of scenarios with the faults', async () => {
-      const scenarios = fc
-        .integer({ min: 1, max: 9 })
-        .map((n) => ({
-          cluster: 1,
-          steps: [{ at: '10s', etcdctl: `put n ${n}` }],
-          duration: '11s',
-        }))
+      const scenarios = fc.integer({ min: 1, max: 9 }).map((n) => ({
+        cluster: 1,
+        steps: [{ at: '10s', etcdctl: `put n ${n}` }],
+        duration: '11s',
+      }))
       const property = always(
         'p',
         ({ leaders }) => !leaders.some(({ term, keys }) => term === 3 && keys.has('n')),

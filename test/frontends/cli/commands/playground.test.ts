@@ -119,7 +119,7 @@ longTest('embeds a trace, and rejects a damaged one before serving', async () =>
   }
 })
 
-longTest('run and merge-reports write an HTML report that holds the failed scenarios', async () => {
+test('run and merge-reports write an HTML report that holds the failed scenarios', async () => {
   const file = writeTempFile('c.yaml', FAILING)
   const [own, merged, resume] = ['own.html', 'merged.html', 'part.ndjson'].map((name) =>
     join(dirname(file), name),
