@@ -32,6 +32,22 @@ longTest('concurrent application code is deterministic for the same seed and fau
   await fc.assert(property, { numRuns: 2 })
 })
 
+test('no virtual time passes while WebCrypto works on the thread pool', () =>
+  simulate(1, { seed: 1 }, (world) =>
+    world.runApp(
+      async () => {
+        const startedAt = Date.now()
+        const salt = new Uint8Array(8)
+        const key = await crypto.subtle.importKey('raw', salt, 'PBKDF2', false, ['deriveBits'])
+        const algorithm = { name: 'PBKDF2', hash: 'SHA-256', salt, iterations: 100_000 }
+        await crypto.subtle.deriveBits(algorithm, key, 256)
+
+        expect(Date.now()).toBe(startedAt)
+      },
+      { allow: ['no-etcd'] },
+    ),
+  ))
+
 test('restarts the application after a crash and never settles its old promises', async () => {
   const seen: string[] = []
   const faults = [{ at: '1s', crash: 'm2', duration: '2s' }]

@@ -24,6 +24,7 @@ export interface NodeTimeout extends NodeJS.Timeout {
 interface Resource {
   readonly ondone?: unknown
   readonly buffer?: unknown
+  run?: (...args: unknown[]) => unknown
 }
 
 const MAX_DELAY_MS = 2 ** 31 - 1
@@ -61,8 +62,7 @@ const hook = createHook({
     else if (type === 'ZLIB')
       trackWork(process, { description, isDone: () => resource.buffer == null })
     else if (THREAD_POOL_TYPES.test(type)) {
-      // A synchronous crypto call creates a request too, but gives it no callback.
-      const isDone = () => type.endsWith('REQUEST') && resource.ondone === undefined
+      const isDone = type.endsWith('REQUEST') ? watchCryptoJob(resource) : () => false
       untilCallback(process, id, trackWork(process, { description, isDone }))
     }
   },
@@ -74,6 +74,22 @@ const hook = createHook({
     completions.get(id)?.()
   },
 })
+
+/**
+ * Returns a function that tells whether a crypto job is synchronous. An asynchronous job has a
+ * callback, except for those of WebCrypto in Node 26, whose `run` returns a promise.
+ */
+function watchCryptoJob(job: Resource): () => boolean {
+  const { run } = job
+  let result: unknown
+  if (run !== undefined) {
+    job.run = (...args) => {
+      result = run.apply(job, args)
+      return result
+    }
+  }
+  return () => job.ondone === undefined && !isPromise(result)
+}
 
 /**
  * Whether a resource runs within the current callback of the event loop: a promise, a microtask, or
