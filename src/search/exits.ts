@@ -1,54 +1,197 @@
 // Decides which error exits of etcd a fault can explain. Any other fails a search, even if a restart
-// repairs it. docs/reference/search.md shows the table.
+// repairs it. A fault explains an exit only if it has touched the cause: the process, its disk, or a
+// host to which it sent requests. docs/reference/search.md shows the table.
 
-import type { SimTime } from '../base/time.ts'
+import { type SimTime, seconds } from '../base/time.ts'
+import type { DiscoveryFailureReason } from '../etcd/shared/discovery-event.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
-import type { Action } from '../world/actions/action.ts'
-import { hasProperty, isDisruptive } from '../world/actions/action-properties.ts'
+import { maxStallAfter } from '../sim/network/link.ts'
+import type { Action, Fault } from '../world/actions/action.ts'
+import { hasProperty, isFault, isHarmful } from '../world/actions/action-properties.ts'
+import { isEffective } from '../world/actions/effects.ts'
+import { listHosts } from '../world/actions/role-aliases.ts'
+import { isDiscoveryHost } from '../world/host-roles.ts'
+import type { TraceRecord } from '../world/trace-record.ts'
 
-interface AllowedExit {
-  /** Matches the error with which etcd exits. */
-  readonly reason: RegExp
-  /** Returns true for a step after which a correct etcd can exit with that error. */
-  readonly after: (action: Action) => boolean
+type ErrorExit = ReturnType<typeof listErrorExits>[number]
+
+/** A period in which a step has disturbed some hosts. */
+interface Disturbance {
+  readonly action: Action
+  readonly from: SimTime
+  /** The end of the step's effect, and of TCP's backoff after it. */
+  readonly until: SimTime
+  /** Later than `until` if the step has ended etcd, which took longer to serve again. */
+  readonly recoveredAt: SimTime
 }
 
-const losesData = (action: Action): boolean =>
-  action.kind === 'wipe' ||
-  hasProperty(action, 'edits-disk') ||
-  (action.kind === 'crash' && action.disk === 'wiped')
+/** What led to an exit. */
+interface History {
+  readonly machine: string
+  /** The disturbances that began before the exit. */
+  readonly earlier: readonly Disturbance[]
+  /** The start of the process that has exited. */
+  readonly startedAt: SimTime
+  /** The start of the machine's first etcd process. */
+  readonly firstStartedAt: SimTime
+  /** True if etcd has opened its ports on the machine before, and so had a data directory. */
+  readonly hasServed: boolean
+  /** True if, while the process ran, a peer was still down after an exit that a fault explains. */
+  readonly hadFailedPeer: boolean
+  /** True if the clients of a workload may have added and removed members. */
+  readonly hasRandomMembers: boolean
+}
 
-const ALLOWED_EXITS: readonly AllowedExit[] = [
-  { reason: /no space left on device/, after: ({ kind }) => kind === 'full-disk' },
+/** Returns true if a correct etcd can exit after this history. */
+type Excuse = (history: History) => boolean
+
+const listOwn = ({ machine, earlier }: History): readonly Disturbance[] =>
+  earlier.filter(({ action }) => 'machine' in action && action.machine === machine)
+
+const hadFullDisk: Excuse = (history) =>
+  listOwn(history).some(
+    ({ action, until }) => action.kind === 'full-disk' && until >= history.startedAt,
+  )
+
+const lostData: Excuse = (history) =>
+  listOwn(history).some(
+    ({ action }) =>
+      action.kind === 'wipe' ||
+      hasProperty(action, 'edits-disk') ||
+      (action.kind === 'crash' && action.disk === 'wiped'),
+  )
+
+/** Lists the disturbances of the machine, of the discovery service, or of the links between them. */
+function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturbance[] {
+  const isInvolved = (host: string) => host === machine || host === '*' || isDiscoveryHost(host)
+  return earlier.filter(({ action }) =>
+    action.kind === 'partition'
+      ? action.groups.filter((group) => group.some(isInvolved)).length > 1
+      : listHosts(action).every(isInvolved),
+  )
+}
+
+const lostDiscoveryRequest: Excuse = (history) =>
+  listOnWayToDiscovery(history).some(
+    ({ action, until, recoveredAt }) =>
+      (listHosts(action).some(isDiscoveryHost) ? recoveredAt : until) >= history.startedAt,
+  )
+
+/** The registry shows an earlier attempt of this machine, or others have taken its place. */
+const repeatedDiscovery: Excuse = (history) =>
+  lostData(history) ||
+  listOwn(history).some(
+    ({ action }) =>
+      action.kind === 'replace-member' || (action.kind === 'crash' && action.disk !== 'kept'),
+  ) ||
+  (!history.hasServed &&
+    listOnWayToDiscovery(history).some(({ recoveredAt }) => recoveredAt >= history.firstStartedAt))
+
+/** A joining machine may ask any member, and etcd 0.4 also needs the members to have a leader. */
+const missedPeers: Excuse = ({ earlier, startedAt, hadFailedPeer }) =>
+  hadFailedPeer || earlier.some(({ recoveredAt }) => recoveredAt >= startedAt)
+
+/** The flags or the version of a joining machine no longer fit its cluster, or a peer is behind. */
+const joinedChangedCluster: Excuse = (history) =>
+  missedPeers(history) ||
+  history.hasRandomMembers ||
+  history.earlier.some(({ action }) => ['replace-member', 'upgrade'].includes(action.kind))
+
+/** No fault explains the reasons that are missing here, because they lie in the configuration. */
+const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Excuse>> = {
+  'service-unreachable': lostDiscoveryRequest,
+  'service-error': lostDiscoveryRequest,
+  'previously-registered': repeatedDiscovery,
+  'duplicate-name': repeatedDiscovery,
+  'cluster-full': repeatedDiscovery,
+  'no-peer-listed': repeatedDiscovery,
+  'address-taken': repeatedDiscovery,
+  'no-peer-answers': missedPeers,
+}
+
+/** For the exits without a `discovery.failed` event, by the error that etcd reports. */
+const BY_ERROR: readonly (readonly [RegExp, Excuse])[] = [
+  [/no space left on device/, hadFullDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
-  { reason: /has already been bootstrapped|tocommit\(\d+\) is out of range/, after: losesData },
-  // A member or a proxy gives up on discovery, or finds the registration of an interrupted attempt.
-  { reason: /discovery|previously registered|^context deadline exceeded/i, after: isDisruptive },
-  // A joining member cannot reach its peers, or their member list has changed in the meantime.
-  {
-    reason:
-      /cannot fetch cluster info|fail joining the cluster|error validating peerURLs|incompatible with current running cluster/,
-    after: (action) =>
-      isDisruptive(action) || (action.kind === 'workload' && action.joiners.length > 0),
-  },
+  [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
+  // A proxy gives up reading the registry.
+  [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
+  [/cannot fetch cluster info|fail joining the cluster/, missedPeers],
+  [/error validating peerURLs|incompatible with current running cluster/, joinedChangedCluster],
 ]
 
 /** Removes the IDs, addresses and numbers in which two errors with the same cause differ. */
 export const toExitKey = (reason: string): string => reason.replace(/[\da-f]*\d[\da-f]*/g, '')
 
 /** @param intended The keys of the exits that the baseline has too. */
-export function findUnexplainedExit(simulation: Simulation, intended: readonly string[]) {
-  const isAllowed = (error: string, at: SimTime) =>
-    ALLOWED_EXITS.some(
-      ({ reason, after }) =>
-        reason.test(error) &&
-        recordsOf(simulation, 'action.applied').some(
-          ({ t, event }) => t <= at && after(event.action),
-        ),
-    )
-  return listErrorExits(simulation).find(
-    ({ reason, at }) => !intended.includes(toExitKey(reason)) && !isAllowed(reason, at),
+export function findUnexplainedExit(
+  simulation: Simulation,
+  intended: readonly string[],
+): ErrorExit | undefined {
+  const exits = listErrorExits(simulation).filter(
+    ({ reason }) => !intended.includes(toExitKey(reason)),
   )
+  if (exits.length === 0) return undefined
+  const failures = recordsOf(simulation, 'discovery.failed')
+  const starts = recordsOf(simulation, 'etcd.configured')
+  const listening = recordsOf(simulation, 'server.listening')
+  const findRecovery = (host: string, after: SimTime): SimTime =>
+    (listening.find(({ machine, t }) => machine === host && t > after)?.t ?? Infinity) + SETTLE_US
+  const disturbances = listDisturbances(simulation, findRecovery)
+  /** For each machine with an explained exit, the time at which it served again. */
+  const downUntil = new Map<string, SimTime>()
+  for (const exit of exits) {
+    const { machine, at, reason } = exit
+    const isEarlier = (record: TraceRecord) => record.machine === machine && record.t <= at
+    const failure = failures.find((record) => record.machine === machine && record.t === at)
+    const excuse = failure
+      ? BY_DISCOVERY_FAILURE[failure.event.reason]
+      : BY_ERROR.find(([pattern]) => pattern.test(reason))?.[1]
+    const startedAt = starts.findLast(isEarlier)?.t ?? at
+    const history = {
+      machine,
+      earlier: disturbances.filter(({ from }) => from <= at),
+      startedAt,
+      firstStartedAt: starts.find(isEarlier)?.t ?? at,
+      hasServed: listening.some(isEarlier),
+      hasRandomMembers: simulation.workloads.some(({ config }) => config.joiners.length > 0),
+      hadFailedPeer: [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
+    }
+    if (!excuse?.(history)) return exit
+    downUntil.set(machine, findRecovery(machine, at))
+  }
+  return undefined
+}
+
+/** The time for a member that has opened its ports to elect a leader, or to catch up with one. */
+const SETTLE_US = seconds(5)
+
+/** Lists the harmful steps that had an effect. */
+function listDisturbances(
+  simulation: Simulation,
+  findRecovery: (host: string, after: SimTime) => SimTime,
+): readonly Disturbance[] {
+  return simulation.effects.all.flatMap((effect) => {
+    const { action, at: from } = effect
+    if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
+    const endsEtcd = hasProperty(action, 'shutdown') || ['kill', 'upgrade'].includes(action.kind)
+    const endsAt = isFault(action) && !endsEtcd ? findEnd(simulation, action, from) : from
+    const until = endsAt + maxStallAfter(endsAt - from)
+    const recoveries = endsEtcd ? listHosts(action).map((host) => findRecovery(host, from)) : []
+    return { action, from, until, recoveredAt: Math.max(until, ...recoveries) }
+  })
+}
+
+/** Returns a time by which a fault has ended. */
+function findEnd(simulation: Simulation, fault: Fault, from: SimTime): SimTime {
+  if (fault.durationUs !== undefined) return from + fault.durationUs
+  const isActive = simulation.activeFaults.some(
+    ({ since, action }) => since === from && action.kind === fault.kind,
+  )
+  const last = recordsOf(simulation, 'action.applied').findLast(
+    ({ t, event }) => t >= from && ['heal', 'resume'].includes(event.action.kind),
+  )
+  return isActive || last === undefined ? Infinity : last.t
 }

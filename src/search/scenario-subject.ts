@@ -50,6 +50,7 @@ import {
 } from './recovery.ts'
 import { searchBranches } from './strategies/branches.ts'
 import { listEveryStep } from './strategies/every-step.ts'
+import { type DrawnFault, keepQuorum } from './strategies/keep-quorum.ts'
 import { drawClusterFaults } from './strategies/random.ts'
 import { drawSequences } from './strategies/sequences.ts'
 
@@ -91,7 +92,7 @@ export class ScenarioSubject {
   private readonly warnings: readonly RunWarning[]
   private readonly baseline: Baseline
   private readonly hasFailed: boolean
-  private readonly everyStep: readonly (readonly Step[])[] | undefined
+  private readonly everyStep: readonly DrawnFault[] | undefined
 
   /**
    * Runs the baseline.
@@ -138,9 +139,8 @@ export class ScenarioSubject {
     if (this.count === 0)
       throwIssue({
         code: 'ENUMERATION_NO_STEPS',
-        message:
-          'No member takes a step in the given period, so there is nowhere to inject a fault.',
-        hint: 'Choose a period in which etcd starts or handles a request.',
+        message: 'No member takes a step in the given period at which the options allow a fault.',
+        hint: 'Choose a period in which etcd starts or handles a request. To keep the quorum, most faults need three members.',
       })
   }
 
@@ -157,17 +157,16 @@ export class ScenarioSubject {
   run(index = 0, given?: readonly Step[]): CaseResult {
     if (this.options.isComplete) return this.reportBaseline()
     if (this.hasFailed) return this.findCustomViolation() ?? this.reportBaseline()
-    const faults = given ?? this.everyStep?.[index] ?? this.drawFaults()
+    const single = given === undefined ? this.everyStep?.[index] : undefined
+    const faults = given ?? single?.steps ?? this.drawFaults()
     const { simulation, ...first } = this.runWith(faults)
-    if (
-      !this.everyStep ||
-      (this.options.faults?.max ?? 1) === 1 ||
-      first.run.verdict.kind === 'failed'
-    )
+    if (!single || (this.options.faults?.max ?? 1) === 1 || first.run.verdict.kind === 'failed')
       return first
-    for (const next of listEveryStep(this.createSpace(simulation), this.seed)) {
-      if (toMicros(next[0]?.at) <= toMicros(faults[0]?.at)) continue
-      const pair = this.runWith([...faults, ...next])
+    const space = this.createSpace(simulation)
+    for (const next of listEveryStep(space, this.seed)) {
+      if (toMicros(next.steps[0]?.at) <= toMicros(faults[0]?.at)) continue
+      if (!keepQuorum(space, [single, next]).includes(next)) continue
+      const pair = this.runWith([...faults, ...next.steps])
       if (pair.run.verdict.kind === 'failed') return pair
     }
     return first

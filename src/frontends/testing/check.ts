@@ -36,6 +36,7 @@ import { type FaultList, listFaultPasses } from '../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../search/shrink/shrink.ts'
 import { drawFaults, listFaultsAtCall } from '../../search/strategies/clients.ts'
 import { listEveryStep } from '../../search/strategies/every-step.ts'
+import { keepQuorum } from '../../search/strategies/keep-quorum.ts'
 import { SearchTally } from '../../search/tally.ts'
 import type { Failure } from './failure.ts'
 import { type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
@@ -359,30 +360,34 @@ function* listEveryStepCases(
   options: FaultOptions,
   seed: number,
 ): Generator<PlannedCase> {
-  const singles = listFaultsAtSteps(getLatest(), options, seed)
+  const singles = listFaultsAtSteps(getLatest(), options, seed).faults
   if (singles.length === 0) throwNoSteps()
   for (const first of singles) {
     yield { faults: [first.steps], seed }
     if ((options.max ?? 1) === 1) continue
-    for (const { at, steps } of listFaultsAtSteps(getLatest(), options, seed))
-      if (at > first.at) yield { faults: [first.steps, steps], seed }
+    const { space, faults } = listFaultsAtSteps(getLatest(), options, seed)
+    for (const next of faults) {
+      if (next.at > first.at && keepQuorum(space, [first, next]).includes(next))
+        yield { faults: [first.steps, next.steps], seed }
+    }
   }
 }
 
 function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, seed: number) {
   const { calls, timeline } = outcome
   if (calls.length === 0) {
-    const faults = listEveryStep(createSpace(outcome, { ...options, appHosts: [] }), seed)
-    return faults.map((steps) => ({ at: toMicros(steps[0]?.at), steps }))
+    const space = createSpace(outcome, { ...options, appHosts: [] })
+    const faults = listEveryStep(space, seed)
+    return { space, faults: faults.map((one) => ({ ...one, at: toMicros(one.steps[0]?.at) })) }
   }
   const space = createSpace(outcome, options)
   const { afterUs, withinUs } = readTimes(options)
   const atCalls = calls.flatMap((call, index) => {
     const at = call.at - timeline.origin
     if (at < afterUs || at > withinUs) return []
-    return listFaultsAtCall(space, calls.slice(0, index + 1)).map((steps) => ({ at, steps }))
+    return listFaultsAtCall(space, calls.slice(0, index + 1)).map((one) => ({ ...one, at }))
   })
-  return new Random(`every step ${seed}`).shuffle(atCalls)
+  return { space, faults: new Random(`every step ${seed}`).shuffle(atCalls) }
 }
 
 function throwNoSteps(): never {

@@ -91,7 +91,7 @@ export interface FaultSpace extends Clients {
 
 const ROLES: readonly string[] = ['leader', 'follower']
 /** Hosts that are not machines, and so get only network faults. */
-const NON_MACHINE_HOSTS: readonly string[] = [DISCOVERY_HOST, 'operator']
+export const NON_MACHINE_HOSTS: readonly string[] = [DISCOVERY_HOST, 'operator']
 
 /** Returns the options that are times, in microseconds. Those without a limit are infinite. */
 export function readTimes({ after = '0s', within, maxDuration }: FaultOptions) {

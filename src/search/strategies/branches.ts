@@ -25,6 +25,7 @@ import {
   selectPeriod,
   startSteps,
 } from '../faults/space.ts'
+import { keepQuorum } from './keep-quorum.ts'
 import { groupPoints } from './random.ts'
 import { PROBED_KEY } from './sequences.ts'
 
@@ -66,7 +67,7 @@ export function searchBranches(
     const steps = drawBranch(space, random, point, trunk.scenario)
     const fork = trunk.fork()
     fork.scheduleSteps(parseSteps(steps, fork.stepScope))
-    fork.runUntil(endOfSteps(steps))
+    fork.runUntil(Math.max(fork.now, endOfSteps(steps)))
     requireReplay(fork, point.at, steps)
     const score = scoreRun(fork)
     if (score === FAILED) return steps
@@ -151,6 +152,7 @@ function drawFault(
   )
   const choice = random.pick(preferred.length > 0 ? preferred : choices)
   const steps = createSteps(space, choice, random.between(1, 100) / 100, durationUs)
+  if (keepQuorum(space, [{ ...choice, steps }]).length === 0) return []
   const peers = machines.filter((name) => name !== host)
   const mayHold =
     peers.length > 0 && options.max !== 1 && preferred.some(({ spec }) => spec.kind === 'hold')

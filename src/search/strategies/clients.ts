@@ -3,10 +3,9 @@
 // steps.
 
 import type { Random } from '../../base/random.ts'
-import { type Micros, ms, seconds } from '../../base/time.ts'
+import { ms } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { matchesRequest } from '../../sim/network/deliver.ts'
-import { maxStallAfter } from '../../sim/network/link.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
 import type { Choice, FaultSpec } from '../faults/catalogue.ts'
 import { type ClientCall, type Profile, withoutQuery } from '../faults/profile.ts'
@@ -18,14 +17,8 @@ import {
   placeFaults,
   REAL_TIME_SCALE_MS,
 } from './client-aims.ts'
+import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 import { drawClusterFaults } from './random.ts'
-
-/**
- * The time allowed for a member to rejoin the cluster after a fault, and for systemd to restart
- * etcd.
- */
-const RECOVERY_US = seconds(5)
-const RESTART_US = seconds(10)
 
 /** The percentage of the runs whose faults are placed at the events of the cluster instead. */
 const CLUSTER_SHARE = { withoutCalls: 75, inVirtualTime: 20, inRealTime: 10 }
@@ -56,8 +49,12 @@ function drawClientFaults(space: FaultSpace, random: Random): FaultList {
   // An operator replaces one member at a time.
   const replacement = placed.find(({ spec }) => spec.kind === 'replace-member')
   const allowed = placed.filter((one) => one.spec !== replacement?.spec || one === replacement)
-  const kept = options.keepQuorum ? limitToMinority(space, allowed) : allowed
-  return kept.map((fault) => toSteps(space, fault))
+  const drawn = allowed.map((fault) => {
+    // A fault that waits for a call could overlap any other, so `keepQuorum` would drop those.
+    const needsTime = options.keepQuorum && !fault.spec.keepsQuorum
+    return { ...fault, steps: toSteps(space, needsTime ? { ...fault, trigger: undefined } : fault) }
+  })
+  return keepQuorum(space, drawn).map(({ steps }) => steps)
 }
 
 /**
@@ -93,16 +90,22 @@ function limitProfile(profile: Profile, lengthMs: number): Profile {
 }
 
 /** Returns the faults that `everyStep` injects at the last of the calls. */
-export function listFaultsAtCall(space: FaultSpace, calls: readonly ClientCall[]): FaultList {
+export function listFaultsAtCall(
+  space: FaultSpace,
+  calls: readonly ClientCall[],
+): readonly DrawnFault[] {
   const call = calls.at(-1)
   const { maxDurationUs } = readTimes(space.options)
   const durationUs = maxDurationUs < Infinity ? maxDurationUs : ms(outlastingDurationMs(space))
-  return space.specs.flatMap((spec): FaultList => {
+  return space.specs.flatMap((spec) => {
     if (call === undefined || spec.atCall === undefined) return []
-    if (spec.kind === 'drop-response')
-      return [[{ at: '0s', 'drop-response': selectResponse(call, calls) }]]
-    const steps = createSteps(space, { spec, host: targetAtCall(spec) }, 0.5, durationUs)
-    return [startSteps({ at: 0, when: { kind: spec.atCall }, nth: calls.length }, steps)]
+    const choice = { spec, host: targetAtCall(spec) }
+    const start = { at: 0, when: { kind: spec.atCall }, nth: calls.length }
+    const steps =
+      spec.kind === 'drop-response'
+        ? [{ at: '0s', 'drop-response': selectResponse(call, calls) }]
+        : startSteps(start, createSteps(space, choice, 0.5, durationUs))
+    return keepQuorum(space, [{ ...choice, steps }])
   })
 }
 
@@ -161,31 +164,4 @@ function toPattern({ trigger, call }: PlacedFault, isRealTime: boolean) {
     ...from,
     ...path,
   } as const
-}
-
-/** Drops each fault that would leave no majority of the members free of faults. */
-function limitToMinority(
-  space: FaultSpace,
-  faults: readonly PlacedFault[],
-): readonly PlacedFault[] {
-  const minority = Math.floor((Math.max(3, space.machines.length) - 1) / 2)
-  const affectsQuorum = ({ spec, host }: PlacedFault) =>
-    !spec.keepsQuorum && !space.options.appHosts?.includes(host)
-  const kept: PlacedFault[] = []
-  for (const fault of faults) {
-    const concurrent = kept.filter(
-      (other) => ms(fault.atMs) <= recoveredAt(other) && ms(other.atMs) <= recoveredAt(fault),
-    )
-    const hosts = new Set([fault, ...concurrent].filter(affectsQuorum).map(({ host }) => host))
-    if (!affectsQuorum(fault) || hosts.size <= minority) kept.push(fault)
-  }
-  // The time of a triggered fault is unknown, so it could overlap any other.
-  return kept.map((fault) => (fault.spec.keepsQuorum ? fault : { ...fault, trigger: undefined }))
-}
-
-function recoveredAt({ atMs, durationMs, spec }: PlacedFault): Micros {
-  if (spec.isPermanent || spec.kind === 'replace-member') return Infinity
-  const durationUs = spec.isInstant ? 0 : ms(durationMs)
-  const delayUs = spec.stopsEtcd ? RESTART_US : maxStallAfter(durationUs)
-  return ms(atMs) + durationUs + delayUs + RECOVERY_US
 }

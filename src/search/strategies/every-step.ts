@@ -3,8 +3,8 @@
 
 import { Random } from '../../base/random.ts'
 import { seconds } from '../../base/time.ts'
-import type { Step } from '../../harness/scenario/schema.ts'
 import { createSteps, type FaultSpace, selectPeriod, startSteps } from '../faults/space.ts'
+import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 
 /** A step is a microsecond with one of these events. */
 const STEP_KIND =
@@ -12,20 +12,24 @@ const STEP_KIND =
 
 const DEFAULT_DURATION_US = seconds(10)
 
-/** Returns the steps of each fault. They are shuffled, so that a limited search covers the whole run. */
-export function listEveryStep(
-  space: FaultSpace,
-  seed: string | number,
-): readonly (readonly Step[])[] {
+/** Returns the faults to try. They are shuffled, so that a limited search covers the whole run. */
+export function listEveryStep(space: FaultSpace, seed: string | number): readonly DrawnFault[] {
   const { points, maxDurationUs } = selectPeriod(space)
   const durationUs = maxDurationUs === Infinity ? DEFAULT_DURATION_US : maxDurationUs
   const faults = space.choices.flatMap((choice) => {
     const strengths = choice.spec.atStep ?? (space.options.kinds === undefined ? [] : [0.5])
-    return strengths.map((strength) => createSteps(space, choice, strength, durationUs))
+    return strengths.map((strength) => ({
+      ...choice,
+      steps: createSteps(space, choice, strength, durationUs),
+    }))
   })
   const times = new Set(
     points.flatMap(({ at, pattern }) => (STEP_KIND.test(pattern.kind) ? at + 1 : [])),
   )
-  const all = [...times].flatMap((at) => faults.map((steps) => startSteps({ at }, steps)))
+  const all = [...times].flatMap((at) =>
+    faults.flatMap((fault) =>
+      keepQuorum(space, [{ ...fault, steps: startSteps({ at }, fault.steps) }]),
+    ),
+  )
   return new Random(`every step ${seed}`).shuffle(all)
 }

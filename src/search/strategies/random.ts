@@ -3,20 +3,18 @@
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { Step } from '../../harness/scenario/schema.ts'
-import { maxStallAfter } from '../../sim/network/link.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import type { FaultSpec } from '../faults/catalogue.ts'
 import type { InjectionPoint } from '../faults/cluster-profile.ts'
 import {
   createSteps,
-  endOfSteps,
   type FaultSpace,
   type Start,
   selectPeriod,
   startSteps,
 } from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
+import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 
 type Period = ReturnType<typeof selectPeriod>
 
@@ -29,9 +27,6 @@ const REACTIONS = [
   'raft.snapshot-sent',
 ]
 
-/** The time for systemd to restart etcd, and for the member to rejoin its cluster. */
-const REJOIN_US = seconds(15)
-
 /** Long enough for etcd 0.4 to give up joining, and for discovery to back off several times. */
 const LONG_FAULT_US = seconds(24)
 
@@ -42,7 +37,7 @@ const LONG_FAULT_US = seconds(24)
  * use all of them.
  */
 export function drawClusterFaults(space: FaultSpace, random: Random): FaultList {
-  const { max = 3, keepQuorum = false } = space.options
+  const { max = 3 } = space.options
   const period = selectPeriod(space)
   const specs = [...new Set(space.choices.map(({ spec }) => spec))]
   const basic = specs.filter(({ atStep, on }) => atStep !== undefined || on === 'registrant')
@@ -51,8 +46,7 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
     ...random.shuffle(specs).slice(0, random.between(1, 2)),
   ]
   const groups = groupPoints(period.points)
-  const minority = keepQuorum ? Math.floor((space.machines.length - 1) / 2) : Infinity
-  const faults: { spec: FaultSpec; at: Micros; recoveredAt: Micros; steps: readonly Step[] }[] = []
+  const faults: (DrawnFault & { readonly at: Micros })[] = []
   for (let count = random.between(1, max); count > 0; count -= 1) {
     const spec = random.pick(mix)
     const start = drawStart(random, period, groups, faults.at(-1)?.at)
@@ -71,17 +65,10 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
     // An operator replaces or removes only one member at a time.
     const changesMembers = spec.isPermanent || spec.kind === 'replace-member'
     if (changesMembers && faults.some((other) => other.spec === spec)) continue
-    const recoveredAt = changesMembers
-      ? Infinity
-      : endOfSteps(steps) + maxStallAfter(durationUs) + REJOIN_US
-    const concurrent = faults.filter(
-      (other) =>
-        !other.spec.keepsQuorum && other.at <= recoveredAt && start.at <= other.recoveredAt,
-    )
-    if (spec.keepsQuorum || concurrent.length < minority)
-      faults.push({ spec, at: start.at, recoveredAt, steps })
+    faults.push({ spec, host, steps, at: start.at })
   }
-  return faults.sort((a, b) => a.at - b.at).map(({ steps }) => steps)
+  faults.sort((a, b) => a.at - b.at)
+  return keepQuorum(space, faults).map(({ steps }) => steps)
 }
 
 /** Groups points by their kind of event, so that a rare kind can get as many faults as a frequent one. */

@@ -1,0 +1,65 @@
+// The option `keepQuorum`. Every strategy passes the faults that it has drawn through this filter.
+
+import { type Micros, seconds } from '../../base/time.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
+import type { Choice } from '../faults/catalogue.ts'
+import { endOfSteps, type FaultSpace, NON_MACHINE_HOSTS, toMicros } from '../faults/space.ts'
+
+/** A fault with its steps. `host` is the target that they name, which may be a role or an alias. */
+export interface DrawnFault extends Choice {
+  readonly steps: readonly Step[]
+}
+
+/** The time for systemd to restart etcd, and for the member to rejoin its cluster. */
+const REJOIN_US = seconds(15)
+
+/** The size of a cluster whose hosts are given only by their roles. */
+const ASSUMED_SIZE = 3
+
+/**
+ * With `keepQuorum`, drops each fault that could leave no majority of the machines free of faults,
+ * given the ones before it in the list.
+ */
+export function keepQuorum(
+  space: FaultSpace,
+  faults: readonly DrawnFault[],
+): readonly DrawnFault[] {
+  const { machines, options } = space
+  if (!options.keepQuorum) return faults
+  const minority = Math.floor(((machines.length || ASSUMED_SIZE) - 1) / 2)
+  const kept: DrawnFault[] = []
+  for (const fault of faults) {
+    const concurrent = kept.filter(
+      (other) => startOf(other) <= recoveryOf(fault) && startOf(fault) <= recoveryOf(other),
+    )
+    const targets = [fault, ...concurrent].flatMap((one) => listAffected(space, one))
+    // A role or an alias may stand for another machine each time that it is used.
+    const count = targets.filter(
+      (host, index) => !machines.includes(host) || targets.indexOf(host) === index,
+    ).length
+    if (listAffected(space, fault).length === 0 || count <= minority) kept.push(fault)
+  }
+  return kept
+}
+
+/** Returns the machines, roles and aliases whose members a fault may take away from the quorum. */
+function listAffected(
+  { options }: FaultSpace,
+  { spec, host, steps }: DrawnFault,
+): readonly string[] {
+  if (spec.keepsQuorum || NON_MACHINE_HOSTS.includes(host) || options.appHosts?.includes(host))
+    return []
+  // The first side of a partition has the target, and is never the larger one.
+  return steps[0]?.partition?.[0] ?? [host]
+}
+
+const startOf = ({ steps }: DrawnFault): Micros => toMicros(steps[0]?.at)
+
+/** Returns the time by which the members have recovered from a fault. */
+function recoveryOf({ spec, steps }: DrawnFault): Micros {
+  const mayStartAnyTime = steps.some(({ when, within }) => when && within === undefined)
+  if (mayStartAnyTime || spec.isPermanent || spec.kind === 'replace-member') return Infinity
+  const durationUs = Math.max(0, ...steps.map(({ duration }) => toMicros(duration)))
+  return endOfSteps(steps) + maxStallAfter(durationUs) + REJOIN_US
+}
