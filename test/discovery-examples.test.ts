@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
 import { runScenario } from '../src/index.ts'
-import { longTest, sampleCases } from './support/long-suite.ts'
+import { longTest } from './support/long-suite.ts'
 
 const MAX_LINES = 12
 
@@ -57,7 +57,7 @@ longTest.each(EXAMPLES)('$name is short, and passes with several seeds', ({ text
     expect(runScenario(parse(text), { seed }).failures).toEqual([])
 })
 
-test.each(sampleCases(EXAMPLES))('$name fails without its $fault', ({ text, fault }) => {
+longTest.each(EXAMPLES)('$name fails without its $fault', ({ text, fault }) => {
   const without = text
     .replace(new RegExp(`.* ${fault}: .*\n`), '')
     .replace('steps:\nexpect', 'expect')

@@ -4,6 +4,7 @@ import { runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { eraseProgramTypes } from '../src/world/processes/programs.ts'
 import { World } from '../src/world/world.ts'
+import { sampleCases } from './support/long-suite.ts'
 import { leaky, NULL_SINK, TOYS, toyWorldConfig } from './world/toy.ts'
 
 afterEach(() => {
@@ -33,7 +34,7 @@ function forbidNondeterminism(): void {
 }
 
 describe('with real clocks and Math.random disabled', () => {
-  test.each(['new-cluster', 'leader-partition', 'invalid-cloud-config'])(
+  test.each(sampleCases(['new-cluster', 'leader-partition', 'invalid-cloud-config']))(
     'the scenario %s passes',
     (name) => {
       const scenario = loadScenario(`scenarios/${name}.yaml`)

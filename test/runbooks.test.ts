@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { RUNBOOKS } from '../src/analysis/diagnosis/fixes/runbooks.ts'
 import { runScenario } from '../src/index.ts'
-import { sampleCases } from './support/long-suite.ts'
+import { longTest, sampleCases } from './support/long-suite.ts'
 import { loadRunbook, toCommand } from './support/runbooks.ts'
 
 const SIMULATED = sampleCases(Object.keys(RUNBOOKS))
@@ -10,7 +10,7 @@ describe.each(Object.entries(RUNBOOKS))('the runbook %s', (name, { title }) => {
   const { page, scenario, commands, solution } = loadRunbook(name)
 
   if (SIMULATED.includes(name))
-    test('ends with a healthy cluster that has the keys', () => {
+    longTest('ends with a healthy cluster that has the keys', () => {
       const run = runScenario(scenario)
 
       expect(run.verdict).toEqual({ kind: 'passed' })

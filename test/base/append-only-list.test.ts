@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { AppendOnlyList } from '../../src/base/append-only-list.ts'
+import { longTest } from '../support/long-suite.ts'
 
 interface Item {
   readonly number: number
@@ -63,7 +64,7 @@ function applyOperation(pairs: ModelPair[], pair: ModelPair, operation: Operatio
   }
 }
 
-test('behaves like a plain array under any sequence of operations and clones', () => {
+longTest('behaves like a plain array under any sequence of operations and clones', () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.nat(), operationArbitrary), { maxLength: 40 }),

@@ -7,6 +7,7 @@ import {
   formatSyslog,
   parseRfc3339,
 } from '../../src/base/date.ts'
+import { longTest } from '../support/long-suite.ts'
 
 /** The largest millisecond timestamp that is a safe integer in microseconds (year 2255). */
 const MAX_MS = Math.floor(Number.MAX_SAFE_INTEGER / 1000)
@@ -20,7 +21,7 @@ const millis = fc.oneof(
 )
 
 describe('formatting', () => {
-  test('matches Date throughout the safe integer range', () => {
+  longTest('matches Date throughout the safe integer range', () => {
     fc.assert(
       fc.property(millis, (ms) => {
         const date = new Date(ms)

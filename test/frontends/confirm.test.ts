@@ -81,7 +81,7 @@ describe('a plan', () => {
     expect(kinds).toEqual(['await-leader', 'network', 'power-off', 'await-end'])
   })
 
-  test('marks what follows a fault within a request as a race, and nothing before it', () => {
+  longTest('marks what follows a fault within a request as a race, and nothing before it', () => {
     const { subjects } = planSteps(
       { at: '5s', etcdctl: { run: 'put a 1', to: 'm1' } },
       { at: '6s', etcdctl: { run: 'put a 2', to: 'm1', timeout: '1s' }, 'allow-failure': true },
@@ -93,7 +93,7 @@ describe('a plan', () => {
   })
 })
 
-test('a member change is a race only when the peers have just been connected for 5 s', () => {
+longTest('a member change is a race only when the peers have just been connected for 5 s', () => {
   const add = (at: string): TimedStep => ({
     at,
     etcdctl: { run: 'member add x --learner --peer-urls=http://10.10.10.9:2380', to: 'm1' },
@@ -176,16 +176,14 @@ test.for(
   expect(rows.map(differs)).toEqual([true, false])
 })
 
-test.for(
-  sampleCases([
-    ['ready', 2, 0],
-    ['ready', 7, 1],
-    ['leader', 2, 0],
-    ['leader', 7, 1],
-    ['end', 7, 1],
-    ['end', 12, 0],
-  ] as const),
-)('a real wait for "%s" of %i s gives %i differences', ([kind, took, count]) => {
+longTest.for([
+  ['ready', 2, 0],
+  ['ready', 7, 1],
+  ['leader', 2, 0],
+  ['leader', 7, 1],
+  ['end', 7, 1],
+  ['end', 12, 0],
+] as const)('a real wait for "%s" of %i s gives %i differences', ([kind, took, count]) => {
   const plan = planSteps({ at: '15s', kill: 'm1' })
   const [subject] = plan.subjects
   const about = kind === 'leader' || subject === undefined ? {} : { subject }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { runPage } from '../../scripts/docs/run-page.ts'
-import { sampleCases } from '../support/long-suite.ts'
+import { longTest } from '../support/long-suite.ts'
 
 const block = (language: string, ...lines: string[]): string =>
   `\`\`\`${language}\n${lines.join('\n')}\n\`\`\`\n`
@@ -13,7 +13,7 @@ const PROGRAM = block('js', '// a.js', "console.log('one')", "console.log('two (
 const follow = (...blocks: string[]): Promise<void> =>
   runPage([PROGRAM, ...blocks].join(''), 'page.md', mkdtempSync(join(tmpdir(), 'page-')))
 
-test('writes files, applies changes and compares the output', async () => {
+longTest('writes files, applies changes and compares the output', async () => {
   const change = block('diff', ' // a.js', "-console.log('one')", '+process.exitCode = 1')
 
   await expect(
@@ -42,37 +42,27 @@ test('leaves a command running until ^C', () =>
     block('console', '^C # exits with 1', 'bye', '$ kill -0 $(cat pid) # exits with 1'),
   ))
 
-test.each(
-  sampleCases([
-    ['a command that is never stopped', START, 'still running at the end'],
-    ['two commands that keep running', START + START, 'Another command'],
-    ['another exit code after ^C', START + block('console', '^C'), 'exited with 1'],
-    [
-      'other output after ^C',
-      START + block('console', '^C # exits with 1', 'ciao'),
-      'did not print',
-    ],
-    ['^C without a command', block('console', '^C'), 'No command is running'],
-    ['a server without output', block('sh', 'node a.js # keeps running'), 'Show the output'],
-    [
-      'a server that is never ready',
-      block('console', '$ node a.js # keeps running', 'ready'),
-      'did not print',
-    ],
-    ['other output', block('console', '$ node a.js', 'on'), 'did not print\non\n'],
-    ['another order', block('console', '$ node a.js', 'two (2)', 'one'), 'did not print\none'],
-    ['a failing command', block('sh', 'node missing.js'), 'exited with 1'],
-    ['a command that should fail', block('sh', 'node a.js # exits with 1'), 'exited with 0'],
-    ['a stale diff', block('diff', ' // a.js', '-three', '+four'), 'does not apply'],
-    [
-      'a block that nothing runs',
-      block('ts', 'const a = 1'),
-      'page.md:6: The code block is neither',
-    ],
-    ['output without a command', block('console', 'one'), 'does not follow a command'],
-    ['an indented block', '  ```sh\n  false\n  ```\n', 'page.md:6: The code block would not run'],
-    ['a block with a title', block('sh title', 'false'), 'page.md:6: The code block would not run'],
-  ]),
-)('rejects %s', async (_, text, message) => {
+longTest.each([
+  ['a command that is never stopped', START, 'still running at the end'],
+  ['two commands that keep running', START + START, 'Another command'],
+  ['another exit code after ^C', START + block('console', '^C'), 'exited with 1'],
+  ['other output after ^C', START + block('console', '^C # exits with 1', 'ciao'), 'did not print'],
+  ['^C without a command', block('console', '^C'), 'No command is running'],
+  ['a server without output', block('sh', 'node a.js # keeps running'), 'Show the output'],
+  [
+    'a server that is never ready',
+    block('console', '$ node a.js # keeps running', 'ready'),
+    'did not print',
+  ],
+  ['other output', block('console', '$ node a.js', 'on'), 'did not print\non\n'],
+  ['another order', block('console', '$ node a.js', 'two (2)', 'one'), 'did not print\none'],
+  ['a failing command', block('sh', 'node missing.js'), 'exited with 1'],
+  ['a command that should fail', block('sh', 'node a.js # exits with 1'), 'exited with 0'],
+  ['a stale diff', block('diff', ' // a.js', '-three', '+four'), 'does not apply'],
+  ['a block that nothing runs', block('ts', 'const a = 1'), 'page.md:6: The code block is neither'],
+  ['output without a command', block('console', 'one'), 'does not follow a command'],
+  ['an indented block', '  ```sh\n  false\n  ```\n', 'page.md:6: The code block would not run'],
+  ['a block with a title', block('sh title', 'false'), 'page.md:6: The code block would not run'],
+])('rejects %s', async (_, text, message) => {
   await expect(follow(text)).rejects.toThrow(message)
 })

@@ -10,6 +10,7 @@ import { collectClientCoverage } from '../../src/search/client-coverage.ts'
 import { type ClientCall, type Clients, createProfile } from '../../src/search/faults/profile.ts'
 import { createFaultSpace, type FaultOptions, toMicros } from '../../src/search/faults/space.ts'
 import { drawFaults } from '../../src/search/strategies/clients.ts'
+import { longTest, sampleCases } from '../support/long-suite.ts'
 
 const CLUSTER = scenario({ cluster: 3, duration: '1m' })
 
@@ -66,7 +67,7 @@ describe('a profile', () => {
 describe('faults for a lease of 60 s', () => {
   const REVOKE = expect.objectContaining({ expire: { 'lease-of': '/lock/' } })
 
-  test('outlast it in virtual time, and never revoke it', () => {
+  longTest('outlast it in virtual time, and never revoke it', () => {
     const steps = sample(LOCK, false)
 
     expect(latest(steps, 'duration')).toBeGreaterThan(seconds(60))
@@ -74,14 +75,14 @@ describe('faults for a lease of 60 s', () => {
     expect(steps).not.toContainEqual(REVOKE)
   })
 
-  test('are short in real time, and revoke it', () => {
+  longTest('are short in real time, and revoke it', () => {
     const steps = sample(LOCK, true)
 
     expect(latest(steps, 'duration')).toBeLessThanOrEqual(seconds(3))
     expect(steps).toContainEqual(REVOKE)
   })
 
-  test('revoke the lease of a waiter too, unless that kind is excluded', () => {
+  longTest('revoke the lease of a waiter too, unless that kind is excluded', () => {
     const calls = [...LOCK, ...LOCK, call(3, '/v3/watch')]
     const ofWaiter = sample(calls, true).filter(({ expire }) => Object(expire).nth === 2)
 
@@ -112,7 +113,7 @@ describe.each([
   const isJson = protocol === 'JSON'
   const onM1 = (calls: readonly ClientCall[]) => calls.map((one) => ({ ...one, caller: 'm1' }))
 
-  test('the holder of a brief lock is paused at its call for longer than the TTL', () => {
+  longTest('the holder of a brief lock is paused at its call for longer than the TTL', () => {
     const lease = call(2, grant, isJson ? '{"TTL":120}' : { ttl: 120 })
     const calls = [call(1, range), lease, call(3, range), call(4, revoke), call(5, range)]
     const pauses = sample(onM1(calls), false).filter(
@@ -148,7 +149,7 @@ test('shrinking removes a fault that becomes unnecessary once another has shrunk
   expect(counterexample?.[0]).toHaveLength(1)
 })
 
-test('in real time, a watch is silenced whichever client it is attributed to', () => {
+longTest('in real time, a watch is silenced whichever client it is attributed to', () => {
   const calls = [call(1, '/v3/watch'), { ...call(2, '/v3/kv/put'), caller: 'm1' }]
 
   expect(sample(calls, true).map((step) => step['half-open'])).toContainEqual(['operator', 'm1'])
@@ -172,10 +173,12 @@ test('a watch that resumes behind a compaction counts as that situation', () => 
   expect(collectClientCoverage(simulation, profile)).toEqual(['a watch fell behind a compaction'])
 })
 
-test.each([
-  ['gRPC', '/etcdserverpb.KV/Range', { key: 'a', serializable: true }],
-  ['JSON', '/v3/kv/range', '{"key": "YQ==", "serializable": true}'],
-])('a serializable %s read gets a partition that lasts until the read', (_, path, body) => {
+test.each(
+  sampleCases([
+    ['gRPC', '/etcdserverpb.KV/Range', { key: 'a', serializable: true }],
+    ['JSON', '/v3/kv/range', '{"key": "YQ==", "serializable": true}'],
+  ]),
+)('a serializable %s read gets a partition that lasts until the read', (_, path, body) => {
   const steps = sample([call(20, '/v3/kv/put'), call(30, path, body)], true)
   const spansRead = (step: Step) =>
     'partition' in step &&

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { listErrorExits } from '../../src/harness/run/evidence/system.ts'
 import { Simulation } from '../../src/index.ts'
 import { findUnexplainedExit } from '../../src/search/exits.ts'
+import { longTest } from '../support/long-suite.ts'
 import { parseText } from './subjects.ts'
 
 function finish(scenario: string, steps: readonly string[]): Simulation {
@@ -21,7 +22,7 @@ describe('a surplus machine that finds the cluster full', () => {
   const FULL = 'cluster: { size: 3, bootstrap: discovery, spares: 1 }\nduration: 26s'
   const BOOT = '{ at: 20s, boot: m4 }'
 
-  test.each([
+  longTest.each([
     '{ at: 15s, pause: m2, duration: 10ms }',
     '{ at: 15s, isolate: m2, duration: 10s }',
     '{ at: 15s, delay: { from: m2, to: "*", by: 1ms }, duration: 10s }',
@@ -59,7 +60,7 @@ duration: 30s`
   )
 })
 
-test('a lost disk excuses only the exit of its own machine', () => {
+longTest('a lost disk excuses only the exit of its own machine', () => {
   const THREE =
     'cluster: 3\nmachines: [{ name: m4, private-ipv4: 10.10.10.4, bare: true }]\nduration: 20s'
   const lost = '{ at: 8s, crash: { machine: m2, disk: wiped }, duration: 1s }'

@@ -59,17 +59,20 @@ function finish(steps: string): Simulation {
   return simulation
 }
 
-test('an exit that no fault explains fails although the cluster recovers, unless the baseline has it', () => {
-  const exit = '{ at: 6s, start: { machine: m1, flags: [--heartbeat-interval=900] } }'
-  const simulation = finish(`{ at: 5s, pause: m2, duration: 100ms }, ${exit}`)
+longTest(
+  'an exit that no fault explains fails although the cluster recovers, unless the baseline has it',
+  () => {
+    const exit = '{ at: 6s, start: { machine: m1, flags: [--heartbeat-interval=900] } }'
+    const simulation = finish(`{ at: 5s, pause: m2, duration: 100ms }, ${exit}`)
 
-  expect(checkAfterFaults(simulation, observeBaseline(finish(''))).failures).toMatchObject([
-    { message: expect.stringMatching(/exited on m1 with an error that no fault explains/) },
-  ])
-  expect(checkAfterFaults(simulation, observeBaseline(finish(exit))).failures).toEqual([])
-})
+    expect(checkAfterFaults(simulation, observeBaseline(finish(''))).failures).toMatchObject([
+      { message: expect.stringMatching(/exited on m1 with an error that no fault explains/) },
+    ])
+    expect(checkAfterFaults(simulation, observeBaseline(finish(exit))).failures).toEqual([])
+  },
+)
 
-test('a full disk explains an exit for lack of space', () => {
+longTest('a full disk explains an exit for lack of space', () => {
   const simulation = finish('{ at: 0s, full-disk: m1, duration: 5s }')
 
   expect(observeBaseline(simulation).exits.join()).toContain('no space left on device')

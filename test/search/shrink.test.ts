@@ -42,7 +42,7 @@ duration: 10s
   expect(runScenario({ ...shrunk, steps: [] }).expectations).toMatchObject([{ holds: true }])
 })
 
-test('shrinks a step that fails', async () => {
+longTest('shrinks a step that fails', async () => {
   const shrunk = await shrinkAndLoad(`cluster: 1
 steps:
   - { at: 5s, etcdctl: put /a 1 }

@@ -4,6 +4,7 @@ import { encodeVarint } from '../../src/base/varint.ts'
 import { compactMessage, completeMessage } from '../../src/etcd/api/message-forms.ts'
 import type { MessageName } from '../../src/etcd/api/schema.ts'
 import { decodeMessage, encodeMessage } from '../../src/wire/grpc/protobuf.ts'
+import { longTest } from '../support/long-suite.ts'
 
 const decodeHex = <N extends MessageName>(name: N, hex: string) =>
   decodeMessage(name, Buffer.from(hex, 'hex'))
@@ -92,7 +93,7 @@ test.each([{ key: 1 }, { lease: 'x' }, { prevKv: null }])(
 )
 
 // These inputs take minutes to decode if appending an element copies the list.
-test.each([
+longTest.each([
   ['MemberAddRequest', '0a00'],
   ['WatchCreateRequest', '2800'],
 ] as const)('decodes a %s with a list of 200,000 elements', (name, hex) => {
@@ -106,10 +107,13 @@ function nestedTxn(levels: number): Buffer {
   return Buffer.from(txn, 'latin1')
 }
 
-test('decodes transactions nested as deeply as etcd allows, and rejects extreme nesting', () => {
-  const deepest = nestedTxn(128)
-  const decoded = decodeMessage('TxnRequest', deepest) ?? {}
+longTest(
+  'decodes transactions nested as deeply as etcd allows, and rejects extreme nesting',
+  () => {
+    const deepest = nestedTxn(128)
+    const decoded = decodeMessage('TxnRequest', deepest) ?? {}
 
-  expect(Buffer.from(encodeMessage('TxnRequest', decoded))).toEqual(deepest)
-  expect(decodeMessage('TxnRequest', nestedTxn(20_000))).toBeUndefined()
-})
+    expect(Buffer.from(encodeMessage('TxnRequest', decoded))).toEqual(deepest)
+    expect(decodeMessage('TxnRequest', nestedTxn(20_000))).toBeUndefined()
+  },
+)

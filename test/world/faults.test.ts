@@ -169,7 +169,7 @@ const worldAfter = (durationUs: fc.Arbitrary<number | undefined>) =>
     })
 
 describe('overlapping faults', () => {
-  test('leave the world healthy once all have expired', () => {
+  longTest('leave the world healthy once all have expired', () => {
     fc.assert(
       fc.property(worldAfter(fc.integer({ min: 1, max: 9 }).map(seconds)), (world) => {
         world.advance(minutes(1))

@@ -8,6 +8,7 @@ import { minutes } from '../../../src/base/time.ts'
 import { compile } from '../../../src/harness/run/compile.ts'
 import { scenario } from '../../../src/index.ts'
 import { World } from '../../../src/world/world.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 type Input = Parameters<typeof scenario>[0]
 type Alteration = (record: CheckerEvent) => CheckerEvent | undefined
@@ -156,11 +157,13 @@ describe('a registration of etcd 0.4', () => {
     expect(messages).toBe(`The registration of m1 ${problem}.`)
   })
 
-  test.each([
-    { pause: 'm1', duration: '21h30m' },
-    { 'clock-skew': { machine: 'm1', by: '7d' } },
-    { discovery: 'refusing', duration: '8d' },
-  ] as const)('allows for %o', (fault) => {
+  test.each(
+    sampleCases([
+      { pause: 'm1', duration: '21h30m' },
+      { 'clock-skew': { machine: 'm1', by: '7d' } },
+      { discovery: 'refusing', duration: '8d' },
+    ] as const),
+  )('allows for %o', (fault) => {
     expect(checkerOf({ ...input, steps: [{ at: '1m', ...fault }, crash] })()).toBe('')
   })
 })

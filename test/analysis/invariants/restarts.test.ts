@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { Simulation, seconds } from '../../../src/index.ts'
 import type { EventKind } from '../../../src/world/trace/emitter.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 const start = (text: string, seed = '1') =>
   Simulation.start(parseScenario(text, { file: 'a.yaml', read: () => undefined }), { seed })
@@ -16,29 +17,36 @@ function next(run: Simulation, kind: EventKind): string {
   return found ?? expect.unreachable()
 }
 
-test.each(['1', '2'])('a power failure may undo the truncation of a log (seed %s)', (seed) => {
-  const run = start('etcd-version: "3.4"\ncluster: 3\nduration: 60s', seed)
-  const old = next(run, 'raft.became-leader')
-  const rest = ['m1', 'm2', 'm3'].filter((name) => name !== old)
-  run.runUntil(seconds(10))
-  run.applyAction({ kind: 'partition', id: 'p', groups: [[old], rest] })
-  const put = { id: 'w', from: 'operator', args: ['put', 'k', 'v'], input: '', limitUs: null }
-  run.applyAction({ kind: 'etcdctl', ...put, endpoints: [`http://10.10.10.${old.slice(1)}:2379`] })
-  const successor = next(run, 'raft.became-leader')
-  run.applyAction({
-    kind: 'partition-oneway',
-    from: successor,
-    to: rest.find((name) => name !== successor) ?? '',
-  })
-  run.applyAction({ kind: 'heal', id: 'p' })
-  expect(next(run, 'raft.truncated')).toBe(old)
-  run.applyAction({ kind: 'crash', machine: old, disk: 'unsynced-lost', durationUs: seconds(1) })
-  run.applyAction({ kind: 'crash', machine: successor, disk: 'kept' })
-  run.runUntil(run.now + seconds(20))
+test.each(sampleCases(['1', '2']))(
+  'a power failure may undo the truncation of a log (seed %s)',
+  (seed) => {
+    const run = start('etcd-version: "3.4"\ncluster: 3\nduration: 60s', seed)
+    const old = next(run, 'raft.became-leader')
+    const rest = ['m1', 'm2', 'm3'].filter((name) => name !== old)
+    run.runUntil(seconds(10))
+    run.applyAction({ kind: 'partition', id: 'p', groups: [[old], rest] })
+    const put = { id: 'w', from: 'operator', args: ['put', 'k', 'v'], input: '', limitUs: null }
+    run.applyAction({
+      kind: 'etcdctl',
+      ...put,
+      endpoints: [`http://10.10.10.${old.slice(1)}:2379`],
+    })
+    const successor = next(run, 'raft.became-leader')
+    run.applyAction({
+      kind: 'partition-oneway',
+      from: successor,
+      to: rest.find((name) => name !== successor) ?? '',
+    })
+    run.applyAction({ kind: 'heal', id: 'p' })
+    expect(next(run, 'raft.truncated')).toBe(old)
+    run.applyAction({ kind: 'crash', machine: old, disk: 'unsynced-lost', durationUs: seconds(1) })
+    run.applyAction({ kind: 'crash', machine: successor, disk: 'kept' })
+    run.runUntil(run.now + seconds(20))
 
-  expect(run.violations()).toEqual([])
-  expect(new Set(run.members().map(({ view }) => view.appliedIndex)).size).toBe(1)
-})
+    expect(run.violations()).toEqual([])
+    expect(new Set(run.members().map(({ view }) => view.appliedIndex)).size).toBe(1)
+  },
+)
 
 test('a second process of a member may replay its log before it exits on the busy port', () => {
   const run = start(`

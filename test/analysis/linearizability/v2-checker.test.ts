@@ -9,6 +9,7 @@ import { ms, seconds } from '../../../src/base/time.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
 import { CORRECT_HOOKS, type InjectedBug, type WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { MACHINES, SmallCluster } from '../../property/etcd-34-cluster.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 type Line = readonly [
   calledAt: number,
@@ -311,11 +312,11 @@ describe('after 120 writes to six keys time out, and half of them take effect', 
     return checkV2Linearizability(history, { maxSteps })
   }
 
-  test('finds the order in few steps', () => {
+  longTest('finds the order in few steps', () => {
     expect(check(seconds(2), 10_000).kind).toBe('linearizable')
   })
 
-  test('finds in few steps that no order explains an early expiry', () => {
+  longTest('finds in few steps that no order explains an early expiry', () => {
     expect(check(ms(900), 10_000)).toMatchObject({ kind: 'violated', data: { keys: ['/f'] } })
   })
 

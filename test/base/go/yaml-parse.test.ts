@@ -3,7 +3,7 @@ import { parseGoYaml } from '../../../src/base/go/yaml-parse.ts'
 import { decodeYamlDocument } from '../../../src/base/go/yaml-value.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { translateButane } from '../../../src/machine/ignition/butane.ts'
-import { longTest, sampleCases } from '../../support/long-suite.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const lines = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('')
@@ -44,12 +44,10 @@ longTest('fails quickly on an unclosed quote that spans 100,000 lines', () => {
   expect(parseGoYaml(`a: "${'x\n'.repeat(100_000)}`).kind).toBe('failed')
 })
 
-test.each(
-  sampleCases([
-    ['bomb', 40, (n: number) => `- &a${n + 1} {<<: [*a${n}, *a${n}]}`],
-    ['chain', 10_000, (n: number) => `- &a${n + 1} {<<: *a${n}}`],
-  ]),
-)('rejects an alias %s', (_, count, line) => {
+longTest.each([
+  ['bomb', 40, (n: number) => `- &a${n + 1} {<<: [*a${n}, *a${n}]}`],
+  ['chain', 10_000, (n: number) => `- &a${n + 1} {<<: *a${n}}`],
+])('rejects an alias %s', (_, count, line) => {
   const text = `#cloud-config\nx:\n- &a0 {}\n${lines(count, line)}<<: *a${count}\n`
   const document = parseGoYaml(text)
 

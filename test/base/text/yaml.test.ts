@@ -4,7 +4,7 @@ import { formatIssue } from '../../../src/base/errors.ts'
 import { createSourceText } from '../../../src/base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../../src/base/text/text-length.ts'
 import { findYamlEntry, parseYaml, spanAt, toPlainValue } from '../../../src/base/text/yaml.ts'
-import { longTest, propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns, sampleCases } from '../../support/long-suite.ts'
 
 const parse = (text: string) => parseYaml(createSourceText('f.yaml', text))
 const messages = (text: string) => parse(text).issues.map(formatIssue)
@@ -114,11 +114,16 @@ describe('malicious input', () => {
     expect(issues.map((issue) => issue.code)).toEqual(['TEXT_TOO_LARGE'])
   })
 
-  test.each([
-    ['brackets', '['.repeat(200_000)],
-    ['dashes', '- '.repeat(200_000)],
-    ['indentation', Array.from({ length: 300 }, (_, depth) => `${' '.repeat(depth)}a:`).join('\n')],
-  ])('rejects deeply nested %s', (_, text) => {
+  test.each(
+    sampleCases([
+      ['brackets', '['.repeat(200_000)],
+      ['dashes', '- '.repeat(200_000)],
+      [
+        'indentation',
+        Array.from({ length: 300 }, (_, depth) => `${' '.repeat(depth)}a:`).join('\n'),
+      ],
+    ]),
+  )('rejects deeply nested %s', (_, text) => {
     expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_TOO_DEEP'])
   })
 

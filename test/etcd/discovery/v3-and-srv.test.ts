@@ -103,7 +103,7 @@ describe('v3 discovery', () => {
     expect(fork.fingerprint).toBe(original.fingerprint)
   })
 
-  test('violates a token invariant if discovery admits too many members', () => {
+  longTest('violates a token invariant if discovery admits too many members', () => {
     const steps = ALL.map((name, index) => discover(`${index * 2}s`, name))
     const small = world({ discovery: { ...discovery, size: 2 }, steps })
     const { violations } = runScenario(small, { bugs: ['discovery-over-admission'] })

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { Simulation } from '../../../src/harness/run/simulation.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { startMembers } from '../server/api/v3-world.ts'
 import { resultsOf } from '../server/bare-cluster.ts'
 
@@ -68,11 +69,13 @@ test('keep-alive exits after 3 s if the first response never arrives', () => {
 })
 
 /** Measured on 3.4.23 to 3.7.1, by delaying the leader's fdatasync. */
-test.each([
-  ['3.4', '14s', /keepalived with TTL\(60\)/],
-  ['3.6', '15.9s', /^waiting$/],
-  ['3.6', '17s', /Error: rpc error: code = Unknown desc = not a primary lessor/],
-] as const)(
+test.each(
+  sampleCases([
+    ['3.4', '14s', /keepalived with TTL\(60\)/],
+    ['3.6', '15.9s', /^waiting$/],
+    ['3.6', '17s', /Error: rpc error: code = Unknown desc = not a primary lessor/],
+  ] as const),
+)(
   'a renewal on a deposed leader of %s whose disk stalls until 16s, seen at %s',
   (version, duration, result) => {
     const steps = [

@@ -49,7 +49,7 @@ function startThenPartition(args: readonly string[], etcdVersion: EtcdVersion = 
   return { run, ended }
 }
 
-test('a watch on a partitioned member violates no invariant', () => {
+longTest('a watch on a partitioned member violates no invariant', () => {
   const { run, ended } = startThenPartition(['watch', 'k'])
   run.applyAction({ kind: 'heal' })
   run.runUntil(run.now + seconds(30))

@@ -12,6 +12,7 @@ import {
   truncateAfter,
 } from '../../../src/etcd/goraft/log.ts'
 import { type LogEntry, NO_ENTRIES } from '../../../src/etcd/goraft/message.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { command } from './cluster.ts'
 
 const WORK = command('work')
@@ -80,7 +81,7 @@ function perform(log: RaftLog, plain: Plain, operation: Operation, term: number)
   }
 }
 
-test('a log and its clones behave like independent arrays', () => {
+longTest('a log and its clones behave like independent arrays', () => {
   fc.assert(
     fc.property(operations, (list) => {
       const logs = [createLog(0, 0)]

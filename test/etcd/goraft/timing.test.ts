@@ -52,20 +52,23 @@ describe('a partitioned follower', () => {
 })
 
 describe('a partitioned leader', () => {
-  test('never steps down, while the majority elects a new leader, usually in the next term', () => {
-    const outcomes = SEEDS.map((seed) => {
-      const { cluster, leader, others } = settled(seed)
-      const { term } = cluster.member(leader)
-      cluster.isolate(leader)
-      cluster.run(4_000_000)
-      const successor = cluster.leader()
-      expect(others).toContain(successor?.settings.name)
-      expect(cluster.member(leader).state).toBe('leader')
-      return (successor?.term ?? 0) - term
-    })
+  longTest(
+    'never steps down, while the majority elects a new leader, usually in the next term',
+    () => {
+      const outcomes = SEEDS.map((seed) => {
+        const { cluster, leader, others } = settled(seed)
+        const { term } = cluster.member(leader)
+        cluster.isolate(leader)
+        cluster.run(4_000_000)
+        const successor = cluster.leader()
+        expect(others).toContain(successor?.settings.name)
+        expect(cluster.member(leader).state).toBe('leader')
+        return (successor?.term ?? 0) - term
+      })
 
-    expect(outcomes.filter((rise) => rise === 1).length).toBeGreaterThan(SEEDS.length * 0.8)
-  })
+      expect(outcomes.filter((rise) => rise === 1).length).toBeGreaterThan(SEEDS.length * 0.8)
+    },
+  )
 
   test('is replaced within 150 to 400 ms unless the vote splits', () => {
     for (const seed of SEEDS) {

@@ -50,13 +50,15 @@ describe('the database of a member that commits once a minute', () => {
       version,
     )
 
-  test.each([
-    ['3.6', 'del leased', 1],
-    ['3.6', 'compaction 2', 2],
-    ['3.6', 'snapshot save backup.db', 2],
-    ['3.6', 'lease revoke $l', 2],
-    ['3.4', 'lease revoke $l', 1],
-  ] as const)('on %s, after `%s` and SIGKILL, has write %i', (version, command, value) => {
+  test.each(
+    sampleCases([
+      ['3.6', 'del leased', 1],
+      ['3.6', 'compaction 2', 2],
+      ['3.6', 'snapshot save backup.db', 2],
+      ['3.6', 'lease revoke $l', 2],
+      ['3.4', 'lease revoke $l', 1],
+    ] as const),
+  )('on %s, after `%s` and SIGKILL, has write %i', (version, command, value) => {
     expect(restore(version, command)).toBe(`${value}\n`)
   })
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { journalOf, resultsOf, runOnBareMachines, start } from './bare-cluster.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
@@ -97,10 +97,12 @@ describe('a learner', () => {
     expect(resultsOf(onBare(version, [...withLearner, save])).save).toMatch(result)
   })
 
-  test.each([
-    ['3.4', 2],
-    ['3.5', 1],
-  ] as const)('in the snapshot of %s, leaves %i after --force-new-cluster', (version, count) => {
+  test.each(
+    sampleCases([
+      ['3.4', 2],
+      ['3.5', 1],
+    ] as const),
+  )('in the snapshot of %s, leaves %i after --force-new-cluster', (version, count) => {
     const run = onBare(version, [
       launch(0, 'm1', 1, '--snapshot-count=1'),
       ctl(6, addLearner(2)),
@@ -112,10 +114,12 @@ describe('a learner', () => {
     expect(resultsOf(run).list?.split('\n')).toHaveLength(count)
   })
 
-  test.each([
-    ['3.4', 'etcdserver: request timed out'],
-    ['3.5', 'promoted'],
-  ] as const)('on %s with auth, is promoted through a follower with "%s"', (version, output) => {
+  test.each(
+    sampleCases([
+      ['3.4', 'etcdserver: request timed out'],
+      ['3.5', 'promoted'],
+    ] as const),
+  )('on %s with auth, is promoted through a follower with "%s"', (version, output) => {
     const run = onBare(version, [
       launch(0, 'm1', 2),
       launch(0, 'm2', 2),
@@ -134,10 +138,12 @@ describe('with two learners on 3.6', () => {
   const LIMIT = '--max-learners=2'
   const added = [launch(0, 'm1', 1, LIMIT), ctl(6, addLearner(2)), ctl(7, addLearner(3))]
 
-  test.each([
-    ['joins', 'm2', (...flags: string[]) => [launch(8, 'm2', 3, EXISTING, ...flags)]],
-    ['restarts', 'm1', (...flags: string[]) => [kill(8, 'm1'), launch(9, 'm1', 1, ...flags)]],
-  ])('a member that %s needs --max-learners', (_, machine, steps) => {
+  test.each(
+    sampleCases([
+      ['joins', 'm2', (...flags: string[]) => [launch(8, 'm2', 3, EXISTING, ...flags)]],
+      ['restarts', 'm1', (...flags: string[]) => [kill(8, 'm1'), launch(9, 'm1', 1, ...flags)]],
+    ]),
+  )('a member that %s needs --max-learners', (_, machine, steps) => {
     const refused = onBare('3.6', [...added, ...steps()], 15)
     expect(exitsOf(refused, machine)).toEqual([1])
     expect(journalOf(refused, machine)).toContain('membership: too many learner members in cluster')

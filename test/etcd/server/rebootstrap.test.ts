@@ -36,25 +36,28 @@ longTest('a member that rejoins a rebootstrapped cluster keeps its old data and 
   expect(run.verdict).toEqual({ kind: 'passed' })
 })
 
-test('conflicting committed entries are reported as a violation without flooding the run with events', () => {
-  const run = runOnBareMachines(ALL, {
-    steps: [
-      ...startAll,
-      { at: '10s', kill: 'm1' },
-      { at: '15s', kill: 'm2' },
-      { at: '15s', pause: 'm3' },
-      { at: '16s', wipe: 'm2' },
-      { at: '20s', ...start('m2', ALL) },
-      { at: '30s', ...start('m1', ALL) },
-      { at: '40s', resume: 'm3' },
-    ],
-    expect: [{ by: '50s', violated: 'committed-entries-durable' }],
-    duration: '50s',
-  })
+longTest(
+  'conflicting committed entries are reported as a violation without flooding the run with events',
+  () => {
+    const run = runOnBareMachines(ALL, {
+      steps: [
+        ...startAll,
+        { at: '10s', kill: 'm1' },
+        { at: '15s', kill: 'm2' },
+        { at: '15s', pause: 'm3' },
+        { at: '16s', wipe: 'm2' },
+        { at: '20s', ...start('m2', ALL) },
+        { at: '30s', ...start('m1', ALL) },
+        { at: '40s', resume: 'm3' },
+      ],
+      expect: [{ by: '50s', violated: 'committed-entries-durable' }],
+      duration: '50s',
+    })
 
-  expect(run.verdict).toEqual({ kind: 'passed' })
-  expect(run.end.events).toBeLessThan(20_000)
-})
+    expect(run.verdict).toEqual({ kind: 'passed' })
+    expect(run.end.events).toBeLessThan(20_000)
+  },
+)
 
 test('--force-new-cluster removes the other members, which then exit', () => {
   const run = runOnBareMachines(ALL, {

@@ -8,7 +8,7 @@ import { findAssumptions } from '../../../src/harness/scenario/errors/warnings.t
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { parseScenarioWithWarnings } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 /** A cluster whose members have been connected for long enough to change the membership. */
 function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] = []) {
@@ -121,12 +121,10 @@ describe('upgrades', () => {
     expect(refusals).toEqual([`m1 ${reason}`])
   })
 
-  test.each(
-    sampleCases([
-      ['3.5', '3.6', 1],
-      ['3.6', '3.7', 2],
-    ] as const),
-  )('%s exits on applying the cluster version %s, with code %i', (older, newer, code) => {
+  longTest.each([
+    ['3.5', '3.6', 1],
+    ['3.6', '3.7', 2],
+  ] as const)('%s exits on applying the cluster version %s, with code %i', (older, newer, code) => {
     const { run, refusals, upgrade } = startCluster(older)
     const codes = new Map<string | null, unknown>()
     run.on('process.exited', ({ machine, event }) => codes.set(machine, event.code))
@@ -146,7 +144,7 @@ describe('upgrades', () => {
     expect([refusals, codes.get(follower)]).toEqual([[`${follower} cluster-newer`], code])
   })
 
-  test('a cancelled downgrade raises the cluster version again', () => {
+  longTest('a cancelled downgrade raises the cluster version again', () => {
     const { refusals, etcdctl, wait, upgrade } = startCluster('3.6')
     expect(etcdctl('downgrade enable 3.5')).toBe('Downgrade enable success, cluster version 3.6')
     wait(6)
@@ -163,12 +161,10 @@ describe('upgrades', () => {
   })
 })
 
-test.each(
-  sampleCases([
-    ['3.5', false],
-    ['3.6', true],
-  ] as const),
-)(
+longTest.each([
+  ['3.5', false],
+  ['3.6', true],
+] as const)(
   'on %s, a follower far behind needs a snapshot before --snapshot-count: %s',
   (version, isSent) => {
     const { run, etcdctl, wait } = startCluster(version, 3, [
@@ -191,19 +187,18 @@ test.each(
   },
 )
 
-test.each([
-  ['3.4', 'etcdserver: unhealthy cluster'],
-  ['3.5', 'added'],
-] as const)(
-  'on %s, adding a learner with one of four members down says "%s"',
-  (version, output) => {
-    const { run, etcdctl, wait } = startCluster(version, 4)
-    run.applyAction({ kind: 'kill', machine: 'm4', program: 'etcd', signal: 'SIGKILL' })
-    wait(2)
+test.each(
+  sampleCases([
+    ['3.4', 'etcdserver: unhealthy cluster'],
+    ['3.5', 'added'],
+  ] as const),
+)('on %s, adding a learner with one of four members down says "%s"', (version, output) => {
+  const { run, etcdctl, wait } = startCluster(version, 4)
+  run.applyAction({ kind: 'kill', machine: 'm4', program: 'etcd', signal: 'SIGKILL' })
+  wait(2)
 
-    expect(etcdctl('member add m5 --learner --peer-urls=http://10.10.10.5:2380')).toContain(output)
-  },
-)
+  expect(etcdctl('member add m5 --learner --peer-urls=http://10.10.10.5:2380')).toContain(output)
+})
 
 test.each([
   ['3.4', 'started, m1'],

@@ -56,7 +56,7 @@ test('three members agree on the cluster ID, member list and store index', () =>
   expect(new Set(views.map(({ storeIndex }) => storeIndex))).toEqual(new Set([4]))
 })
 
-test('elects a new leader within 1.5 s after the leader is killed', () => {
+longTest('elects a new leader within 1.5 s after the leader is killed', () => {
   for (const seed of ['a', 'b', 'c', 'd', 'e']) {
     const lab = new Lab({ seed })
     lab.cluster(3)

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { recoverStore, saveStore } from '../../../src/etcd/v2store/snapshot.ts'
 import { cloneStore, createStore, digestStore } from '../../../src/etcd/v2store/store.ts'
 import { takeNotifications, watchKey } from '../../../src/etcd/v2store/watch.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { apply, type Command, command, outcomeEvents } from './command.ts'
 import { applyToModel, type Model } from './naive-model.ts'
 
@@ -20,7 +21,7 @@ function newModel(store: ReturnType<typeof createStore>): Model {
   return { etcdVersion: store.etcdVersion, index: 0, nodes: new Map(nodes) }
 }
 
-test('matches the reference model in results and final state for any history', () => {
+longTest('matches the reference model in results and final state for any history', () => {
   fc.assert(
     fc.property(etcdVersion, commands, (version, history) => {
       const store = createStore(version)
@@ -59,7 +60,7 @@ test('increments the index on every write and never on an error', () => {
   )
 })
 
-test('a clone and its original are independent', () => {
+longTest('a clone and its original are independent', () => {
   fc.assert(
     fc.property(
       etcdVersion,

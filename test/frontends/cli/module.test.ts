@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, writeTempFile } from './run-cli.ts'
 
 /** Writes a module whose invariant is violated by each event for which `condition` is true. */
@@ -25,7 +26,7 @@ duration: 45s
 `,
 )
 
-test.each([
+longTest.each([
   ['omits a problem that began after the violation', 't < 5e6', false],
   ['keeps a problem that began before the violation', 't > 30e6', true],
 ])('the diagnosis %s', async (_, condition, isDiagnosed) => {
@@ -37,7 +38,7 @@ test.each([
   expect(out.includes('Diagnosis:')).toBe(isDiagnosed)
 })
 
-test('the events before a violation without data prefer the machine of its cause', async () => {
+longTest('the events before a violation without data prefer the machine of its cause', async () => {
   const module = writeModule('no-truncation', `event.kind === 'raft.truncated'`)
 
   const file = writeTempFile(
@@ -70,7 +71,7 @@ test('the events include the violating one, although an earlier cause is of the 
   expect((await etcdsim('run', file, '--module', module)).out).toMatch(/revision 2.*revision 3/s)
 })
 
-test('a custom violation cannot excuse itself as a known bug', async () => {
+longTest('a custom violation cannot excuse itself as a known bug', async () => {
   const module = writeModule('excused', 'true', `knownBug: 'read-index-retry'`)
 
   const { code, out } = await etcdsim('run', 'new-cluster', '--module', module)
@@ -86,7 +87,7 @@ test('rejects a second module', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('Pass one module')])
 })
 
-test('a pass names the properties of the module', async () => {
+longTest('a pass names the properties of the module', async () => {
   const module = writeModule('always', 'false')
 
   const { out } = await etcdsim('run', 'leader-partition', '--module', module)
@@ -94,7 +95,7 @@ test('a pass names the properties of the module', async () => {
   expect(out).toContain('Invariant always held (events checked: 3).')
 })
 
-test('walk checks the properties of a module, and repeats it in the command', async () => {
+longTest('walk checks the properties of a module, and repeats it in the command', async () => {
   const module = writeModule('no-election', 'true')
 
   const { code, out, err } = await etcdsim('walk', scenario, '--module', module)

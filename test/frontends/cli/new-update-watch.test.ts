@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from './run-cli.ts'
 
 const folder = mkdtempSync(join(dirname(writeTempFile('lonely.yaml', IDLE_MACHINE)), 'writing-'))
 
 describe('new', () => {
-  test.each([[[]], [['--etcd-version', '0.4']]])(
+  test.each(sampleCases([[[]], [['--etcd-version', '0.4']]]))(
     'writes one short scenario that passes, with %j',
     async (options) => {
       const file = join(folder, 'mine', `first${options.length}.yaml`)
@@ -19,7 +19,7 @@ describe('new', () => {
     },
   )
 
-  test('--static writes a runnable scenario without user-data', async () => {
+  longTest('--static writes a runnable scenario without user-data', async () => {
     const file = join(folder, 'plain.yaml')
     const { code, out } = await etcdsim('new', file, '--static')
 
@@ -27,17 +27,20 @@ describe('new', () => {
     expect((await etcdsim('run', file)).out).toMatch(/^ok .*\n$/)
   })
 
-  test('--from copies a file with its user-data and does not duplicate the schema comment', async () => {
-    const mine = join(folder, 'own', 'mine.yaml')
-    const copy = join(folder, 'other', 'again.yaml')
-    await etcdsim('new', mine, '--from', 'new-cluster-v3-discovery')
-    const { code, out } = await etcdsim('new', copy, '--from', mine)
+  longTest(
+    '--from copies a file with its user-data and does not duplicate the schema comment',
+    async () => {
+      const mine = join(folder, 'own', 'mine.yaml')
+      const copy = join(folder, 'other', 'again.yaml')
+      await etcdsim('new', mine, '--from', 'new-cluster-v3-discovery')
+      const { code, out } = await etcdsim('new', copy, '--from', mine)
 
-    const userData = join(dirname(copy), 'user-data/v3-discovery.butane.yaml')
-    expect({ code, out }).toEqual({ code: 0, out: `${copy}\n${userData}\n` })
-    expect(readFileSync(copy, 'utf8').match(/yaml-language-server/g)?.length ?? 0).toBeLessThan(2)
-    expect((await etcdsim('run', copy)).out).toMatch(/^ok .*\n$/)
-  })
+      const userData = join(dirname(copy), 'user-data/v3-discovery.butane.yaml')
+      expect({ code, out }).toEqual({ code: 0, out: `${copy}\n${userData}\n` })
+      expect(readFileSync(copy, 'utf8').match(/yaml-language-server/g)?.length ?? 0).toBeLessThan(2)
+      expect((await etcdsim('run', copy)).out).toMatch(/^ok .*\n$/)
+    },
+  )
 
   test('rejects an existing file and an unknown --from scenario', async () => {
     const existing = await etcdsim('new', writeTempFile('there.yaml', IDLE_MACHINE))
@@ -73,21 +76,24 @@ expect:
 duration: 10s
 `
 
-  test('replaces failed expectations with the actual values and preserves the rest', async () => {
-    const file = writeTempFile('update.yaml', yaml)
-    const { code, err } = await etcdsim('run', file, '--update')
+  longTest(
+    'replaces failed expectations with the actual values and preserves the rest',
+    async () => {
+      const file = writeTempFile('update.yaml', yaml)
+      const { code, err } = await etcdsim('run', file, '--update')
 
-    expect({ code, err: err.replace(/^.*\/(?=update\.yaml)/gm, '') }).toEqual({
-      code: 0,
-      err: `update.yaml:14: status: 200 -> 201
+      expect({ code, err: err.replace(/^.*\/(?=update\.yaml)/gm, '') }).toEqual({
+        code: 0,
+        err: `update.yaml:14: status: 200 -> 201
 update.yaml:15: store /a: old -> new
 update.yaml: 2 values updated
 `,
-    })
-    expect(readFileSync(file, 'utf8')).toBe(
-      yaml.replace('status: 200', 'status: 201').replace('/a: old', '/a: new'),
-    )
-  })
+      })
+      expect(readFileSync(file, 'utf8')).toBe(
+        yaml.replace('status: 200', 'status: 201').replace('/a: old', '/a: new'),
+      )
+    },
+  )
 
   test.each(
     sampleCases([

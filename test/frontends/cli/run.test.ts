@@ -242,7 +242,7 @@ describe('selecting and limiting runs', () => {
     return reports.map((line) => JSON.parse(line)).map(({ name, seed }) => `${name} ${seed}`)
   }
 
-  test('splits runs evenly across shards, each exactly once', async () => {
+  longTest('splits runs evenly across shards, each exactly once', async () => {
     const files = [good, odd, bad]
     const parts = await Promise.all(
       [1, 2, 3, 4].map((part) => listRuns(...files, '--seeds', '1..3', '--shard', `${part}/4`)),
@@ -279,7 +279,7 @@ describe('selecting and limiting runs', () => {
     ])
   })
 
-  test('a job of one run installs no signal handler, which would delay Ctrl-C', async () => {
+  longTest('a job of one run installs no signal handler, which would delay Ctrl-C', async () => {
     const interrupted = () => Promise.resolve()
 
     expect(await runCli(['run', 'new-cluster'], { interrupted })).toMatchObject({ code: 0 })

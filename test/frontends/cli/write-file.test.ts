@@ -2,6 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { checkWritable, writeAtomically } from '../../../src/frontends/cli/write-file.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { etcdsim, runCli, writeTempFile } from './run-cli.ts'
 
 test('checking that a file is writable neither changes it nor leaves a new one behind', () => {
@@ -49,11 +50,13 @@ describe.runIf(existsSync('/dev/full'))('a full disk is not reported as a bug', 
   })
 })
 
-test.each([
-  ['TRACE_NO_END', '', (text: string) => text.split('\n').slice(0, 20).join('\n')],
-  ['TRACE_NOT_JSON', '', (text: string) => text.slice(0, -20)],
-  ['FILE_UNREADABLE', '.gz', (text: string) => gzipSync(text).subarray(0, 500)],
-])('every command rejects a truncated trace with %s', async (code, extension, truncate) => {
+test.each(
+  sampleCases([
+    ['TRACE_NO_END', '', (text: string) => text.split('\n').slice(0, 20).join('\n')],
+    ['TRACE_NOT_JSON', '', (text: string) => text.slice(0, -20)],
+    ['FILE_UNREADABLE', '.gz', (text: string) => gzipSync(text).subarray(0, 500)],
+  ]),
+)('every command rejects a truncated trace with %s', async (code, extension, truncate) => {
   const folder = `${scenario}-${code}`
   await etcdsim('run', scenario, '--seeds', '1..2', '--trace', folder)
   const complete = `${folder}/written-2.ndjson`

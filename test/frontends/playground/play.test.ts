@@ -161,7 +161,7 @@ test('labels a step that no button creates with its own text', () => {
   expect(formatStep({ crash: ['m1', 'm2'], duration: '5s' })).toBe('crash: [m1, m2], duration: 5s')
 })
 
-test('knows the machine of each member ID in the journal', () => {
+longTest('knows the machine of each member ID in the journal', () => {
   const { journal, memberMachines } = playValid({
     edits: { scenario: 'cluster: 3\nduration: 8s' },
   }).playback

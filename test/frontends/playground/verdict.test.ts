@@ -8,7 +8,7 @@ import type { RunSpec } from '../../../src/frontends/playground/run-spec.ts'
 import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario, seconds } from '../../../src/index.ts'
-import { fullTest, longTest } from '../../support/long-suite.ts'
+import { fullTest, longTest, sampleCases } from '../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, writeTempFile } from '../cli/run-cli.ts'
 import { FAILING_SCENARIO, LIBRARY, playValid, saveScenario, specOf } from './library.ts'
 
@@ -36,18 +36,20 @@ describe('the page gives the verdict of the CLI', () => {
   const ONE = 'cluster: 1\nduration: 9s\n'
   const WRONG = 'expect: [{ at: 9s, leader: none }]\n'
 
-  test.each([
-    ['an assertion that holds', 'expect: [{ at: 9s, leader: m1 }]', 'passed'],
-    ['a failed assertion', WRONG, 'failed'],
-    ['a failed step', 'steps: [{ at: 8s, etcdctl: put a b --lease=1 }]', 'failed'],
-    [
-      'missing narration',
-      'narration: [{ step: 1, text: a, when: { kind: machine.paused } }]',
-      'failed',
-    ],
-    ['an expected failure', `${WRONG}expected-failure: leader`, 'expected-failure'],
-    ['an expected failure that passes', 'expected-failure: leader', 'failed'],
-  ])('for %s', async (_, rest, outcome) => {
+  test.each(
+    sampleCases([
+      ['an assertion that holds', 'expect: [{ at: 9s, leader: m1 }]', 'passed'],
+      ['a failed assertion', WRONG, 'failed'],
+      ['a failed step', 'steps: [{ at: 8s, etcdctl: put a b --lease=1 }]', 'failed'],
+      [
+        'missing narration',
+        'narration: [{ step: 1, text: a, when: { kind: machine.paused } }]',
+        'failed',
+      ],
+      ['an expected failure', `${WRONG}expected-failure: leader`, 'expected-failure'],
+      ['an expected failure that passes', 'expected-failure: leader', 'failed'],
+    ]),
+  )('for %s', async (_, rest, outcome) => {
     expect(await compareText(ONE + rest)).toBe(outcome)
   })
 
@@ -80,7 +82,7 @@ describe('the page gives the verdict of the CLI', () => {
   })
 })
 
-test('shows a failed assertion in a frame at its own time', () => {
+longTest('shows a failed assertion in a frame at its own time', () => {
   const { result, playback } = playValid(FAILING)
   const { frames } = playback
 

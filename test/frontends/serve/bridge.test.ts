@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import { afterEach, describe, expect } from 'vitest'
 import { withoutChecks } from '../../../src/harness/run/recording.ts'
 import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { loopbackRangeTest as test } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
 
@@ -40,7 +41,7 @@ describe.each([
     expect(await read.json()).toMatchObject({ node: { key: '/colour', value: 'green' } })
   })
 
-  test('a watch receives only the change to its key', async () => {
+  longTest('a watch receives only the change to its key', async () => {
     await start({ speed })
 
     const waiting = await fetch(`${M2}/v2/keys/colour?wait=true`)
@@ -51,7 +52,7 @@ describe.each([
   })
 })
 
-test('a key expires when time is advanced past its TTL', async () => {
+longTest('a key expires when time is advanced past its TTL', async () => {
   const etcd = await start()
   await fetch(`${M1}/v2/keys/short`, { method: 'PUT', body: 'value=1&ttl=5', headers: FORM })
 
@@ -63,7 +64,7 @@ test('a key expires when time is advanced past its TTL', async () => {
   expect([before.status, after.status]).toEqual([200, 404])
 })
 
-test('refuses connections while etcd is down and accepts them after it restarts', async () => {
+longTest('refuses connections while etcd is down and accepts them after it restarts', async () => {
   const etcd = await start()
 
   await etcd.apply({ kill: 'm1' })
@@ -75,7 +76,7 @@ test('refuses connections while etcd is down and accepts them after it restarts'
   expect(await again.json()).toEqual({ health: 'true', reason: '' })
 })
 
-test('removes the watcher of a client that disconnects', async () => {
+longTest('removes the watcher of a client that disconnects', async () => {
   const etcd = await start()
   const before = etcd.simulation.machines().length
 
@@ -95,7 +96,7 @@ test('removes the watcher of a client that disconnects', async () => {
   expect(etcd.simulation.machines().length).toBe(before)
 })
 
-test('a reset discards written keys and aborts open watches', async () => {
+longTest('a reset discards written keys and aborts open watches', async () => {
   const etcd = await start()
   await put(`${M1}/v2/keys/colour`, 'green')
   const waiting = await fetch(`${M2}/v2/keys/colour?wait=true`)
@@ -124,7 +125,7 @@ test("rejects malformed HTTP with the same response as Go's server", async () =>
   )
 })
 
-test('real clients and the control API act on the same simulation', async () => {
+longTest('real clients and the control API act on the same simulation', async () => {
   const { control } = await start()
   const post = (path: string, body: string) =>
     fetch(`${control}/_sim/${path}`, { method: 'POST', body })
@@ -137,7 +138,7 @@ test('real clients and the control API act on the same simulation', async () => 
   expect(await expiry.json()).toMatchObject({ action: 'expire', prevNode: { value: 'y' } })
 })
 
-test('holds its IP prefix even while all of its hosts are down', async () => {
+longTest('holds its IP prefix even while all of its hosts are down', async () => {
   const etcd = await start()
   for (const { name } of etcd.machines) await etcd.apply({ crash: name })
   await etcd.apply({ discovery: 'refusing', 'allow-failure': true })

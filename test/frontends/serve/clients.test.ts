@@ -10,6 +10,7 @@ import { type Simulation, scenario } from '../../../src/index.ts'
 import { serve } from '../../../src/node.ts'
 import { encodeGrpcFrames } from '../../../src/wire/grpc/framing.ts'
 import { encodeMessage } from '../../../src/wire/grpc/protobuf.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 /** The cluster of the current test. */
 let served: { readonly simulation: Simulation; close(): Promise<void> }
@@ -65,7 +66,7 @@ async function dial(url = '', userAgent = 'grpc-python/1.51') {
   return { session, call }
 }
 
-test('isolates one client and not its rival', async () => {
+longTest('isolates one client and not its rival', async () => {
   const { etcd, first, second } = await serveTwoClients()
   const countWrites = async () => {
     await etcd.advance('1s')
@@ -115,31 +116,37 @@ test('resets an idle client and not its rival', async () => {
   expect(await rival.call()).toBe('client-2')
 })
 
-test('on shared ports, takes a connection for a client, and uses operator when all hosts are taken', async () => {
-  const [url] = await serveSharedPorts()
-  const [first, second, third] = [await dial(url), await dial(url), await dial(url)]
+longTest(
+  'on shared ports, takes a connection for a client, and uses operator when all hosts are taken',
+  async () => {
+    const [url] = await serveSharedPorts()
+    const [first, second, third] = [await dial(url), await dial(url), await dial(url)]
 
-  const hosts = [await first.call(), await second.call(), await third.call()]
+    const hosts = [await first.call(), await second.call(), await third.call()]
 
-  expect(hosts).toEqual(['client-1', 'client-2', 'operator'])
-})
+    expect(hosts).toEqual(['client-1', 'client-2', 'operator'])
+  },
+)
 
-test('on shared ports, groups the connections of Go clients, and corrects a mix-up by their leases', async () => {
-  const endpoints = await serveSharedPorts()
-  const dialGo = (member: number) => dial(endpoints[member], 'grpc-go/1.33.3')
-  const [a1, b1] = [await dialGo(0), await dialGo(0)]
-  const [b2, a2] = [await dialGo(1), await dialGo(1)]
-  const [a3, b3] = [await dialGo(2), await dialGo(2)]
+longTest(
+  'on shared ports, groups the connections of Go clients, and corrects a mix-up by their leases',
+  async () => {
+    const endpoints = await serveSharedPorts()
+    const dialGo = (member: number) => dial(endpoints[member], 'grpc-go/1.33.3')
+    const [a1, b1] = [await dialGo(0), await dialGo(0)]
+    const [b2, a2] = [await dialGo(1), await dialGo(1)]
+    const [a3, b3] = [await dialGo(2), await dialGo(2)]
 
-  expect(await a1.call('etcdserverpb.Lease/LeaseGrant', { id: '7', ttl: 60 })).toBe('client-1')
-  expect([await b1.call(), await a3.call(), await b3.call()]).toEqual([
-    'client-2',
-    'client-1',
-    'client-2',
-  ])
-  expect(await a2.call('etcdserverpb.Lease/LeaseKeepAlive', { id: '7' })).toBe('client-1')
-  expect(await b2.call()).toBe('client-2')
-})
+    expect(await a1.call('etcdserverpb.Lease/LeaseGrant', { id: '7', ttl: 60 })).toBe('client-1')
+    expect([await b1.call(), await a3.call(), await b3.call()]).toEqual([
+      'client-2',
+      'client-1',
+      'client-2',
+    ])
+    expect(await a2.call('etcdserverpb.Lease/LeaseKeepAlive', { id: '7' })).toBe('client-1')
+    expect(await b2.call()).toBe('client-2')
+  },
+)
 
 test('injects a fault at the nth call', async () => {
   const { etcd, first } = await serveTwoClients()

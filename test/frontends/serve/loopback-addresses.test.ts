@@ -8,7 +8,7 @@ import {
   scenario,
 } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 const SCENARIOS = [
@@ -126,7 +126,7 @@ describe('a relocated scenario', () => {
     expect(relocated(text)).toBe(changed)
   })
 
-  test.each(['new-cluster', 'new-cluster-v2-discovery'])(
+  test.each(sampleCases(['new-cluster', 'new-cluster-v2-discovery']))(
     'gets a reachable discovery URL from /new: %s',
     (name) => {
       const moved = relocateToLoopback(loadScenario(`scenarios/${name}.yaml`))

@@ -88,21 +88,24 @@ longTest.each([
   expect([...files.values()].filter((bytes) => bytes.startsWith('value=')).length).toBe(2)
 })
 
-test('a recording includes the remaining events of the timestamp at which the session stopped', () => {
-  const session = startSession('new-cluster')
-  let hasResponse = false
-  session.run.on('client.responded', ({ event }) => {
-    hasResponse ||= event.id === 'read'
-  })
-  session.apply(rawRequest('read', {}))
-  session.run.runUntil(() => hasResponse, { by: seconds(30) })
+longTest(
+  'a recording includes the remaining events of the timestamp at which the session stopped',
+  () => {
+    const session = startSession('new-cluster')
+    let hasResponse = false
+    session.run.on('client.responded', ({ event }) => {
+      hasResponse ||= event.id === 'read'
+    })
+    session.apply(rawRequest('read', {}))
+    session.run.runUntil(() => hasResponse, { by: seconds(30) })
 
-  const { run } = replay(session)
+    const { run } = replay(session)
 
-  expect(run.fingerprint).toBe(session.run.fingerprint)
-})
+    expect(run.fingerprint).toBe(session.run.fingerprint)
+  },
+)
 
-test('a recording includes an action that is scheduled but has not run yet', () => {
+longTest('a recording includes an action that is scheduled but has not run yet', () => {
   const session = startSession('new-cluster')
   const at = session.apply({ kind: 'stop', machine: 'm1' })
 

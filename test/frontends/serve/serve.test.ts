@@ -62,7 +62,7 @@ describe('ports', () => {
     )
   })
 
-  test('member lists have the real client URLs, over gRPC and JSON', async () => {
+  longTest('member lists have the real client URLs, over gRPC and JSON', async () => {
     const { endpoints } = await start({ speed: 1 })
     const client = new Etcd3({ hosts: [...endpoints] })
 
@@ -78,7 +78,7 @@ describe('ports', () => {
     }
   })
 
-  test('a stored value that looks like a member URL is returned unchanged', async () => {
+  longTest('a stored value that looks like a member URL is returned unchanged', async () => {
     const { endpoints, machines } = await start({}, loadScenario('scenarios/new-cluster.yaml'))
     const value = `http://${machines[0]?.ip}:4001`
 
@@ -91,7 +91,7 @@ describe('ports', () => {
     expect(listed.split(', ').toSorted()).toEqual(endpoints.toSorted())
   })
 
-  test('the discovery service issues URLs that lead back to it', async () => {
+  longTest('the discovery service issues URLs that lead back to it', async () => {
     const { discovery } = await start({}, loadScenario('scenarios/new-cluster-v2-discovery.yaml'))
     const { origin } = new URL(discovery ?? '')
 
@@ -119,20 +119,23 @@ describe('ports', () => {
     },
   )
 
-  test('a stopped member keeps its port, resets connections and returns on the same port', async () => {
-    const etcd = await start()
-    const url = `${etcd.endpoints[1]}/version`
+  longTest(
+    'a stopped member keeps its port, resets connections and returns on the same port',
+    async () => {
+      const etcd = await start()
+      const url = `${etcd.endpoints[1]}/version`
 
-    await etcd.apply({ crash: 'm2' })
-    await expect(get(url)).rejects.toMatchObject({
-      code: expect.stringMatching(/ECONNRESET|EPIPE/),
-    })
-    await expect(serve(3, { port: portOf(url) })).rejects.toThrow('SERVE_ADDRESS_IN_USE')
-    await etcd.apply({ boot: 'm2' })
-    await etcd.advance('30s')
+      await etcd.apply({ crash: 'm2' })
+      await expect(get(url)).rejects.toMatchObject({
+        code: expect.stringMatching(/ECONNRESET|EPIPE/),
+      })
+      await expect(serve(3, { port: portOf(url) })).rejects.toThrow('SERVE_ADDRESS_IN_USE')
+      await etcd.apply({ boot: 'm2' })
+      await etcd.advance('30s')
 
-    expect((await get(url))[0]).toBe(200)
-  })
+      expect((await get(url))[0]).toBe(200)
+    },
+  )
 
   loopbackRangeTest(
     'the advertised host replaces the listen address, but the control API stays local',
@@ -229,7 +232,7 @@ describe('TLS', () => {
     await expect(get(url, { ca })).rejects.toThrow()
   })
 
-  test('with a trusted CA, only clients whose certificate it signed are served', async () => {
+  longTest('with a trusted CA, only clients whose certificate it signed are served', async () => {
     const [server, trusted, stranger] = [1, 2, 3].map(() =>
       createSelfSignedCertificate(['127.0.0.1']),
     )
@@ -244,7 +247,7 @@ describe('TLS', () => {
 })
 
 describe('control', () => {
-  test('a reset restores the start or a fork, on the same ports', async () => {
+  longTest('a reset restores the start or a fork, on the same ports', async () => {
     const etcd = await start()
     const count = async () => (await post(etcd.endpoints[0], 'kv/range', { key: KEY })).count
     await post(etcd.endpoints[0], 'kv/put', { key: KEY })
@@ -257,15 +260,18 @@ describe('control', () => {
     expect([atStart, await count()]).toEqual([undefined, '1'])
   })
 
-  test('a fault has taken effect when apply resolves, and ends after its duration', async () => {
-    const etcd = await start({ speed: 100 })
-    const isolated = () => etcd.simulation.machines()[0]?.partitionedFrom
+  longTest(
+    'a fault has taken effect when apply resolves, and ends after its duration',
+    async () => {
+      const etcd = await start({ speed: 100 })
+      const isolated = () => etcd.simulation.machines()[0]?.partitionedFrom
 
-    await etcd.apply({ partition: [['m1'], ['m2']], duration: '20s' })
+      await etcd.apply({ partition: [['m1'], ['m2']], duration: '20s' })
 
-    expect(isolated()).toEqual(['m2'])
-    await expect.poll(isolated, { timeout: 20_000 }).toEqual([])
-  })
+      expect(isolated()).toEqual(['m2'])
+      await expect.poll(isolated, { timeout: 20_000 }).toEqual([])
+    },
+  )
 
   longTest.each(['manual', 1] as const)('apply and advance work at speed %s', async (speed) => {
     const etcd = await start({ speed })
@@ -382,7 +388,7 @@ test('reset-connections ends the watch of a real client', async () => {
   await ended
 })
 
-test('changes its speed and its seed while it runs', async () => {
+longTest('changes its speed and its seed while it runs', async () => {
   const etcd = await start()
   const { fingerprint, now } = etcd.simulation
 
@@ -400,16 +406,19 @@ test('changes its speed and its seed while it runs', async () => {
   await expect(etcd.reset({ seed: '' })).rejects.toThrow('Invalid seed')
 })
 
-test('close prints the warnings of the verdict, and fails for them if the scenario is strict', async () => {
-  const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
-  onTestFinished(() => printed.mockRestore())
-  const closeUnhealthy = async (strict: boolean) => {
-    const cluster = await start({}, { cluster: 3, strict })
-    await cluster.apply({ crash: 'm3' })
-    await cluster.close()
-  }
+longTest(
+  'close prints the warnings of the verdict, and fails for them if the scenario is strict',
+  async () => {
+    const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+    onTestFinished(() => printed.mockRestore())
+    const closeUnhealthy = async (strict: boolean) => {
+      const cluster = await start({}, { cluster: 3, strict })
+      await cluster.apply({ crash: 'm3' })
+      await cluster.close()
+    }
 
-  await closeUnhealthy(false)
-  expect(printed).toHaveBeenCalledWith(expect.stringContaining('ends unhealthy'))
-  await expect(closeUnhealthy(true)).rejects.toThrow('ends unhealthy')
-})
+    await closeUnhealthy(false)
+    expect(printed).toHaveBeenCalledWith(expect.stringContaining('ends unhealthy'))
+    await expect(closeUnhealthy(true)).rejects.toThrow('ends unhealthy')
+  },
+)

@@ -69,7 +69,7 @@ const writesOnce = (isConditional: boolean) => async (world: World) => {
 }
 
 describe('check', () => {
-  test('reports the number of runs of a property that holds', async () => {
+  longTest('reports the number of runs of a property that holds', async () => {
     expect(await check(1, { ...OPTIONS, runs: 3 }, writesOnce(true))).toMatchObject({
       runs: 3,
       seed: 1,
@@ -80,27 +80,30 @@ describe('check', () => {
     )
   })
 
-  test('shrinks a failure to one fault, shows one timeline and can rerun the test', async () => {
-    const faults = { kinds: ['drop-response', 'expire history'] } as const
+  longTest(
+    'shrinks a failure to one fault, shows one timeline and can rerun the test',
+    async () => {
+      const faults = { kinds: ['drop-response', 'expire history'] } as const
 
-    const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
+      const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
 
-    expect(message).toMatch(/^written twice/)
-    expect(message).toMatch(/steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app'[^{]*\]/)
-    expect(message).toMatch(
-      /FAULT +response 1 to .* from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
-    )
-    const assignment = IS_WINDOWS
-      ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"
-      : 'ETCDSIM_REPLAY=.etcdsim/retry.json'
-    expect(message).toContain(
-      `${assignment} npx vitest run test/frontends/testing/check.test.ts -t 'check shrinks a failure`,
-    )
-    vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
-    const body = vi.fn(writesOnce(false))
-    expect(await messageOf(check(1, { ...OPTIONS, seed: 2 }, body))).toMatch(/^written twice/)
-    expect(body).toHaveBeenCalledOnce()
-  })
+      expect(message).toMatch(/^written twice/)
+      expect(message).toMatch(/steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app'[^{]*\]/)
+      expect(message).toMatch(
+        /FAULT +response 1 to .* from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
+      )
+      const assignment = IS_WINDOWS
+        ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"
+        : 'ETCDSIM_REPLAY=.etcdsim/retry.json'
+      expect(message).toContain(
+        `${assignment} npx vitest run test/frontends/testing/check.test.ts -t 'check shrinks a failure`,
+      )
+      vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
+      const body = vi.fn(writesOnce(false))
+      expect(await messageOf(check(1, { ...OPTIONS, seed: 2 }, body))).toMatch(/^written twice/)
+      expect(body).toHaveBeenCalledOnce()
+    },
+  )
 
   longTest('finds a bug that needs a crash at an event of the cluster', async () => {
     const scenario = { 'etcd-version': '3.4', cluster: 1, bugs: ['single-node-early-ack'] }
@@ -135,7 +138,7 @@ describe('check', () => {
     expect(excused).toEqual({ 'own-step': 1 })
   })
 
-  test('removes a fault that is needed only with the seed of the first failure', async () => {
+  longTest('removes a fault that is needed only with the seed of the first failure', async () => {
     const slow = { at: '0s', delay: { from: 'app', to: 'm1', by: '1us' } }
     const faults = fc.array(fc.constant(slow), { maxLength: 2 })
     let firstSeed: string | undefined
@@ -175,28 +178,21 @@ describe('check', () => {
     const timelineOf = (message: string) =>
       /^ {2}Received: .*\n([\s\S]*?)^ {2}Source:/m.exec(message)?.[1]
 
-    test.each(
-      sampleCases([
-        [
-          'at a time',
-          { faults: { kinds: ['drop-response'] } },
-          writesOnce(false),
-          /'drop-response'/,
-        ],
-        [
-          'on a call',
-          { everyStep: true, faults: { kinds: ['kill'] } },
-          writesOnce(false),
-          /when: .*program: 'app'/,
-        ],
-        [
-          'at a step of the cluster',
-          { everyStep: true, faults: { kinds: ['crash'] } },
-          readsAfterWrite,
-          /crash: 'm1'/,
-        ],
-      ] as const),
-    )('%s', async (_, options, body, expected) => {
+    longTest.each([
+      ['at a time', { faults: { kinds: ['drop-response'] } }, writesOnce(false), /'drop-response'/],
+      [
+        'on a call',
+        { everyStep: true, faults: { kinds: ['kill'] } },
+        writesOnce(false),
+        /when: .*program: 'app'/,
+      ],
+      [
+        'at a step of the cluster',
+        { everyStep: true, faults: { kinds: ['crash'] } },
+        readsAfterWrite,
+        /crash: 'm1'/,
+      ],
+    ] as const)('%s', async (_, options, body, expected) => {
       const message = await messageOf(check(1, { ...OPTIONS, ...options }, body))
       const [, printed = ''] = /^Scenario: (.*)/m.exec(message) ?? []
       const pasted = { cluster: 1, ...runInThisContext(`(${printed})`) }
@@ -295,35 +291,38 @@ describe('a fault', () => {
   const memberCounts = (world: World) =>
     world.simulation.members().map(({ view }) => view.members.length)
 
-  test('a pause of the program app freezes the application but not the member on its machine', async () => {
-    const fault: Step = {
-      when: { kind: 'app.responded', path: { contains: 'Put' } },
-      pause: { machine: 'event-machine', program: 'app' },
-      duration: '7s',
-    }
+  longTest(
+    'a pause of the program app freezes the application but not the member on its machine',
+    async () => {
+      const fault: Step = {
+        when: { kind: 'app.responded', path: { contains: 'Put' } },
+        pause: { machine: 'event-machine', program: 'app' },
+        duration: '7s',
+      }
 
-    await withFault(fault, async (world) => {
-      const writer = world.start('m1', () =>
-        world
-          .v3('m1')
-          .put('a', '1')
-          .then(() => sleep(60_000)),
-      )
-      const slow = world.start(
-        'm1',
-        () => sleep(1000).then(() => console.log(Math.floor(process.uptime()))),
-        { allow: ['no-etcd'] },
-      )
-      await world.eventually(async () => (await world.v3('m1').get('a')).count === 1, {
-        within: '1s',
+      await withFault(fault, async (world) => {
+        const writer = world.start('m1', () =>
+          world
+            .v3('m1')
+            .put('a', '1')
+            .then(() => sleep(60_000)),
+        )
+        const slow = world.start(
+          'm1',
+          () => sleep(1000).then(() => console.log(Math.floor(process.uptime()))),
+          { allow: ['no-etcd'] },
+        )
+        await world.eventually(async () => (await world.v3('m1').get('a')).count === 1, {
+          within: '1s',
+        })
+        await world.advance('8s')
+
+        expect([writer.isRunning, slow.output]).toEqual([true, ['7']])
       })
-      await world.advance('8s')
+    },
+  )
 
-      expect([writer.isRunning, slow.output]).toEqual([true, ['7']])
-    })
-  })
-
-  test.each(['operator', 'm1', 'm2'])(
+  test.each(sampleCases(['operator', 'm1', 'm2']))(
     'drop-response applies to the calls of an application on %s',
     async (from) => {
       const results: unknown[] = []
@@ -405,7 +404,7 @@ describe('a fault', () => {
     await expect(result).rejects.toThrow('TESTING_NO_APPLICABLE_FAULT')
   })
 
-  test('replace-member ends with a new member that has the data', () =>
+  longTest('replace-member ends with a new member that has the data', () =>
     withFault({ at: '6s', 'replace-member': 'leader', duration: '1m' }, async (world) => {
       await world.apply({ etcdctl: 'put a 1' })
       const before = await world.apply({ etcdctl: 'member list' })
@@ -417,7 +416,8 @@ describe('a fault', () => {
       const counts = () => world.simulation.members().map(({ view }) => view.keys().v3?.count)
       await world.eventually(passes(() => expect(counts()).toEqual([1, 1, 1])))
       expect(await world.apply({ etcdctl: 'member list' })).not.toEqual(before)
-    }))
+    }),
+  )
 
   test.each([
     { pause: { machine: 'm1', program: 'app' } },
@@ -428,7 +428,7 @@ describe('a fault', () => {
     await expect(result).rejects.toThrow('app was not running on m1')
   })
 
-  test('etcdctl member remove removes a member', async () => {
+  longTest('etcdctl member remove removes a member', async () => {
     const kinds = ['etcdctl member remove'] as const
     const [[step = {}] = []] = fc.sample(faults(['follower'], { kinds, keepQuorum: true }), 1)
 
@@ -466,34 +466,37 @@ test('always fails as soon as its assertion does, and eventually rethrows the la
   ).toMatch(/^eventually\(\) timed out after 3.5s: expected 3 to be 9/)
 })
 
-test('the timeline shows that a write to the JSON gateway was applied despite its error', async () => {
-  const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '8s' }]
-  const run = simulate(3, { ...OPTIONS, faults }, async (world) => {
-    const post = (path: string, body: object) =>
-      fetch(`${world.url('m1')}/v3/${path}`, {
-        method: 'POST',
-        body: JSON.stringify(body),
-      })
-    const put = { key: btoa('k') }
-    const write = async () => {
-      await sleep(1100)
-      expect((await post('kv/put', put)).status).toBe(503)
-      await sleep(5000)
-      await post('kv/put', put)
-      await post('kv/txn', { success: [{ request_put: put }] })
-      await post('kv/deleterange', put)
-      // The end of a lease deletes the key, which the failed put cannot have done.
-      await post('lease/grant', { ID: 1, TTL: 2 })
-      await post('kv/put', { ...put, lease: 1 })
-      await sleep(5000)
-    }
-    await world.runApp(write, { on: ['app'] })
-    throw new Error('Wrong value.')
-  })
+longTest(
+  'the timeline shows that a write to the JSON gateway was applied despite its error',
+  async () => {
+    const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '8s' }]
+    const run = simulate(3, { ...OPTIONS, faults }, async (world) => {
+      const post = (path: string, body: object) =>
+        fetch(`${world.url('m1')}/v3/${path}`, {
+          method: 'POST',
+          body: JSON.stringify(body),
+        })
+      const put = { key: btoa('k') }
+      const write = async () => {
+        await sleep(1100)
+        expect((await post('kv/put', put)).status).toBe(503)
+        await sleep(5000)
+        await post('kv/put', put)
+        await post('kv/txn', { success: [{ request_put: put }] })
+        await post('kv/deleterange', put)
+        // The end of a lease deletes the key, which the failed put cannot have done.
+        await post('lease/grant', { ID: 1, TTL: 2 })
+        await post('kv/put', { ...put, lease: 1 })
+        await sleep(5000)
+      }
+      await world.runApp(write, { on: ['app'] })
+      throw new Error('Wrong value.')
+    })
 
-  const message = await messageOf(run)
+    const message = await messageOf(run)
 
-  expect(message.match(/applies a .*/g), message).toEqual([
-    'applies a put of "k" (revision 2) that no application saw succeed',
-  ])
-})
+    expect(message.match(/applies a .*/g), message).toEqual([
+      'applies a put of "k" (revision 2) that no application saw succeed',
+    ])
+  },
+)

@@ -136,7 +136,7 @@ longTest('a client notices that its member lost power only if keepalive is enabl
   expect((await count({ grpcOptions: keepalive })).at(-1)).toBe(25)
 })
 
-test('a keepalive ping detects that a restarted member has lost the watch', async () => {
+longTest('a keepalive ping detects that a restarted member has lost the watch', async () => {
   const received: string[] = []
 
   await simulate(3, { seed: 0, faults: [outage('m1', 'crash', 0.004, 1)] }, (world) =>
@@ -157,37 +157,39 @@ test('a keepalive ping detects that a restarted member has lost the watch', asyn
   expect(received).toEqual(['red', 'green', 'blue'])
 })
 
-test('reports auth failures, unavailable members and deadlines as distinct etcd3 errors', async () => {
-  const seen: string[] = []
-  const commands = [
-    'user add root:secret',
-    'role add root',
-    'user grant-role root root',
-    'user add ann:pw',
-    'auth enable',
-  ]
+longTest(
+  'reports auth failures, unavailable members and deadlines as distinct etcd3 errors',
+  async () => {
+    const seen: string[] = []
+    const commands = [
+      'user add root:secret',
+      'role add root',
+      'user grant-role root root',
+      'user add ann:pw',
+      'auth enable',
+    ]
 
-  await simulate(3, { seed: 8 }, async (world) => {
-    for (const command of commands) await world.apply({ etcdctl: command })
-    await world.runApp(
-      async () => {
-        const as = (username: string, password: string) =>
-          new Etcd3({ hosts: world.endpoints, auth: { username, password } })
-        const root = as('root', 'secret')
-        seen.push(await errorOf(() => root.put('a').value(1)))
-        seen.push(await errorOf(() => as('ann', 'pw').put('a').value(1)))
-        seen.push(await errorOf(() => as('ann', 'wrong').get('a')))
-        await world.apply({ kill: 'm2' })
-        const m2Client = new Etcd3({ hosts: world.url('m2') })
-        seen.push(await errorOf(() => m2Client.get('a')))
-        await world.apply({ partition: [['m1'], ['m2'], ['m3'], ['operator']] })
-        seen.push(await errorOf(() => root.get('a').options({ deadline: Date.now() + 2000 })))
-      },
-      { on: ['operator'] },
-    )
-  })
+    await simulate(3, { seed: 8 }, async (world) => {
+      for (const command of commands) await world.apply({ etcdctl: command })
+      await world.runApp(
+        async () => {
+          const as = (username: string, password: string) =>
+            new Etcd3({ hosts: world.endpoints, auth: { username, password } })
+          const root = as('root', 'secret')
+          seen.push(await errorOf(() => root.put('a').value(1)))
+          seen.push(await errorOf(() => as('ann', 'pw').put('a').value(1)))
+          seen.push(await errorOf(() => as('ann', 'wrong').get('a')))
+          await world.apply({ kill: 'm2' })
+          const m2Client = new Etcd3({ hosts: world.url('m2') })
+          seen.push(await errorOf(() => m2Client.get('a')))
+          await world.apply({ partition: [['m1'], ['m2'], ['m3'], ['operator']] })
+          seen.push(await errorOf(() => root.get('a').options({ deadline: Date.now() + 2000 })))
+        },
+        { on: ['operator'] },
+      )
+    })
 
-  expect(seen.map((text) => text.replace(/after .*/, ''))).toMatchInlineSnapshot(`
+    expect(seen.map((text) => text.replace(/after .*/, ''))).toMatchInlineSnapshot(`
     [
       "ok",
       "EtcdPermissionDeniedError: 7 PERMISSION_DENIED: etcdserver: permission denied",
@@ -196,7 +198,8 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
       "GRPCDeadlineExceededError: 4 DEADLINE_EXCEEDED: Deadline exceeded ",
     ]
   `)
-})
+  },
+)
 
 longTest('one reset ends all streams of a client, because they share a connection', async () => {
   const seen: string[] = []
@@ -221,20 +224,23 @@ longTest('one reset ends all streams of a client, because they share a connectio
   expect([...new Set(seen)]).toEqual(['writes', 'disconnected', 'put 1'])
 })
 
-test('a client without options reaches the member on its own machine, in every world', async () => {
-  for (const seed of [1, 2]) {
-    const keys = await simulate(3, { seed }, async (world) => {
-      await world.runApp((machine) => new Etcd3().put(machine).value(seed).exec())
-      const senders = world.simulation.actions.flatMap(({ action }) =>
-        action.kind === 'raw-request' ? [action.from] : [],
-      )
-      expect(senders.sort()).toEqual(['m1', 'm2', 'm3'])
-      return (await world.apply({ etcdctl: 'get m --prefix --print-value-only' })).output
-    })
+longTest(
+  'a client without options reaches the member on its own machine, in every world',
+  async () => {
+    for (const seed of [1, 2]) {
+      const keys = await simulate(3, { seed }, async (world) => {
+        await world.runApp((machine) => new Etcd3().put(machine).value(seed).exec())
+        const senders = world.simulation.actions.flatMap(({ action }) =>
+          action.kind === 'raw-request' ? [action.from] : [],
+        )
+        expect(senders.sort()).toEqual(['m1', 'm2', 'm3'])
+        return (await world.apply({ etcdctl: 'get m --prefix --print-value-only' })).output
+      })
 
-    expect(keys).toBe(`${seed}\n`.repeat(3))
-  }
-})
+      expect(keys).toBe(`${seed}\n`.repeat(3))
+    }
+  },
+)
 
 longTest(
   'a failed test saves a scenario that replays its gRPC calls without the application',
@@ -270,7 +276,7 @@ longTest(
   },
 )
 
-test('every member rejects a token after `expire: auth-tokens`, and accepts a new one', () =>
+longTest('every member rejects a token after `expire: auth-tokens`, and accepts a new one', () =>
   simulate(3, { seed: 1 }, async (world) => {
     const setup = ['user add root:a', 'role add root', 'user grant-role root root', 'auth enable']
     for (const etcdctl of setup) await world.apply({ etcdctl })
@@ -289,7 +295,8 @@ test('every member rejects a token after `expire: auth-tokens`, and accepts a ne
       },
       { on: ['operator'] },
     )
-  }))
+  }),
+)
 
 test('the suggested walkthrough shows who sent each call, and a put that arrives late', async () => {
   const faults: Step[] = [{ at: '1s', delay: { from: 'slow', to: 'm1', by: '500ms' } }]
@@ -327,7 +334,7 @@ test('the suggested walkthrough shows who sent each call, and a put that arrives
   expect(err).toContain('Wrong value.')
 })
 
-test('the report of a failure shows that an abandoned write was applied', async () => {
+longTest('the report of a failure shows that an abandoned write was applied', async () => {
   const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '500ms' }]
   const run = simulate(3, { seed: 1, name: 'abandoned', faults }, async (world) => {
     await world.runApp(

@@ -56,7 +56,7 @@ const put = (world: World) => world.v3('m1').put('a', '1')
 const serveHello = () => http.createServer((_, response) => response.end('hi')).listen(80)
 
 describe('a condition', () => {
-  test.each(sampleCases([false, null, undefined, 0, '', { ok: false }]))(
+  longTest.each([false, null, undefined, 0, '', { ok: false }])(
     'does not hold if it returns %o',
     async (result) => {
       const cause = `() returned ${inspect(result)}.`
@@ -73,7 +73,7 @@ describe('a condition', () => {
 
   const objects = [[], [false], {}, { count: 0 }, { succeeded: false }, new Set(), Buffer.alloc(0)]
 
-  test.each([...objects, () => true].map((result) => [result]))(
+  test.each(sampleCases([...objects, () => true].map((result) => [result])))(
     'is an error at once if it returns %o',
     async (result) =>
       expect(await run((world) => world.eventually(async () => result))).toMatch(
@@ -167,7 +167,7 @@ describe('a condition', () => {
     expect(await run(body)).toBe('passed')
   })
 
-  test("of eventually leaves the application's calls in the timeline", async () => {
+  longTest("of eventually leaves the application's calls in the timeline", async () => {
     const message = await run(async (world) => {
       await world.runApp(() => put(world), { on: ['a'] })
       await world.eventually(async () => (await world.v3('m1').get('b')).count, { within: '5s' })
@@ -186,24 +186,26 @@ describe('code that is pending when the body ends', () => {
     fail()
   }
 
-  test.each<readonly [string, Body, RegExp]>([
-    ['a timeout', () => void setTimeout(fail, 5000), /^Late/],
-    ['a chain of timeouts', () => void later(), /^Late/],
-    ['a rejection', () => void Promise.resolve().then(fail), /^Late/],
-    ['an immediate', () => void setImmediate(fail), /^Late/],
-    ['a cleared timeout', () => clearTimeout(setTimeout(fail, 5000)), PASSED],
-    ['an unreferenced timeout', () => void setTimeout(fail, 5000).unref(), PASSED],
-    ['an interval', () => void setInterval(fail, 5000), PASSED],
-    ['the loser of a race', (world) => Promise.race([world.advance('1s'), sleep(9000)]), PASSED],
-    [
-      'an endless loop',
-      () =>
-        void (async () => {
-          for (;;) await sleep(1000)
-        })(),
-      PASSED,
-    ],
-  ])('%s', async (_, body, message) => expect(await run(body)).toMatch(message))
+  test.each<readonly [string, Body, RegExp]>(
+    sampleCases([
+      ['a timeout', () => void setTimeout(fail, 5000), /^Late/],
+      ['a chain of timeouts', () => void later(), /^Late/],
+      ['a rejection', () => void Promise.resolve().then(fail), /^Late/],
+      ['an immediate', () => void setImmediate(fail), /^Late/],
+      ['a cleared timeout', () => clearTimeout(setTimeout(fail, 5000)), PASSED],
+      ['an unreferenced timeout', () => void setTimeout(fail, 5000).unref(), PASSED],
+      ['an interval', () => void setInterval(fail, 5000), PASSED],
+      ['the loser of a race', (world) => Promise.race([world.advance('1s'), sleep(9000)]), PASSED],
+      [
+        'an endless loop',
+        () =>
+          void (async () => {
+            for (;;) await sleep(1000)
+          })(),
+        PASSED,
+      ],
+    ]),
+  )('%s', async (_, body, message) => expect(await run(body)).toMatch(message))
 
   test('a workload runs to its audit', async () => {
     const { result } = await simulate(1, OPTIONS, (world) =>
@@ -218,31 +220,33 @@ describe('a job', () => {
   const putWithoutLease = (world: World) =>
     new Etcd3({ hosts: world.endpoints }).put('a').value('1').lease('7').exec().catch(String)
 
-  test.each<readonly [string, (world: World) => unknown, RegExp]>([
-    [
-      'that exits before its function returns',
-      (world) => put(world).then(() => process.exit(0)),
-      /exited with code 0 before its function had returned/,
-    ],
-    [
-      'that never sends its request',
-      (world) => void new Etcd3({ hosts: world.endpoints }).put('a').value('1'),
-      /never reached etcd: it opened no connection/,
-    ],
-    [
-      'that calls the peer port',
-      () => new Etcd3({ hosts: 'm1:2380' }).put('a').value('1').exec().catch(String),
-      /never reached etcd: it tried 10.10.10.1:2380/,
-    ],
-    [
-      'with a mistyped path',
-      (world) => fetch(`${world.url('m1')}/v3/kv/putt`),
-      /no request succeeded \(m1 GET \/v3\/kv\/putt: 404/,
-    ],
-    ['that returns a function', () => put, /^The application on m1 .* never called/],
-    ['that may have asserted an error of etcd', putWithoutLease, PASSED],
-    ['that throws', () => assert.fail('boom'), /^boom\nThrown by the application on m1\./],
-  ])('%s', async (_, job, message) =>
+  test.each<readonly [string, (world: World) => unknown, RegExp]>(
+    sampleCases([
+      [
+        'that exits before its function returns',
+        (world) => put(world).then(() => process.exit(0)),
+        /exited with code 0 before its function had returned/,
+      ],
+      [
+        'that never sends its request',
+        (world) => void new Etcd3({ hosts: world.endpoints }).put('a').value('1'),
+        /never reached etcd: it opened no connection/,
+      ],
+      [
+        'that calls the peer port',
+        () => new Etcd3({ hosts: 'm1:2380' }).put('a').value('1').exec().catch(String),
+        /never reached etcd: it tried 10.10.10.1:2380/,
+      ],
+      [
+        'with a mistyped path',
+        (world) => fetch(`${world.url('m1')}/v3/kv/putt`),
+        /no request succeeded \(m1 GET \/v3\/kv\/putt: 404/,
+      ],
+      ['that returns a function', () => put, /^The application on m1 .* never called/],
+      ['that may have asserted an error of etcd', putWithoutLease, PASSED],
+      ['that throws', () => assert.fail('boom'), /^boom\nThrown by the application on m1\./],
+    ]),
+  )('%s', async (_, job, message) =>
     expect(await run((world) => world.runApp(() => job(world)))).toMatch(message),
   )
 
@@ -282,19 +286,24 @@ test.each<readonly [string, Body]>([
   expect(await run(body, { strict: true })).toContain('had nothing to look at')
 })
 
-test('a report names a failed expectation, shows a step as written and omits the bootstrap', async () => {
-  const scenario = { cluster: 1, expect: [{ at: '10s', leader: 'none' }] }
-  const isolate: Body = async (world) => {
-    await world.apply({ isolate: 'b' })
-    await world.advance('1s')
-  }
+longTest(
+  'a report names a failed expectation, shows a step as written and omits the bootstrap',
+  async () => {
+    const scenario = { cluster: 1, expect: [{ at: '10s', leader: 'none' }] }
+    const isolate: Body = async (world) => {
+      await world.apply({ isolate: 'b' })
+      await world.advance('1s')
+    }
 
-  expect(await run(() => undefined, {}, scenario)).toMatch(/^The scenario's expectation .* failed/)
-  expect(await run(isolate, { strict: true })).toMatch(
-    /^The step at \d+(\.\d{1,3})?m?s \{ isolate: 'b' \} had no effect/,
-  )
-  expect(await run(() => false, {}, 3)).not.toMatch(/LEADER\s/)
-})
+    expect(await run(() => undefined, {}, scenario)).toMatch(
+      /^The scenario's expectation .* failed/,
+    )
+    expect(await run(isolate, { strict: true })).toMatch(
+      /^The step at \d+(\.\d{1,3})?m?s \{ isolate: 'b' \} had no effect/,
+    )
+    expect(await run(() => false, {}, 3)).not.toMatch(/LEADER\s/)
+  },
+)
 
 describe('a service', () => {
   const RESTARTS = { restartsOnExit: true }
@@ -397,12 +406,14 @@ describe('a fault that never happened fails the test', () => {
   }
   const when = { kind: 'app.requested' } as const
 
-  test.each<readonly [WorldOptions['faults'] & {}, Body, RegExp]>([
-    [[{ at: '5m', crash: 'm1' }], write, /never ran, because the test ended/],
-    [[{ when: { ...when, path: { contains: 'Putt' } }, kill: 'm1' }], write, /no call matched/],
-    [[{ when, nth: 2, kill: 'm1' }], writeAndHeal, /only 1 of 2 calls matched/],
-    [[{ 'drop-response': { from: 'b' } }], write, /had no effect/],
-  ])('%j, unless it is one of the `faults`', async (list, body, message) => {
+  test.each<readonly [WorldOptions['faults'] & {}, Body, RegExp]>(
+    sampleCases([
+      [[{ at: '5m', crash: 'm1' }], write, /never ran, because the test ended/],
+      [[{ when: { ...when, path: { contains: 'Putt' } }, kill: 'm1' }], write, /no call matched/],
+      [[{ when, nth: 2, kill: 'm1' }], writeAndHeal, /only 1 of 2 calls matched/],
+      [[{ 'drop-response': { from: 'b' } }], write, /had no effect/],
+    ]),
+  )('%j, unless it is one of the `faults`', async (list, body, message) => {
     const applying: Body = (world) => world.apply(list).then(() => body(world))
 
     expect(await run(applying, { strict: true, faults: [] })).toMatch(message)
@@ -435,29 +446,27 @@ describe('check', () => {
     expect(counts.effective).toBeGreaterThanOrEqual(4)
   })
 
-  test.each<readonly [string, Body, CheckOptions, RegExp]>(
-    sampleCases([
-      ['no time passes', () => undefined, {}, /had an effect. It made 30 runs/],
-      [
-        'the test heals first',
-        (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
-        {},
-        /Received: 0 faults injected.*Faults need time/s,
-      ],
-      [
-        'no fault touches anything',
-        (world) => world.advance('1s'),
-        { faults: { kinds: ['drop-response'] } },
-        /none of its faults had an effect/,
-      ],
-      [
-        'no application uses the network',
-        (world) => world.runApp(() => sleep(1000)),
-        {},
-        /never reached etcd/,
-      ],
-    ]),
-  )('fails if %s', async (_, body, options, message) =>
+  longTest.each<readonly [string, Body, CheckOptions, RegExp]>([
+    ['no time passes', () => undefined, {}, /had an effect. It made 30 runs/],
+    [
+      'the test heals first',
+      (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
+      {},
+      /Received: 0 faults injected.*Faults need time/s,
+    ],
+    [
+      'no fault touches anything',
+      (world) => world.advance('1s'),
+      { faults: { kinds: ['drop-response'] } },
+      /none of its faults had an effect/,
+    ],
+    [
+      'no application uses the network',
+      (world) => world.runApp(() => sleep(1000)),
+      {},
+      /never reached etcd/,
+    ],
+  ])('fails if %s', async (_, body, options, message) =>
     expect(await search(body, options)).toMatch(message),
   )
 
@@ -468,7 +477,7 @@ describe('check', () => {
   })
 })
 
-test('a cluster that does not come up is explained by the exit of etcd', async () => {
+longTest('a cluster that does not come up is explained by the exit of etcd', async () => {
   const cluster = { cluster: { size: 1, flags: ['--prevote=false'] } }
 
   expect(await run(() => undefined, {}, cluster)).toMatch(/^etcd is not running on m1: .*prevote/)

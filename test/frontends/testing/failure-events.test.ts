@@ -1,27 +1,33 @@
 import { expect, test } from 'vitest'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
-test('a failed test lists the events that its scenario lists: the fault and both bootstraps', async () => {
-  const input: ScenarioInput = {
-    'etcd-version': '0.4',
-    cluster: { size: 3, bootstrap: 'discovery' },
-    bugs: ['assume-dead-means-new'],
-    seed: '822814513',
-    steps: [{ at: '1s', kill: 'm1' }],
-    duration: '30s',
-  }
-  const { failures } = runScenario(scenario(input))
-  const events = failures.find(({ name }) => name === 'one-bootstrap-per-token')?.events ?? []
-  const error = await simulate(input, { from: 'power-on' }, (world) => world.advance('30s')).catch(
-    String,
-  )
+longTest(
+  'a failed test lists the events that its scenario lists: the fault and both bootstraps',
+  async () => {
+    const input: ScenarioInput = {
+      'etcd-version': '0.4',
+      cluster: { size: 3, bootstrap: 'discovery' },
+      bugs: ['assume-dead-means-new'],
+      seed: '822814513',
+      steps: [{ at: '1s', kill: 'm1' }],
+      duration: '30s',
+    }
+    const { failures } = runScenario(scenario(input))
+    const events = failures.find(({ name }) => name === 'one-bootstrap-per-token')?.events ?? []
+    const error = await simulate(input, { from: 'power-on' }, (world) =>
+      world.advance('30s'),
+    ).catch(String)
 
-  expect(events.map(({ text }) => text).join('\n')).toMatch(/m1 bootstraps.*KILL.*m2 bootstraps/is)
-  for (const { text } of events) expect(error).toContain(text)
-})
+    expect(events.map(({ text }) => text).join('\n')).toMatch(
+      /m1 bootstraps.*KILL.*m2 bootstraps/is,
+    )
+    for (const { text } of events) expect(error).toContain(text)
+  },
+)
 
-test('no fault is cut from a report', async () => {
+longTest('no fault is cut from a report', async () => {
   const steps = Array.from(
     { length: 12 },
     (_, index) => ({ at: `${10 + index}s`, pause: 'm1', duration: '200ms' }) as const,

@@ -94,35 +94,42 @@ describe('the tutorial: a removed member is never elected', () => {
   )
 })
 
-test('shrinks a failure, and prints a command that reruns the test on it', async () => {
-  const search = () => fuzz({ ...BOOTSTRAPS, properties: [forbid('raft.became-leader')] })
+longTest(
+  'shrinks a failure, and prints a command that reruns the test on it',
+  async () => {
+    const search = () => fuzz({ ...BOOTSTRAPS, properties: [forbid('raft.became-leader')] })
 
-  const message = await search().then(String, (error) => error.message)
+    const message = await search().then(String, (error) => error.message)
 
-  // The leader of the discovery service comes first, but is hidden from the invariant.
-  expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
-  const shrunk = readFileSync(/Scenario: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
-  expect(shrunk).not.toMatch(/crash|isolate|partition/)
-  const walked = await etcdsim('walk', /etcdsim walk (\S+)/.exec(message)?.[1] ?? '')
-  expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
-  vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
-  await expect(search()).rejects.toThrow(message.split('\n')[0])
-  expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
-}, 120_000)
+    // The leader of the discovery service comes first, but is hidden from the invariant.
+    expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
+    const shrunk = readFileSync(/Scenario: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
+    expect(shrunk).not.toMatch(/crash|isolate|partition/)
+    const walked = await etcdsim('walk', /etcdsim walk (\S+)/.exec(message)?.[1] ?? '')
+    expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
+    vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
+    await expect(search()).rejects.toThrow(message.split('\n')[0])
+    expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
+  },
+  120_000,
+)
 
-test('fails if an invariant received no event', async () => {
+longTest('fails if an invariant received no event', async () => {
   const search = fuzz({ ...BOOTSTRAPS, properties: [forbid('member.removed')] })
 
   await expect(search).rejects.toThrow('The invariant "forbidden" received no event in any run.')
 })
 
-test('fails if an invariant received no event, whatever it claims to have checked', async () => {
-  const properties = [{ ...forbid('member.removed'), countChecked: () => 1 }]
+longTest(
+  'fails if an invariant received no event, whatever it claims to have checked',
+  async () => {
+    const properties = [{ ...forbid('member.removed'), countChecked: () => 1 }]
 
-  await expect(fuzz({ ...BOOTSTRAPS, properties })).rejects.toThrow('received no event')
-})
+    await expect(fuzz({ ...BOOTSTRAPS, properties })).rejects.toThrow('received no event')
+  },
+)
 
-test('fails if a bug changed no decision', async () => {
+longTest('fails if a bug changed no decision', async () => {
   const majority = (voters: number) => Math.floor(voters / 2) + 1
   const same: InjectedBug = {
     name: 'same',
@@ -253,13 +260,13 @@ describe('the command', () => {
     120_000,
   )
 
-  test('fails if an invariant of the module received no event', async () => {
+  longTest('fails if an invariant of the module received no event', async () => {
     const { code, err } = await search(writeModule('idle.ts', 'member.removed'))
 
     expect([code, err]).toEqual([1, expect.stringContaining('"own" received no event')])
   })
 
-  test('fails if a bug of the module changed no decision, and only then', async () => {
+  longTest('fails if a bug of the module changed no decision, and only then', async () => {
     const acts = `{ name: 'acts', inject: (h) => ({ ...h, raft: { ...h.raft, mayCampaign: (hasChange) => Number(!hasChange) } }) }`
     const idle = `{ name: 'idle', inject: (h) => ({ ...h, goraft: { ...h.goraft, quorum: () => 1 } }) }`
     writeFileSync('two.mjs', `export const bugs = [${acts}, ${idle}]`)
@@ -384,7 +391,7 @@ describe('the command', () => {
     expect(code).toBe(0)
   })
 
-  test('names a known upstream bug, and fails on it if asked to', async () => {
+  longTest('names a known upstream bug, and fails on it if asked to', async () => {
     const text = readFileSync(join(home, 'scenarios/upstream/lock-without-lease.yaml'), 'utf8')
     writeFileSync('lock.yaml', text.replace(/^expected-failure:.*/m, ''))
     const named = expect.stringContaining('known upstream bug lock-without-lease')

@@ -16,7 +16,7 @@ import { Etcd3 } from 'etcd3'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
 import type { Duration } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const inWorld = <T>(body: (world: World) => T | Promise<T>, options: WorldOptions = {}) =>
   simulate(1, { seed: 1, hosts: ['a', 'b'], echo: false, ...options }, body)
@@ -168,39 +168,44 @@ describe('no vacuous pass:', () => {
   const untyped = (value: unknown) => value as never
   const getVersion = (world: World) => runOnA(world, () => get(`${world.url('m1')}/version`))
 
-  test.each<readonly [string, (world: World) => unknown]>([
-    ['The application on a never ran', (world) => world.start('a', () => expect.fail())],
-    [
-      'Unknown option "lasts" of runApp',
-      (world) => world.runApp(() => 0, untyped({ lasts: '1s' })),
-    ],
-    ['Did you mean "restarts"?', (world) => world.start('a', () => 0, untyped({ restart: true }))],
-    [
-      'options of eventually are not an object',
-      (world) => world.eventually(() => 0, untyped('5s')),
-    ],
-    ['Did you mean "faults"?', () => simulate(1, untyped({ fault: [] }), () => 0)],
-    ['List at least one', (world) => world.runApp(() => 0, { on: [] })],
-    [
-      'Invalid option "on" of runApp: "a". Pass an array',
-      (world) => world.runApp(() => 0, untyped({ on: 'a' })),
-    ],
-    ['"for" does not exist here', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
-    ['"explode" is neither a step type', (world) => world.apply(untyped({ explode: 'a' }))],
-    ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
-    ['The condition of assert() returned false', (world) => world.assert(() => false)],
-    ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
-    [
-      'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
-      async (world) => {
-        await world.apply({
-          when: { kind: 'app.requested', path: { contains: 'verson' } },
-          kill: 'm1',
-        })
-        return getVersion(world)
-      },
-    ],
-  ])('a mistake in the test is reported: %s', async (message, body) => {
+  test.each<readonly [string, (world: World) => unknown]>(
+    sampleCases([
+      ['The application on a never ran', (world) => world.start('a', () => expect.fail())],
+      [
+        'Unknown option "lasts" of runApp',
+        (world) => world.runApp(() => 0, untyped({ lasts: '1s' })),
+      ],
+      [
+        'Did you mean "restarts"?',
+        (world) => world.start('a', () => 0, untyped({ restart: true })),
+      ],
+      [
+        'options of eventually are not an object',
+        (world) => world.eventually(() => 0, untyped('5s')),
+      ],
+      ['Did you mean "faults"?', () => simulate(1, untyped({ fault: [] }), () => 0)],
+      ['List at least one', (world) => world.runApp(() => 0, { on: [] })],
+      [
+        'Invalid option "on" of runApp: "a". Pass an array',
+        (world) => world.runApp(() => 0, untyped({ on: 'a' })),
+      ],
+      ['"for" does not exist here', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
+      ['"explode" is neither a step type', (world) => world.apply(untyped({ explode: 'a' }))],
+      ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
+      ['The condition of assert() returned false', (world) => world.assert(() => false)],
+      ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
+      [
+        'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
+        async (world) => {
+          await world.apply({
+            when: { kind: 'app.requested', path: { contains: 'verson' } },
+            kill: 'm1',
+          })
+          return getVersion(world)
+        },
+      ],
+    ]),
+  )('a mistake in the test is reported: %s', async (message, body) => {
     await expect(inWorld(body)).rejects.toThrow(message)
   })
 
@@ -284,15 +289,17 @@ describe('sockets', () => {
     expect(echoed).toBe(numbers.join(''))
   })
 
-  test.each([
-    [{ 'reset-connections': 'b' }, 0, 'ECONNRESET after 2s'],
-    [{ kill: { machine: 'b', program: 'app' } }, 0, 'end after 2s'],
-    [{ 'half-open': 'b' }, 0, 'ECONNRESET after 30s'],
-    [{ crash: 'b', duration: '20s' }, 0, 'ECONNRESET after 30s'],
-    [{ 'idle-drop': 'b', duration: '20s' }, 0, 'ECONNRESET after 30s'],
-    [{ 'idle-drop': 'b', duration: '20s' }, 5000, 'ETIMEDOUT after 15s'],
-    [{ 'half-open': 'b' }, 5000, 'ECONNRESET after 5s'],
-  ] as const)(
+  test.each(
+    sampleCases([
+      [{ 'reset-connections': 'b' }, 0, 'ECONNRESET after 2s'],
+      [{ kill: { machine: 'b', program: 'app' } }, 0, 'end after 2s'],
+      [{ 'half-open': 'b' }, 0, 'ECONNRESET after 30s'],
+      [{ crash: 'b', duration: '20s' }, 0, 'ECONNRESET after 30s'],
+      [{ 'idle-drop': 'b', duration: '20s' }, 0, 'ECONNRESET after 30s'],
+      [{ 'idle-drop': 'b', duration: '20s' }, 5000, 'ETIMEDOUT after 15s'],
+      [{ 'half-open': 'b' }, 5000, 'ECONNRESET after 5s'],
+    ] as const),
+  )(
     'a quiet client after %j, with a keepalive of %i ms, sees %s',
     async (step, keepAliveMs, expected) => {
       const seen = await inWorld(
@@ -389,7 +396,7 @@ describe('time', () => {
     expect(results).toEqual([['2014', '2014', true], [250, 350], [2 ** 24, 2 ** 26, 0], 0])
   })
 
-  test('a loop that polls with setImmediate reaches its deadline', async () => {
+  longTest('a loop that polls with setImmediate reaches its deadline', async () => {
     const poll = async () => {
       while (performance.now() < 50) await nextTurn()
       return true
@@ -481,25 +488,27 @@ describe('every process has its own', () => {
     })
   })
 
-  test.each([
-    [
-      'a.mjs',
-      'export {}; const exports = 1; export default exports; throw Error("got " + exports)',
-      'got 1',
-    ],
-    [
-      'b.mjs',
-      "throw Error('got ' + s); import { // a }\n sep as s } from 'node:path/posix'",
-      'got /',
-    ],
-    ['comment.mjs', `export ${'/'.repeat(100)}\nconst a = 2; throw Error('got ' + a)`, 'got 2'],
-    [
-      'c.ts',
-      'export default function(){}throw Error("got " + typeof require as string)',
-      'got function',
-    ],
-    ['d.ts', '\n@sealed const a = 1', 'd.ts:2: Decorators are not valid here. Correct the file'],
-  ])('module %s: %j', async (name, source, message) => {
+  test.each(
+    sampleCases([
+      [
+        'a.mjs',
+        'export {}; const exports = 1; export default exports; throw Error("got " + exports)',
+        'got 1',
+      ],
+      [
+        'b.mjs',
+        "throw Error('got ' + s); import { // a }\n sep as s } from 'node:path/posix'",
+        'got /',
+      ],
+      ['comment.mjs', `export ${'/'.repeat(100)}\nconst a = 2; throw Error('got ' + a)`, 'got 2'],
+      [
+        'c.ts',
+        'export default function(){}throw Error("got " + typeof require as string)',
+        'got function',
+      ],
+      ['d.ts', '\n@sealed const a = 1', 'd.ts:2: Decorators are not valid here. Correct the file'],
+    ]),
+  )('module %s: %j', async (name, source, message) => {
     const folder = mkdtempSync(join(os.tmpdir(), 'etcdsim-module-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     writeFileSync(join(folder, name), source)

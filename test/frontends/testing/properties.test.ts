@@ -23,7 +23,7 @@ import {
 } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { ScenarioSubject } from '../../../src/search/scenario-subject.ts'
-import { describeLong, fullTest, longTest } from '../../support/long-suite.ts'
+import { describeLong, fullTest, longTest, sampleCases } from '../../support/long-suite.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-properties-'))
@@ -109,7 +109,7 @@ describe('check', () => {
     )
   })
 
-  test('starts no fault before the cluster is up, by default', async () => {
+  longTest('starts no fault before the cluster is up, by default', async () => {
     const gaps: number[] = []
     await check(SINGLE, {
       seed: 1,
@@ -168,7 +168,7 @@ describe('check', () => {
       )
     })
 
-    test('shrinks an arbitrary of scenarios with the faults', async () => {
+    longTest('shrinks an arbitrary of scenarios with the faults', async () => {
       const scenarios = fc.integer({ min: 1, max: 9 }).map((n) => ({
         cluster: 1,
         steps: [{ at: '10s', etcdctl: `put n ${n}` }],
@@ -228,25 +228,28 @@ describe('a single run', () => {
     },
   )
 
-  test.each(['0.4', '3.6'])('shows the keys, members and registry of etcd %s', (version) => {
-    const input = {
-      'etcd-version': version,
-      cluster: { size: 3, bootstrap: 'discovery' },
-      steps: [{ at: '20s', put: { key: '/a/b', value: 'é' } }],
-      duration: '22s',
-    } as const
-    const complete = eventually('complete', ({ members, registry }) => {
-      expect(members.map(({ keys, members }) => [keys.get('/a/b'), members.length])).toEqual(
-        Array(3).fill(['é', 3]),
-      )
-      expect(new Set(members.map(({ id }) => id)).size).toBe(version === '0.4' ? 1 : 3)
-      return registry?.entries.length === 3
-    })
+  test.each(sampleCases(['0.4', '3.6']))(
+    'shows the keys, members and registry of etcd %s',
+    (version) => {
+      const input = {
+        'etcd-version': version,
+        cluster: { size: 3, bootstrap: 'discovery' },
+        steps: [{ at: '20s', put: { key: '/a/b', value: 'é' } }],
+        duration: '22s',
+      } as const
+      const complete = eventually('complete', ({ members, registry }) => {
+        expect(members.map(({ keys, members }) => [keys.get('/a/b'), members.length])).toEqual(
+          Array(3).fill(['é', 3]),
+        )
+        expect(new Set(members.map(({ id }) => id)).size).toBe(version === '0.4' ? 1 : 3)
+        return registry?.entries.length === 3
+      })
 
-    expect(runScenario(scenario(input), { properties: [complete] }).failures).toEqual([])
-  })
+      expect(runScenario(scenario(input), { properties: [complete] }).failures).toEqual([])
+    },
+  )
 
-  test('keeps the properties of forks apart', () => {
+  longTest('keeps the properties of forks apart', () => {
     const once: Invariant<Set<number>> = {
       name: 'once',
       kinds: ['raft.became-leader'],

@@ -32,7 +32,7 @@ longTest('concurrent application code is deterministic for the same seed and fau
   await fc.assert(property, { numRuns: 2 })
 })
 
-test('no virtual time passes while WebCrypto works on the thread pool', () =>
+longTest('no virtual time passes while WebCrypto works on the thread pool', () =>
   simulate(1, { seed: 1 }, (world) =>
     world.runApp(
       async () => {
@@ -46,7 +46,8 @@ test('no virtual time passes while WebCrypto works on the thread pool', () =>
       },
       { allow: ['no-etcd'] },
     ),
-  ))
+  ),
+)
 
 test('restarts the application after a crash and never settles its old promises', async () => {
   const seen: string[] = []

@@ -19,6 +19,7 @@ import { promisify } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 type Code = () => unknown
 
@@ -116,7 +117,7 @@ describe('the clock', () => {
     [Math.random(), crypto.randomUUID()],
   ]
 
-  test.each(Object.entries(PLACES))('is virtual in %s', async (_, runIn) => {
+  test.each(sampleCases(Object.entries(PLACES)))('is virtual in %s', async (_, runIn) => {
     const seen: unknown[][][] = []
 
     for (const run of [0, 1])
@@ -191,29 +192,31 @@ describe('the network', () => {
     expect(connections).toBe(before + 1)
   }
 
-  test.each(Object.entries(PLACES))('is refused in %s', (_, runIn) =>
+  test.each(sampleCases(Object.entries(PLACES)))('is refused in %s', (_, runIn) =>
     expectRefusal(
       () => runIn(ignoreErrors(() => net.connect(port, '127.0.0.1'))),
       /TESTING_OUTSIDE_APP/,
     ),
   )
 
-  test.each<readonly [string, Code]>([
-    ['http', () => http.get(url())],
-    ['https', () => https.get(url('https'))],
-    ['http2', () => http2.connect(url())],
-    ['tls', () => tls.connect(port, '127.0.0.1')],
-    ['fetch', () => fetch(url())],
-    ['a Unix socket', () => net.connect(join(os.tmpdir(), 'etcdsim-none.sock'))],
-    ['a server', () => net.createServer().listen(0, '127.0.0.1').unref()],
-    ['dgram', () => dgram.createSocket('udp4').unref().send('a', port, '127.0.0.1')],
-    ['spawn', () => spawn(process.execPath, ['-v'])],
-    ['fork', () => fork('-v')],
-    ['exec', () => promisify(exec)('true')],
-    ['execFileSync', () => execFileSync(process.execPath, ['-v'])],
-    ['a worker', () => new Worker('', { eval: true })],
-    ['Atomics.wait', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)],
-  ])('is refused to %s in the body, even if the error is caught', (_, code) =>
+  test.each<readonly [string, Code]>(
+    sampleCases([
+      ['http', () => http.get(url())],
+      ['https', () => https.get(url('https'))],
+      ['http2', () => http2.connect(url())],
+      ['tls', () => tls.connect(port, '127.0.0.1')],
+      ['fetch', () => fetch(url())],
+      ['a Unix socket', () => net.connect(join(os.tmpdir(), 'etcdsim-none.sock'))],
+      ['a server', () => net.createServer().listen(0, '127.0.0.1').unref()],
+      ['dgram', () => dgram.createSocket('udp4').unref().send('a', port, '127.0.0.1')],
+      ['spawn', () => spawn(process.execPath, ['-v'])],
+      ['fork', () => fork('-v')],
+      ['exec', () => promisify(exec)('true')],
+      ['execFileSync', () => execFileSync(process.execPath, ['-v'])],
+      ['a worker', () => new Worker('', { eval: true })],
+      ['Atomics.wait', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)],
+    ]),
+  )('is refused to %s in the body, even if the error is caught', (_, code) =>
     expectRefusal(() => inWorld(ignoreErrors(code)), /TESTING_(OUTSIDE_APP|NOT_SIMULATED)/),
   )
 
@@ -249,47 +252,53 @@ describe('the network', () => {
 describe('a body that waits', () => {
   const cell = () => new Int32Array(new SharedArrayBuffer(4))
 
-  test.each<readonly [string, number, (world: World) => unknown]>([
-    ['setTimeout', 2000, () => new Promise((done) => setTimeout(done, 2000))],
-    ['timers/promises', 2000, () => sleep(2000)],
-    ['a timer of more than a minute', 90_000, () => sleep(90_000)],
-    ['scheduler.wait', 2000, () => scheduler.wait(2000)],
-    ['an interval', 2000, () => ticks(2000).next()],
-    ['AbortSignal.timeout', 2000, () => once(AbortSignal.timeout(2000), 'abort')],
-    ['Atomics.waitAsync', 2000, () => Reflect.get(Atomics, 'waitAsync')(cell(), 0, 0, 2000).value],
-    ['a race with the world', 2000, (world) => Promise.race([world.advance('9s'), sleep(2000)])],
-    ['a file', 0, () => stat('.')],
-    ['a module', 0, () => import('./mixed-app.ts')],
-    [
-      'an application',
-      2000,
-      (world) =>
-        new Promise((done) =>
-          world.start('a', () => setTimeout(done, 2000), { allow: ['no-etcd'] }),
-        ),
-    ],
-    [
-      'a listener',
-      2000,
-      async (world) => {
-        await world.apply({ pause: 'm1', duration: '2s' })
-        await new Promise((done) => world.simulation.once('machine.resumed', done))
-      },
-    ],
-    [
-      'expect.poll',
-      2000,
-      () => expect.poll(() => performance.now(), { timeout: 3000 }).toBeGreaterThanOrEqual(2000),
-    ],
-    [
-      'vi.waitFor',
-      2000,
-      () => {
-        const until = Date.now() + 2000
-        return vi.waitFor(() => expect(Date.now()).toBeGreaterThanOrEqual(until), 3000)
-      },
-    ],
-  ])('for %s lets %i ms of virtual time pass', async (_, ms, wait) => {
+  test.each<readonly [string, number, (world: World) => unknown]>(
+    sampleCases([
+      ['setTimeout', 2000, () => new Promise((done) => setTimeout(done, 2000))],
+      ['timers/promises', 2000, () => sleep(2000)],
+      ['a timer of more than a minute', 90_000, () => sleep(90_000)],
+      ['scheduler.wait', 2000, () => scheduler.wait(2000)],
+      ['an interval', 2000, () => ticks(2000).next()],
+      ['AbortSignal.timeout', 2000, () => once(AbortSignal.timeout(2000), 'abort')],
+      [
+        'Atomics.waitAsync',
+        2000,
+        () => Reflect.get(Atomics, 'waitAsync')(cell(), 0, 0, 2000).value,
+      ],
+      ['a race with the world', 2000, (world) => Promise.race([world.advance('9s'), sleep(2000)])],
+      ['a file', 0, () => stat('.')],
+      ['a module', 0, () => import('./mixed-app.ts')],
+      [
+        'an application',
+        2000,
+        (world) =>
+          new Promise((done) =>
+            world.start('a', () => setTimeout(done, 2000), { allow: ['no-etcd'] }),
+          ),
+      ],
+      [
+        'a listener',
+        2000,
+        async (world) => {
+          await world.apply({ pause: 'm1', duration: '2s' })
+          await new Promise((done) => world.simulation.once('machine.resumed', done))
+        },
+      ],
+      [
+        'expect.poll',
+        2000,
+        () => expect.poll(() => performance.now(), { timeout: 3000 }).toBeGreaterThanOrEqual(2000),
+      ],
+      [
+        'vi.waitFor',
+        2000,
+        () => {
+          const until = Date.now() + 2000
+          return vi.waitFor(() => expect(Date.now()).toBeGreaterThanOrEqual(until), 3000)
+        },
+      ],
+    ]),
+  )('for %s lets %i ms of virtual time pass', async (_, ms, wait) => {
     const waitedMs = await inWorld(async (world) => {
       const { now } = world.simulation
       await wait(world)
@@ -302,52 +311,54 @@ describe('a body that waits', () => {
 
   const never = () => new Promise(() => undefined)
 
-  test.each<readonly [string, string, (world: World) => unknown]>([
-    ['for ever', 'await world.eventually', never],
-    [
-      'in a loop of timers',
-      'TESTING_BODY_STUCK',
-      async () => {
-        for (;;) await sleep(1000)
-      },
-    ],
-    [
-      'while an application calls the world',
-      'TESTING_BODY_STUCK',
-      (world) => {
-        world.start('a', async () => {
-          for (;;) await world.advance('1s')
-        })
-        return never()
-      },
-    ],
-    [
-      'while an application fails',
-      'at 1.5 s',
-      async (world) => {
-        world.start('a', () => setTimeout(() => expect.fail('at 1.5 s'), 1500))
-        await world.advance('1s')
-        await sleep(1000)
-      },
-    ],
-    [
-      'while its timer throws',
-      'late',
-      () =>
-        sleep(
-          9,
-          setTimeout(() => expect.fail('late'), 1),
-        ),
-    ],
-    ['while a promise is rejected', 'lost', () => sleep(9, void Promise.reject(Error('lost')))],
-    [
-      'by reading the clock',
-      'The test tried to busy-wait',
-      () => {
-        for (const until = Date.now() + 10; Date.now() < until; );
-      },
-    ],
-  ])('%s fails with "%s"', (_, message, body) => expect(inWorld(body)).rejects.toThrow(message))
+  test.each<readonly [string, string, (world: World) => unknown]>(
+    sampleCases([
+      ['for ever', 'await world.eventually', never],
+      [
+        'in a loop of timers',
+        'TESTING_BODY_STUCK',
+        async () => {
+          for (;;) await sleep(1000)
+        },
+      ],
+      [
+        'while an application calls the world',
+        'TESTING_BODY_STUCK',
+        (world) => {
+          world.start('a', async () => {
+            for (;;) await world.advance('1s')
+          })
+          return never()
+        },
+      ],
+      [
+        'while an application fails',
+        'at 1.5 s',
+        async (world) => {
+          world.start('a', () => setTimeout(() => expect.fail('at 1.5 s'), 1500))
+          await world.advance('1s')
+          await sleep(1000)
+        },
+      ],
+      [
+        'while its timer throws',
+        'late',
+        () =>
+          sleep(
+            9,
+            setTimeout(() => expect.fail('late'), 1),
+          ),
+      ],
+      ['while a promise is rejected', 'lost', () => sleep(9, void Promise.reject(Error('lost')))],
+      [
+        'by reading the clock',
+        'The test tried to busy-wait',
+        () => {
+          for (const until = Date.now() + 10; Date.now() < until; );
+        },
+      ],
+    ]),
+  )('%s fails with "%s"', (_, message, body) => expect(inWorld(body)).rejects.toThrow(message))
 })
 
 describe('the runner', () => {
@@ -400,12 +411,14 @@ describe('a pool that only the first run fills', () => {
     crypto.webcrypto.getRandomValues(new Uint32Array(1))[0],
   ]
 
-  test.each<readonly [string, Code]>([
-    ['randomFillSync', () => crypto.randomFillSync(Buffer.alloc(64))],
-    ['randomFill', () => promisify(crypto.randomFill)(new ArrayBuffer(128) as never)],
-    ['randomBytes', () => crypto.randomBytes(256)],
-    ['getRandomValues', () => globalThis.crypto.getRandomValues(new Uint8Array(1024))],
-  ])('with %s shifts no other random numbers', async (_, fill) => {
+  test.each<readonly [string, Code]>(
+    sampleCases([
+      ['randomFillSync', () => crypto.randomFillSync(Buffer.alloc(64))],
+      ['randomFill', () => promisify(crypto.randomFill)(new ArrayBuffer(128) as never)],
+      ['randomBytes', () => crypto.randomBytes(256)],
+      ['getRandomValues', () => globalThis.crypto.getRandomValues(new Uint8Array(1024))],
+    ]),
+  )('with %s shifts no other random numbers', async (_, fill) => {
     let pool: unknown
     const seen: unknown[] = []
     const app = async () => {
@@ -437,15 +450,17 @@ describe('an import', () => {
     return inWorld((world) => world.runApp(join(folder, name)))
   }
 
-  test.each([
-    ['main.mjs', "import { nope } from 'node:os'", 'nope'],
-    ['main.mjs', "import os, { EOL, /* a, */ nope as b } from 'node:os'", 'nope'],
-    ['main.mjs', "import lib from './lib.mjs'", 'default'],
-    ['main.mjs', "import { nope } from './lib.cjs'", 'nope'],
-    ['main.mjs', "import { nope } from './barrel.mjs'", 'nope'],
-    ['main.mjs', "export { nope as a } from './lib.mjs'", 'nope'],
-    ['main.ts', "import { nope } from './types.ts'; nope", 'nope'],
-  ])('in %s is a SyntaxError: %s', (name, source, missing) =>
+  test.each(
+    sampleCases([
+      ['main.mjs', "import { nope } from 'node:os'", 'nope'],
+      ['main.mjs', "import os, { EOL, /* a, */ nope as b } from 'node:os'", 'nope'],
+      ['main.mjs', "import lib from './lib.mjs'", 'default'],
+      ['main.mjs', "import { nope } from './lib.cjs'", 'nope'],
+      ['main.mjs', "import { nope } from './barrel.mjs'", 'nope'],
+      ['main.mjs', "export { nope as a } from './lib.mjs'", 'nope'],
+      ['main.ts', "import { nope } from './types.ts'; nope", 'nope'],
+    ]),
+  )('in %s is a SyntaxError: %s', (name, source, missing) =>
     expect(runEntry(name, source)).rejects.toMatchObject({
       name: 'SyntaxError',
       message: expect.stringContaining(`does not provide an export named '${missing}'`),

@@ -73,37 +73,42 @@ describe('the scenario of a test', () => {
     expect(run(() => undefined, cluster)).rejects.toThrow(message),
   )
 
-  test('runs past its last request, and decides expectations without an end', () =>
+  longTest('runs past its last request, and decides expectations without an end', () =>
     run(() => undefined, {
       cluster: 3,
       steps: [{ at: '20s', put: { key: '/a', value: '1' }, as: 'write' }],
       expect: [{ always: { leader: 'any' }, since: '10s' }],
-    }))
+    }),
+  )
 
-  test.each(['0.4', '3.4', '3.6'])('has all members when the body starts, on etcd %s', (version) =>
-    run(
-      (world) => {
-        expect([world.members, world.machines]).toEqual([
-          ['m1', 'm2', 'm3'],
-          ['m1', 'm2', 'm3'],
-        ])
-        expect(world.simulation.scenario.discovery).toBeNull()
-      },
-      { cluster: { size: 3, spares: 1 }, 'etcd-version': version },
-    ),
+  test.each(sampleCases(['0.4', '3.4', '3.6']))(
+    'has all members when the body starts, on etcd %s',
+    (version) =>
+      run(
+        (world) => {
+          expect([world.members, world.machines]).toEqual([
+            ['m1', 'm2', 'm3'],
+            ['m1', 'm2', 'm3'],
+          ])
+          expect(world.simulation.scenario.discovery).toBeNull()
+        },
+        { cluster: { size: 3, spares: 1 }, 'etcd-version': version },
+      ),
   )
 })
 
 describe('world.apply', () => {
   const failing = { etcdctl: 'get a --rev=9' }
 
-  test.each<readonly [Step, RegExp]>([
-    [failing, /^A step failed/],
-    [{ resume: 'm1' }, /had no effect, because m1 was not paused/],
-    [{ heal: true }, /had no effect/],
-    [{ at: '1m', resume: 'm1' }, /^The step at 1m never ran/],
-    [{ when: { kind: 'machine.crashed' }, kill: 'm1' }, /never ran/],
-  ])('fails the test for %j', (step, message) =>
+  test.each<readonly [Step, RegExp]>(
+    sampleCases([
+      [failing, /^A step failed/],
+      [{ resume: 'm1' }, /had no effect, because m1 was not paused/],
+      [{ heal: true }, /had no effect/],
+      [{ at: '1m', resume: 'm1' }, /^The step at 1m never ran/],
+      [{ when: { kind: 'machine.crashed' }, kill: 'm1' }, /never ran/],
+    ]),
+  )('fails the test for %j', (step, message) =>
     expect(run((world) => world.apply(step))).rejects.toThrow(message),
   )
 

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { passes, simulate } from '../../../src/frontends/testing/testing.ts'
 import { Timeline } from '../../../src/frontends/testing/timeline.ts'
 import { Simulation, type Step, scenario } from '../../../src/index.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 afterAll(() => {
   for (const type of ['yaml', 'json', 'ndjson']) rmSync(`.etcdsim/slow.${type}`, { force: true })
@@ -120,12 +121,13 @@ describe('a failed test with a watch', () => {
   const DEAD_WATCH = /app +FAILED +m1 Watch\/Watch: still waits on a half-open connection/
   const powerLoss = { crash: 'm1', duration: '1s' }
 
-  test.each([powerLoss, { 'half-open': 'app' }, { 'idle-drop': 'app', duration: '5s' }])(
-    'says that the watch is dead after %o',
-    async (step) => expect(await reportAfter(step)).toMatch(DEAD_WATCH),
+  test.each(
+    sampleCases([powerLoss, { 'half-open': 'app' }, { 'idle-drop': 'app', duration: '5s' }]),
+  )('says that the watch is dead after %o', async (step) =>
+    expect(await reportAfter(step)).toMatch(DEAD_WATCH),
   )
 
-  test('does not say so if the client has noticed', async () => {
+  longTest('does not say so if the client has noticed', async () => {
     const keepalive = { 'grpc.keepalive_time_ms': 10_000 }
 
     expect(await reportAfter({ stop: 'm1', duration: '1s' })).not.toMatch(DEAD_WATCH)

@@ -1,59 +1,63 @@
 import { expect, test } from 'vitest'
 import { RpcError, simulate, type WatchEvent } from '../../../src/frontends/testing/testing.ts'
+import { longTest } from '../../support/long-suite.ts'
 
-test('the built-in client supports keys, transactions, watches, leases, locks and elections', async () => {
-  const seen: unknown[] = []
+longTest(
+  'the built-in client supports keys, transactions, watches, leases, locks and elections',
+  async () => {
+    const seen: unknown[] = []
 
-  await simulate(3, { seed: 7 }, async (world) => {
-    await world.runApp(
-      async (machine) => {
-        const etcd = world.v3(machine)
-        const events = await etcd.watch('/ö/', { prefix: true })
-        const { id: lease } = await etcd.grant(10)
-        await etcd.put('/ö/a', 'grün', { lease })
-        const { succeeded } = await etcd.txn({
-          compare: [
-            { key: '/ö/a', value: 'grün' },
-            { key: '/ö/b', is: '<', version: 1 },
-          ],
-          success: [{ put: { key: '/ö/b', value: '2' } }, { delete: { key: '/ö/a' } }],
-        })
-        const { kvs, count } = await etcd.get('/ö/', { prefix: true })
-        seen.push(succeeded, count, kvs[0]?.value)
-        const { key } = await etcd.lock({ name: 'door', lease })
-        await etcd.unlock(key)
-        const { leader } = await etcd.campaign({ name: 'chair', lease, value: machine })
-        seen.push((await etcd.call('v3electionpb.Election/Leader', { name: 'chair' })).kv?.value)
-        await etcd.resign(leader ?? {})
-        seen.push((await etcd.keepAlive(lease)).ttl)
-        await etcd.revoke(lease)
-        seen.push((await etcd.keepAlive(lease)).ttl)
-        const changes: WatchEvent[] = []
-        for await (const change of events) if (changes.push(change) === 3) break
-        seen.push(changes.map(({ type, key, value }) => `${type} ${key} ${value}`))
-      },
-      { on: ['m1'] },
-    )
-    seen.push(
-      await world.apply({ etcdctl: 'get /ö/b' }),
-      await world.apply({ etcdctl: ['get', '/c', '--rev=99'], 'allow-failure': true }),
-    )
-  })
+    await simulate(3, { seed: 7 }, async (world) => {
+      await world.runApp(
+        async (machine) => {
+          const etcd = world.v3(machine)
+          const events = await etcd.watch('/ö/', { prefix: true })
+          const { id: lease } = await etcd.grant(10)
+          await etcd.put('/ö/a', 'grün', { lease })
+          const { succeeded } = await etcd.txn({
+            compare: [
+              { key: '/ö/a', value: 'grün' },
+              { key: '/ö/b', is: '<', version: 1 },
+            ],
+            success: [{ put: { key: '/ö/b', value: '2' } }, { delete: { key: '/ö/a' } }],
+          })
+          const { kvs, count } = await etcd.get('/ö/', { prefix: true })
+          seen.push(succeeded, count, kvs[0]?.value)
+          const { key } = await etcd.lock({ name: 'door', lease })
+          await etcd.unlock(key)
+          const { leader } = await etcd.campaign({ name: 'chair', lease, value: machine })
+          seen.push((await etcd.call('v3electionpb.Election/Leader', { name: 'chair' })).kv?.value)
+          await etcd.resign(leader ?? {})
+          seen.push((await etcd.keepAlive(lease)).ttl)
+          await etcd.revoke(lease)
+          seen.push((await etcd.keepAlive(lease)).ttl)
+          const changes: WatchEvent[] = []
+          for await (const change of events) if (changes.push(change) === 3) break
+          seen.push(changes.map(({ type, key, value }) => `${type} ${key} ${value}`))
+        },
+        { on: ['m1'] },
+      )
+      seen.push(
+        await world.apply({ etcdctl: 'get /ö/b' }),
+        await world.apply({ etcdctl: ['get', '/c', '--rev=99'], 'allow-failure': true }),
+      )
+    })
 
-  expect(seen).toMatchObject([
-    true,
-    1,
-    '2',
-    'm1',
-    10,
-    0,
-    ['put /ö/a grün', 'put /ö/b 2', 'delete /ö/a '],
-    { exitCode: 0, output: '/ö/b\n2\n' },
-    { exitCode: 1, output: expect.stringContaining('required revision is a future revision') },
-  ])
-})
+    expect(seen).toMatchObject([
+      true,
+      1,
+      '2',
+      'm1',
+      10,
+      0,
+      ['put /ö/a grün', 'put /ö/b 2', 'delete /ö/a '],
+      { exitCode: 0, output: '/ö/b\n2\n' },
+      { exitCode: 1, output: expect.stringContaining('required revision is a future revision') },
+    ])
+  },
+)
 
-test("a failed call rejects with the gRPC status code and etcd's error message", async () => {
+longTest("a failed call rejects with the gRPC status code and etcd's error message", async () => {
   const failures: unknown[] = []
   const recordFailure = (error: RpcError) => failures.push([error.code, error.message])
 

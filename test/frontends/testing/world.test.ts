@@ -33,7 +33,7 @@ describe('a failed test saves', () => {
       (error: Error) => error.message,
     )
 
-  test('a scenario that replays with the same fingerprint', async () => {
+  longTest('a scenario that replays with the same fingerprint', async () => {
     let fingerprint = ''
     const message = await failure(
       simulate(V2_CLUSTER, { seed: 4, name: 'assertion' }, async (world) => {
@@ -98,7 +98,7 @@ describe('a failed test saves', () => {
     expect(readFileSync('.etcdsim/custom-program.ndjson', 'utf8')).toContain('/hello')
   })
 
-  test('a timeline shows what expires, and JSON responses without their header', async () => {
+  longTest('a timeline shows what expires, and JSON responses without their header', async () => {
     const message = await failure(
       simulate(V2_CLUSTER, { name: 'assertion' }, async (world) => {
         const send = (method: string, path: string, body: string | null = null) =>
@@ -191,7 +191,7 @@ describe('faults', () => {
     expect(runs - numRuns).toBeLessThan(35)
   })
 
-  test('leave a majority unaffected with keepQuorum', () => {
+  longTest('leave a majority unaffected with keepQuorum', () => {
     const affectedAt = (time: number, list: readonly Step[]) =>
       new Set(
         list

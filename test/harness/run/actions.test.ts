@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { evaluateRun } from '../../../src/harness/run/run.ts'
 import { runScenario, Simulation, seconds } from '../../../src/index.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { threeMachines } from './small-scenario.ts'
 
 const CRASH = { kind: 'crash', machine: 'm3', disk: 'kept' } as const
@@ -84,7 +85,7 @@ describe('Simulation.toScenario', () => {
     expect(again.fingerprint).toBe(run.fingerprint)
   })
 
-  test('throws if the run cannot be expressed as a scenario', () => {
+  longTest('throws if the run cannot be expressed as a scenario', () => {
     const stubbed = startRun()
     stubbed.stubRandom('boot-time m2', [1_000_000])
     const other = startRun().fork({ seed: 'other' })

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { ASSERTION_KEYS } from '../../../src/harness/scenario/resolve/assertions.ts'
 import { runScenario, type ScenarioInput, SimError, scenario } from '../../../src/index.ts'
 import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 type ExpectationInput = NonNullable<ScenarioInput['expect']>[number]
@@ -195,7 +196,7 @@ function describeMatrix(name: string, base: Partial<ScenarioInput>, rows: readon
   const valid = cases.filter(({ isRejected }) => !isRejected)
 
   describe(name, () => {
-    test('each expectation passes or fails as it should', () => {
+    longTest('each expectation passes or fails as it should', () => {
       const { expectations } = runScenario(build(valid.map(({ input }) => input)))
 
       const outcomes = valid.map(({ text }, index) => [text, expectations[index]?.holds])
@@ -206,7 +207,7 @@ function describeMatrix(name: string, base: Partial<ScenarioInput>, rows: readon
       expect(unexplained).toEqual([])
     })
 
-    test('each expectation survives serialization', () => {
+    longTest('each expectation survives serialization', () => {
       const original = build(valid.map(({ input }) => input))
       const meaningOf = ({ expect }: typeof original) =>
         expect.map(({ timing, assertions }) => ({ timing, assertions }))

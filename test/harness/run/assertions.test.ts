@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { runScenario, type ScenarioInput, SimError, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { threeMachines } from './small-scenario.ts'
 
 const CLUSTER = '--initial-cluster=m1=http://10.10.10.1:2380'
@@ -126,7 +127,7 @@ describe('a step that targets the leader', () => {
     { at: '16s', boot: 'old' },
   ]
 
-  test('resolves the leader when the step runs and names it for later steps', () => {
+  longTest('resolves the leader when the step runs and names it for later steps', () => {
     const run = runScenario(threeMachines({ steps, expect: [{ by: '11s', leader: 'any' }] }))
     const done = [...run.trace].flatMap(({ event }) =>
       event.kind === 'action.applied' && event.action.kind !== 'boot' ? [event.action] : [],

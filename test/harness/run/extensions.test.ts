@@ -11,6 +11,7 @@ import {
 } from '../../../src/index.ts'
 import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import type { TraceRecord } from '../../../src/world/trace-record.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { threeMachines } from './small-scenario.ts'
 
 interface CounterEvent {
@@ -101,7 +102,7 @@ const oneIsEnough: InjectedBug = {
   inject: (rules) => ({ ...rules, goraft: { ...rules.goraft, quorum: () => 1 } }),
 }
 
-test('injects a custom bug from the start of the run', () => {
+longTest('injects a custom bug from the start of the run', () => {
   const hasLeader = [[], [oneIsEnough]].map((bugs) => {
     const run = Simulation.start(threeMachines(), { bugs })
     run.runUntil(seconds(10))

@@ -7,6 +7,7 @@ import {
   runScenario,
   type TraceRecord,
 } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'c.yaml', read: () => undefined })
 
@@ -113,7 +114,7 @@ expect: [{ at: 20s, healthy: true }]
 duration: 20s
 `
 
-  test('is healed in one row, which does not claim that the disks were kept', () => {
+  longTest('is healed in one row, which does not claim that the disks were kept', () => {
     expect(report(wiped('3.5')).match(/healed: .*/g)).toEqual(['healed: power loss on m1 to m5'])
   })
 
@@ -185,7 +186,7 @@ duration: 40s
   expect(text).toMatch(/^m4 is joining\.\n/)
 })
 
-test('adds no full stop to an error that ends with a question mark', () => {
+longTest('adds no full stop to an error that ends with a question mark', () => {
   const text = report(`cluster: { size: 3, bootstrap: discovery }
 steps: [{ at: 8s, crash: follower, as: victim, duration: 2s }, { at: 9s, wipe: victim }]
 duration: 15s

@@ -3,7 +3,7 @@ import { ETCD_VERSIONS } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 function run(input: Partial<ScenarioInput>): Simulation {
   const simulation = Simulation.start(scenario({ cluster: 3, duration: '25s', ...input }))
@@ -60,32 +60,34 @@ describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
 })
 
 describe('healthy', () => {
-  test.each<[string, Steps, string]>([
-    ['a removed member', [{ at: '10s', etcdctl: 'member remove $m3' }], ''],
-    [
-      'a removed member that has crashed',
+  test.each<[string, Steps, string]>(
+    sampleCases([
+      ['a removed member', [{ at: '10s', etcdctl: 'member remove $m3' }], ''],
       [
-        { at: '9s', crash: 'm3' },
-        { at: '15s', etcdctl: 'member remove $m3' },
+        'a removed member that has crashed',
+        [
+          { at: '9s', crash: 'm3' },
+          { at: '15s', etcdctl: 'member remove $m3' },
+        ],
+        '',
       ],
-      '',
-    ],
-    [
-      'a member that was added but not started',
-      [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.4:2380' }],
-      'healthy: false (etcd was never started on 10.10.10.4)',
-    ],
-    [
-      'a second entry for the address of a member',
-      [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.3:2390' }],
-      'healthy: false (etcd was never started on 10.10.10.3)',
-    ],
-    [
-      'a lost quorum',
-      [{ at: '10s', crash: ['m1', 'm2'] }],
-      'healthy: false (the scenario leaves m1 and m2 stopped; there is no leader on m3)',
-    ],
-  ])('judges %s', (_, steps, received) => {
+      [
+        'a member that was added but not started',
+        [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.4:2380' }],
+        'healthy: false (etcd was never started on 10.10.10.4)',
+      ],
+      [
+        'a second entry for the address of a member',
+        [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.3:2390' }],
+        'healthy: false (etcd was never started on 10.10.10.3)',
+      ],
+      [
+        'a lost quorum',
+        [{ at: '10s', crash: ['m1', 'm2'] }],
+        'healthy: false (the scenario leaves m1 and m2 stopped; there is no leader on m3)',
+      ],
+    ]),
+  )('judges %s', (_, steps, received) => {
     expect(check({ steps, expect: [{ at: '25s', healthy: true }] })).toEqual([received])
   })
 
@@ -112,12 +114,14 @@ describe('healthy', () => {
     expect(results).toEqual(['healthy: false (an alarm blocks writes on m1 to m3)'])
   })
 
-  test.each<Steps[number]>([
-    { at: '10s', isolate: 'leader', duration: '6s' },
-    { at: '10s', pause: 'follower', duration: '6s' },
-    { at: '10s', crash: 'leader', duration: '6s' },
-    { at: '10s', firewall: { from: '*', to: '*', port: 2380 } },
-  ])('agrees with a write through every member: %j', (fault) => {
+  test.each<Steps[number]>(
+    sampleCases([
+      { at: '10s', isolate: 'leader', duration: '6s' },
+      { at: '10s', pause: 'follower', duration: '6s' },
+      { at: '10s', crash: 'leader', duration: '6s' },
+      { at: '10s', firewall: { from: '*', to: '*', port: 2380 } },
+    ]),
+  )('agrees with a write through every member: %j', (fault) => {
     const simulation = Simulation.start(scenario({ cluster: 3, steps: [fault], duration: '1m' }))
     const machines = ['m1', 'm2', 'm3']
     for (const time of ['9s', '10.1s', '14s', '25s'] as const) {
@@ -130,7 +134,7 @@ describe('healthy', () => {
     }
   })
 
-  test('does not change the run', () => {
+  longTest('does not change the run', () => {
     const always = { always: { healthy: true }, since: '10s' }
     expect(run({ expect: [always] }).fingerprint).toBe(run({}).fingerprint)
   })

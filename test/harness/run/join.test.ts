@@ -175,16 +175,19 @@ describe('join', () => {
     expect(failures).toEqual([])
   })
 
-  test.each(ETCD_VERSIONS)('grows one member to three, one at a time, on etcd %s', (version) => {
-    const failures = check({
-      'etcd-version': version,
-      cluster: 1,
-      steps: [{ at: '0s', join: ['m2', 'm3'] }],
-      expect: [{ by: '30s', healthy: true, members: THREE }],
-      duration: '30s',
-    })
-    expect(failures).toEqual([])
-  })
+  test.each(sampleCases(ETCD_VERSIONS))(
+    'grows one member to three, one at a time, on etcd %s',
+    (version) => {
+      const failures = check({
+        'etcd-version': version,
+        cluster: 1,
+        steps: [{ at: '0s', join: ['m2', 'm3'] }],
+        expect: [{ by: '30s', healthy: true, members: THREE }],
+        duration: '30s',
+      })
+      expect(failures).toEqual([])
+    },
+  )
 
   test('keeps the cluster from being healthy until the machine has joined', () => {
     const simulation = run({
@@ -210,7 +213,7 @@ describe('join', () => {
     expect(failures).toEqual([])
   })
 
-  test('only starts a machine that was already added', () => {
+  longTest('only starts a machine that was already added', () => {
     const failures = check({
       steps: [
         { at: '10s', etcdctl: 'member remove $m3' },
@@ -242,7 +245,7 @@ describe('join', () => {
     expect(failures).toEqual([])
   })
 
-  test('asks another member if the leader keeps a peer marked inactive', () => {
+  longTest('asks another member if the leader keeps a peer marked inactive', () => {
     const failures = check({
       'etcd-version': '3.4',
       seed: '0',
@@ -273,54 +276,52 @@ describe('join', () => {
     expect(() => start({}).apply({ join: 'm4' })).toThrow(/spares: 1/)
   })
 
-  test.each<[Partial<ScenarioInput>, string]>(
-    sampleCases([
-      [
-        { steps: [{ at: '10s', join: 'm2' }] },
-        'The step at 10s (join m2) failed, because m2 is already a member.',
-      ],
-      [
-        {
-          // Later releases need more than a minute to notice the power loss.
-          'etcd-version': '3.4',
-          steps: [
-            { at: '10s', crash: 'follower' },
-            { at: '15s', join: 'm4' },
-          ],
-        },
-        'it timed out after 30s: "member add" failed with "etcdserver: unhealthy cluster"',
-      ],
-      [
-        {
-          steps: [
-            { at: '10s', crash: ['m1', 'm2'] },
-            { at: '50s', join: 'm4' },
-          ],
-        },
-        'had not finished when the run ended, because the cluster has no leader',
-      ],
-      [
-        {
-          machines: [{ ...m4, 'boot-at': 'never', etcd: { flags: ['--no-such-flag'] } }],
-          steps: [{ at: '10s', join: 'm4' }],
-        },
-        'etcd on m4 rejects its settings: flag provided but not defined: -no-such-flag',
-      ],
-      [
-        {
-          steps: [
-            { at: '10s', isolate: 'm4' },
-            { at: '10s', join: 'm4' },
-          ],
-        },
-        'it timed out after 30s: etcd on m4 ',
-      ],
-      [
-        { 'etcd-version': '0.4', cluster: 9, steps: [{ at: '20s', join: 'm10' }] },
-        'm10 is a standby, because the cluster is full',
-      ],
-    ]),
-  )('fails the step with the reason: %#', (input, reason) => {
+  longTest.each<[Partial<ScenarioInput>, string]>([
+    [
+      { steps: [{ at: '10s', join: 'm2' }] },
+      'The step at 10s (join m2) failed, because m2 is already a member.',
+    ],
+    [
+      {
+        // Later releases need more than a minute to notice the power loss.
+        'etcd-version': '3.4',
+        steps: [
+          { at: '10s', crash: 'follower' },
+          { at: '15s', join: 'm4' },
+        ],
+      },
+      'it timed out after 30s: "member add" failed with "etcdserver: unhealthy cluster"',
+    ],
+    [
+      {
+        steps: [
+          { at: '10s', crash: ['m1', 'm2'] },
+          { at: '50s', join: 'm4' },
+        ],
+      },
+      'had not finished when the run ended, because the cluster has no leader',
+    ],
+    [
+      {
+        machines: [{ ...m4, 'boot-at': 'never', etcd: { flags: ['--no-such-flag'] } }],
+        steps: [{ at: '10s', join: 'm4' }],
+      },
+      'etcd on m4 rejects its settings: flag provided but not defined: -no-such-flag',
+    ],
+    [
+      {
+        steps: [
+          { at: '10s', isolate: 'm4' },
+          { at: '10s', join: 'm4' },
+        ],
+      },
+      'it timed out after 30s: etcd on m4 ',
+    ],
+    [
+      { 'etcd-version': '0.4', cluster: 9, steps: [{ at: '20s', join: 'm10' }] },
+      'm10 is a standby, because the cluster is full',
+    ],
+  ])('fails the step with the reason: %#', (input, reason) => {
     expect(check(input)).toEqual([expect.stringContaining(reason)])
   })
 

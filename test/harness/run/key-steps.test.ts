@@ -3,7 +3,7 @@ import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const TARGETS = [
@@ -66,7 +66,7 @@ describe.each(sampleCases(TARGETS))('$name', (target) => {
     ['get', { key: text }],
   ])
 
-  test('keys and values are taken literally', () => {
+  longTest('keys and values are taken literally', () => {
     const results = resultsOf(target, literalRequests)
 
     expect(results.map((result) => result?.value)).toEqual(TEXTS.flatMap((text) => [text, text]))
@@ -91,7 +91,7 @@ describe.each(sampleCases(TARGETS))('$name', (target) => {
     ['delete', { key: '/a', 'prev-value': '5' }],
   ]
 
-  test('a write has a result only if its conditions hold', () => {
+  longTest('a write has a result only if its conditions hold', () => {
     const values = resultsOf(target, conditionalRequests).map((result) => result?.value)
 
     expect(values).toEqual(['1', undefined, undefined, undefined, '5', undefined, null])
@@ -119,7 +119,7 @@ describe.each(sampleCases(TARGETS))('$name', (target) => {
     expect(Math.round((outcome?.endedAt ?? 0) / 1e6)).toBe(22)
   })
 
-  test('`value` asserts what a get returned', () => {
+  longTest('`value` asserts what a get returned', () => {
     const requests: Request[] = [
       ['put', { key: '/a', value: 'blue' }],
       ['get', { key: '/a' }],
@@ -157,7 +157,7 @@ describe.each(sampleCases(TARGETS))('$name', (target) => {
 
 const [V04, , V34, V36] = TARGETS as [Target, Target, Target, Target]
 
-test('a v3 request tries the other members if one is down', () => {
+longTest('a v3 request tries the other members if one is down', () => {
   const [, , got] = resultsOf(V36, [
     ['crash', { machine: 'm1' }],
     ['put', { key: 'k', value: 'v' }, { at: '25s' }],
@@ -180,16 +180,19 @@ test('only a serializable read succeeds without a quorum', () => {
   expect(serializable?.value).toBe('v')
 })
 
-test.each([V04, V36])('$name: the requests are in the linearizability history', (target) => {
-  const requests: Request[] = [
-    ['put', { key: '/a', value: '1' }],
-    ['get', { key: '/a' }],
-  ]
+test.each(sampleCases([V04, V36]))(
+  '$name: the requests are in the linearizability history',
+  (target) => {
+    const requests: Request[] = [
+      ['put', { key: '/a', value: '1' }],
+      ['get', { key: '/a' }],
+    ]
 
-  const { expectations } = runScenario(parse(target, requests, [{ linearizable: true }]))
+    const { expectations } = runScenario(parse(target, requests, [{ linearizable: true }]))
 
-  expect(expectations).toMatchObject([{ holds: true, operations: 2 }])
-})
+    expect(expectations).toMatchObject([{ holds: true, operations: 2 }])
+  },
+)
 
 test.each<[Target, Request, RegExp]>([
   [V36, ['put', { key: 'k', dir: true }], /no option "dir".*`recursive: true`\. \[/],

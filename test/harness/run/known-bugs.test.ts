@@ -71,26 +71,22 @@ longTest(
   },
 )
 
-test.each<[string, Edit, string]>(
-  sampleCases([
-    ['3.4 has it too', onVersion('3.4'), 'failed'],
-    ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
-    ['one member starts earlier', ['at: 14s', 'at: 13.5s'], 'passed'],
-  ]),
-)('joiners-wait-for-each-other: %s', (_, edit, kind) => {
+longTest.each<[string, Edit, string]>([
+  ['3.4 has it too', onVersion('3.4'), 'failed'],
+  ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
+  ['one member starts earlier', ['at: 14s', 'at: 13.5s'], 'passed'],
+])('joiners-wait-for-each-other: %s', (_, edit, kind) => {
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
-test.each(
-  sampleCases([
-    ['removed-before-commit-spread', 'removed-member-restarts'],
-    ['removed-before-commit-spread', 'unwritten-commit-index'],
-    ['removed-before-commit-spread', 'removal-blocks-joiner'],
-    ['stuck-snapshotting', 'snapshot-before-heartbeat'],
-    ['told-it-was-removed', 'candidate-learned-late'],
-    ['logs-block-election', 'three-votes-needed'],
-  ]),
-)('%s is recognized in the variant %s', (name, fixture) => {
+longTest.each([
+  ['removed-before-commit-spread', 'removed-member-restarts'],
+  ['removed-before-commit-spread', 'unwritten-commit-index'],
+  ['removed-before-commit-spread', 'removal-blocks-joiner'],
+  ['stuck-snapshotting', 'snapshot-before-heartbeat'],
+  ['told-it-was-removed', 'candidate-learned-late'],
+  ['logs-block-election', 'three-votes-needed'],
+])('%s is recognized in the variant %s', (name, fixture) => {
   expect(explainFixture(fixture)).toEqual([name])
 })
 
@@ -156,7 +152,7 @@ describeLong('snapshot-from-deposed-leader: a fork of the log', () => {
   })
 })
 
-test('read-from-removed-leader: a read is not excused if Raft still has several voters', () => {
+longTest('read-from-removed-leader: a read is not excused if Raft still has several voters', () => {
   const text = `cluster: 3
 steps:
   - { at: 8s, etcdctl: move-leader $m1 }
@@ -299,7 +295,7 @@ describe('another cause with the same symptom is not excused', () => {
     ],
   ]
 
-  test.each(sampleCases(cases))('%s: %s', (name, _, edits, bugs = []) => {
+  longTest.each(cases)('%s: %s', (name, _, edits, bugs = []) => {
     const { verdict, failures } = runEdited(name, [NOT_EXPECTED, ...edits], { bugs })
 
     expect(failures.map(({ kind }) => kind)).toContain('expectation')
@@ -320,16 +316,19 @@ describe('another cause with the same symptom is not excused', () => {
     },
   )
 
-  test('removed-before-commit-spread: a member that knows of the removal could be elected', () => {
-    const bug = defect('raft', {
-      grantsVote: (vote) =>
-        CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index <= vote.ownLast.index,
-    })
-    const { verdict } = runScenario(loadFixture('electable-after-removal'), { bugs: [bug] })
+  longTest(
+    'removed-before-commit-spread: a member that knows of the removal could be elected',
+    () => {
+      const bug = defect('raft', {
+        grantsVote: (vote) =>
+          CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index <= vote.ownLast.index,
+      })
+      const { verdict } = runScenario(loadFixture('electable-after-removal'), { bugs: [bug] })
 
-    expect(explainFixture('electable-after-removal')).toEqual([])
-    expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
-  })
+      expect(explainFixture('electable-after-removal')).toEqual([])
+      expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
+    },
+  )
 
   longTest('a defect that turns away the last member of a token with surplus machines', () => {
     const { selectMembers } = CORRECT_HOOKS.discovery
@@ -381,7 +380,7 @@ duration: 30s`
     ])
   })
 
-  test('txn-read-splits-members: the members differ before the transaction', () => {
+  longTest('txn-read-splits-members: the members differ before the transaction', () => {
     const edit = addStep('{ at: 9.2s, kill: m3 }')
     const run = runEdited(
       'txn-read-splits-members',
@@ -684,24 +683,27 @@ describe.each([
     },
   )
 
-  test('does not excuse the same stale value from a member that skips ReadIndex', () => {
+  longTest('does not excuse the same stale value from a member that skips ReadIndex', () => {
     const run = runEdited(name, [], { bugs: ['read-without-index'] })
 
     expect([run.verdict.kind, listCauses(run)]).toEqual(['failed', ['unexplained']])
   })
 })
 
-test('a campaign before a change is applied is not excused in a release that prevents it', () => {
-  const bugs = [defect('raft', { mayCampaign: () => true })]
-  const run = runEdited('transfer-before-change-applied', [NOT_EXPECTED, onVersion('3.5')], {
-    bugs,
-  })
+longTest(
+  'a campaign before a change is applied is not excused in a release that prevents it',
+  () => {
+    const bugs = [defect('raft', { mayCampaign: () => true })]
+    const run = runEdited('transfer-before-change-applied', [NOT_EXPECTED, onVersion('3.5')], {
+      bugs,
+    })
 
-  expect(run.violations.map(({ message }) => message).join()).toMatch(
-    /before it had applied the membership change/,
-  )
-  expect(run.verdict.knownBugs).toBeUndefined()
-})
+    expect(run.violations.map(({ message }) => message).join()).toMatch(
+      /before it had applied the membership change/,
+    )
+    expect(run.verdict.knownBugs).toBeUndefined()
+  },
+)
 
 test('a read before the first commit is not excused if the leader has followers', () => {
   const steps = withSteps(

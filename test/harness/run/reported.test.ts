@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 // Problems that users reported publicly from 2014 to 2016, with the etcd behaviour that they saw.
 
@@ -83,7 +84,7 @@ test.each([
   ).toBe('passed')
 })
 
-test('when one of two members loses its disk, it cannot rejoin and writes time out', () => {
+longTest('when one of two members loses its disk, it cannot rejoin and writes time out', () => {
   const steps: Steps = [
     { at: '15s', crash: { machine: 'm2', disk: 'wiped' } },
     { at: '20s', boot: 'm2' },

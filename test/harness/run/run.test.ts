@@ -123,7 +123,7 @@ describe('an expectation', () => {
     expect(evaluate(line)).toBe(outcome)
   })
 
-  test('on a response waits for the response', () => {
+  longTest('on a response waits for the response', () => {
     const steps: ScenarioInput['steps'] = [
       { at: '5s', put: { key: '/a', value: 'b', from: 'm2' }, as: 'write' },
     ]
@@ -253,7 +253,7 @@ describe('a simulation', () => {
     expect(simulation.fingerprint).toBe(runScenario(scenario(input())).fingerprint)
   })
 
-  test('gives the same result when run in increments', () => {
+  longTest('gives the same result when run in increments', () => {
     const line = { at: '5s', leader: 'm1' }
     const built = scenario(input({ expect: [line] }))
     const simulation = Simulation.start(built)
@@ -362,7 +362,7 @@ describe('a block step', () => {
     expect(evaluate(diagnosed, [{ at: '1s', ...blockedRun }])).toBe('holds')
   })
 
-  test('is not diagnosed for another port, for the opposite direction or after healing', () => {
+  longTest('is not diagnosed for another port, for the opposite direction or after healing', () => {
     const outcomes = [
       [{ at: '1s', firewall: { from: 'm2', to: 'm1', port: 7002 } }],
       [{ at: '1s', firewall: { from: 'm1', to: 'm2', port: 7001 } }],
@@ -402,7 +402,7 @@ describe('a second etcd on a machine', () => {
   }
   const steps = [{ at: '5s', ...start }]
 
-  test('counts as its machine in registry and membership assertions', () => {
+  longTest('counts as its machine in registry and membership assertions', () => {
     const lines: readonly Line[] = [
       { at: '9s', registry: ['m1', 'm2'] },
       { at: '9s', members: ['m1', 'm2'] },

@@ -7,7 +7,7 @@ import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { type Run, runScenario, SimError, Simulation } from '../../../src/index.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const DOWN = '{ at: 6s, crash: [m1, m2, m3], as: down }'
@@ -28,28 +28,32 @@ const messagesOf = ({ failures }: Run): string[] => failures.map(({ message }) =
 describe('by', () => {
   const SPLIT = '{ at: 6s, partition: [[m1], [m2], [m3]] }'
 
-  test.each([
-    [DOWN, 'leader: any', false],
-    [DOWN, 'since: 5s, leader: any', false],
-    [SPLIT, 'since: 6s, leader: any', false],
-    [
-      '{ at: 0s, when: { kind: raft.became-leader }, after: 3s, crash: [m1, m2] }',
-      'leader: any',
-      false,
-    ],
-    ['{ at: 6s, crash: follower }', 'since: 6s, leader: any', true],
-    ['{ at: 6s, crash: leader }', 'leader: any', true],
-    ['{ at: 6s, crash: [m1, m2], duration: 1s }', 'since: 6s, healthy: false', true],
-    [PUT, 'leader: none', false],
-  ])('with the step %s, { %s } is %s', (step, assertion, holds) => {
+  test.each(
+    sampleCases([
+      [DOWN, 'leader: any', false],
+      [DOWN, 'since: 5s, leader: any', false],
+      [SPLIT, 'since: 6s, leader: any', false],
+      [
+        '{ at: 0s, when: { kind: raft.became-leader }, after: 3s, crash: [m1, m2] }',
+        'leader: any',
+        false,
+      ],
+      ['{ at: 6s, crash: follower }', 'since: 6s, leader: any', true],
+      ['{ at: 6s, crash: leader }', 'leader: any', true],
+      ['{ at: 6s, crash: [m1, m2], duration: 1s }', 'since: 6s, healthy: false', true],
+      [PUT, 'leader: none', false],
+    ]),
+  )('with the step %s, { %s } is %s', (step, assertion, holds) => {
     expect(run([step], [`{ by: 15s, ${assertion} }`]).expectations).toMatchObject([{ holds }])
   })
 
-  test.each([
-    'event: { kind: machine.crashed }, count: 0',
-    'event: { kind: etcdctl.exited }, count: 1',
-    'response: watch, output: ""',
-  ])('does not accept { %s } on the way to another value', (assertion) => {
+  test.each(
+    sampleCases([
+      'event: { kind: machine.crashed }, count: 0',
+      'event: { kind: etcdctl.exited }, count: 1',
+      'response: watch, output: ""',
+    ]),
+  )('does not accept { %s } on the way to another value', (assertion) => {
     const steps = [
       '{ at: 5s, etcdctl: watch /a, as: watch }',
       PUT,
@@ -125,7 +129,7 @@ describe('a step', () => {
     ])
   })
 
-  test('does not fail the run if it is allowed to fail', () => {
+  longTest('does not fail the run if it is allowed to fail', () => {
     const steps = failing
       .filter(([step]) => !step.startsWith('when'))
       .map(([step]) => `{ at: 10s, ${step}, allow-failure: true }`)
@@ -145,14 +149,16 @@ describe('a step', () => {
     expect(run(steps).verdict).toEqual({ kind: 'passed' })
   })
 
-  test.each([
-    ['{ at: 15s, response: w, exit-code: 1 }', []],
-    ['{ at: 15s, response: w, output: { contains: deadline } }', []],
-    ['{ never: { response: w, exit-code: 0 } }', []],
-    ['{ never: { response: w, exit-code: 2 } }', []],
-    ['{ at: 15s, response: w }', ['expectation']],
-    ['{ at: 15s, leader: none }', ['step']],
-  ])('that fails under %s gives the failures %j', (expectation, kinds) => {
+  test.each(
+    sampleCases([
+      ['{ at: 15s, response: w, exit-code: 1 }', []],
+      ['{ at: 15s, response: w, output: { contains: deadline } }', []],
+      ['{ never: { response: w, exit-code: 0 } }', []],
+      ['{ never: { response: w, exit-code: 2 } }', []],
+      ['{ at: 15s, response: w }', ['expectation']],
+      ['{ at: 15s, leader: none }', ['step']],
+    ]),
+  )('that fails under %s gives the failures %j', (expectation, kinds) => {
     expect(run([DOWN, PUT], [expectation]).failures.map(({ kind }) => kind)).toEqual(kinds)
   })
 

@@ -78,7 +78,7 @@ longTest('parses or cleanly rejects a scenario with random insertions and deleti
   )
 })
 
-test('parses or cleanly rejects a scenario with one value replaced by arbitrary JSON', () => {
+longTest('parses or cleanly rejects a scenario with one value replaced by arbitrary JSON', () => {
   const line = fc.tuple(fc.constantFrom(...SCENARIO_TEXTS), fc.nat(200), fc.json({ maxDepth: 2 }))
 
   fc.assert(

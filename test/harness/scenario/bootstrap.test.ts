@@ -84,19 +84,21 @@ describe('cluster.bootstrap', () => {
     },
   )
 
-  test.each([
-    ['3.5', 'discovery', '', '--discovery=https://discovery.etcd.io/'],
-    ['3.6', 'discovery', '', '--discovery-token=my-cluster'],
-    ['3.6', 'discovery', 'discovery: { token: blue }', '--discovery-token=blue'],
-    [
-      '3.6',
-      'discovery',
-      'discovery: { service: registry }',
-      '--discovery=http://10.10.10.200:2379/',
-    ],
-    ['3.6', 'discovery-v2', '', '--discovery=https://discovery.etcd.io/'],
-    ['3.7', 'discovery', 'discovery: { ip: 10.0.0.9 }', '--discovery-endpoints=http://10.0.0.9:'],
-  ])('etcd %s with %s and "%s" gets %s', (version, bootstrap, discovery, flag) => {
+  test.each(
+    sampleCases([
+      ['3.5', 'discovery', '', '--discovery=https://discovery.etcd.io/'],
+      ['3.6', 'discovery', '', '--discovery-token=my-cluster'],
+      ['3.6', 'discovery', 'discovery: { token: blue }', '--discovery-token=blue'],
+      [
+        '3.6',
+        'discovery',
+        'discovery: { service: registry }',
+        '--discovery=http://10.10.10.200:2379/',
+      ],
+      ['3.6', 'discovery-v2', '', '--discovery=https://discovery.etcd.io/'],
+      ['3.7', 'discovery', 'discovery: { ip: 10.0.0.9 }', '--discovery-endpoints=http://10.0.0.9:'],
+    ]),
+  )('etcd %s with %s and "%s" gets %s', (version, bootstrap, discovery, flag) => {
     const hosts = `${discovery}\ncluster: { size: 3, bootstrap: ${bootstrap} }\n${FORMED}`
     expect(parse(declare(version, hosts)).machines[0]?.etcd?.args.join(' ')).toContain(flag)
     expectPass(declare(version, hosts))
@@ -204,11 +206,17 @@ describe('cluster.boot-at and cluster.spares', () => {
     expect(simulate(yaml, 'a').fingerprint).toBe(run.fingerprint)
   })
 
-  test.each([
-    ['0.4', 'static', ''],
-    ['0.4', 'discovery', ''],
-    ['3.5', 'static', '{ at: 15s, etcdctl: "member add m4 --peer-urls=http://10.10.10.4:2380" },'],
-  ])('a spare of etcd %s (%s) is off until it boots', (version, bootstrap, add) => {
+  test.each(
+    sampleCases([
+      ['0.4', 'static', ''],
+      ['0.4', 'discovery', ''],
+      [
+        '3.5',
+        'static',
+        '{ at: 15s, etcdctl: "member add m4 --peer-urls=http://10.10.10.4:2380" },',
+      ],
+    ]),
+  )('a spare of etcd %s (%s) is off until it boots', (version, bootstrap, add) => {
     const hosts = `cluster: { size: 3, spares: 1, bootstrap: ${bootstrap} }
 steps: [${add} { at: 16s, boot: m4 }]
 expect:

@@ -79,7 +79,7 @@ duration: 20s`,
     expect(listRoles(simulation)).toEqual([])
   })
 
-  test('etcdctl uses all members by default, so it works while any one is down', () => {
+  longTest('etcdctl uses all members by default, so it works while any one is down', () => {
     for (const machine of ['m1', 'm2', 'm3']) {
       const { verdict } = runScenario(
         parse(`cluster: 3
@@ -101,18 +101,21 @@ duration: 21s`),
     expect(yaml).not.toContain('machines:')
   })
 
-  test.each(['m1', '[m1, m2]'])('etcdctl does not wait for the dead endpoint %s', (dead) => {
-    const run = runScenario(
-      parse(`cluster: 5
+  test.each(sampleCases(['m1', '[m1, m2]']))(
+    'etcdctl does not wait for the dead endpoint %s',
+    (dead) => {
+      const run = runScenario(
+        parse(`cluster: 5
 steps:
   - { at: 10s, crash: ${dead} }
   - { at: 15s, etcdctl: put /a 1, as: write }
 expect: [{ at: 15.5s, response: write, output: OK }]
 duration: 16s`),
-    )
+      )
 
-    expect(run.failures).toEqual([])
-  })
+      expect(run.failures).toEqual([])
+    },
+  )
 
   test('survives serialization, with a machine that stays off', () => {
     const scenario = parse(`cluster: { size: 3, flags: [--snapshot-count=5] }
@@ -165,25 +168,25 @@ describe('roles and aliases in steps', () => {
       ({ kind }) => kind !== 'select' && kind !== 'boot',
     )
 
-  test.each([
-    ['isolate: leader', [[leader], followers]],
-    ['isolate: followers', [followers, [leader]]],
-    ['isolate: m2', [['m2'], ['m1', 'm3']]],
-    ['partition: [[leader], [followers]]', [[leader], followers]],
-    ['partition: [[leader], [m1, m2, m3]]', [[leader], followers]],
-    ['partition: [[leader, follower], [followers]]', [[leader, followers[0]], [followers[1]]]],
-  ])('%s', (step, groups) => {
+  test.each(
+    sampleCases([
+      ['isolate: leader', [[leader], followers]],
+      ['isolate: followers', [followers, [leader]]],
+      ['isolate: m2', [['m2'], ['m1', 'm3']]],
+      ['partition: [[leader], [followers]]', [[leader], followers]],
+      ['partition: [[leader], [m1, m2, m3]]', [[leader], followers]],
+      ['partition: [[leader, follower], [followers]]', [[leader, followers[0]], [followers[1]]]],
+    ]),
+  )('%s', (step, groups) => {
     expect(applied(`${step}`)).toEqual([{ kind: 'partition', groups }])
   })
 
-  test.each(
-    sampleCases([
-      'isolate: leader',
-      'isolate: followers',
-      'pause: followers',
-      'etcdctl: member remove $follower',
-    ]),
-  )('%s runs the same after serialization', (step) => {
+  longTest.each([
+    'isolate: leader',
+    'isolate: followers',
+    'pause: followers',
+    'etcdctl: member remove $follower',
+  ])('%s runs the same after serialization', (step) => {
     const scenario = parse(withSteps(`${step}`))
 
     expect(runScenario(roundTrip(scenario)).fingerprint).toBe(runScenario(scenario).fingerprint)
@@ -197,7 +200,7 @@ describe('roles and aliases in steps', () => {
     expect(simulation.machines().filter(({ paused }) => paused)).toEqual([])
   })
 
-  test('an alias can be removed from the cluster', () => {
+  longTest('an alias can be removed from the cluster', () => {
     for (const removal of ['etcdctl: member remove $gone', 'etcdctl: member remove $follower']) {
       const simulation = simulate(
         withSteps('select: { role: follower, as: gone }', `${removal}`),

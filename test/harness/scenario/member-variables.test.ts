@@ -2,15 +2,18 @@ import { describe, expect, test } from 'vitest'
 import { V3_VERSIONS } from '../../../src/base/version.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'member.yaml', read: () => undefined })
 
 describe('a machine in place of a member ID', () => {
-  test.each(V3_VERSIONS)('removes, adds, updates and promotes on etcd %s', (version) => {
-    // Until 3.5, `member update` clears the learner flag.
-    const staysLearner = version !== '3.4' && version !== '3.5'
-    const run = runScenario(
-      parse(`
+  test.each(sampleCases(V3_VERSIONS))(
+    'removes, adds, updates and promotes on etcd %s',
+    (version) => {
+      // Until 3.5, `member update` clears the learner flag.
+      const staysLearner = version !== '3.4' && version !== '3.5'
+      const run = runScenario(
+        parse(`
 etcd-version: "${version}"
 cluster: 3
 steps:
@@ -25,10 +28,11 @@ expect:
   - { at: 12s, response: promote, exit-code: 1, output: { contains: in sync with leader } }
   - { at: 14s, response: list, output: { contains: "unstarted, , http://10.0.0.9:2380, , ${staysLearner}" } }
 duration: 14s`),
-    )
+      )
 
-    expect(run.failures).toEqual([])
-  })
+      expect(run.failures).toEqual([])
+    },
+  )
 
   test('works in a URL of the v2 members API', () => {
     const run = runScenario(

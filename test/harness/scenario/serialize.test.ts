@@ -58,10 +58,12 @@ describe('serializeScenario', () => {
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
   })
 
-  test.each([
-    ['in order', 'at: 1s, put: { key: a, value: b }'],
-    ['moved to another index', 'at: 7s, put: { key: a, value: b }'],
-  ])('keeps the verdict of a fault with an idle link, %s', (_, put) => {
+  test.each(
+    sampleCases([
+      ['in order', 'at: 1s, put: { key: a, value: b }'],
+      ['moved to another index', 'at: 7s, put: { key: a, value: b }'],
+    ]),
+  )('keeps the verdict of a fault with an idle link, %s', (_, put) => {
     const fault =
       'at: 5s, delay: { from: leader, to: [followers, operator], by: 5ms }, duration: 1s'
     const scenario = withSteps(put, fault, 'at: 8s, get: { key: a }')

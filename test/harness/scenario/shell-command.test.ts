@@ -3,6 +3,7 @@ import { SimError } from '../../../src/base/errors.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import { shellCommandToStep } from '../../../src/harness/scenario/shell-command.ts'
 import { loadScenario } from '../../../src/node.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 function read(scenarioName: string, line: string) {
   const scenario = loadScenario(`scenarios/${scenarioName}.yaml`)
@@ -36,14 +37,16 @@ test('runs etcdctl on the given machine', () => {
   ])
 })
 
-test.each([
-  ['new-cluster', 'rm -rf /', 'COMMAND_UNKNOWN'],
-  ['new-cluster', 'curl', 'COMMAND_WITHOUT_URL'],
-  ['new-cluster', 'curl --proxy x y', 'COMMAND_UNKNOWN_FLAG'],
-  ['new-cluster', 'etcdctl put a b', 'COMMAND_UNKNOWN'],
-  ['database-full', 'etcdctl', 'COMMAND_UNKNOWN'],
-  ['database-full', 'etcdctl put "a', 'SCENARIO_UNCLOSED_QUOTE'],
-  ['database-full', 'etcdctl pat a b', 'SCENARIO_UNKNOWN_COMMAND'],
-])('%s: rejects `%s` with %s', (scenarioName, line, code) => {
+test.each(
+  sampleCases([
+    ['new-cluster', 'rm -rf /', 'COMMAND_UNKNOWN'],
+    ['new-cluster', 'curl', 'COMMAND_WITHOUT_URL'],
+    ['new-cluster', 'curl --proxy x y', 'COMMAND_UNKNOWN_FLAG'],
+    ['new-cluster', 'etcdctl put a b', 'COMMAND_UNKNOWN'],
+    ['database-full', 'etcdctl', 'COMMAND_UNKNOWN'],
+    ['database-full', 'etcdctl put "a', 'SCENARIO_UNCLOSED_QUOTE'],
+    ['database-full', 'etcdctl pat a b', 'SCENARIO_UNKNOWN_COMMAND'],
+  ]),
+)('%s: rejects `%s` with %s', (scenarioName, line, code) => {
   expect(getErrorCode(scenarioName, line)).toBe(code)
 })

@@ -46,7 +46,7 @@ function provisionAll(userData: string) {
   return provisioned
 }
 
-test('provisioning never throws, and the linter explains every rejection', () => {
+longTest('provisioning never throws, and the linter explains every rejection', () => {
   fc.assert(
     fc.property(fc.oneof(mutated, arbitrary), (text) => {
       const provisioned = provisionAll(text)

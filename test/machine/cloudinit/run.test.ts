@@ -5,6 +5,7 @@ import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/confi
 import { World } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 import { USER_DATA } from '../../support/coreos-example.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const NO_DOCUMENT = { userData: null, userDataFile: null }
 
@@ -177,7 +178,7 @@ test('treats HTTP 404 as empty user-data, not as an error', () => {
   expect(journal(notes, 'systemd')).toEqual([])
 })
 
-test('still writes the address if the user-data is rejected, and fails only that unit', () => {
+longTest('still writes the address if the user-data is rejected, and fails only that unit', () => {
   const { world, notes } = boot(
     { provider: 'ec2', userData: '#cloud-config\na: [\n', userDataFile: null },
     { provider: 'config-drive', ...WRITES_ADDRESS_FILE },

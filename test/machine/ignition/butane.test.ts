@@ -5,7 +5,7 @@ import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { runButane, translateButane } from '../../../src/machine/ignition/butane.ts'
 import { ignitionFiles } from '../../../src/machine/ignition/files.ts'
 import { lintButane } from '../../../src/machine/lint/butane.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 import { EXAMPLE_BUTANE } from './example-butane.ts'
 
 const HEAD = 'variant: flatcar\nversion: 1.0.0\n'
@@ -206,7 +206,7 @@ describe('linting a Butane config', () => {
     expect(lintOnEc2(EXAMPLE_BUTANE + customAgent)).toEqual([])
   })
 
-  test('reports an error exactly when Butane rejects the config, and never throws', () => {
+  longTest('reports an error exactly when Butane rejects the config, and never throws', () => {
     const fragments = fc.constantFrom(
       '\t',
       '- ',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 // Machine addresses, and machines that reboot with a different address, user-data or disk.
 
@@ -37,37 +37,39 @@ const three = [1, 2, 3].map((number) => ({
   'user-data': userData('private'),
 }))
 
-test.each([
-  ['private', 'Advertised URL: parse :4001: missing protocol scheme'],
-  ['public', 'm1 is starting a new cluster'],
-] as const)(
-  'a droplet without private networking that uses its %s address logs: %s',
-  (address, line) => {
-    const droplet = {
-      name: 'm1',
-      'public-ipv4': '203.0.113.1',
-      provider: 'digitalocean',
-      'boot-at': '0s',
-      'user-data': userData(address).replace('  etcd:', '  etcd:\n    name: m1'),
-    } as const
+test.each(
+  sampleCases([
+    ['private', 'Advertised URL: parse :4001: missing protocol scheme'],
+    ['public', 'm1 is starting a new cluster'],
+  ] as const),
+)('a droplet without private networking that uses its %s address logs: %s', (address, line) => {
+  const droplet = {
+    name: 'm1',
+    'public-ipv4': '203.0.113.1',
+    provider: 'digitalocean',
+    'boot-at': '0s',
+    'user-data': userData(address).replace('  etcd:', '  etcd:\n    name: m1'),
+  } as const
 
-    expect(verdictOf([droplet], [{ by: '9s', journal: line, on: 'm1' }])).toBe('passed')
+  expect(verdictOf([droplet], [{ by: '9s', journal: line, on: 'm1' }])).toBe('passed')
+})
+
+longTest(
+  'Vagrant machines form a cluster on their public addresses, but not on the shared private one',
+  () => {
+    const machines = (address: 'private' | 'public') =>
+      [1, 2].map((number) => ({
+        name: `m${number}`,
+        'private-ipv4': '10.0.2.15',
+        'public-ipv4': `172.17.8.10${number}`,
+        'boot-at': `${number * 4}s`,
+        'user-data': userData(address),
+      }))
+
+    expect(verdictOf(machines('private'), [{ by: '30s', 'exit-code': 1, on: 'm2' }])).toBe('passed')
+    expect(verdictOf(machines('public'), [{ at: '30s', members: ['m1', 'm2'] }])).toBe('passed')
   },
 )
-
-test('Vagrant machines form a cluster on their public addresses, but not on the shared private one', () => {
-  const machines = (address: 'private' | 'public') =>
-    [1, 2].map((number) => ({
-      name: `m${number}`,
-      'private-ipv4': '10.0.2.15',
-      'public-ipv4': `172.17.8.10${number}`,
-      'boot-at': `${number * 4}s`,
-      'user-data': userData(address),
-    }))
-
-  expect(verdictOf(machines('private'), [{ by: '30s', 'exit-code': 1, on: 'm2' }])).toBe('passed')
-  expect(verdictOf(machines('public'), [{ at: '30s', members: ['m1', 'm2'] }])).toBe('passed')
-})
 
 describe('a machine that reboots', () => {
   longTest('with a new address advertises the new peer URL but keeps the old client URL', () => {

@@ -67,12 +67,15 @@ ExecStart=/usr/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`,
   }
   const reboot = { steps: [{ at: '20s', reboot: 'm3' }] }
 
-  test('an enabled unit that requires etcd starts it before cloud-init has configured it', () => {
-    const booted = machines(3, coreos({ etcd: ETCD, units: [START, web] }))
-    const journal = 'Rejoin with http://127.0.0.1:7001 instead of http://10.10.10.3:7001'
+  longTest(
+    'an enabled unit that requires etcd starts it before cloud-init has configured it',
+    () => {
+      const booted = machines(3, coreos({ etcd: ETCD, units: [START, web] }))
+      const journal = 'Rejoin with http://127.0.0.1:7001 instead of http://10.10.10.3:7001'
 
-    expect(verdictOf('0.4', booted, [{ at: '39s', journal, on: 'm1' }], reboot)).toBe('passed')
-  })
+      expect(verdictOf('0.4', booted, [{ at: '39s', journal, on: 'm1' }], reboot)).toBe('passed')
+    },
+  )
 
   longTest(
     'etcd2.service joins through v2 discovery, but starts unconfigured after a reboot if it is enabled',

@@ -27,7 +27,7 @@ test('rejects a long invalid reboot window without backtracking', () => {
   expect(lintWindow(`1${'h'.repeat(100)}X`)).toContain('CLOUD_CONFIG_INVALID_VALUE')
 })
 
-test('matches the golden output for every recorded document', async () => {
+longTest('matches the golden output for every recorded document', async () => {
   const report = readdirSync(VECTORS)
     .filter((file) => file.endsWith('.json'))
     .sort()

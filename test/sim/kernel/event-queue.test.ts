@@ -114,7 +114,7 @@ function fill(events: readonly NaiveEvent[]): EventQueue<string> {
 }
 
 describe('order', () => {
-  test('matches the reference queue while small', () => {
+  longTest('matches the reference queue while small', () => {
     fc.assert(fc.property(actions({ push: 5, pop: 4 }), checkAgainstModel), {
       numRuns: propertyRuns(300),
     })
@@ -128,7 +128,7 @@ describe('order', () => {
     fc.assert(fc.property(script, checkAgainstModel), { numRuns: propertyRuns(300) })
   })
 
-  test('pops simultaneous events by rank and serial, regardless of insertion order', () => {
+  longTest('pops simultaneous events by rank and serial, regardless of insertion order', () => {
     const event = fc.record({
       at: fc.nat({ max: 3 }),
       rank: fc.nat({ max: 9 }),
@@ -282,7 +282,7 @@ describe('handles and preconditions', () => {
     expect(queue.size).toBe(1)
   })
 
-  test('rejects a duplicate anywhere in the queue before either event is popped', () => {
+  longTest('rejects a duplicate anywhere in the queue before either event is popped', () => {
     const distinct = fc.uniqueArray(fc.nat({ max: 200 }), { minLength: 1, size: 'large' })
     fc.assert(
       fc.property(distinct, fc.nat(), (times, which) => {

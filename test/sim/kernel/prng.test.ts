@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { Prng } from '../../../src/sim/kernel/prng.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const seed = fc.string({ minLength: 1 })
 const name = fc.constantFrom(
@@ -130,7 +131,7 @@ describe('between', () => {
     expect(prng.draws).toBe(1)
   })
 
-  test('passes a chi-square test for small, medium and large ranges', () => {
+  longTest('passes a chi-square test for small, medium and large ranges', () => {
     for (const size of [2, 10, 256, 2 ** 17, 2 ** 40]) {
       const prng = new Prng(`chi ${size}`)
       const stream = prng.stream('s')

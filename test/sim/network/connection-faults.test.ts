@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
 
@@ -20,22 +21,24 @@ function eventsOf(kind: string, steps: Steps, cluster = 1) {
 }
 
 describe('a watch that was opened at 10 s', () => {
-  test.each<[Steps, string]>([
-    [[], 'total-timeout at 30s'],
-    [[{ at: '12s', 'reset-connections': 'm1' }], 'reset at 12s'],
-    [[{ at: '12s', 'reset-connections': 'operator' }], 'reset at 12s'],
-    [[{ at: '9s', 'reset-connections': 'm1' }], 'total-timeout at 30s'],
-    [[{ at: '12s', 'half-open': 'm1' }], 'reset at 20s'],
-    [
+  test.each<[Steps, string]>(
+    sampleCases([
+      [[], 'total-timeout at 30s'],
+      [[{ at: '12s', 'reset-connections': 'm1' }], 'reset at 12s'],
+      [[{ at: '12s', 'reset-connections': 'operator' }], 'reset at 12s'],
+      [[{ at: '9s', 'reset-connections': 'm1' }], 'total-timeout at 30s'],
+      [[{ at: '12s', 'half-open': 'm1' }], 'reset at 20s'],
       [
-        { at: '12s', 'half-open': 'm1' },
-        { at: '14s', 'reset-connections': 'm1' },
+        [
+          { at: '12s', 'half-open': 'm1' },
+          { at: '14s', 'reset-connections': 'm1' },
+        ],
+        'reset at 14s',
       ],
-      'reset at 14s',
-    ],
-    [[{ at: '12s', 'idle-drop': 'm1', duration: '5s' }], 'reset at 20s'],
-    [[{ at: '12s', 'idle-drop': 'm1' }], 'total-timeout at 30s'],
-  ])('and sends at 20 s: after %j it ends with %s', (faults, expected) => {
+      [[{ at: '12s', 'idle-drop': 'm1', duration: '5s' }], 'reset at 20s'],
+      [[{ at: '12s', 'idle-drop': 'm1' }], 'total-timeout at 30s'],
+    ]),
+  )('and sends at 20 s: after %j it ends with %s', (faults, expected) => {
     const failures = eventsOf('client.failed', [
       { at: '10s', 'raw-request': WATCH, as: 'watch' },
       ...faults,
@@ -66,7 +69,7 @@ describe('a watch that was opened at 10 s', () => {
   })
 })
 
-test.each(['reset-connections', 'half-open', 'idle-drop'] as const)(
+test.each(sampleCases(['reset-connections', 'half-open', 'idle-drop'] as const))(
   'members reconnect after %s',
   (type) => {
     const steps: Steps = [

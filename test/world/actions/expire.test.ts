@@ -3,7 +3,7 @@ import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { decideVerdict } from '../../../src/harness/run/verdict.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
-import { sampleCases } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 /** Runs the steps one second apart, and then a request whose output is returned. */
 function run(version: '3.4' | '3.6', steps: readonly Step[], request: Step) {
@@ -47,7 +47,7 @@ describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
     expect(result.violations).toEqual([])
   })
 
-  test('compacts the history, without credentials', () => {
+  longTest('compacts the history, without credentials', () => {
     const steps = [{ etcdctl: 'put a 1' }, { etcdctl: 'put a 2' }, ...ENABLE_AUTH]
     const result = run(version, [...steps, { expire: 'history' }], {
       etcdctl: 'get a --rev 2 --user root:secret',
@@ -58,10 +58,12 @@ describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
   })
 })
 
-test.each<[Step['expire'] & {}, string]>([
-  [{ 'lease-of': '/lock/' }, 'no running leader had a leased key with that prefix'],
-  ['history', 'no running leader had a revision to compact'],
-  ['auth-tokens', 'no running member had an auth token'],
-])('expire: %j fails the run if it finds nothing', (expire, reason) => {
+test.each<[Step['expire'] & {}, string]>(
+  sampleCases([
+    [{ 'lease-of': '/lock/' }, 'no running leader had a leased key with that prefix'],
+    ['history', 'no running leader had a revision to compact'],
+    ['auth-tokens', 'no running member had an auth token'],
+  ]),
+)('expire: %j fails the run if it finds nothing', (expire, reason) => {
   expect(run('3.6', [{ expire }], { etcdctl: 'get a' }).problems).toContain(reason)
 })

@@ -4,6 +4,7 @@ import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, type ScenarioInput, Simulation, seconds } from '../../../src/index.ts'
 import { threeMachines } from '../../harness/run/small-scenario.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
 
@@ -40,7 +41,7 @@ test('matches a list of patterns in order', () => {
   ])
 })
 
-test('a step whose event never occurs fails the run, unless it is allowed to fail', () => {
+longTest('a step whose event never occurs fails the run, unless it is allowed to fail', () => {
   const step = { at: '10s', when: REGISTERED, pause: 'm1' }
   expect(runScenario(threeMachines({ steps: [step] })).verdict).toMatchObject({
     reasons: [expect.stringContaining('still waiting for discovery.registered')],
@@ -50,7 +51,7 @@ test('a step whose event never occurs fails the run, unless it is allowed to fai
   expect([expired.verdict, eventsOf(expired, 'machine.paused')]).toEqual([{ kind: 'passed' }, []])
 })
 
-test('a half-counted trigger survives forking and saving', () => {
+longTest('a half-counted trigger survives forking and saving', () => {
   const scenario = threeMachines({ steps: PAUSE_SECOND })
   const run = Simulation.start(scenario)
   run.runUntil(seconds(2))

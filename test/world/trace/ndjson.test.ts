@@ -9,6 +9,7 @@ import {
 } from '../../../src/world/trace/ndjson.ts'
 import { readTrace } from '../../../src/world/trace/ndjson-reader.ts'
 import type { TraceRecord } from '../../../src/world/trace-record.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { anyRun } from './arbitrary-event.ts'
 import { runOf } from './run-builder.ts'
 
@@ -40,7 +41,7 @@ function issuesOf(text: string): readonly string[] {
   return []
 }
 
-test('round-trips any trace through NDJSON', () => {
+longTest('round-trips any trace through NDJSON', () => {
   fc.assert(
     fc.property(anyRun, (events) => {
       const file = readTrace(`${textOf(events)}\n`, 'run.ndjson')

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import type { TraceRecord } from '../../../src/world/trace-record.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { anyRun } from './arbitrary-event.ts'
 
 const recordAt = (seq: number): TraceRecord => ({
@@ -32,7 +33,7 @@ test('returns the stored events across chunk boundaries', () => {
   expect([...trace.from(9_998)].map(({ seq }) => seq)).toEqual([9_998, 9_999, 10_000])
 })
 
-test('discards events with large bodies before the count limit is reached', () => {
+longTest('discards events with large bodies before the count limit is reached', () => {
   const trace = new TraceStore(1000)
   for (let seq = 1; seq <= 40; seq += 1) {
     const body = `${seq}`.padEnd(4_000_000, 'x')

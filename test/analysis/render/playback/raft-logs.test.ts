@@ -37,7 +37,7 @@ function showLastFrame(spec: Parameters<typeof playValid>[0]) {
 
 const showScenario = (scenario: string) => showLastFrame({ edits: { scenario } })
 
-test('collapses the bootstrap, but not the entries of a client or of a later leader', () => {
+longTest('collapses the bootstrap, but not the entries of a client or of a later leader', () => {
   const [group, other] = showScenario(`cluster: 3
 steps: [{ at: 8s, etcdctl: put a green }, { at: 9s, crash: leader, duration: 4s }]
 duration: 20s`)

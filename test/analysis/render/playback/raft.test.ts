@@ -4,7 +4,7 @@ import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario, type Scenario, Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { longTest, sampleCases } from '../../../support/long-suite.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 const parse = (text: string): Scenario =>
   parseScenario(`title: A test\nseed: "1"\n${text}`, { file: 'a.yaml', read: () => undefined })
@@ -55,7 +55,7 @@ describe.each(Object.entries(CLUSTERS))('etcd %s', (_, scenario) => {
     expect(plain.raftHistory).toBeUndefined()
   })
 
-  test.each(sampleCases([null, 'accepted']))(
+  longTest.each([null, 'accepted'])(
     'drops exactly the chosen heartbeat: response %s',
     (response) => {
       const chosen = history.messages.find(
@@ -76,7 +76,7 @@ describe.each(Object.entries(CLUSTERS))('etcd %s', (_, scenario) => {
     },
   )
 
-  test('starts an election when the timer that it shows expires', () => {
+  longTest('starts an election when the timer that it shows expires', () => {
     const leader = simulation.members().find(({ view }) => view.role === 'leader')?.machine ?? ''
     const crashed = observe(scenario, (run) =>
       run.schedule(seconds(12), { kind: 'crash', machine: leader, disk: 'kept' }),
@@ -92,7 +92,7 @@ describe.each(Object.entries(CLUSTERS))('etcd %s', (_, scenario) => {
   })
 })
 
-test('withholds a dropped append from Raft, so that the follower gets the entry later', () => {
+longTest('withholds a dropped append from Raft, so that the follower gets the entry later', () => {
   const write = parse(`cluster: 3
 steps: [{ at: 10s, etcdctl: put /a 1 }]
 duration: 11s`)

@@ -4,7 +4,7 @@ import { buildWalkRows } from '../../../../src/analysis/render/walk/rows.ts'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { longTest } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 
 const run = (input: Partial<ScenarioInput>) =>
   runScenario(scenario({ cluster: 3, duration: '13s', ...input }))
@@ -118,7 +118,7 @@ test('generated captions describe a fault and its end without its ID', () => {
   expect(texts.join(' ')).not.toContain('-id')
 })
 
-test('draws each Raft message at its real time, so a commit follows an acknowledgement', () => {
+longTest('draws each Raft message at its real time, so a commit follows an acknowledgement', () => {
   const rows = rowsOf({
     steps: [{ at: '12s', etcdctl: { run: 'put /a 1', to: 'leader', from: 'operator' } }],
     narration: [{ step: 1, text: 'Write.', when: { kind: 'etcdctl.started' }, replication: true }],
@@ -128,22 +128,27 @@ test('draws each Raft message at its real time, so a commit follows an acknowled
   expect(verbs).toEqual(['append', 'append', 'ack', 'commits', 'ack'])
 })
 
-test.each(['1', '2', '3'])('the narration names the machine of an alias with seed %s', (seed) => {
-  const { trace, narration } = run({
-    seed,
-    steps: [{ at: '10s', crash: 'leader', as: 'old' }],
-    narration: [
-      {
-        step: 1,
-        text: '$old fails, not $older.',
-        when: { kind: 'machine.crashed', machine: 'old' },
-      },
-    ],
-  })
-  const crash = [...trace].find(({ event }) => event.kind === 'machine.crashed')
+test.each(sampleCases(['1', '2', '3']))(
+  'the narration names the machine of an alias with seed %s',
+  (seed) => {
+    const { trace, narration } = run({
+      seed,
+      steps: [{ at: '10s', crash: 'leader', as: 'old' }],
+      narration: [
+        {
+          step: 1,
+          text: '$old fails, not $older.',
+          when: { kind: 'machine.crashed', machine: 'old' },
+        },
+      ],
+    })
+    const crash = [...trace].find(({ event }) => event.kind === 'machine.crashed')
 
-  expect(narration?.bound.map(({ text }) => text)).toEqual([`${crash?.machine} fails, not $older.`])
-})
+    expect(narration?.bound.map(({ text }) => text)).toEqual([
+      `${crash?.machine} fails, not $older.`,
+    ])
+  },
+)
 
 test('rejects a role in the narration, which needs an alias', () => {
   const when = { kind: 'raft.applied', machine: 'leader' }
@@ -153,16 +158,19 @@ test('rejects a role in the narration, which needs an alias', () => {
   )
 })
 
-test('shows the first failure of each request and one row for the retries, unless expanded', () => {
-  const finished = runScenario(loadScenario('scenarios/stale-token.yaml'))
-  const count = (pattern: RegExp, expandHint: string | null) =>
-    renderWalkthrough(finished, { expandHint }).filter((line) => pattern.test(line)).length
+longTest(
+  'shows the first failure of each request and one row for the retries, unless expanded',
+  () => {
+    const finished = runScenario(loadScenario('scenarios/stale-token.yaml'))
+    const count = (pattern: RegExp, expandHint: string | null) =>
+      renderWalkthrough(finished, { expandHint }).filter((line) => pattern.test(line)).length
 
-  expect([count(/✗─.*timeout/, '--all'), count(/m4 fails [69] more times/, '--all')]).toEqual([
-    3, 2,
-  ])
-  expect([count(/✗─.*timeout/, null), count(/more times/, null)]).toEqual([18, 0])
-})
+    expect([count(/✗─.*timeout/, '--all'), count(/m4 fails [69] more times/, '--all')]).toEqual([
+      3, 2,
+    ])
+    expect([count(/✗─.*timeout/, null), count(/more times/, null)]).toEqual([18, 0])
+  },
+)
 
 test("shows only the first and last of a member's consecutive campaigns, unless expanded", () => {
   const finished = run({

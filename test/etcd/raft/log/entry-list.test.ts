@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Entry } from '../../../../src/etcd/raft/log/entry.ts'
 import { EntryList } from '../../../../src/etcd/raft/log/entry-list.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { entriesOf } from '../single-node.ts'
 
 const FIRST = 20
@@ -61,7 +62,7 @@ function runCommand(pairs: ModelPair[], pair: ModelPair, operation: Command): vo
   }
 }
 
-test('clones behave like independent arrays', () => {
+longTest('clones behave like independent arrays', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), command), { maxLength: 40 }), (commands) => {
       const pairs: ModelPair[] = [{ list: new EntryList(FIRST), plain: [] }]

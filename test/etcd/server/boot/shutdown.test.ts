@@ -1,18 +1,16 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import { addressOf, runOnBareMachines, start } from '../bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3']
 
-test.each(
-  sampleCases([
-    ['3.4', 30, 31],
-    ['3.5', 30, 31],
-    ['3.6', 17, 21],
-  ] as const),
-)(
+longTest.each([
+  ['3.4', 30, 31],
+  ['3.5', 30, 31],
+  ['3.6', 17, 21],
+] as const)(
   'on %s, a leader with a frozen peer refuses clients after SIGTERM, and exits late',
   (version, earliest, latest) => {
     const run = runOnBareMachines(ALL, {
@@ -64,12 +62,14 @@ function stopLeader(version: string, steps: NonNullable<ScenarioInput['steps']>)
   ].map((record) => record && Math.floor(record.t / seconds(1)))
 }
 
-test.each([
-  ['3.4', 13],
-  ['3.5', 17],
-  ['3.6', 17],
-  ['3.7', 17],
-])('on %s, a shutdown and a call that waits for a quorum both end at %d s', (version, end) => {
+test.each(
+  sampleCases([
+    ['3.4', 13],
+    ['3.5', 17],
+    ['3.6', 17],
+    ['3.7', 17],
+  ]),
+)('on %s, a shutdown and a call that waits for a quorum both end at %d s', (version, end) => {
   const times = stopLeader(version, [
     { at: '11s', kill: { machine: 'followers', signal: 'SIGTERM' } },
     { at: '12s', etcdctl: { run: 'put a 1', to: 'head', from: 'operator' } },

@@ -1,7 +1,7 @@
 import { assert, expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import { etcdctl } from '../bare-cluster.ts'
 
 const SINGLE = { size: 1, spares: 3 }
@@ -33,32 +33,33 @@ test.each(
   expect(joinSeconds({ 'etcd-version': version, cluster: SINGLE })).toBe(delay)
 })
 
-test('a learner starts at once, because the cluster keeps its quorum', () => {
+longTest('a learner starts at once, because the cluster keeps its quorum', () => {
   const steps = [etcdctl('11s', 'member add m4 --learner --peer-urls=http://10.10.10.4:2380')]
   expect(joinSeconds({ cluster: SINGLE, steps })).toBe(0)
 })
 
-test('a join takes 18 s while one of three members is down', () => {
+longTest('a join takes 18 s while one of three members is down', () => {
   expect(joinSeconds({ 'etcd-version': '3.5', steps: [{ at: '9s', crash: 'm3' }] })).toBe(18)
 })
 
-test.each(
-  sampleCases([
-    ['3.4', undefined],
-    ['3.5', undefined],
-    ['3.6', 28],
-    ['3.7', 28],
-  ] as const),
-)('a paused member blocks a join only if requests have no timeout: %s', (version, delay) => {
-  const steps = [{ at: '12s', pause: 'm3' }]
-  expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
-})
+longTest.each([
+  ['3.4', undefined],
+  ['3.5', undefined],
+  ['3.6', 28],
+  ['3.7', 28],
+] as const)(
+  'a paused member blocks a join only if requests have no timeout: %s',
+  (version, delay) => {
+    const steps = [{ at: '12s', pause: 'm3' }]
+    expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
+  },
+)
 
-test('a paused member that is asked first for the member list adds 10 s', () => {
+longTest('a paused member that is asked first for the member list adds 10 s', () => {
   expect(joinSeconds({ steps: [{ at: '9s', pause: 'm1' }], duration: '55s' })).toBe(38)
 })
 
-test('a join that is refused does not try again on a paused machine', () => {
+longTest('a join that is refused does not try again on a paused machine', () => {
   const steps = [
     { at: '5s', pause: 'm3' },
     { at: '12s', join: 'm4' },

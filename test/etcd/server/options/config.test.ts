@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Config, parseEtcdConfig } from '../../../../src/etcd/server/options/config.ts'
 import type { OutputLine } from '../../../../src/etcd/server/options/output-line.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 interface Sources {
   readonly args?: readonly string[]
@@ -113,7 +114,7 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
   })
 })
 
-test('an environment variable is equivalent to its flag', () => {
+longTest('an environment variable is equivalent to its flag', () => {
   fc.assert(
     fc.property(
       fc.constantFrom('name', 'data-dir', 'initial-cluster-token', 'discovery'),

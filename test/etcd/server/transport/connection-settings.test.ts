@@ -83,7 +83,7 @@ describe('peer TLS', () => {
     },
   )
 
-  test('migrates to https with member update, one member at a time', () => {
+  longTest('migrates to https with member update, one member at a time', () => {
     const steps = ALL.flatMap((name, index) => [
       { at: '0s', ...start(name, ALL, { args: PEER_FILES }) },
       etcdctl(
@@ -148,7 +148,7 @@ describe('HTTP_PROXY', () => {
       duration: '20s',
     })
 
-  test('keeps a member from joining, unless its peers are in NO_PROXY', () => {
+  longTest('keeps a member from joining, unless its peers are in NO_PROXY', () => {
     const env = { HTTP_PROXY: 'http://127.0.0.1:9' }
     const run = join(env)
     expect(run.verdict).toEqual({ kind: 'passed' })

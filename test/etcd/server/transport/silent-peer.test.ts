@@ -7,7 +7,7 @@ import type { EtcdVersion } from '../../../../src/base/version.ts'
 import { assessHealth } from '../../../../src/harness/run/explain/health.ts'
 import { Simulation } from '../../../../src/harness/run/simulation.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
-import { describeLong, longTest } from '../../../support/long-suite.ts'
+import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
 import { resultsOf } from '../bare-cluster.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
@@ -59,10 +59,12 @@ describe('a member that loses power', () => {
     expect(secondsUntil(run, 'm2', 'read: connection timed out')).toBeCloseTo(165, -0.6)
   })
 
-  test.each([
-    ['3.4', '1 Error: etcdserver: unhealthy cluster', '0 OK'],
-    ['3.5', '0 Member', '1 Error: context deadline exceeded'],
-  ] as const)('on %s, decides whether a healthy member can be removed', (version, remove, put) => {
+  test.each(
+    sampleCases([
+      ['3.4', '1 Error: etcdserver: unhealthy cluster', '0 OK'],
+      ['3.5', '0 Member', '1 Error: context deadline exceeded'],
+    ] as const),
+  )('on %s, decides whether a healthy member can be removed', (version, remove, put) => {
     const steps: Steps = [
       crash,
       { at: '27s', etcdctl: { run: 'member remove $m2', to: 'm1' }, as: 'remove' },
@@ -97,7 +99,7 @@ describe('a member that loses power', () => {
     })
   })
 
-  test('rejoins at once after a reboot, and resets the old streams at the next probe', () => {
+  longTest('rejoins at once after a reboot, and resets the old streams at the next probe', () => {
     const steps: Steps = [
       { ...crash, duration: '10s' },
       { at: '30s', etcdctl: { run: 'put a 1', to: 'm3' }, as: 'put' },

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, writeTempFile } from '../run-cli.ts'
 
-test("-u shows a unit's own entries and systemd's messages about it", async () => {
+longTest("-u shows a unit's own entries and systemd's messages about it", async () => {
   const { out } = await etcdsim(
     'inspect',
     'journal',
@@ -47,7 +47,7 @@ longTest('--since and --until accept virtual times and dates', async () => {
   expect(none.out).toBe('-- No entries --\n')
 })
 
-test('lists the available units when the requested unit has no entries', async () => {
+longTest('lists the available units when the requested unit has no entries', async () => {
   const { out, err } = await etcdsim(
     'inspect',
     'journal',

@@ -2,25 +2,28 @@ import { expect, test } from 'vitest'
 import { builtinScenarios } from '../../../../src/frontends/files/package.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { BUG_NAMES } from '../../../../src/world/bugs/registry.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import { etcdsim, runCli } from '../run-cli.ts'
 
 const namesIn = (out: string): readonly string[] => out.match(/(?<=^ {2})\S+/gm) ?? []
 const BUG_SCENARIOS = BUG_NAMES.map((name) => `bugs/${name}`)
 
-test('has one line, with the version, for each built-in scenario and injected bug', async () => {
-  const { code, out } = await etcdsim('list')
-  const names = namesIn(out)
+longTest(
+  'has one line, with the version, for each built-in scenario and injected bug',
+  async () => {
+    const { code, out } = await etcdsim('list')
+    const names = namesIn(out)
 
-  expect(code).toBe(0)
-  expect(names.toSorted()).toEqual([...builtinScenarios(), ...BUG_SCENARIOS].sort())
-  for (const name of sampleCases(names)) {
-    const { etcdVersion } = loadScenario(`scenarios/${name}.yaml`)
-    expect(out).toMatch(new RegExp(`^ {2}${name} +${etcdVersion} {2}\\S`, 'm'))
-  }
-})
+    expect(code).toBe(0)
+    expect(names.toSorted()).toEqual([...builtinScenarios(), ...BUG_SCENARIOS].sort())
+    for (const name of sampleCases(names)) {
+      const { etcdVersion } = loadScenario(`scenarios/${name}.yaml`)
+      expect(out).toMatch(new RegExp(`^ {2}${name} +${etcdVersion} {2}\\S`, 'm'))
+    }
+  },
+)
 
-test('filters by text, whatever its case, and fits the lines into a terminal', async () => {
+longTest('filters by text, whatever its case, and fits the lines into a terminal', async () => {
   const { out } = await runCli(['list', 'BUGS/'], { isTerminal: true, columns: 80 })
 
   expect(namesIn(out)).toEqual(BUG_SCENARIOS)

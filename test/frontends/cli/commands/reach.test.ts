@@ -10,7 +10,7 @@ test('private addresses are unreachable across regions, and firewall rules apply
   expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^ok /) })
 })
 
-test('prints the reachability matrix with the reason for each failure', async () => {
+longTest('prints the reachability matrix with the reason for each failure', async () => {
   const { code, out, err } = await etcdsim('inspect', 'reach', regions, '--at', '18s')
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
@@ -30,10 +30,12 @@ test('prints the reachability matrix with the reason for each failure', async ()
   `)
 })
 
-test('defaults to the end of the run, honors --port and skips powered-off sources', async () => {
-  const { out } = await etcdsim('inspect', 'reach', 'stale-token', '--port', '7001')
+longTest(
+  'defaults to the end of the run, honors --port and skips powered-off sources',
+  async () => {
+    const { out } = await etcdsim('inspect', 'reach', 'stale-token', '--port', '7001')
 
-  expect(out).toMatchInlineSnapshot(`
+    expect(out).toMatchInlineSnapshot(`
     "stale-token at 1m23s, seed 1
                    curl from  m1       m2       m3       m4
      m1 port 10.10.10.1:7001  -        -        -        timeout
@@ -51,7 +53,8 @@ test('defaults to the end of the run, honors --port and skips powered-off source
     0 of 4 requests got a response.
     "
   `)
-})
+  },
+)
 
 test('prints only the reasons when the table is too wide', async () => {
   const terminal = { isTerminal: true, columns: 40, env: { LANG: 'C' } }

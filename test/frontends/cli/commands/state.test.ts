@@ -12,7 +12,7 @@ async function stateAt(...args: readonly string[]): Promise<string> {
   return out
 }
 
-test('marks where a partitioned leader differs from the new leader', async () => {
+longTest('marks where a partitioned leader differs from the new leader', async () => {
   expect(await stateAt('leader-partition', '--at', '16.4s')).toMatchInlineSnapshot(`
     "leader-partition at 16.4s, seed 9
      machine  power  etcd      term  leader  log  committed  applied
@@ -28,7 +28,7 @@ test('marks where a partitioned leader differs from the new leader', async () =>
   `)
 })
 
-test('marks a member whose keys differ from those of the leader', async () => {
+longTest('marks a member whose keys differ from those of the leader', async () => {
   expect(await stateAt('leader-partition', '--at', '21s')).toMatch(
     /^ keys ! +m1 holds 1 key at revision 2$/m,
   )
@@ -109,7 +109,7 @@ longTest('shows learners and v3 keys', async () => {
   `)
 })
 
-test('distinguishes members with the same key count but different values', async () => {
+longTest('distinguishes members with the same key count but different values', async () => {
   expect(await stateAt('one-bad-url')).toMatchInlineSnapshot(`
     "one-bad-url at 25s, seed 1
      machine  power  etcd            term  leader  log  committed  applied
@@ -141,7 +141,7 @@ duration: 5s
   expect(await stateAt(file)).toMatch(/^ clock +m1 is 1.5min behind$/m)
 })
 
-test('replaces the table with wrapped text in a narrow terminal', async () => {
+longTest('replaces the table with wrapped text in a narrow terminal', async () => {
   const terminal = { isTerminal: true, columns: 44, env: { LANG: 'C' } }
   const args = ['inspect', 'state', 'leader-partition', '--at', '16.4s', '--color', 'never']
   const { out } = await runCli(args, terminal)
@@ -156,7 +156,7 @@ test('replaces the table with wrapped text in a narrow terminal', async () => {
   `)
 })
 
-test('--json prints the machines, members and discovery registry', async () => {
+longTest('--json prints the machines, members and discovery registry', async () => {
   const { machines, members, registry, ...header } = JSON.parse(
     await stateAt('fourth-machine-becomes-proxy', '--at', '50s', '--json'),
   )
@@ -241,7 +241,7 @@ test('--json prints the machines, members and discovery registry', async () => {
   `)
 })
 
-test('reading the state does not change the fingerprint', () => {
+longTest('reading the state does not change the fingerprint', () => {
   const scenario = loadScenario('scenarios/two-counters.yaml')
   const [inspected, untouched] = [Simulation.start(scenario), Simulation.start(scenario)]
 
@@ -253,7 +253,7 @@ test('reading the state does not change the fingerprint', () => {
   expect(inspected.fingerprint).toBe(untouched.fingerprint)
 })
 
-test('rejects a time after the end and a trace file, with hints', async () => {
+longTest('rejects a time after the end and a trace file, with hints', async () => {
   const trace = writeTempFile(
     'new-cluster-1.ndjson',
     (await etcdsim('inspect', 'trace', 'new-cluster')).out,

@@ -3,6 +3,7 @@ import { type IncomingHttpHeaders, request } from 'node:http'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterEach, describe, expect, test } from 'vitest'
+import { longTest } from '../../../support/long-suite.ts'
 import { type ControlHarness, ManualGateway, startControlServer } from '../control-harness.ts'
 
 const opened: ControlHarness[] = []
@@ -174,7 +175,7 @@ describe('request bodies', () => {
     expect((await sendRequest(control, {})).status).toBe(200)
   })
 
-  test('accepts a body of exactly 1 MiB', async () => {
+  longTest('accepts a body of exactly 1 MiB', async () => {
     const { post } = await start()
 
     const body = '{"crash": "m1", "allow-failure": true}'.padEnd(1_048_576)

@@ -69,7 +69,7 @@ longTest('reports dropped events and returns the retained ones', async () => {
   expect(firstRetained).toBeGreaterThan(2)
 })
 
-test('streams new events with follow until the simulation is reset', async () => {
+longTest('streams new events with follow until the simulation is reset', async () => {
   const control = await start()
   const { length } = control.gateway.session.run.trace
   const query = `?from=${length + 1}&follow&only=action.applied`

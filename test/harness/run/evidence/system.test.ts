@@ -91,26 +91,21 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
   ],
 ]
 
-test.each(
-  sampleCases([
-    ['one member keeps exiting', WIPED],
-    ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`],
-    ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
-    [
-      'an outage is asserted only before the election',
-      `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
-    ],
-    ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`],
-    [
-      'the members stay separated',
-      `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
-    ],
-    [
-      'all packets are lost',
-      'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]',
-    ],
-  ]),
-)('a run warns, and fails under strict, if %s', (_, keys) => {
+longTest.each([
+  ['one member keeps exiting', WIPED],
+  ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`],
+  ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
+  [
+    'an outage is asserted only before the election',
+    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
+  ],
+  ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`],
+  [
+    'the members stay separated',
+    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
+  ],
+  ['all packets are lost', 'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]'],
+])('a run warns, and fails under strict, if %s', (_, keys) => {
   expect(runScenario(parse(keys))).toMatchObject({
     failures: [],
     warnings: [{ kind: 'unhealthy', subject: 'ends unhealthy' }],
@@ -183,7 +178,7 @@ test('a missing version of an upgrade gets a version as its example', () => {
   expect(() => parse('steps: [{ at: 5s, upgrade: { machine: m1 } }]')).toThrow('`to: "3.6"`')
 })
 
-test('a run counts its evidence', () => {
+longTest('a run counts its evidence', () => {
   const { verdict, evidence } = runScenario(parse(`steps: [${WORKLOAD}]`))
 
   expect(verdict).toEqual({ kind: 'passed' })
@@ -224,7 +219,7 @@ test.each([
 describe('simulate', () => {
   const crash = { crash: ['m1', 'm2', 'm3'] }
 
-  test('fails a strict test that leaves the cluster down, unless it asserts that', async () => {
+  longTest('fails a strict test that leaves the cluster down, unless it asserts that', async () => {
     const run = (isAsserted: boolean) =>
       simulate(3, { strict: true }, async (world) => {
         await world.apply(crash)
@@ -243,7 +238,7 @@ describe('simulate', () => {
     })
   })
 
-  test('takes the assertions of a scenario', async () => {
+  longTest('takes the assertions of a scenario', async () => {
     await simulate(3, { strict: true }, async (world) => {
       await world.apply({ put: { key: '/a', value: '1' }, as: 'write' })
       await world.apply({ crash: 'leader', as: 'old', duration: '10s' })
@@ -254,7 +249,7 @@ describe('simulate', () => {
     })
   })
 
-  test.each(sampleCases(['eventually', 'always', 'assert'] as const))(
+  longTest.each(['eventually', 'always', 'assert'] as const)(
     '%s notices a false or invalid assertion',
     async (method) => {
       const run = (assertions: Assertions) =>

@@ -292,7 +292,7 @@ test('reports a missing certificate on machines with user-data', () => {
   ])
 })
 
-test('an etcd2 that started too early is restarted, not rebooted or reprovisioned', () => {
+longTest('an etcd2 that started too early is restarted, not rebooted or reprovisioned', () => {
   const edit = put('start\n    - name: fleet', 'start\n      enable: true\n    - name: fleet')
   const world = worldOf(CONFIG_2015, edit, { steps: [{ at: '20s', reboot: 'm3' }] })
 
@@ -333,7 +333,7 @@ test('reports a discovery URL in a scenario that has no discovery service', () =
   expect(alone(CONFIG_2015)).toEqual(['no-discovery-service m1+m2+m3'])
 })
 
-test('reports an enabled unit that starts etcd 0.4 before it is configured', () => {
+longTest('reports an enabled unit that starts etcd 0.4 before it is configured', () => {
   const unit = `start
     - name: web.service
       enable: true

@@ -34,13 +34,16 @@ longTest(
   },
 )
 
-test('restores quorum by restarting the crashed member when another was added but never started', () => {
-  const stray = etcdctl('member add m4 --peer-urls=http://10.10.10.44:2380')
-  const world = bareWorld(3, [...THREE, [10, stray], [15, { crash: 'm2' }]])
-  const [diagnosis] = runScenario(world).explain()
+longTest(
+  'restores quorum by restarting the crashed member when another was added but never started',
+  () => {
+    const stray = etcdctl('member add m4 --peer-urls=http://10.10.10.44:2380')
+    const world = bareWorld(3, [...THREE, [10, stray], [15, { crash: 'm2' }]])
+    const [diagnosis] = runScenario(world).explain()
 
-  expect(diagnosis?.fix?.text).toMatch(/^Bring m2 back/)
-})
+    expect(diagnosis?.fix?.text).toMatch(/^Bring m2 back/)
+  },
+)
 
 const LOST: readonly TimedStep[] = [
   ...THREE,
@@ -49,7 +52,7 @@ const LOST: readonly TimedStep[] = [
   [13, start(3, [1, 2, 3], EXISTING)],
 ]
 
-test('replaces a member that fails to start on a wiped disk', () => {
+longTest('replaces a member that fails to start on a wiped disk', () => {
   const [diagnosis] = runScenario(bareWorld(3, LOST)).explain()
 
   expect(diagnosis?.name).toBe('lost-disk')

@@ -209,7 +209,7 @@ describe('etcd 3.4 clusters', () => {
     ).toEqual([])
   })
 
-  test('reports a temporary loss of quorum as resolved', () => {
+  longTest('reports a temporary loss of quorum as resolved', () => {
     const steps: readonly TimedStep[] = [
       [9, { crash: ['m2', 'm3'] }],
       [10, write()],

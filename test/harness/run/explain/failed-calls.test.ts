@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario } from '../../../../src/index.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { bareWorld, bootstrapSteps, start, summarize, type TimedStep } from './clusters.ts'
 
 const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })
@@ -8,7 +9,7 @@ const THREE = bootstrapSteps(1, 2, 3)
 const ONE: TimedStep = [0, start(1, [1])]
 const SLOW: TimedStep = [10, { 'slow-disk': { machine: 'leader', by: '3s' } }]
 
-test.each<readonly [string, string, readonly TimedStep[]]>([
+longTest.each<readonly [string, string, readonly TimedStep[]]>([
   [
     'a command times out because the leader has a slow disk',
     'slow-disk m1',
@@ -23,7 +24,7 @@ test.each<readonly [string, string, readonly TimedStep[]]>([
   expect(summarize(bareWorld(3, steps))).toEqual([cause])
 })
 
-test('does not describe a slow disk as resolved while the fault is still active', () => {
+longTest('does not describe a slow disk as resolved while the fault is still active', () => {
   const steps = [SLOW, [12, etcdctl('put /a 1', 'm1', { timeout: '2s' })]] as const
   const later: TimedStep = [25, etcdctl('put /a 2', 'm2')]
   const [diagnosis, ...others] = runScenario(bareWorld(3, [...THREE, ...steps, later])).explain()
@@ -33,7 +34,7 @@ test('does not describe a slow disk as resolved while the fault is still active'
   expect(diagnosis?.cause).not.toMatch(/resolved/)
 })
 
-test('reports a slow disk as resolved after the fault ends', () => {
+longTest('reports a slow disk as resolved after the fault ends', () => {
   const write = etcdctl('put /a 1', 'm1', { timeout: '2s' })
   const timedSteps = [...THREE, [12, write]] as const
   const steps = [

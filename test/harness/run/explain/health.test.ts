@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../../src/index.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { bareWorld, bootstrapSteps, start, summarize, type TimedStep } from './clusters.ts'
 
 const etcdctl = (run: string, from = 'm1') => ({ etcdctl: { run, from } })
@@ -8,7 +9,7 @@ const ALL = ['m1', 'm2', 'm3']
 const restartAll = (second: number, env = {}) =>
   [1, 2, 3].map((number): TimedStep => [second, start(number, [1, 2, 3], env)])
 
-test('a cluster is healthy only if every member is there', () => {
+longTest('a cluster is healthy only if every member is there', () => {
   expect(runScenario(bareWorld(3, THREE)).health()).toEqual({
     isHealthy: true,
     clusters: [ALL],
@@ -35,7 +36,7 @@ test('old data directories keep members with one list apart', () => {
   expect(diagnosis?.fix).toMatchObject({ runbook: 'rejoin-after-split-brain' })
 })
 
-test('an empty cluster in other data directories is not healthy', () => {
+longTest('an empty cluster in other data directories is not healthy', () => {
   const steps: readonly TimedStep[] = [
     ...THREE,
     [6, etcdctl('put a 1')],
@@ -75,7 +76,7 @@ test.each([
   expect(summarize(bareWorld(1, [[20, start(1, [1])]], { steps }))).toEqual(expected)
 })
 
-test('replaces a member that runs as a service', () => {
+longTest('replaces a member that runs as a service', () => {
   const steps = [
     { at: '8s', ...etcdctl('put a 1') },
     { at: '9s', crash: { machine: 'm3', disk: 'wiped' as const }, duration: '1s' },
@@ -105,7 +106,7 @@ test('reports that etcd 3.7 ignores ETCD_DISCOVERY', () => {
   )
 })
 
-test('a member that listens with TLS at an http:// peer URL is not healthy', () => {
+longTest('a member that listens with TLS at an http:// peer URL is not healthy', () => {
   const tls = { ETCD_LISTEN_PEER_URLS: 'https://0.0.0.0:2380', ETCD_PEER_AUTO_TLS: 'true' }
   const run = runScenario(bareWorld(3, [...THREE.slice(0, 2), [2, start(3, [1, 2, 3], tls)]]))
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../../src/index.ts'
-import { longTest, sampleCases } from '../../../support/long-suite.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 const run = (text: string) =>
   runScenario(parseScenario(text, { file: 'a.yaml', read: () => undefined }))
@@ -12,7 +12,7 @@ const explain = (text: string) =>
   renderWalkthrough(run(text), { explain: true }).join(' ').replace(/\s+/g, ' ')
 
 describe('where no rule applies', () => {
-  test('names the known upstream bug that the verdict names', () => {
+  longTest('names the known upstream bug that the verdict names', () => {
     const text = explain(`
 etcd-version: "3.4"
 cluster: 3
@@ -61,14 +61,12 @@ duration: 10s
 })
 
 describe('the survivor of a lost quorum', () => {
-  test.each(
-    sampleCases([
-      ['m1', 'm2', 'm3'],
-      ['m2', 'm1', 'm3'],
-      ['m1', 'm2', 'm1'],
-      ['m2', 'm1', 'm2'],
-    ]),
-  )('is %s if %s missed a write, also after %s has stopped', (current, lagging, stopped) => {
+  longTest.each([
+    ['m1', 'm2', 'm3'],
+    ['m2', 'm1', 'm3'],
+    ['m1', 'm2', 'm1'],
+    ['m2', 'm1', 'm2'],
+  ])('is %s if %s missed a write, also after %s has stopped', (current, lagging, stopped) => {
     const diagnoses = run(`
 etcd-version: "3.5"
 cluster: 5
@@ -103,7 +101,7 @@ duration: 60s
   })
 })
 
-test('does not advise replacing a member while the others have no quorum', () => {
+longTest('does not advise replacing a member while the others have no quorum', () => {
   const text = explain(`
 cluster: 3
 steps:
@@ -116,7 +114,7 @@ duration: 40s
   expect(text).not.toContain('Replace a member')
 })
 
-test('names the packet loss that keeps a cluster from electing a leader', () => {
+longTest('names the packet loss that keeps a cluster from electing a leader', () => {
   expect(
     run(`
 cluster: 3
@@ -148,7 +146,7 @@ duration: 60s
   },
 )
 
-test('explains a rejected member add whose URL belongs to no machine', () => {
+longTest('explains a rejected member add whose URL belongs to no machine', () => {
   expect(
     explain(`
 etcd-version: "3.5"
@@ -178,7 +176,7 @@ duration: 60s
   },
 )
 
-test('says with which URL a member was added', () => {
+longTest('says with which URL a member was added', () => {
   expect(
     explain(`
 etcd-version: "3.5"
@@ -230,7 +228,7 @@ duration: 40s
   ).toMatchObject([{ resolvedAt: null }])
 })
 
-test('names every slow disk', () => {
+longTest('names every slow disk', () => {
   expect(
     explain(`
 cluster: 3

@@ -328,7 +328,7 @@ describe('publicly reported problems', () => {
     expect(summarize(bareWorld(1, steps, { 'etcd-version': version }))).toEqual(causes)
   })
 
-  test('a healthy member is removed before a failed one, which is to be replaced', () => {
+  longTest('a healthy member is removed before a failed one, which is to be replaced', () => {
     const world = bareWorld(3, [...THREE, [9, wiped('m3')], [15, etcdctl('member remove $m2')]])
 
     expect(summarize(world)).toEqual(['member-remove-rejected m3+m2', 'lost-disk m3'])

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { longTest } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import { bareWorld, bootstrapSteps, start, type TimedStep } from './clusters.ts'
 
 const FIXTURES = 'test/fixtures/diagnosis'
@@ -15,11 +15,17 @@ const upgrade = (machine: string, to: '3.5' | '3.6') => ({
   upgrade: { machine, to },
 })
 
-test.each([
-  ['restore-loses-last-write', 'recover-from-quorum-loss', /m2 lost its disk/],
-  ['survivor-without-writes', 'recover-from-quorum-loss', /m2 lost its disk/],
-  ['rollback-then-join', 'restore-snapshot', /without a peer URL.*http:\/\/localhost:2380 for m1/],
-])('%s needs the runbook %s, from m1', (name, runbook, cause) => {
+test.each(
+  sampleCases([
+    ['restore-loses-last-write', 'recover-from-quorum-loss', /m2 lost its disk/],
+    ['survivor-without-writes', 'recover-from-quorum-loss', /m2 lost its disk/],
+    [
+      'rollback-then-join',
+      'restore-snapshot',
+      /without a peer URL.*http:\/\/localhost:2380 for m1/,
+    ],
+  ]),
+)('%s needs the runbook %s, from m1', (name, runbook, cause) => {
   expect(runScenario(loadScenario(`${FIXTURES}/${name}.yaml`)).explain()).toMatchObject([
     { cause: expect.stringMatching(cause), fix: { kind: 'runbook', runbook, machine: 'm1' } },
   ])
@@ -43,11 +49,14 @@ longTest(
   },
 )
 
-test('members that have all moved to other addresses need a recovery, not a replacement', () => {
-  expect(
-    runScenario(loadScenario('docs/troubleshooting/new-addresses.yaml')).explain(),
-  ).toMatchObject([{ fix: { runbook: 'recover-from-quorum-loss' } }])
-})
+longTest(
+  'members that have all moved to other addresses need a recovery, not a replacement',
+  () => {
+    expect(
+      runScenario(loadScenario('docs/troubleshooting/new-addresses.yaml')).explain(),
+    ).toMatchObject([{ fix: { runbook: 'recover-from-quorum-loss' } }])
+  },
+)
 
 test('a member that was added but never started needs a start, not a recovery', () => {
   const steps: readonly TimedStep[] = [
