@@ -10,6 +10,9 @@ const MAX_EVENTS_PER_TEST = 5000
 /** For the runs that a file starts while it is loaded or in `beforeAll`, and that its tests share. */
 const MAX_SHARED_EVENTS = 50_000
 
+/** A served cluster follows the real clock, so the number of its events varies. */
+const EXEMPT_FOLDER = 'test/frontends/serve/'
+
 function requireWithinBudget(subject: string, events: number, budget: number): void {
   if (events <= budget) return
   throw new Error(
@@ -25,9 +28,10 @@ beforeEach(() => {
   beforeTest = countEvents()
 })
 
-afterEach(() => {
+afterEach(({ task }) => {
   const events = countEvents() - beforeTest
   inTests += events
+  if (task.file.name.startsWith(EXEMPT_FOLDER)) return
   requireWithinBudget('This test', events, MAX_EVENTS_PER_TEST)
 })
 

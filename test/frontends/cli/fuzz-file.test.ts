@@ -46,7 +46,7 @@ test.each([
   expect(report).toMatchObject({ planned, runs: [{ seed }] })
 })
 
-test('a search that only --max-time ends is complete', async () => {
+longTest('a search that only --max-time ends is complete', async () => {
   const part = join(folder, 'timed.ndjson')
 
   const { code, out } = await run(
