@@ -6,7 +6,7 @@ import { describeViolation, type FailureFacts } from '../../src/harness/run/fail
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
 import { attempt, findMainFailure } from '../../src/search/attempt.ts'
 import { formatFuzzName } from '../../src/search/clusters/names.ts'
-import { createGeneratedSubject } from '../../src/search/generated.ts'
+import { generateCases } from '../../src/search/generated.ts'
 import { type ShrunkScenario, shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import type { InjectedBug } from '../../src/world/bug-hooks.ts'
 import { BUG_NAMES } from '../../src/world/bugs/registry.ts'
@@ -71,7 +71,7 @@ export function shrinkDetectedBug(
   maxTimeUs: Micros,
 ): Promise<ShrunkScenario> {
   const extensions = { bugs: [bug.name] }
-  const failing = createGeneratedSubject(fuzzOptionsFor(bug), seed, { extensions }).run()
+  const failing = generateCases(fuzzOptionsFor(bug), seed, { extensions }).run()
   return shrinkScenario(failing, { extensions, maxTimeUs })
 }
 
@@ -97,7 +97,7 @@ function fuzzForKnownBug(
   fuzz: FuzzOptions,
   seed: string,
 ): FailureFacts | undefined {
-  const { scenario, verdict } = createGeneratedSubject(fuzz, seed).run().run
+  const { scenario, verdict } = generateCases(fuzz, seed).run().run
   if (!verdict.knownBugs?.includes(name)) return undefined
   const { failures, run } = attempt(scenario)
   const exempted = run.checks.exemptions.map((violation) => describeViolation(violation))
@@ -106,7 +106,7 @@ function fuzzForKnownBug(
 
 function fuzzWithBug(bug: InjectedBug, fuzz: FuzzOptions, seed: string): FailureFacts | undefined {
   const extensions = { bugs: [BUG_NAMES.includes(bug.name) ? bug.name : bug] }
-  const { run } = createGeneratedSubject(fuzz, seed, { extensions }).run()
+  const { run } = generateCases(fuzz, seed, { extensions }).run()
   if (run.verdict.kind !== 'failed') return undefined
   const isNew = attempt({ ...run.scenario, bugs: [] }).failures.length === 0
   return isNew ? findMainFailure(attempt(run.scenario, extensions).failures) : undefined

@@ -7,7 +7,7 @@ import type { EtcdVersion } from '../../src/base/version.ts'
 import { tuneV8 } from '../../src/frontends/cli/v8-flags.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
 import { findMainFailure } from '../../src/search/attempt.ts'
-import { createGeneratedSubject } from '../../src/search/generated.ts'
+import { generateCases } from '../../src/search/generated.ts'
 import { cpuSeconds } from '../bench/measure.ts'
 import { reached, takeAffecting } from './probes.ts'
 
@@ -39,7 +39,7 @@ const HANG_MS = 60_000
 /** Returns the fingerprint of a run, or why `etcdsim fuzz` would report it. */
 function fuzz({ version, seed }: Job['runs'][number]): string | { readonly failure: string } {
   try {
-    const { run } = createGeneratedSubject({ etcdVersion: version }, seed).run()
+    const { run } = generateCases({ etcdVersion: version }, seed).run()
     const failure = run.verdict.kind === 'failed' ? findMainFailure(run.failures) : undefined
     if (failure === undefined) return run.fingerprint
     return { failure: `${formatCheckName(failure)}: ${failure.message}` }

@@ -21,7 +21,7 @@ const RESPONSE_LOST = 'a response was lost'
 const LEADER_CHANGED = 'a new leader was elected'
 
 /** Returns the coverage points that matter to the clients of a profile. */
-export const listClientCoveragePoints = (profile: Profile): readonly string[] => [
+const listClientCoveragePoints = (profile: Profile): readonly string[] => [
   ...(profile.leases.length > 0 ? [LEASE_EXPIRED] : []),
   ...(profile.watches.length > 0 ? [WATCH_COMPACTED] : []),
   ...(profile.localReads.length > 0 ? [STALE_READ] : []),
@@ -32,8 +32,8 @@ export const listClientCoveragePoints = (profile: Profile): readonly string[] =>
 
 const KINDS = new Set(['lease.expired', 'store.expired', 'client.chunk', 'raft.became-leader'])
 
-/** Returns those of the coverage points of a profile that a run has reached. */
-export function collectClientCoverage(simulation: Simulation, profile: Profile): readonly string[] {
+/** Returns the coverage points of a profile, and those of them that a run has reached. */
+export function measureClientCoverage(simulation: Simulation, profile: Profile) {
   const reached = new Set<string>()
   let elections = 0
   for (const { machine, event } of simulation.eventsOfKind(KINDS)) {
@@ -49,7 +49,8 @@ export function collectClientCoverage(simulation: Simulation, profile: Profile):
     if (action.kind === 'tamper-response' && action.effect.kind === 'lost' && isEffective(effect))
       reached.add(RESPONSE_LOST)
   }
-  return listClientCoveragePoints(profile).filter((name) => reached.has(name))
+  const points = listClientCoveragePoints(profile)
+  return { points, coverage: points.filter((name) => reached.has(name)) }
 }
 
 /** Returns a clause such as `a lease expired in 14 of 100 runs, a response was lost in 9`. */

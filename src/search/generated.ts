@@ -1,20 +1,34 @@
+// The cases of a generated scenario. Unlike a user's scenario, it intends no violation, so its baseline
+// is held to the rules of a run with faults.
+
+import type { Violation } from '../analysis/invariants/invariant.ts'
+import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
+import type { SimTime } from '../base/time.ts'
+import { isHealthy } from '../harness/run/assertions/state.ts'
+import { checkEventually } from '../harness/run/recovery.ts'
+import { Simulation } from '../harness/run/simulation.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
 import type { Extensions } from './attempt.ts'
 import { generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
-import { resolveDocument, type ScenarioDocument } from './document.ts'
+import { decideCase } from './decide.ts'
+import { edit, endAt, resolveDocument, type ScenarioDocument, set } from './document.ts'
 import { readTimes, validateFaultOptions } from './faults/space.ts'
-import { type CaseOptions, ScenarioSubject } from './scenario-subject.ts'
+import { observeBaseline } from './recovery.ts'
+import {
+  type BaselineRun,
+  type CaseOptions,
+  type Cases,
+  FaultCases,
+  lastBootOf,
+  onlyBaseline,
+} from './scenario-cases.ts'
 
 /** Generates the scenario of a seed, and runs its baseline. @throws {SimError} FUZZ_KIND_UNAVAILABLE. */
-export function createGeneratedSubject(
-  fuzz: FuzzOptions,
-  seed: string,
-  options: CaseOptions = {},
-): ScenarioSubject {
+export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOptions = {}): Cases {
   const { faults = {}, strategy = 'random' } = options
   validateFaultOptions(faults)
   const { input, faultsFrom, underFaults, isForBranches } = generateScenario(
@@ -22,14 +36,76 @@ export function createGeneratedSubject(
     seed,
   )
   const after = formatDuration(Math.min(faultsFrom ?? 0, readTimes(faults).withinUs)) as Duration
-  return new ScenarioSubject(toDocument(fuzz, input), seed, {
-    // Warnings are for the author of a scenario.
-    extensions: { ...options.extensions, strict: false },
-    faults: { ...faults, after: faults.after ?? after },
-    underFaults: strategy === 'random' && !isForBranches ? underFaults : undefined,
-    isComplete: faultsFrom === undefined,
-    strategy: isForBranches && strategy === 'random' ? 'branches' : strategy,
-  })
+  const extensions = { ...options.extensions, strict: false }
+  const document = edit(toDocument(fuzz, input), [set(['seed'], seed)])
+  const first = runGeneratedBaseline(document, extensions, faultsFrom === undefined)
+  if (faultsFrom === undefined) return onlyBaseline(first)
+  const create = (): Cases =>
+    new FaultCases(first, seed, {
+      extensions,
+      faults: { ...faults, after: faults.after ?? after },
+      underFaults: strategy === 'random' && !isForBranches ? underFaults : undefined,
+      strategy: isForBranches && strategy === 'random' ? 'branches' : strategy,
+    })
+  const { failures } = first.decision
+  if (failures.some(({ name }) => !first.baseline?.unreachable?.includes(name)))
+    return findCustomViolation(first, create) ?? onlyBaseline(first)
+  // The chosen kinds of fault may have no target in this scenario, but in that of another seed.
+  return strategy === 'every-step' ? create() : (unlessInvalid(create) ?? onlyBaseline(first))
+}
+
+/** @param endsAtFailure If true, the scenario ends at the first expectation that fails. */
+export function runGeneratedBaseline(
+  document: ScenarioDocument,
+  extensions: Extensions,
+  endsAtFailure = false,
+): BaselineRun {
+  const simulation = Simulation.start(resolveDocument(document), extensions)
+  const failedAt = endsAtFailure ? findEarlyFailure(simulation) : undefined
+  if (failedAt !== undefined) {
+    const end = Math.max(failedAt, lastBootOf(simulation.scenario))
+    return runGeneratedBaseline(edit(document, endAt(document.input, end)), extensions)
+  }
+  simulation.runToEnd()
+  // The scenario may end with a retired machine off, or a surplus one that cannot start.
+  const unreachable = isHealthy(simulation)
+    ? []
+    : checkEventually(simulation).map(({ name }) => name)
+  const baseline = {
+    ...observeBaseline(simulation, true),
+    violated: [],
+    isLinearizable: true,
+    unreachable,
+  }
+  // Warnings are for the author of a scenario.
+  const decision = { ...decideCase(simulation, baseline), warnings: [] }
+  return { document, simulation, baseline, decision }
+}
+
+/**
+ * Runs a scenario up to its last step, and returns the time of the first expectation that fails. The
+ * later ones say nothing once the cluster has left its model, and a broken cluster idles slowly.
+ */
+function findEarlyFailure(simulation: Simulation): SimTime | undefined {
+  const until = simulation.scenario.steps.at(-1)?.at ?? 0
+  while (simulation.now < until) {
+    simulation.runUntil(until, { maxEvents: 100_000 })
+    const times = simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
+    if (times.length > 0) return Math.min(...times)
+  }
+  return undefined
+}
+
+/**
+ * An injected bug can make most baselines fail. Their faults are still tried if that would otherwise
+ * hide the violation of a custom invariant, which the user is searching for.
+ */
+function findCustomViolation({ simulation }: BaselineRun, create: () => Cases): Cases | undefined {
+  const names = simulation.options.properties?.map(({ name }) => name) ?? []
+  const isCustom = ({ invariant }: Violation) => names.includes(invariant)
+  if (names.length === 0 || simulation.violations().some(isCustom)) return undefined
+  const result = unlessInvalid(create)?.run()
+  return result?.run.violations.some(isCustom) ? { count: 1, run: () => result } : undefined
 }
 
 /**
@@ -40,7 +116,7 @@ export const generateFuzzScenario = (
   fuzz: FuzzOptions,
   seed: string,
   extensions: Extensions = {},
-): Scenario => createGeneratedSubject(fuzz, seed, { extensions }).run().run.scenario
+): Scenario => generateCases(fuzz, seed, { extensions }).run().run.scenario
 
 /** Returns a scenario that stands for all seeds of a name such as `fuzz:3.6`. Runs nothing. */
 export const describeGenerated = (fuzz: FuzzOptions): Scenario =>

@@ -1,75 +1,138 @@
-// The search behind `fuzz`, `check` and `exec`, in the style of TigerBeetle's VOPR and etcd's
-// robustness tests. A front end only chooses a subject and prints the result.
+// The driver of `fuzz`, `check` and `exec`, in the style of TigerBeetle's VOPR and etcd's robustness
+// tests. A front end builds a `Subject`, calls `search` and prints the result.
 //
 // 1. The subject is an ordinary scenario, given or generated (clusters/), with an optional test body
 //    or command. It first runs without generated faults. That run, the baseline, has to pass.
 // 2. A strategy (strategies/) places faults from the catalogue (faults/) at the events and client
-//    calls of the baseline. A seed with its faults is a case.
-// 3. The loop in this file runs the cases, and tally.ts adds them up.
-// 4. A case gets the verdict of `etcdsim run`. recovery.ts and exits.ts add what must hold in spite
-//    of the faults.
-// 5. shrink/ reduces a failure.
+//    calls of the baseline. A seed with its faults is a case, and pool.ts runs the cases.
+// 3. After its faults, the cluster has to recover (recovery.ts). decide.ts then gives the verdict.
+// 4. tally.ts adds up the runs, and decides whether they have tested anything.
+// 5. shrink/ reduces the failures.
 
+import { formatDuration } from '../base/text/duration.ts'
 import type { Micros } from '../base/time.ts'
+import { type PoolLimits, runPool } from './pool.ts'
+import { ProgressLogger } from './progress-logger.ts'
+import { DEFAULT_SHRINK_TIME_US } from './shrink/shrink.ts'
+import { type SearchedRun, SearchTally } from './tally.ts'
 
 export const DEFAULT_RUNS = 100
 
-export interface SearchLimits<Result> {
-  /** The number of cases that run at once. Default: 1. */
-  readonly jobs?: number | undefined
-  /** The real time after which no case starts. Default: no limit. */
-  readonly maxTimeUs?: Micros | undefined
-  /** The number of failures that ends the search. Default: no limit. */
-  readonly bail?: number | undefined
-  readonly isFailure?: (result: Result) => boolean
-  /** Ends the search. The cases that have already finished are still yielded. */
-  readonly signal?: AbortSignal | undefined
+/** With more different failures, each would get too small a share of the time for shrinking. */
+const MAX_SHRUNK = 3
+
+export interface ShrinkBudget {
+  readonly maxTimeUs: Micros
+  readonly signal: AbortSignal | undefined
 }
 
-/**
- * Runs cases until they or a limit are exhausted, and yields their results in the order of the
- * cases. When the search ends early, the cases in progress are aborted and awaited.
- *
- * @param cases Read only when there is room for another run, so it may be endless.
- * @param run Returns undefined for a case that it has abandoned because of its signal.
- */
-export async function* search<Case, Result>(
-  cases: Iterable<Case>,
-  run: (input: Case, signal: AbortSignal) => Promise<Result | undefined>,
-  limits: SearchLimits<Result> = {},
-): AsyncGenerator<Result> {
-  const { jobs = 1, maxTimeUs = Infinity, bail = Infinity, isFailure, signal } = limits
+/** What a search runs. A subject adds to `Result` whatever it needs to report and to shrink a run. */
+export interface Subject<Case, Result extends SearchedRun, Counterexample = void> {
+  /**
+   * Runs the baseline that the cases share, if they have one, and lists them.
+   * @param tally The runs so far, for a list that is produced lazily.
+   */
+  listCases(tally: SearchTally): Iterable<Case> | Promise<Iterable<Case>>
+  /** Returns undefined for a case that it has abandoned because of the signal. */
+  run(input: Case, signal: AbortSignal): Promise<Result | undefined>
+  /** Revises the results that depend on later runs. Default: there are none. */
+  revise?(results: AsyncIterable<Result>): AsyncIterable<Result>
+  /**
+   * Returns a key that is equal for runs that fail in the same way, or undefined for a run that is
+   * not to be shrunk. Default: only the first failure is shrunk.
+   */
+  classify?(result: Result): string | undefined
+  /** Shrinks and saves a failure. With no time left, saves it as it is. */
+  shrink(failed: Result, budget: ShrinkBudget): Promise<Counterexample>
+  /** Returns the reasons why a search without a failed run fails. Default: `tally.listProblems()`. */
+  listProblems?(tally: SearchTally): readonly string[]
+}
+
+export interface DriverOptions<Result> extends PoolLimits {
+  /** The number of failures that ends the search. Default: no limit. */
+  readonly bail?: number | undefined
+  /** The number of planned runs, or Infinity if only a time limit ends them. */
+  readonly count: number
+  /** The real time for shrinking all failures together. Default: 30 s. */
+  readonly shrinkTimeUs?: Micros | undefined
+  /** Receives lines about the progress. */
+  readonly log: (line: string) => unknown
+  /** True if the front end shows the number of finished runs itself. Default: false. */
+  readonly showsProgress?: boolean | undefined
+  /** Called for each run, in the order of the cases, with the outcome if the search ended there. */
+  readonly onRun?: (result: Result, outcome: SearchOutcome) => void
+  /** Called after the last run, and before shrinking. */
+  readonly onEnd?: (outcome: SearchOutcome) => void
+}
+
+export interface SearchOutcome {
+  readonly tally: SearchTally
+  /** Why the search fails although no run has, as full sentences. */
+  readonly problems: readonly string[]
+  readonly hasPassed: boolean
+}
+
+/** Runs the cases of a subject until they or a limit are exhausted, and shrinks the failures. */
+export async function search<Case, Result extends SearchedRun, Counterexample>(
+  subject: Subject<Case, Result, Counterexample>,
+  options: DriverOptions<Result>,
+): Promise<SearchOutcome & { readonly counterexamples: readonly Counterexample[] }> {
+  const { count, jobs, signal, bail, maxTimeUs = Infinity } = options
+  const { classify = ({ verdict }) => (verdict === 'failed' ? 'first' : undefined) } = subject
   const deadline = Date.now() + maxTimeUs / 1000
-  const controller = new AbortController()
-  const abort = (): void => controller.abort()
-  const iterator = cases[Symbol.iterator]()
-  const pending: Promise<Result | undefined>[] = []
-  let failures = 0
-  const startNext = (): void => {
-    if (signal?.aborted || controller.signal.aborted || failures >= bail) return
-    const next = Date.now() < deadline ? iterator.next() : undefined
-    if (next === undefined || next.done === true) return
-    // The next case starts as soon as any ends, even if an earlier one is still running.
-    const result = run(next.value, controller.signal).then((one) => {
-      if (one !== undefined && isFailure?.(one)) failures += 1
-      startNext()
-      return one
-    })
-    result.catch(abort)
-    pending.push(result)
+  const remainingMs = () => Math.max(0, deadline - Date.now())
+  const tally = new SearchTally()
+  const conclude = (): SearchOutcome => {
+    if (tally.failures > 0 || signal?.aborted) return { tally, problems: [], hasPassed: false }
+    const problems = subject.listProblems?.(tally) ?? tally.listProblems()
+    return { tally, problems, hasPassed: problems.length === 0 && (tally.runs > 0 || count === 0) }
   }
-  signal?.addEventListener('abort', abort)
-  try {
-    for (let job = 0; job < jobs; job += 1) startNext()
-    for (let reported = 0; pending.length > 0 && reported < bail; ) {
-      const result = await pending.shift()
-      if (result === undefined) continue
-      if (isFailure?.(result)) reported += 1
-      yield result
-    }
-  } finally {
-    abort()
-    signal?.removeEventListener('abort', abort)
-    await Promise.allSettled(pending)
+
+  const cases = await subject.listCases(tally)
+  const write = options.log
+  const progress = new ProgressLogger({ total: count, write, now: Date.now, remainingMs })
+  const run = async (input: Case, runSignal: AbortSignal) => {
+    const result = await subject.run(input, runSignal)
+    if (result !== undefined && !options.showsProgress) progress.recordRun()
+    return result
   }
+  const results = runPool(cases, run, { jobs, signal, maxTimeUs: 1000 * remainingMs() })
+  const failures = new Map<string, Result>()
+  for await (const result of subject.revise?.(results) ?? results) {
+    tally.add(result)
+    options.onRun?.(result, conclude())
+    const key = classify(result)
+    if (key !== undefined && !failures.has(key)) failures.set(key, result)
+    if (tally.failures === bail) break
+  }
+  options.onEnd?.(conclude())
+
+  const counterexamples = await shrinkFailures(subject, [...failures.values()], options)
+  return { ...conclude(), counterexamples }
+}
+
+/** The failures share one time limit, so that the cost does not depend on their number. */
+async function shrinkFailures<Result extends SearchedRun, Counterexample>(
+  subject: Subject<unknown, Result, Counterexample>,
+  failures: readonly Result[],
+  { shrinkTimeUs = DEFAULT_SHRINK_TIME_US, signal, log }: DriverOptions<Result>,
+): Promise<readonly Counterexample[]> {
+  const chosen = failures.slice(0, MAX_SHRUNK)
+  if (chosen.length === 0) return []
+  const which =
+    failures.length === 1
+      ? 'the failure'
+      : `${chosen.length} of ${failures.length} different failures`
+  log(
+    signal?.aborted || shrinkTimeUs === 0
+      ? `Saving ${which}.\n`
+      : `Shrinking ${which} for up to ${formatDuration(shrinkTimeUs)}.\n`,
+  )
+  const deadline = Date.now() + shrinkTimeUs / 1000
+  const counterexamples: Counterexample[] = []
+  for (const [index, failed] of chosen.entries()) {
+    const maxTimeUs = (1000 * Math.max(0, deadline - Date.now())) / (chosen.length - index)
+    counterexamples.push(await subject.shrink(failed, { maxTimeUs, signal }))
+  }
+  return counterexamples
 }

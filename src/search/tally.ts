@@ -6,13 +6,15 @@ import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { formatCount } from '../base/text/format-count.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/run/evidence/faults.ts'
 import type { Run, RunCheck } from '../harness/run/run.ts'
-import type { Evidence } from '../harness/run/verdict.ts'
+import type { Evidence, Verdict } from '../harness/run/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
-import { COVERAGE_POINTS } from './coverage.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
-interface SearchedRun {
+export interface SearchedRun {
+  readonly seed: string
+  readonly verdict: Verdict['kind'] | 'crashed'
+  readonly knownBugs?: Verdict['knownBugs'] | undefined
   readonly evidence: Evidence | null
   /** The faults that the search added to a scenario. Default: the generated faults in `evidence`. */
   readonly generatedFaults?: FaultCounts | undefined
@@ -22,7 +24,9 @@ interface SearchedRun {
   readonly idleBugs?: readonly string[]
   /** Why a failure of the run does not count: the name of a known upstream bug, or `own-step`. */
   readonly excuse?: string | undefined
-  /** The result of `collectCoverage`. */
+  /** The coverage points that the run could have reached. */
+  readonly points?: readonly string[]
+  /** The coverage points that it has reached. */
   readonly coverage?: readonly string[]
 }
 
@@ -97,33 +101,32 @@ export function rethrowWithSeed(
 /** Adds up the runs of a search, and decides whether it has tested anything. */
 export class SearchTally {
   runs = 0
+  failures = 0
   faults = NO_FAULTS
   /** For each excuse, the number of runs that had it. */
   readonly excused: Record<string, number> = {}
+  /** For each known upstream bug, the seeds that hit it. */
+  readonly knownBugs: Record<string, number[]> = {}
   /** For each coverage point, the number of runs that reached it. */
-  readonly coverage: Record<string, number>
+  readonly coverage: Record<string, number> = {}
   /** For each of the user's properties, a result in which it checked something, if there is one. */
   private readonly checks = new Map<string, RunCheck>()
   private idleBugs: readonly string[] | undefined
 
-  /** @param points The coverage points to count. Default: those of the fuzzer. */
-  constructor(points = COVERAGE_POINTS) {
-    this.coverage = Object.fromEntries(points.map((name) => [name, 0]))
-  }
-
   add(run: SearchedRun): void {
     const { evidence, excuse, generatedFaults, coverage = [], customChecks = [], idleBugs } = run
     this.runs += 1
+    if (run.verdict === 'failed' || run.verdict === 'crashed') this.failures += 1
+    for (const name of run.knownBugs ?? []) {
+      this.knownBugs[name] ??= []
+      this.knownBugs[name].push(Number(run.seed))
+    }
+    for (const name of run.points ?? []) this.coverage[name] ??= 0
     if (excuse !== undefined) this.excused[excuse] = (this.excused[excuse] ?? 0) + 1
     this.idleBugs = this.idleBugs?.filter((name) => idleBugs?.includes(name) ?? true) ?? idleBugs
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
-    this.addChecks(customChecks)
-  }
-
-  /** Adds the results of a run that does not count otherwise, such as a baseline. */
-  addChecks(checks: readonly RunCheck[]): void {
-    for (const check of checks)
+    for (const check of customChecks)
       if (!this.checks.get(check.name)?.checked) this.checks.set(check.name, check)
   }
 

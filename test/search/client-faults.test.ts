@@ -6,7 +6,7 @@ import { seconds } from '../../src/base/time.ts'
 import { faults } from '../../src/frontends/testing/testing.ts'
 import { parseSteps } from '../../src/harness/scenario/parse-steps.ts'
 import { Simulation, type Step, scenario } from '../../src/index.ts'
-import { collectClientCoverage } from '../../src/search/client-coverage.ts'
+import { measureClientCoverage } from '../../src/search/client-coverage.ts'
 import { type ClientCall, type Clients, createProfile } from '../../src/search/faults/profile.ts'
 import { createFaultSpace, type FaultOptions, toMicros } from '../../src/search/faults/space.ts'
 import { drawFaults } from '../../src/search/strategies/clients.ts'
@@ -168,9 +168,9 @@ test('a watch that resumes behind a compaction counts as that situation', () => 
   ])
 
   simulation.runUntil('10.5s')
-  expect(collectClientCoverage(simulation, profile)).toEqual([])
+  expect(measureClientCoverage(simulation, profile).coverage).toEqual([])
   simulation.runUntil('12s')
-  expect(collectClientCoverage(simulation, profile)).toEqual(['a watch fell behind a compaction'])
+  expect(measureClientCoverage(simulation, profile).coverage).toEqual(['a watch fell behind a compaction'])
 })
 
 test.each(
@@ -202,7 +202,7 @@ test('a serializable read counts as stale only if its member is behind', () => {
   ])
 
   simulation.runUntil('16s')
-  expect(collectClientCoverage(simulation, profile)).not.toContain('a read was stale')
+  expect(measureClientCoverage(simulation, profile).coverage).not.toContain('a read was stale')
   simulation.runUntil('18s')
-  expect(collectClientCoverage(simulation, profile)).toContain('a read was stale')
+  expect(measureClientCoverage(simulation, profile).coverage).toContain('a read was stale')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { COVERAGE_POINTS, collectCoverage, listCoveragePoints } from '../../src/search/coverage.ts'
-import { createGeneratedSubject } from '../../src/search/generated.ts'
+import { generateCases } from '../../src/search/generated.ts'
 
 /** The blind spots of the default search, each with its reason. */
 const NEVER_REACHED: Readonly<Record<string, string>> = {
@@ -19,7 +19,7 @@ test('the default search reaches every protocol event, except the listed ones', 
   const isAwaited = (point: string) => missing.has(point) && !(point in NEVER_REACHED)
   for (let seed = 1; seed <= MAX_SEED; seed += 1) {
     for (const etcdVersion of VERSIONS.filter((one) => listCoveragePoints(one).some(isAwaited))) {
-      const { run } = createGeneratedSubject({ etcdVersion }, `${etcdVersion}-${seed}`).run()
+      const { run } = generateCases({ etcdVersion }, `${etcdVersion}-${seed}`).run()
       for (const point of collectCoverage(run)) missing.delete(point)
     }
   }

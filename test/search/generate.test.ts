@@ -6,7 +6,7 @@ import { runScenario, Simulation, scenario } from '../../src/index.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../src/search/clusters/names.ts'
 import { formatDocument } from '../../src/search/document.ts'
-import { createGeneratedSubject } from '../../src/search/generated.ts'
+import { generateCases } from '../../src/search/generated.ts'
 import { longTest, propertyRuns } from '../support/long-suite.ts'
 import { listSeeds, parseText } from './subjects.ts'
 
@@ -20,7 +20,7 @@ const RUNS = ETCD_VERSIONS.flatMap((version, index) =>
 longTest.each(RUNS)(
   'a run of etcd %s with seed %s keeps its fingerprint and verdict when it is saved and loaded',
   (etcdVersion, seed) => {
-    const { run, document } = createGeneratedSubject({ etcdVersion }, seed).run()
+    const { run, document } = generateCases({ etcdVersion }, seed).run()
 
     expect(run.verdict).not.toMatchObject({ kind: 'failed' })
     for (const { yaml, files } of [formatDocument(document), serializeScenario(run.scenario)]) {
@@ -66,7 +66,7 @@ longTest.each(listSeeds(12))('the operation of seed %s fails on a slow network',
 })
 
 longTest('a fork in the middle of a workload continues like the original', () => {
-  const { run } = createGeneratedSubject({ etcdVersion: '3.4', kinds: ['membership'] }, '1').run()
+  const { run } = generateCases({ etcdVersion: '3.4', kinds: ['membership'] }, '1').run()
   const simulation = Simulation.start(run.scenario)
   while ((simulation.workloads[0]?.completed ?? 0) < 5 && simulation.now < run.end.at)
     simulation.runUntil(simulation.nextEventAt + 1)

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { edit, set } from '../../src/search/document.ts'
-import { ScenarioSubject } from '../../src/search/scenario-subject.ts'
+import { runGeneratedBaseline } from '../../src/search/generated.ts'
+import { onlyBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import { listSeeds, runText } from './subjects.ts'
@@ -15,9 +16,10 @@ function runLife(etcdVersion: EtcdVersion, text: string, flags: readonly string[
     if (faultsFrom !== undefined || !JSON.stringify(input).includes(text)) continue
     const identity = { name: 'life', file: 'life', fuzz }
     const document = edit({ input, identity, edits: [], files: new Map() }, [
+      set(['seed'], seed),
       set(['cluster', 'flags'], [...Object(input.cluster).flags, ...flags]),
     ])
-    return new ScenarioSubject(document, seed, { isComplete: true }).run()
+    return onlyBaseline(runGeneratedBaseline(document, {}, true)).run()
   }
   throw new Error(`No life mentions "${text}".`)
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
+import { decideCase } from '../../src/search/decide.ts'
 import { formatDocument } from '../../src/search/document.ts'
-import { checkAfterFaults, observeBaseline } from '../../src/search/recovery.ts'
+import { type Baseline, observeBaseline, recover } from '../../src/search/recovery.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import { createSubject, findCase, hasFailed, parseText, runText } from './subjects.ts'
@@ -53,8 +54,13 @@ longTest('a known bug excuses a case and its saved file, unless known bugs must 
   expect(strict.run().run.verdict).toMatchObject({ kind: 'failed', knownBugs: [name] })
 })
 
+const decide = (simulation: Simulation, baseline: Baseline) =>
+  decideCase(recover(simulation, baseline), baseline, { hasGeneratedFaults: true })
+
 function finish(steps: string): Simulation {
-  const simulation = Simulation.start(parseText(`${HEALTHY}steps: [${steps}]`))
+  const simulation = Simulation.start(
+    parseText(`${HEALTHY.replace(/expect.*/, 'allow-etcd-failure: true')}steps: [${steps}]`),
+  )
   simulation.runToEnd()
   return simulation
 }
@@ -65,10 +71,10 @@ longTest(
     const exit = '{ at: 6s, start: { machine: m1, flags: [--heartbeat-interval=900] } }'
     const simulation = finish(`{ at: 5s, pause: m2, duration: 100ms }, ${exit}`)
 
-    expect(checkAfterFaults(simulation, observeBaseline(finish(''))).failures).toMatchObject([
+    expect(decide(simulation, observeBaseline(finish(''))).failures).toMatchObject([
       { message: expect.stringMatching(/exited on m1 with an error that no fault explains/) },
     ])
-    expect(checkAfterFaults(simulation, observeBaseline(finish(exit))).failures).toEqual([])
+    expect(decide(simulation, observeBaseline(finish(exit))).failures).toEqual([])
   },
 )
 
@@ -76,7 +82,7 @@ longTest('a full disk explains an exit for lack of space', () => {
   const simulation = finish('{ at: 0s, full-disk: m1, duration: 5s }')
 
   expect(observeBaseline(simulation).exits.join()).toContain('no space left on device')
-  expect(checkAfterFaults(simulation, observeBaseline(finish('')))).toEqual({
+  expect(decide(simulation, observeBaseline(finish('')))).toMatchObject({
     failures: [],
     excuse: undefined,
   })

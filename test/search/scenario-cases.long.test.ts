@@ -4,10 +4,11 @@ import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../src/harness/scenario/schema.ts'
 import { documentFromScenario } from '../../src/search/document.ts'
-import { type CaseOptions, ScenarioSubject } from '../../src/search/scenario-subject.ts'
+import type { CaseOptions } from '../../src/search/scenario-cases.ts'
+import { openDocument } from './subjects.ts'
 
 const runCase = (input: ScenarioInput, seed: number, options: CaseOptions) =>
-  new ScenarioSubject(documentFromScenario(scenario(input)), `${seed}`, options).run()
+  openDocument(documentFromScenario(scenario(input)), `${seed}`, options).run()
 
 test('keepQuorum lets no two crashes of three members overlap', () => {
   const countFaults = (keepQuorum: boolean) =>

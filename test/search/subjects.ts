@@ -1,11 +1,12 @@
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
-import { documentFromText } from '../../src/search/document.ts'
+import { documentFromText, type ScenarioDocument } from '../../src/search/document.ts'
 import {
   type CaseOptions,
   type CaseResult,
-  ScenarioSubject,
-} from '../../src/search/scenario-subject.ts'
+  createCases,
+  runBaseline,
+} from '../../src/search/scenario-cases.ts'
 import { type ScenarioShrinkOptions, shrinkScenario } from '../../src/search/shrink/scenario.ts'
 
 const toDocument = (text: string) =>
@@ -22,8 +23,11 @@ export const runText = (text: string) => runScenario(parseText(text))
 export const shrinkText = (text: string, options?: ScenarioShrinkOptions) =>
   shrinkScenario({ document: toDocument(text) }, options)
 
+export const openDocument = (document: ScenarioDocument, seed: string, options: CaseOptions = {}) =>
+  createCases(runBaseline(document, seed, options.extensions), seed, options)
+
 export const createSubject = (text: string, options: CaseOptions = {}, seed = '1') =>
-  new ScenarioSubject(toDocument(text), seed, options)
+  openDocument(toDocument(text), seed, options)
 
 const MAX_SEEDS = 100
 

@@ -9,7 +9,7 @@ import { decodeDocument, encodeDocument } from '../../harness/scenario/serialize
 import { mapTimes } from '../../harness/scenario/timing.ts'
 import { parseFuzzName } from '../../search/clusters/names.ts'
 import { formatDocument } from '../../search/document.ts'
-import { createGeneratedSubject } from '../../search/generated.ts'
+import { generateCases } from '../../search/generated.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import { ADDED_STEPS_LABEL, type AddedStep, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { SCENARIO_FILE } from './documents.ts'
@@ -59,7 +59,7 @@ function generate({ scenarioName, seed = '1', bugs = [] }: RunSpec) {
   if (options === undefined) return undefined
   const key = JSON.stringify([scenarioName, seed, bugs])
   if (lastGenerated?.key !== key) {
-    const { run, document } = createGeneratedSubject(options, seed, { extensions: { bugs } }).run()
+    const { run, document } = generateCases(options, seed, { extensions: { bugs } }).run()
     lastGenerated = { key, scenario: run.scenario, yaml: formatDocument(document).yaml }
   }
   return lastGenerated

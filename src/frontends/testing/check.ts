@@ -7,20 +7,16 @@ import {
   requireArgument,
   validateOptions,
 } from '../../base/arguments.ts'
+import { assertDefined } from '../../base/assert.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type Micros, ms } from '../../base/time.ts'
-import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import {
-  collectClientCoverage,
-  formatCoverage,
-  listClientCoveragePoints,
-} from '../../search/client-coverage.ts'
+import { formatCoverage, measureClientCoverage } from '../../search/client-coverage.ts'
 import { profileCluster } from '../../search/faults/cluster-profile.ts'
 import { createProfile } from '../../search/faults/profile.ts'
 import {
@@ -28,27 +24,32 @@ import {
   type FaultOptions,
   type FaultSpace,
   readTimes,
-  toMicros,
   validateFaultOptions,
 } from '../../search/faults/space.ts'
 import { type Baseline, observeBaseline } from '../../search/recovery.ts'
 import { type FaultList, listFaultPasses } from '../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../search/shrink/shrink.ts'
 import { drawFaults, listFaultsAtCall } from '../../search/strategies/clients.ts'
-import { listEveryStep } from '../../search/strategies/every-step.ts'
-import { keepQuorum } from '../../search/strategies/keep-quorum.ts'
-import { SearchTally } from '../../search/tally.ts'
+import {
+  listEveryStep,
+  selectSecondFaults,
+  throwNoSteps,
+} from '../../search/strategies/every-step.ts'
+import type { SearchTally } from '../../search/tally.ts'
 import type { Failure } from './failure.ts'
 import { type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
-import {
-  type FuzzResult,
-  SCENARIO_SEARCH_OPTIONS,
-  type ScenarioSearchOptions,
-  searchScenarios,
-} from './fuzz.ts'
+import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
 import { openScenario } from './open-scenario.ts'
-import { findReplay, identifyTest } from './replay.ts'
-import { findFailure, readLimits, SEARCH_OPTIONS, type SearchOptions } from './search-options.ts'
+import { identifyTest } from './replay.ts'
+import {
+  readLimits,
+  runSearch,
+  SEARCH_OPTIONS,
+  type SearchOptions,
+  type SearchResult,
+  type TestRun,
+  type TestSubject,
+} from './search.ts'
 import {
   type Outcome,
   replayWorld,
@@ -57,7 +58,7 @@ import {
   WORLD_OPTIONS,
   type WorldOptions,
 } from './simulate.ts'
-import type { TestResult, World } from './world.ts'
+import type { World } from './world.ts'
 
 /** Options of `check`. If fast-check has a global `numRuns`, that is the default of `runs`. */
 export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, SearchOptions {
@@ -102,27 +103,6 @@ const SCENARIO_CHECK_OPTIONS: OptionRules<ScenarioCheckOptions> = {
   },
 }
 
-/** The result of a `check` that passed. */
-export interface CheckResult {
-  /** The number of runs with faults, or 1 for a replay. */
-  readonly runs: number
-  /** The value of `CheckOptions.seed` that repeats the same runs. */
-  readonly seed: number
-  /** The generated faults of all runs: how many were injected, and how many touched something. */
-  readonly faults: FaultCounts
-  /**
-   * The number of runs that reached each coverage point that matters to the applications, such as
-   * `a lease expired`. Empty for a replay.
-   */
-  readonly coverage: Readonly<Record<string, number>>
-  /** The number of runs whose failure was excused, by the name of a known upstream bug or `own-step`. */
-  readonly excused: Readonly<Record<string, number>>
-  /** The evidence of the run without faults, or of the replay. */
-  readonly evidence: TestResult['evidence']
-  /** The warnings of that run. */
-  readonly warnings: TestResult['warnings']
-}
-
 interface Case {
   readonly scenario: Drawn<ScenarioArgument>
   readonly faults: FaultList
@@ -153,7 +133,7 @@ const MIN_RUNS_WITHOUT_EFFECT = 30
 export function check(
   cluster: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
   options?: ScenarioCheckOptions,
-): Promise<FuzzResult>
+): Promise<SearchResult>
 /**
  * Checks that `body` passes in many worlds, with generated faults. The first run has no faults. A
  * run that fails is repeated, to make sure that it is deterministic, and then shrunk to the fewest
@@ -183,12 +163,12 @@ export function check(
   cluster: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
   options: CheckOptions,
   body: (world: World) => unknown,
-): Promise<CheckResult>
+): Promise<SearchResult>
 export async function check(
   scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
   options: CheckOptions = {},
   body?: (world: World) => unknown,
-): Promise<CheckResult | FuzzResult> {
+): Promise<SearchResult> {
   // The first overload has these options, which are validated next.
   const withoutBody = options as ScenarioCheckOptions
   if (body === undefined)
@@ -210,43 +190,39 @@ export async function check(
   )
 }
 
-async function checkBody(
+interface BodyRun extends TestRun {
+  readonly input: Case
+  readonly outcome: Outcome<unknown>
+}
+
+function checkBody(
   scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
-  options: CheckOptions & { readonly seed: number },
+  options: CheckOptions & { readonly seed: number; readonly runs: number },
   body: (world: World) => unknown,
-): Promise<CheckResult> {
+): Promise<SearchResult> {
   requireArgument('body of check', body, FUNCTION)
-  const { seed, faults: given = {}, ...shared } = options
-  const { runs, maxTimeUs, shrinkTimeUs } = readLimits(options)
+  const { seed, runs, faults: given = {}, ...shared } = options
   const initial: Case = { scenario: draw(scenarios, seed), faults: [], seed }
   const arbitrary = isArbitrary(given) ? given : undefined
   const faultOptions = isArbitrary(given) ? {} : { appHosts: shared.hosts ?? [], ...given }
   validateFaultOptions(faultOptions)
   if (arbitrary && options.everyStep) throwNoSteps()
   const test = identifyTest(options.name)
-  const replay = findReplay(test)
-  if (replay !== undefined) {
-    const outcome = await replayWorld(initial.scenario.value, shared, body, { test, replay })
-    const { evidence, warnings } = requirePass(outcome)
-    const excused = outcome.excuse === undefined ? {} : { [outcome.excuse]: 1 }
-    const faults = evidence.faults.generated
-    return { runs: 1, seed, faults, coverage: {}, excused, evidence, warnings }
-  }
   const run = (one: Case, baseline?: Baseline) => {
     const world = { echo: false, ...shared, faults: one.faults.flat(), seed: one.seed }
     const drawn = isArbitrary(scenarios) ? one.scenario.value : undefined
     return runWorld(one.scenario.value, world, body, { test, isSearch: true, baseline, drawn })
   }
-  const tally = new SearchTally([])
   const runBaseline = async (scenario: Case['scenario']) => {
     const outcome = await run({ ...initial, scenario })
     if (outcome.failure !== undefined) return { scenario, outcome }
     const space = createSpace(outcome, faultOptions)
-    tally.addChecks(selectCustomChecks(summarizeChecks(outcome.simulation)))
-    for (const point of listClientCoveragePoints(space.profile)) tally.coverage[point] ??= 0
     return { scenario, outcome, space, baseline: observeBaseline(outcome.simulation) }
   }
-  let opened = await runBaseline(initial.scenario)
+  let opened: Awaited<ReturnType<typeof runBaseline>>
+  let latest: Outcome<unknown>
+  let started = 0
+  /** Consecutive cases of one scenario share its baseline. */
   const open = async (scenario: Case['scenario']) => {
     if (scenario.value !== opened.scenario.value) opened = await runBaseline(scenario)
     return opened
@@ -256,65 +232,80 @@ async function checkBody(
     const { outcome, baseline } = await open(one.scenario)
     return baseline === undefined ? outcome : run(one, baseline)
   }
-  const first = opened.outcome
-  const throwShrunk = async (original: Case, failure: Failure): Promise<never> => {
-    const shrunk = await shrinkCase({ original, failure }, rerun, opened.space, shrinkTimeUs)
-    const caveat = shrunk.isMinimal
-      ? ''
-      : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
-    const where = tally.runs === 0 ? 'without any fault in' : `in run ${tally.runs} of`
-    throw shrunk.failure.annotate(`Failed ${where} check with seed ${seed}.${caveat}`)
+  const subject: TestSubject<PlannedCase, BodyRun> = {
+    async listCases(tally) {
+      opened = await runBaseline(initial.scenario)
+      latest = opened.outcome
+      const difference = findDifference(latest, await run(initial))
+      // A generated scenario that fails as it is can be shrunk, like any other case.
+      if (latest.failure && !difference && isArbitrary(scenarios)) return [initial]
+      requirePass(latest, difference ?? 'Failed without any fault.')
+      if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
+      const cases = options.everyStep
+        ? listEveryStepCases(() => latest, faultOptions, seed)
+        : drawSeeds(seed)
+      return limitCases(cases, runs, tally)
+    },
+    async run(planned) {
+      const scenario = draw(scenarios, planned.seed)
+      const { space, outcome: first } = await open(scenario)
+      const input = { scenario, ...planned, ...chooseFaults(planned, arbitrary ?? space) }
+      started += 1
+      latest = await rerun(input)
+      const coverage = space && measureClientCoverage(latest.simulation, space.profile)
+      return { ...toTestRun(latest, first), ...coverage, input, outcome: latest }
+    },
+    async shrink({ input, outcome, withoutFaults }, { maxTimeUs }) {
+      const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
+      const change = findDifference(outcome, await rerun(input))
+      if (change !== undefined) return failure.annotate(change)
+      const shrunk = await shrinkCase({ original: input, failure }, rerun, opened.space, maxTimeUs)
+      const caveat = shrunk.isMinimal
+        ? ''
+        : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
+      const where = withoutFaults ? `in run ${started} of` : 'without any fault in'
+      return shrunk.failure.annotate(`Failed ${where} check with seed ${seed}.${caveat}`)
+    },
+    async replay(replay) {
+      const outcome = await replayWorld(initial.scenario.value, shared, body, { test, replay })
+      requirePass(outcome)
+      return toTestRun(outcome, outcome)
+    },
+    listProblems: (tally) => tally.listProblems(describeIdleSearch(opened.outcome, tally)),
+    summarize: (tally) => [`Reached: ${formatCoverage(tally)}.`],
   }
-  const difference = findDifference(first, await run(initial))
-  if (first.failure && !difference && isArbitrary(scenarios))
-    await throwShrunk(initial, first.failure)
-  const { evidence, warnings } = requirePass(first, difference ?? 'Failed without any fault.')
-  if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
-  let latest = first
-  function* listCases() {
-    const cases = options.everyStep
-      ? listEveryStepCases(() => latest, faultOptions, seed)
-      : drawSeeds(seed)
-    for (const one of cases) {
-      yield one
-      const isUndecided = tally.faults.effective === 0 && tally.runs < MIN_RUNS_WITHOUT_EFFECT
-      if (tally.runs >= runs && !isUndecided) return
-    }
+  return runSearch(subject, test, options)
+}
+
+const toTestRun = (
+  { simulation, result, excuse }: Outcome<unknown>,
+  first: Outcome<unknown>,
+): TestRun => ({
+  seed: simulation.seed,
+  verdict: result?.verdict.kind ?? 'failed',
+  knownBugs: result?.verdict.knownBugs,
+  evidence: result?.evidence ?? null,
+  excuse,
+  customChecks: selectCustomChecks(
+    [first.simulation, simulation].flatMap((one) => summarizeChecks(one)),
+  ),
+  withoutFaults: first.result,
+})
+
+function* limitCases(cases: Iterable<PlannedCase>, runs: number, tally: SearchTally) {
+  for (const one of cases) {
+    yield one
+    const isUndecided = tally.faults.effective === 0 && tally.runs < MIN_RUNS_WITHOUT_EFFECT
+    if (tally.runs >= runs && !isUndecided) return
   }
-  const runCase = async (planned: PlannedCase) => {
-    const scenario = draw(scenarios, planned.seed)
-    const { space } = await open(scenario)
-    const one = { scenario, ...planned, ...chooseFaults(planned, arbitrary ?? space) }
-    latest = await rerun(one)
-    const { simulation, result, excuse, failure } = latest
-    const coverage = space ? collectClientCoverage(simulation, space.profile) : []
-    const customChecks = selectCustomChecks(summarizeChecks(simulation))
-    tally.add({ customChecks, evidence: result?.evidence ?? null, coverage, excuse })
-    return failure && { original: one, failure }
-  }
-  const failed = await findFailure(listCases(), runCase, { test, maxTimeUs })
-  if (failed !== undefined) {
-    const change = findDifference(latest, await rerun(failed.original))
-    if (change !== undefined) throw failed.failure.annotate(change)
-    await throwShrunk(failed.original, failed.failure)
-  }
-  const { faults, coverage, excused } = tally
-  const problems = tally.listProblems(describeIdleSearch(first, tally.runs, faults, seed))
-  if (problems.length > 0) throw new Error(problems.join('\n'))
-  console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
-  )
-  return { runs: tally.runs, seed, faults, coverage, excused, evidence, warnings }
 }
 
 function describeIdleSearch(
   { faultsEndAt, timeline }: Outcome<unknown>,
-  runs: number,
-  { applied }: FaultCounts,
-  seed: number,
+  { runs, faults: { applied } }: SearchTally,
 ): string {
   return [
-    `It made ${formatCount(runs, 'run')} with seed ${seed}.`,
+    `It made ${formatCount(runs, 'run')}.`,
     '  Expected: a fault that touches a packet, a connection, a process or a disk',
     `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or heals all faults`,
     applied === 0
@@ -366,10 +357,8 @@ function* listEveryStepCases(
     yield { faults: [first.steps], seed }
     if ((options.max ?? 1) === 1) continue
     const { space, faults } = listFaultsAtSteps(getLatest(), options, seed)
-    for (const next of faults) {
-      if (next.at > first.at && keepQuorum(space, [first, next]).includes(next))
-        yield { faults: [first.steps, next.steps], seed }
-    }
+    for (const next of selectSecondFaults(space, first, faults))
+      yield { faults: [first.steps, next.steps], seed }
   }
 }
 
@@ -377,8 +366,7 @@ function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, see
   const { calls, timeline } = outcome
   if (calls.length === 0) {
     const space = createSpace(outcome, { ...options, appHosts: [] })
-    const faults = listEveryStep(space, seed)
-    return { space, faults: faults.map((one) => ({ ...one, at: toMicros(one.steps[0]?.at) })) }
+    return { space, faults: listEveryStep(space, seed) }
   }
   const space = createSpace(outcome, options)
   const { afterUs, withinUs } = readTimes(options)
@@ -388,15 +376,6 @@ function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, see
     return listFaultsAtCall(space, calls.slice(0, index + 1)).map((one) => ({ ...one, at }))
   })
   return { space, faults: new Random(`every step ${seed}`).shuffle(atCalls) }
-}
-
-function throwNoSteps(): never {
-  return throwIssue({
-    code: 'TESTING_NO_STEPS',
-    message:
-      'everyStep has nothing to try: no kind of fault applies to a call or a step of the test.',
-    hint: 'Let the test make a request, and allow a kind such as drop-response for an application, or crash for the cluster.',
-  })
 }
 
 /** Returns the failure of the simplest case that fails in the same way. */

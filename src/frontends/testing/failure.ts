@@ -114,7 +114,7 @@ export class VerdictError extends Error {
     const described = addLeadingEvents(failures, simulation).map((one) => ({
       ...one,
       message:
-        one.kind === 'expectation'
+        one.kind === 'expectation' && one.expected !== undefined
           ? `The scenario's expectation { ${one.name} } failed. ${formatCause(one)}`
           : one.message,
     }))
@@ -272,7 +272,7 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
   const baseName = scenarioFile.slice(OUTPUT_DIR.length + 1).replace(/\.yaml$/, '')
   const lines = serializeTrace(run, { version: packageVersion() })
   const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
-  const replay = { test: test.name, seed, faults: [], hasGeneratedFaults: true, isSearch: true }
+  const replay = { test: test.name, seed, faults: [], isSearch: true }
   const text = readFileSync(scenarioFile, 'utf8').trimEnd().split('\n')
   return new Error(
     [
@@ -356,7 +356,7 @@ function writeScenario(failed: FailedRun, options: SaveOptions): string {
 function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | undefined): string {
   const { run, timeline, test, allowViolations } = failed
   const { title, baseName, description } = options
-  const result = evaluateRun(run, { kind: 'time-reached', at: run.now, events: run.eventCount })
+  const result = evaluateRun(run)
   const scenario = usesCustomCode(run)
     ? { ...run.scenario, title, narration: { ...run.scenario.narration, description } }
     : toScenario(failed, options)

@@ -11,28 +11,35 @@ import {
   STRING,
   validateOptions,
 } from '../../base/arguments.ts'
+import { assertDefined } from '../../base/assert.ts'
 import { throwIssue, unlessInvalid } from '../../base/errors.ts'
 import { hashToHexId } from '../../base/hash.ts'
-import { formatCount } from '../../base/text/format-count.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
-import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
-import { type Run, runScenario, selectCustomChecks } from '../../harness/run/run.ts'
+import { type Run, runScenario } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
-import { type Extensions, findMainFailure } from '../../search/attempt.ts'
-import { collectCoverage } from '../../search/coverage.ts'
+import { type Extensions, extensionsOf, findMainFailure } from '../../search/attempt.ts'
+import { COVERAGE_POINTS, collectCoverage } from '../../search/coverage.ts'
 import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
-import { createGeneratedSubject } from '../../search/generated.ts'
-import type { CaseOptions, CaseResult, ScenarioSubject } from '../../search/scenario-subject.ts'
+import { generateCases } from '../../search/generated.ts'
+import type { CaseOptions, CaseResult, Cases } from '../../search/scenario-cases.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
-import { DEFAULT_SHRINK_TIME_US, shrink } from '../../search/shrink/shrink.ts'
-import { rethrowWithSeed, SearchTally, watchBugs } from '../../search/tally.ts'
+import { shrink } from '../../search/shrink/shrink.ts'
+import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
 import { loadScenario } from '../files/load-scenario.ts'
 import { createScenarioError, writeOutput } from './failure.ts'
 import { type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
-import { findReplay, identifyTest, type TestIdentity } from './replay.ts'
-import { findFailure, readLimits, SEARCH_OPTIONS, type SearchOptions } from './search-options.ts'
+import { identifyTest, type TestIdentity } from './replay.ts'
+import {
+  readLimits,
+  runSearch,
+  SEARCH_OPTIONS,
+  type SearchOptions,
+  type SearchResult,
+  type TestRun,
+  type TestSubject,
+} from './search.ts'
 
 /** The options that `fuzz` shares with a `check` that has no body. */
 export interface ScenarioSearchOptions
@@ -59,26 +66,6 @@ export interface FuzzSearchOptions extends ScenarioSearchOptions {
   readonly generate?: readonly FuzzKind[]
   /** The etcd version, such as `'3.5'`. Default: 3.6. */
   readonly etcdVersion?: string
-}
-
-/** The result of `fuzz`, or of a `check` without a body, that passed. */
-export interface FuzzResult {
-  /** The value of the option `seed` that repeats the same runs. */
-  readonly seed: number
-  /** The number of runs, or 1 for a replay. */
-  readonly runs: number
-  /** The faults of all runs: how many were injected, and how many touched something. */
-  readonly faults: FaultCounts
-  /**
-   * The number of runs that reached each situation, which may be 0. A coverage point is a kind of event
-   * such as `raft.snapshot-sent` or `member.removed`, a fault such as `fault crash`, or a response.
-   * Empty for `check`.
-   */
-  readonly coverage: Readonly<Record<string, number>>
-  /** The number of runs whose failure was excused, by the name of a known upstream bug or `own-step`. */
-  readonly excused: Readonly<Record<string, number>>
-  /** The seeds that hit a known upstream bug, by its name. */
-  readonly knownBugs: Readonly<Record<string, readonly number[]>>
 }
 
 export const SCENARIO_SEARCH_OPTIONS: OptionRules<ScenarioSearchOptions> = {
@@ -122,106 +109,88 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  * console.log(`Discovery failed in ${coverage['discovery.failed']} runs.`)
  * ```
  */
-export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult> {
+export async function fuzz(options: FuzzSearchOptions = {}): Promise<SearchResult> {
   validateOptions('fuzz', options, FUZZ_OPTIONS)
   const { generate = [], etcdVersion = DEFAULT_ETCD_VERSION, branches } = options
   for (const kind of generate)
     requireArgument('item in option "generate" of fuzz', kind, oneOf(...FUZZ_KINDS))
   const kinds = FUZZ_KINDS.filter((kind) => generate.includes(kind))
   const generated = { etcdVersion: requireEtcdVersion(etcdVersion), kinds, branches }
-  return searchScenarios({ scenarios: generated, open: createGeneratedSubject }, options)
+  const open = (_: unknown, cases: CaseOptions) => (seed: string) =>
+    generateCases(generated, seed, cases)
+  return searchScenarios({ scenarios: generated, open, points: COVERAGE_POINTS }, options)
 }
 
 interface ScenarioSource<T> {
   readonly scenarios: T | fc.Arbitrary<T>
-  /** Runs the baseline of one of the scenarios. */
-  readonly open: (scenario: T, seed: string, options: CaseOptions) => ScenarioSubject
-  /** The coverage points to count. Default: those of the fuzzer. */
-  readonly points?: readonly string[]
+  /** Returns the function that runs the baselines of one of the scenarios. */
+  readonly open: (scenario: T, options: CaseOptions) => (seed: string) => Cases
+  /** The coverage points to count. */
+  readonly points: readonly string[]
 }
 
 /** The search of `fuzz`, and of a `check` without a body. */
-export async function searchScenarios<T>(
+export function searchScenarios<T>(
   source: ScenarioSource<T>,
   options: ScenarioSearchOptions,
-): Promise<FuzzResult> {
+): Promise<SearchResult> {
+  const { scenarios, points } = source
   const { seed: firstSeed = 1, properties = [], failOnKnownBugs = false, strict = false } = options
-  const { runs, maxTimeUs, shrinkTimeUs = DEFAULT_SHRINK_TIME_US } = readLimits(options)
   const { bugs, listIdleBugs } = watchBugs(options.bugs)
-  const extensions = {
-    properties,
-    bugs,
-    failOnKnownBugs,
-    strict,
-    allowIdleProperties: true,
-    diagnoser,
-  }
+  const extensions = { ...extensionsOf({ properties, failOnKnownBugs, diagnoser }), bugs, strict }
   const cases = { ...chooseFaults(options), extensions }
-  const open = ({ value }: Drawn<T>, seed: number) => source.open(value, `${seed}`, cases)
-  const createSubject = (seed: number) => open(draw(source.scenarios, seed), seed)
   const test = identifyTest(options.name)
-  const tally = new SearchTally(source.points)
-  const knownBugs: Record<string, number[]> = {}
-  const { scenarioFile } = findReplay(test) ?? {}
-  if (scenarioFile !== undefined) {
-    const run = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
-    if (run.verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile })
-    tally.add(run)
-    return {
-      seed: firstSeed,
-      runs: 1,
-      faults: tally.faults,
-      coverage: tally.coverage,
-      excused: {},
-      knownBugs,
-    }
-  }
-  const shared = options.everyStep ? createSubject(firstSeed) : undefined
-  function* listIndexes() {
-    for (let index = 0; index < Math.min(runs, shared?.count ?? runs); index += 1) yield index
-  }
-  const runCase = async (index: number) => {
-    // A test runner needs the event loop to report progress and to enforce its timeout.
-    await setImmediate()
-    const seed = shared ? firstSeed : firstSeed + index
-    let result: CaseResult
+  const fixed = isArbitrary(scenarios) ? undefined : source.open(scenarios, cases)
+  const open = (seed: number, { value } = draw(scenarios, seed)) =>
+    (fixed ?? source.open(value, cases))(`${seed}`)
+  let shared: Cases | undefined
+  const runCase = (seed: number, index: number) => {
     try {
-      result = shared?.run(index) ?? createSubject(seed).run()
+      return shared?.run(index) ?? open(seed).run()
     } catch (thrown) {
       const reproCommand = `{ ...options, seed: ${seed} }`
       return rethrowWithSeed(thrown, { seed: `${seed}`, reproCommand }, extensions)
     }
-    const { run, excuse } = result
-    options.onRun?.(run)
-    const { checks, evidence, verdict } = run
-    tally.add({
-      customChecks: selectCustomChecks(checks),
-      evidence,
-      excuse,
-      coverage: collectCoverage(run),
-      idleBugs: listIdleBugs(),
-    })
-    for (const name of verdict.knownBugs ?? []) knownBugs[name] = [...(knownBugs[name] ?? []), seed]
-    return verdict.kind === 'failed' ? { ...result, seed } : undefined
   }
-  const failed = await findFailure(listIndexes(), runCase, { test, maxTimeUs })
-  if (failed !== undefined) {
-    const shareUs = isArbitrary(source.scenarios) ? shrinkTimeUs / 2 : 0
-    const simplest = await shrinkDrawn(failed, draw(source.scenarios, failed.seed), open, shareUs)
-    throw await shrinkFailure({ ...simplest, seed: failed.seed }, extensions, {
-      test,
-      shrinkTimeUs: shrinkTimeUs - shareUs,
-    })
+  const subject: TestSubject<number, CaseResult & TestRun> = {
+    *listCases() {
+      if (options.everyStep) shared = open(firstSeed)
+      const count = Math.min(readLimits(options).runs, shared?.count ?? Infinity)
+      for (let index = 0; index < count; index += 1) yield index
+    },
+    async run(index) {
+      // A test runner needs the event loop to report progress and to enforce its timeout.
+      await setImmediate()
+      const seed = shared ? firstSeed : firstSeed + index
+      const result = runCase(seed, index)
+      options.onRun?.(result.run)
+      const counts = { points, coverage: collectCoverage(result.run), idleBugs: listIdleBugs() }
+      return {
+        ...result,
+        ...toTestRun(result.run, result.withoutFaults),
+        ...counts,
+        seed: `${seed}`,
+      }
+    },
+    async shrink(failed, { maxTimeUs }) {
+      const seed = Number(failed.seed)
+      const shareUs = fixed ? 0 : maxTimeUs / 2
+      const simplest = await shrinkDrawn({ ...failed, seed }, draw(scenarios, seed), open, shareUs)
+      return shrinkFailure({ ...simplest, seed }, extensions, test, maxTimeUs - shareUs)
+    },
+    replay({ scenarioFile = '' }) {
+      const run = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
+      if (run.verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile })
+      return toTestRun(run, run)
+    },
   }
-  const problems = tally.listProblems()
-  if (problems.length > 0)
-    throw new Error(`${problems.join('\n')} The first seed was ${firstSeed}.`)
-  const { faults, coverage, excused } = tally
-  const known = Object.keys(knownBugs).map((name) => ` It hit the known upstream bug ${name}.`)
-  console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${firstSeed}).${known.join('')}`,
-  )
-  return { seed: firstSeed, runs: tally.runs, faults, coverage, excused, knownBugs }
+  return runSearch(subject, test, { ...options, seed: firstSeed })
+}
+
+function toTestRun({ seed, verdict, evidence }: Run, first: Pick<Run, 'evidence' | 'warnings'>) {
+  const counts = assertDefined(first.evidence ?? undefined, 'only a saved run has no evidence')
+  const withoutFaults = { evidence: { ...counts, applications: [] }, warnings: first.warnings }
+  return { seed, verdict: verdict.kind, knownBugs: verdict.knownBugs, evidence, withoutFaults }
 }
 
 function chooseFaults({ faults = {}, everyStep, branches }: ScenarioSearchOptions): CaseOptions {
@@ -242,7 +211,7 @@ const REDRAWS = 5
 async function shrinkDrawn<T>(
   failed: CaseResult & { readonly seed: number },
   drawn: Drawn<T>,
-  open: (scenario: Drawn<T>, seed: number) => ScenarioSubject,
+  open: (seed: number, scenario: Drawn<T>) => Cases,
   maxTimeUs: number,
 ): Promise<CaseResult> {
   const keyOf = ({ run }: CaseResult) =>
@@ -252,7 +221,7 @@ async function shrinkDrawn<T>(
   const run = async (candidate: Drawn<T>) => {
     for (let offset = 0; offset <= REDRAWS; offset += 1) {
       const faults = offset === 0 ? simplest.faults : undefined
-      const result = unlessInvalid(() => open(candidate, failed.seed + offset).run(0, faults))
+      const result = unlessInvalid(() => open(failed.seed + offset, candidate).run(0, faults))
       if (result === undefined || keyOf(result) !== target.key) continue
       simplest = result
       return [target]
@@ -267,10 +236,8 @@ async function shrinkDrawn<T>(
 async function shrinkFailure(
   failed: CaseResult & { readonly seed: number },
   extensions: Extensions,
-  {
-    test,
-    shrinkTimeUs,
-  }: { readonly test: TestIdentity; readonly shrinkTimeUs: number | undefined },
+  test: TestIdentity,
+  shrinkTimeUs: number,
 ): Promise<Error> {
   const { seed, run, failsWithoutFaults } = failed
   const { scenario, verdict, failures } = run

@@ -1,9 +1,9 @@
-// Turns the first argument of a `check` without a body into the subject that `etcdsim fuzz FILE` uses.
+// Turns the first argument of a `check` without a body into the cases that `etcdsim fuzz FILE` uses.
 
 import { unlessInvalid } from '../../base/errors.ts'
 import { type Duration, formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
-import { ms, type SimTime, seconds } from '../../base/time.ts'
-import { Simulation } from '../../harness/run/simulation.ts'
+import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
 import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
@@ -12,8 +12,13 @@ import {
   resolveDocument,
   type ScenarioDocument,
 } from '../../search/document.ts'
-import { readTimes } from '../../search/faults/space.ts'
-import { type CaseOptions, ScenarioSubject } from '../../search/scenario-subject.ts'
+import { type FaultOptions, readTimes } from '../../search/faults/space.ts'
+import {
+  type CaseOptions,
+  type Cases,
+  createCases,
+  runBaseline,
+} from '../../search/scenario-cases.ts'
 import { latestBootOf } from '../../world/config.ts'
 import { loadScenarioArgument } from '../files/load-scenario.ts'
 import { isClusterUp } from './cluster.ts'
@@ -21,26 +26,58 @@ import { isClusterUp } from './cluster.ts'
 /** A scenario without a `duration` ends this long after its last boot, step or expectation. */
 const DEFAULT_TAIL_US = seconds(30)
 
-/** @param from The moment from which the times in `options.faults` count. */
+/**
+ * Returns a function that runs the baseline of a seed. A cluster without steps, expectations or a
+ * duration may have nothing to do after its boot. Once a whole baseline has shown that, those of
+ * other seeds end as soon as they are idle.
+ *
+ * @param from The moment from which the times in `options.faults` count.
+ */
 export function openScenario(
   argument: ScenarioArgument,
-  seed: string,
   options: CaseOptions,
   from: 'up' | 'power-on',
-): ScenarioSubject {
+): (seed: string) => Cases {
   const document = toDocument(argument)
-  if (from === 'power-on') return new ScenarioSubject(document, seed, options)
-  const upAt = findUpTime(
-    Simulation.start(resolveDocument(document), { ...options.extensions, seed, properties: [] }),
-  )
-  const { afterUs, withinUs } = readTimes(options.faults ?? {})
-  const shift = (timeUs: number) => formatDuration(upAt + timeUs) as Duration
-  const faults = {
-    ...options.faults,
+  const { steps = [], expect = [], duration } = Object(argument)
+  const mayEndEarly = !isScenario(argument) && !duration && steps.length + expect.length === 0
+  let staysIdle = false
+  return (seed) => {
+    let upAt = 0
+    let idleFrom: SimTime | undefined
+    const first = runBaseline(document, seed, options.extensions, (simulation) => {
+      if (mayEndEarly || from === 'up') upAt = findUpTime(simulation)
+      if (mayEndEarly) idleFrom = findIdleTime(simulation)
+      if (staysIdle) return
+      simulation.runToEnd()
+      staysIdle = idleFrom !== undefined && isIdleSince(simulation, idleFrom)
+    })
+    const faults = delayFaults(options.faults ?? {}, from === 'up' ? upAt : 0)
+    return createCases(staysIdle ? { ...first, idleFrom } : first, seed, { ...options, faults })
+  }
+}
+
+function delayFaults(faults: FaultOptions, delayUs: Micros): FaultOptions {
+  const { afterUs, withinUs } = readTimes(faults)
+  const shift = (timeUs: Micros) => formatDuration(delayUs + timeUs) as Duration
+  return {
+    ...faults,
     after: shift(afterUs),
     ...(withinUs < Infinity && { within: shift(withinUs) }),
   }
-  return new ScenarioSubject(document, seed, { ...options, faults })
+}
+
+const isIdleSince = ({ trace }: Simulation, time: SimTime): boolean =>
+  (trace.at(trace.length)?.t ?? 0) <= time
+
+/** Runs until a second has passed without a recorded event. Returns undefined if none does. */
+function findIdleTime(run: Simulation): SimTime | undefined {
+  const { endsAt } = run.scenario
+  while (run.now < endsAt) {
+    if (isIdleSince(run, run.now - seconds(1))) return run.now
+    run.runUntil(Math.min(endsAt, run.now + ms(200)))
+  }
+  return undefined
 }
 
 /** Returns 0 if no cluster forms, which the baseline then reports. */
@@ -48,7 +85,8 @@ function findUpTime(run: Simulation): SimTime {
   while (!isClusterUp(run)) {
     if (run.now >= run.scenario.endsAt) return 0
     // Longer strides allow idle time to be skipped while a late machine is awaited.
-    run.runUntil(run.now + ms(100) * (1 + Math.floor(run.now / seconds(5))))
+    const strideUs = ms(100) * (1 + Math.floor(run.now / seconds(5)))
+    run.runUntil(Math.min(run.scenario.endsAt, run.now + strideUs))
   }
   return run.now
 }

@@ -1,3 +1,4 @@
+import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { Property } from '../../analysis/invariants/property.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import {
@@ -15,18 +16,20 @@ import {
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
-import { listExpectedViolations } from '../../harness/run/failure.ts'
+import { describeViolation, listExpectedViolations } from '../../harness/run/failure.ts'
+import { explainFailure } from '../../harness/run/known-bugs/explain.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { Simulation } from '../../library.ts'
-import { type Baseline, checkAfterFaults, OWN_STEP } from '../../search/recovery.ts'
+import { findExcuse } from '../../search/decide.ts'
+import type { Baseline } from '../../search/recovery.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
 import { describeBadResult } from './condition.ts'
-import { createFailure, type Failure, InvariantViolationError, VerdictError } from './failure.ts'
+import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { violatedInvariants } from './faults/arbitrary.ts'
 import { extendStepsToApps } from './faults/effects.ts'
 import { FaultSchedule } from './faults/schedule.ts'
@@ -139,7 +142,7 @@ export interface RunSettings {
   readonly isSearch?: boolean
   /** The scenario, if an arbitrary has generated it. */
   readonly drawn?: ScenarioArgument | undefined
-  /** If given, the run must also pass `checkAfterFaults`. */
+  /** If given, the run must also recover; see `decideCase`. */
   readonly baseline?: Baseline | undefined
 }
 
@@ -149,7 +152,7 @@ export interface Outcome<T> {
   /** Undefined if the run failed. */
   readonly result: TestResult | undefined
   readonly failure: Failure | undefined
-  /** See `checkAfterFaults`. */
+  /** See `CaseDecision.excuse`. */
   readonly excuse: string | undefined
   readonly fingerprint: string
   readonly timeline: Timeline
@@ -264,7 +267,7 @@ export async function runWorld<T>(
       options.faults !== undefined || (typeof cluster === 'object' && 'steps' in cluster),
   }
   const world = new World(parts)
-  scheduler.observers.add(createInvariantObserver(run, options))
+  scheduler.observers.add(createInvariantObserver(run, options, baseline))
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
   let excuse: string | undefined
@@ -277,13 +280,13 @@ export async function runWorld<T>(
     const problem = describeBadResult(value)
     if (problem !== undefined) throw new Error(`The body of the test ${problem}`)
     bodyEndedAt = scheduler.now
-    const deferred = [
-      ...(isSearch ? ['sometimes' as const] : []),
-      ...(baseline ? ['eventually' as const] : []),
-    ]
-    await world.finish({ hasGeneratedFaults, isSearch, deferred, allowViolations })
-    if (baseline !== undefined)
-      excuse = requireRecovery(world.simulation, baseline, allowViolations)
+    const deferred = isSearch ? (['sometimes'] as const) : []
+    excuse = await world.finish(baseline, {
+      hasGeneratedFaults,
+      isSearch,
+      deferred,
+      allowViolations,
+    })
   } catch (thrown) {
     scheduler.fail(thrown)
   }
@@ -313,7 +316,7 @@ export async function runWorld<T>(
   const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
   return {
     value,
-    result: world.result,
+    result: failure ? undefined : world.result,
     failure,
     excuse,
     fingerprint,
@@ -323,20 +326,6 @@ export async function runWorld<T>(
     calls: network.calls.all,
     faultsEndAt: parts.faults.cancelledAt ?? bodyEndedAt,
   }
-}
-
-/** Throws the failures of `checkAfterFaults`, or returns their excuse. */
-function requireRecovery(
-  run: Simulation,
-  baseline: Baseline,
-  allowViolations: readonly string[],
-): string | undefined {
-  const { failures, excuse } = checkAfterFaults(run, baseline)
-  if (failures.every(({ name }) => allowViolations.includes(name))) return excuse
-  // A test that allows a violation, such as a split cluster, also allows its consequences.
-  if (run.violations().some(({ invariant }) => allowViolations.includes(invariant))) return OWN_STEP
-  const ofTest = failures.map((failure) => ({ ...failure, kind: 'test' as const }))
-  throw new VerdictError({ verdict: { kind: 'failed', reasons: [] }, failures: ofTest }, run)
 }
 
 /** The lines that have been printed, so that a test that runs many worlds warns only once. */
@@ -391,11 +380,20 @@ function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simu
 function createInvariantObserver(
   run: Simulation,
   { allowViolations = [], faults = [] }: WorldOptions,
+  baseline: Baseline | undefined,
 ): () => void {
   const excused = new Set([...allowViolations, ...listExpectedViolations(run.scenario)])
+  const seen = new Set<Violation>()
   return () => {
     for (const violation of run.violations()) {
+      if (seen.has(violation)) continue
+      seen.add(violation)
       if (excused.has(violation.invariant)) continue
+      if (
+        baseline &&
+        findExcuse(run, [explainFailure(run, describeViolation(violation))], baseline)
+      )
+        continue
       const deferred = ['eventually', 'sometimes'] as const
       if (decideVerdict(run, { allowViolations, deferred }).verdict.kind === 'failed') {
         violatedInvariants.set(faults, violation.invariant)

@@ -22,16 +22,15 @@ export type { FaultKind } from '../../search/faults/catalogue.ts'
 export type { FaultOptions } from '../../search/faults/space.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export type { AppEvidence } from './app-evidence.ts'
-export { type CheckOptions, type CheckResult, check, type ScenarioCheckOptions } from './check.ts'
+export { type CheckOptions, check, type ScenarioCheckOptions } from './check.ts'
 export { type Condition, passes } from './condition.ts'
 export { faults } from './faults/arbitrary.ts'
 export {
-  type FuzzResult,
   type FuzzSearchOptions,
   fuzz,
   type ScenarioSearchOptions,
 } from './fuzz.ts'
-export type { SearchOptions } from './search-options.ts'
+export type { SearchOptions, SearchResult } from './search.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export {
   type Compare,

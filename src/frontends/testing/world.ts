@@ -52,6 +52,8 @@ import {
 import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
+import { decideCase } from '../../search/decide.ts'
+import { type Baseline, recover } from '../../search/recovery.ts'
 import { latestBootOf } from '../../world/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import {
@@ -501,10 +503,14 @@ export class World {
 
   /**
    * Ends the test, once its body has returned, and decides the verdict.
+   * @returns The excuse of `decideCase`.
    * @throws {Error} If the test has failed.
    * @internal
    */
-  async finish(options: VerdictOptions & AppEvidenceOptions): Promise<void> {
+  async finish(
+    baseline: Baseline | undefined,
+    options: VerdictOptions & AppEvidenceOptions,
+  ): Promise<string | undefined> {
     const { scheduler, parts } = this
     const { hasGeneratedFaults } = options
     await this.calls.finish()
@@ -520,17 +526,19 @@ export class World {
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
     this.simulation.decideExpectations()
-    const decision = decideVerdict(this.simulation, {
+    const ended = baseline ? recover(this.simulation, baseline) : this.simulation
+    const decision = decideCase(ended, baseline, {
       ...options,
-      appFailures: apps.failures,
+      otherFailures: apps.failures,
       bodyExpectations: [...this.asserted.values()].map((result) =>
         markIfIdle(result, this.simulation),
       ),
       bodyWarnings: this.warnings,
     })
     const { verdict, warnings, evidence } = decision
-    if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)
+    if (verdict.kind === 'failed') throw new VerdictError(decision, ended)
     this.decided = { verdict, warnings, evidence: { ...evidence, applications: apps.counts } }
+    return decision.excuse
   }
 
   /** Fails if a step is due when neither the body nor the scenario is left to check its effect. */

@@ -44,11 +44,11 @@ import {
 } from './simulation-options.ts'
 import { countChecks, type RunTotals } from './totals.ts'
 import {
+  type Decision,
   decideVerdict,
   type Evidence,
   matchNarration,
   type Verdict,
-  type VerdictOptions,
 } from './verdict.ts'
 
 /** Options for `runScenario`. */
@@ -163,13 +163,17 @@ export function runScenario(scenario: Scenario, options: RunOptions & EngineOpti
   return evaluateRun(simulation, end)
 }
 
-/** Evaluates a simulation that has stopped. The simulation can be resumed afterwards. */
+/**
+ * Evaluates a simulation that has stopped. The simulation can be resumed afterwards.
+ * @param decision May include a scenario that has the same run, and states how it was decided.
+ */
 export function evaluateRun(
   simulation: Simulation,
-  end: StopReason,
-  verdictOptions: VerdictOptions = {},
+  end: StopReason = { kind: 'time-reached', at: simulation.now, events: simulation.eventCount },
+  decision: Decision & { readonly scenario?: Scenario } = decideVerdict(simulation, { end }),
 ): Run {
-  const { scenario, seed, options } = simulation
+  const { seed, options } = simulation
+  const { verdict, failures, warnings, evidence, scenario = simulation.scenario } = decision
   const bugs = bugNames(options)
   // The caller may resume the simulation, so the lazy diagnoses and the health check use a fork.
   const snapshot = simulation.fork()
@@ -180,10 +184,6 @@ export function evaluateRun(
     explained ??= snapshot.isTraceComplete ? diagnoser.explain(snapshot) : []
     return explained
   }
-  const { verdict, failures, warnings, evidence } = decideVerdict(simulation, {
-    ...verdictOptions,
-    end,
-  })
   const parts = {
     scenario,
     seed,

@@ -3,6 +3,7 @@
 // rules are those of docs/reference/verdict.md, in the same order.
 
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { formatProperty } from '../../analysis/invariants/property.ts'
 import {
   bindNarration,
   type NarrationBindings,
@@ -30,7 +31,7 @@ import {
 } from './failure.ts'
 import { formatReason } from './format-failures.ts'
 import { explainFailure } from './known-bugs/explain.ts'
-import { checkEventually, checkSometimes } from './properties.ts'
+import { checkEventually } from './recovery.ts'
 import type { Simulation } from './simulation.ts'
 
 /**
@@ -68,8 +69,8 @@ export interface VerdictOptions {
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
-  /** The failures of a test's applications, which a simulation cannot see. Default: none. */
-  readonly appFailures?: readonly FailureFacts[]
+  /** The failures that the caller has found, such as those of a test's applications. Default: none. */
+  readonly otherFailures?: readonly FailureFacts[]
   /** The kinds of property that the caller decides later. Default: none. */
   readonly deferred?: readonly ('eventually' | 'sometimes')[]
   /** The invariants that a test allows to be violated. Default: none. */
@@ -107,7 +108,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   ]
   // 2. A step was not carried out.
   const steps = [
-    ...(options.appFailures ?? []),
+    ...(options.otherFailures ?? []),
     ...[...faults.failures, ...simulation.stepFailures(expectations)].sort((a, b) => a.at - b.at),
     ...pending.failures,
   ]
@@ -160,6 +161,14 @@ function listUnmetProperties(simulation: Simulation, { deferred = [] }: VerdictO
     ...(isOneOfMany ? [] : checkSometimes(simulation)),
   ]
 }
+
+/** Returns the failures of the `sometimes` properties of a run that is not part of a search. */
+const checkSometimes = ({ checks, now }: Simulation): readonly FailureFacts[] =>
+  checks.results.flatMap(({ kind, name, checked, violations }) => {
+    if (kind !== 'sometimes' || checked + violations.length > 0) return []
+    const message = `The property ${formatProperty({ kind, name })} was never true.`
+    return { kind: 'invariant', name, message, at: now, location: null }
+  })
 
 /** Adds a hint if a `fixed-seed` scenario may have failed only because it ran with another seed. */
 function withSeedHint({ scenario, seed }: Simulation, failure: FailureFacts): FailureFacts {

@@ -5,11 +5,11 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
 import { findLastChange } from '../../harness/run/failure-events.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
-import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { isDisruptive } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
+import { decideCase, findExcuse } from '../decide.ts'
 import {
   append,
   edit,
@@ -19,8 +19,8 @@ import {
   type ScenarioDocument,
   set,
 } from '../document.ts'
-import { type Baseline, findExcuse, listSearchFailures } from '../recovery.ts'
-import { stateFailures } from '../scenario-subject.ts'
+import type { Baseline } from '../recovery.ts'
+import { stateFailures } from '../scenario-cases.ts'
 import { REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
 import {
   DEFAULT_SHRINK_TIME_US,
@@ -177,8 +177,7 @@ function runCandidate(
     { ...extensions, ...noBugs, keepSteps: false },
   )
   const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
-  const found = baseline === undefined ? [] : listSearchFailures(simulation, baseline)
-  const { failures } = decideVerdict(simulation, { end, appFailures: found })
+  const { failures, found } = decideCase(simulation, baseline, { end })
   const toKeyed = (facts: FailureFacts): KeyedFailure => {
     const { kind, received = '', expectation, hint = '', at, knownBug } = facts
     const signature = signatureOf(facts).replace(/step-\d+/, '')

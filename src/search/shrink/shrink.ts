@@ -6,7 +6,7 @@
 // "Test-Case Reduction for C Compiler Bugs".
 
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
-import { search } from '../search.ts'
+import { runPool } from '../pool.ts'
 
 export interface KeyedFailure {
   /** Equal for failures that happen in the same way. */
@@ -97,13 +97,14 @@ export async function shrink<T>(
 
   /** After a success, a pass continues at the same position, since its earlier candidates failed. */
   async function applyPass(pass: ShrinkPass<T>, reseed: Shrinkable<T>['reseed']): Promise<void> {
-    const untilFound = { jobs: limits.jobs, signal, bail: 1, isFailure: () => true }
+    const pool = { jobs: limits.jobs, signal }
     for (let from = 0, before: unknown; before !== best; ) {
       before = best
-      for await (const found of search(listRuns(pass, from, reseed), attempt, untilFound)) {
+      for await (const found of runPool(listRuns(pass, from, reseed), attempt, pool)) {
         best = found
         from = found.index
         limits.onProgress?.(found.candidate, tried.size - 1)
+        break
       }
     }
   }

@@ -1,8 +1,9 @@
 // Places each fault at each step of the cluster. This finds windows that are too narrow for random
 // faults, but covers only the order of events that one seed gives.
 
+import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
-import { seconds } from '../../base/time.ts'
+import { type Micros, seconds } from '../../base/time.ts'
 import { createSteps, type FaultSpace, selectPeriod, startSteps } from '../faults/space.ts'
 import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 
@@ -12,8 +13,13 @@ const STEP_KIND =
 
 const DEFAULT_DURATION_US = seconds(10)
 
+/** A fault, and the time of the step at which it starts. */
+export interface FaultAtStep extends DrawnFault {
+  readonly at: Micros
+}
+
 /** Returns the faults to try. They are shuffled, so that a limited search covers the whole run. */
-export function listEveryStep(space: FaultSpace, seed: string | number): readonly DrawnFault[] {
+export function listEveryStep(space: FaultSpace, seed: string | number): readonly FaultAtStep[] {
   const { points, maxDurationUs } = selectPeriod(space)
   const durationUs = maxDurationUs === Infinity ? DEFAULT_DURATION_US : maxDurationUs
   const faults = space.choices.flatMap((choice) => {
@@ -28,8 +34,27 @@ export function listEveryStep(space: FaultSpace, seed: string | number): readonl
   )
   const all = [...times].flatMap((at) =>
     faults.flatMap((fault) =>
-      keepQuorum(space, [{ ...fault, steps: startSteps({ at }, fault.steps) }]),
+      keepQuorum(space, [{ ...fault, at, steps: startSteps({ at }, fault.steps) }]),
     ),
   )
   return new Random(`every step ${seed}`).shuffle(all)
 }
+
+/**
+ * Returns the faults to try after a first one.
+ * @param faults Those at the steps of the run with `first`, from which `space` is taken too.
+ */
+export const selectSecondFaults = (
+  space: FaultSpace,
+  first: FaultAtStep,
+  faults: readonly FaultAtStep[],
+): readonly FaultAtStep[] =>
+  faults.filter((next) => next.at > first.at && keepQuorum(space, [first, next]).includes(next))
+
+export const throwNoSteps = (): never =>
+  throwIssue({
+    code: 'ENUMERATION_NO_STEPS',
+    message:
+      'There is nothing to try: the options allow no fault at any step or call in the given period.',
+    hint: 'Choose a period in which etcd starts or handles a request, and a kind such as crash, or drop-response for an application. To keep the quorum, most faults need three members.',
+  })

@@ -21,14 +21,14 @@ const ASSUMED_SIZE = 3
  * With `keepQuorum`, drops each fault that could leave no majority of the machines free of faults,
  * given the ones before it in the list.
  */
-export function keepQuorum(
+export function keepQuorum<Fault extends DrawnFault>(
   space: FaultSpace,
-  faults: readonly DrawnFault[],
-): readonly DrawnFault[] {
+  faults: readonly Fault[],
+): readonly Fault[] {
   const { machines, options } = space
   if (!options.keepQuorum) return faults
   const minority = Math.floor(((machines.length || ASSUMED_SIZE) - 1) / 2)
-  const kept: DrawnFault[] = []
+  const kept: Fault[] = []
   for (const fault of faults) {
     const concurrent = kept.filter(
       (other) => startOf(other) <= recoveryOf(fault) && startOf(fault) <= recoveryOf(other),

@@ -8,7 +8,17 @@ import { DEFAULT_ETCD_VERSION, hasV3Api } from '../../base/version.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import { FAULT_SPECS, type FaultKind, type FaultSpec } from '../faults/catalogue.ts'
-import { createSteps, type FaultSpace, selectPeriod, startSteps } from '../faults/space.ts'
+import {
+  createSteps,
+  endOfSteps,
+  type FaultSpace,
+  readTimes,
+  selectPeriod,
+  startSteps,
+  toMicros,
+} from '../faults/space.ts'
+
+type Pattern = { readonly kind: string }
 
 interface Context {
   readonly random: Random
@@ -21,7 +31,7 @@ interface Context {
   readonly after: (length: number, steps: readonly Step[]) => readonly Step[]
   /** Starts steps at an event, if that occurs within a number of election timeouts. */
   readonly on: (
-    when: Step['when'],
+    when: Pattern | Pattern[],
     within: number,
     steps: readonly Step[],
     nth?: number,
@@ -181,18 +191,17 @@ const SNAPSHOT_SEQUENCES = [
   leaveWaiterBehind,
 ]
 
-/** Draws a few sequences. Returns none if the options limit the faults, which sequences cannot obey. */
+/** Draws a few sequences, and keeps those that the options allow. */
 export function drawSequences(space: FaultSpace, random: Random): readonly Step[] {
-  const { etcdVersion = DEFAULT_ETCD_VERSION, after: _, ...limits } = space.options
+  const { etcdVersion = DEFAULT_ETCD_VERSION, keepQuorum } = space.options
   const { from, until, electionUs, machines, bareMachines, hasDiscovery, takesSnapshots } =
     selectPeriod(space)
-  if (
-    Object.values(limits).some(Boolean) ||
-    !hasV3Api(etcdVersion) ||
-    bareMachines.length > 0 ||
-    hasDiscovery
-  )
-    return []
+  if (keepQuorum || !hasV3Api(etcdVersion) || bareMachines.length > 0) return []
+  // The discovery service's own etcd emits the same events of Raft.
+  const onMembers = (pattern: Pattern) =>
+    hasDiscovery && pattern.kind.startsWith('raft.')
+      ? { ...pattern, machine: [...machines] }
+      : pattern
   const available =
     machines.length === 1
       ? [crashAllMembers]
@@ -214,15 +223,29 @@ export function drawSequences(space: FaultSpace, random: Random): readonly Step[
           toUs(length),
         ),
       after: (length, list) => startSteps({ at: at + toUs(length) }, list),
-      on: (when, within, list, nth) => startSteps({ at, when, nth, withinUs: toUs(within) }, list),
+      on(events, within, list, nth) {
+        const when = Array.isArray(events) ? events.map(onMembers) : onMembers(events)
+        return startSteps({ at, when, nth, withinUs: toUs(within) }, list)
+      },
     }
-    steps.push(
+    const sequence = [
       ...random.pick(available)(context),
       ...(random.chance(50) ? probeStaleReads(context) : []),
-    )
+    ]
+    if (isAllowed(space, [...steps, ...sequence])) steps.push(...sequence)
     next += toUs(random.between(6, 12))
   }
   return steps
+}
+
+function isAllowed({ options, specs }: FaultSpace, steps: readonly Step[]): boolean {
+  const { withinUs, maxDurationUs } = readTimes(options)
+  const faults = steps.filter((step) => KINDS.some((kind) => kind in step))
+  const isWithinLimits = ({ duration, ...start }: Step) =>
+    specs.some(({ kind }) => kind in start) &&
+    toMicros(duration) <= maxDurationUs &&
+    endOfSteps([start]) <= withinUs
+  return faults.length <= (options.max ?? Infinity) && faults.every(isWithinLimits)
 }
 
 /** Returns the entry of the catalogue that applies a kind of fault to a member. */

@@ -22,7 +22,8 @@ import {
   scenario,
 } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
-import { ScenarioSubject } from '../../../src/search/scenario-subject.ts'
+import { runGeneratedBaseline } from '../../../src/search/generated.ts'
+import { createCases } from '../../../src/search/scenario-cases.ts'
 import { describeLong, fullTest, longTest, sampleCases } from '../../support/long-suite.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
@@ -317,10 +318,8 @@ describeLong('generated scenarios', () => {
   test('excuse an `eventually` only if they end unhealthy by themselves', () => {
     const run = (property: Property, steps: { at: string; stop: string }[]) => {
       const given = documentFromScenario(scenario({ cluster: 3, steps, duration: '10s' }))
-      const identity = { ...given.identity, fuzz: { etcdVersion: '3.6', kinds: [] } } as const
-      return new ScenarioSubject({ ...given, identity }, '1', {
-        extensions: { properties: [property] },
-      }).run()
+      const extensions = { properties: [property] }
+      return createCases(runGeneratedBaseline(given, extensions), '1', { extensions }).run()
     }
 
     expect(run(heals, [{ at: '8s', stop: 'm1' }])).toMatchObject({

@@ -12,7 +12,7 @@ import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
 import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
-import { createGeneratedSubject } from '../../../src/search/generated.ts'
+import { generateCases } from '../../../src/search/generated.ts'
 import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
 
@@ -308,8 +308,8 @@ describe('another cause with the same symptom is not excused', () => {
       const bugs = [defect('discovery', { mayBootstrap: () => false })]
       const kinds = ['1', '2', '3'].map(
         (seed) =>
-          createGeneratedSubject({ etcdVersion: '0.4' }, seed, { extensions: { bugs } }).run().run
-            .verdict.kind,
+          generateCases({ etcdVersion: '0.4' }, seed, { extensions: { bugs } }).run().run.verdict
+            .kind,
       )
 
       expect(kinds).toEqual(['failed', 'failed', 'failed'])

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { compareStrings } from '../../../base/sorted.ts'
+import { formatShare } from '../../../base/text/format-count.ts'
 import { parseFuzzName } from '../../../search/clusters/names.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
 import { SearchTally } from '../../../search/tally.ts'
@@ -10,7 +11,6 @@ import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
 import { openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { formatInconclusive } from '../reporters/pretty.ts'
-import { formatShare } from '../reporters/reporter.ts'
 import {
   failureKey,
   formatExcused,
@@ -218,7 +218,8 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
  */
 function formatCoverage(all: readonly RunReport[]): readonly string[] {
   const versions = new Set(all.flatMap(({ file }) => parseFuzzName(file)?.etcdVersion ?? []))
-  const tally = new SearchTally([...versions].flatMap(listCoveragePoints))
-  for (const report of all) if (report.coverage?.length) tally.add(report)
+  const points = [...versions].flatMap(listCoveragePoints)
+  const tally = new SearchTally()
+  for (const report of all) if (report.coverage?.length) tally.add({ ...report, points })
   return tally.formatCoverage()
 }

@@ -20,11 +20,7 @@ import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize/serialize.ts'
 import { Simulation } from '../../../library.ts'
-import {
-  collectClientCoverage,
-  formatCoverage,
-  listClientCoveragePoints,
-} from '../../../search/client-coverage.ts'
+import { formatCoverage, measureClientCoverage } from '../../../search/client-coverage.ts'
 import { profileCluster } from '../../../search/faults/cluster-profile.ts'
 import { createProfile, type Profile } from '../../../search/faults/profile.ts'
 import {
@@ -33,21 +29,20 @@ import {
   type FaultSpace,
   toMicros,
 } from '../../../search/faults/space.ts'
+import { runPool } from '../../../search/pool.ts'
 import { type Baseline, observeBaseline } from '../../../search/recovery.ts'
-import { search } from '../../../search/search.ts'
+import type { Subject } from '../../../search/search.ts'
 import { type FaultList, removeFaults } from '../../../search/shrink/faults.ts'
-import { DEFAULT_SHRINK_TIME_US, type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
+import { type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
 import { drawFaults } from '../../../search/strategies/clients.ts'
-import { SearchTally } from '../../../search/tally.ts'
 import { packageVersion } from '../../files/package.ts'
 import { toPortablePath } from '../../files/platform.ts'
 import { addClientHosts } from '../../serve/clients.ts'
 import { bootstrapTimeOf } from '../../serve/server.ts'
 import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
+import { type ReportedRun, reportSearch } from '../report-search.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
-import type { Reporter } from '../reporters/reporter.ts'
-import { ProgressLogger } from '../run/progress-logger.ts'
 import type { ShrinkOptions } from '../run/shrink-failures.ts'
 import {
   chooseSeeds,
@@ -152,78 +147,51 @@ class ExecJob {
   /** Returns true if every run passed, and some fault had an effect. */
   async search(): Promise<boolean> {
     const { base, options, terminal, pool } = this
-    const { bail = options.seeds === undefined ? 1 : Infinity, maxTime = Infinity } = options
     const faultOptions = toFaultOptions(options)
     const seeds = chooseSeeds(options, DEFAULT_RUNS)
     if (options.output !== undefined) checkWritable(prepareShrunkFile(options.output))
     const count = seeds.isOpen ? Infinity : countSeeds(seeds)
-    const reporter = this.openReporter(count)
-    const deadline = Date.now() + maxTime / 1000
-    const remainingMs = () => Math.max(0, deadline - Date.now())
-    const first = await this.runBaseline(base)
-    if (first === undefined) return endWithoutRuns(reporter)
-    requirePassWithoutFaults(first)
-    const space = createSpace(base, first, faultOptions)
-    const { profile } = space
-    this.timeoutUs = options.timeout ?? chooseTimeout(first, profile)
-    const write = (line: string) => terminal.err(line)
-    const progress = new ProgressLogger({ total: count, write, now: Date.now, remainingMs })
-    const runSeed = async (seed: string, signal: AbortSignal) => {
-      const faults = drawFaults(space, new Random(`faults ${seed}`))
-      const execution = await this.run(addFaults(base, seed, faults.flat()), signal)
-      if (execution !== undefined) progress.recordRun()
-      return execution && { execution, faults }
-    }
-    const runs = search(iterateSeeds(seeds), runSeed, {
-      ...pool,
-      bail,
-      maxTimeUs: 1000 * remainingMs(),
-      isFailure: ({ execution }) => hasFailed(execution),
-    })
-    const tally = new SearchTally(listClientCoveragePoints(profile))
-    const group = {
-      name: 'exec',
-      range: seeds,
-      unit: 'seed',
-      count,
-      note: null,
-    } as const
-    let failure: { execution: Execution; faults: FaultList } | undefined
+    const group = { name: 'exec', range: seeds, unit: 'seed', count, note: null } as const
     const isRepeat = options.seed !== undefined && count === 1
-    const listProblems = () =>
-      failure !== undefined || pool.signal.aborted || (isRepeat && tally.runs === 1)
-        ? []
-        : tally.listProblems(tally.runs < count ? 'Raise --max-time.' : undefined)
-    reporter.begin?.(group)
-    for await (const finished of runs) {
-      const { execution, faults } = finished
-      const { seed } = execution.run
-      const repro = this.formatCommand(
-        ['--seed', seed, ...this.clusterArgs()],
-        formatFaultArgs(options),
-      )
-      const report = createReport(
-        execution,
-        repro,
-        formatFaults(execution, toScenarioTimes(base, faults.flat())),
-      )
-      tally.add({ ...report, coverage: collectClientCoverage(execution.simulation, profile) })
-      if (hasFailed(execution)) failure ??= finished
-      reporter.add(report, listProblems().length > 0)
+    let space: FaultSpace
+    const subject: Subject<string, ReportedRun & { execution: Execution; faults: FaultList }> = {
+      listCases: async () => {
+        const first = await this.runBaseline(base)
+        if (first === undefined) return []
+        requirePassWithoutFaults(first)
+        space = createSpace(base, first, faultOptions)
+        this.timeoutUs = options.timeout ?? chooseTimeout(first, space.profile)
+        return iterateSeeds(seeds)
+      },
+      run: async (seed, signal) => {
+        const faults = drawFaults(space, new Random(`faults ${seed}`))
+        const execution = await this.run(addFaults(base, seed, faults.flat()), signal)
+        if (execution === undefined) return undefined
+        const report = createReport(
+          execution,
+          this.formatCommand(['--seed', seed, ...this.clusterArgs()], formatFaultArgs(options)),
+          formatFaults(execution, toScenarioTimes(base, faults.flat())),
+        )
+        const coverage = measureClientCoverage(execution.simulation, space.profile)
+        return { ...report, ...coverage, report, group, execution, faults }
+      },
+      shrink: ({ execution, faults }, { maxTimeUs }) => this.shrink(execution, faults, maxTimeUs),
+      listProblems: (tally) =>
+        isRepeat && tally.runs === 1
+          ? []
+          : tally.listProblems(tally.runs < count ? 'Raise --max-time.' : undefined),
     }
-    const problems = listProblems()
-    reporter.close?.(group)
-    reporter.end({
-      completed: tally.runs,
-      problems,
-      stoppedEarly: seeds.isOpen ? pool.signal.aborted : tally.runs < count,
-      generatedFaults: tally.faults,
-      coverage: tally.runs === 0 ? [] : [`Reached: ${formatCoverage(tally)}.`],
+    const { hasPassed } = await reportSearch(subject, {
+      ...pool,
+      count,
+      bail: options.bail ?? (options.seeds === undefined ? 1 : Infinity),
+      maxTimeUs: options.maxTime,
+      shrinkTimeUs: options.shrinkTime,
+      log: terminal.err,
+      reporter: this.openReporter(count),
+      formatCoverage: (tally) => (tally.runs === 0 ? [] : [`Reached: ${formatCoverage(tally)}.`]),
     })
-
-    if (failure !== undefined) await this.shrink(failure.execution, failure.faults)
-    for (const problem of problems) terminal.err(`${problem}\n`)
-    return failure === undefined && problems.length === 0
+    return hasPassed
   }
 
   /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */
@@ -234,7 +202,10 @@ class ExecJob {
     await this.runBaseline({ ...this.base, steps })
     const executions = await this.repeat(this.base)
     const shown = executions.find(hasFailed) ?? executions[0]
-    if (shown === undefined) return endWithoutRuns(reporter)
+    if (shown === undefined) {
+      reporter.end({ completed: 0, stoppedEarly: true })
+      return false
+    }
     if (executions.every(({ calls }) => calls.length === 0)) requirePassWithoutFaults(shown)
     const report = createReport(shown, this.formatCommand(['--replay', file]), [])
     const isIdle =
@@ -253,11 +224,9 @@ class ExecJob {
     return !isIdle && !hasFailed(shown)
   }
 
-  private async shrink(failed: Execution, faults: FaultList): Promise<void> {
+  private async shrink(failed: Execution, faults: FaultList, maxTimeUs: Micros): Promise<void> {
     const { base, terminal, pool } = this
-    const { shrinkTime = DEFAULT_SHRINK_TIME_US, output = '.etcdsim' } = this.options
-    if (shrinkTime > 0 && !pool.signal.aborted)
-      terminal.err(`Shrinking the failure for up to ${formatDuration(shrinkTime)}.\n`)
+    const { output = '.etcdsim' } = this.options
     const { seed } = failed.run
     const toKeyed = ({ run }: Execution) => ({
       key: run.failures[0]?.signature ?? 'verdict',
@@ -274,7 +243,7 @@ class ExecJob {
         return [toKeyed(execution)]
       },
     }
-    const limits = { ...pool, maxTimeUs: shrinkTime }
+    const limits = { ...pool, maxTimeUs }
     const { smallest, isMinimal } = await shrink(faults, [toKeyed(failed)], subject, limits)
     const steps = smallest.flat()
     const scenario = addFaults(base, seed, steps)
@@ -299,7 +268,7 @@ class ExecJob {
 
   private async repeat(scenario: Scenario): Promise<readonly Execution[]> {
     const executions: Execution[] = []
-    const replays = search(
+    const replays = runPool(
       Array(REPLAYS).keys(),
       (_, signal) => this.run(scenario, signal),
       this.pool,
@@ -364,12 +333,6 @@ function createSpace(base: Scenario, baseline: Execution, options: FaultOptions)
     { profile, isRealTime: true },
     cluster,
   )
-}
-
-/** Completes the reports of a job that was interrupted before any run had ended. */
-function endWithoutRuns(reporter: Reporter): false {
-  reporter.end({ completed: 0, stoppedEarly: true })
-  return false
 }
 
 /** Creates a directory, and returns the file in it for a shrunk scenario. */

@@ -8,8 +8,9 @@ import type { FailureFacts } from '../../../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { decideCase } from '../../../search/decide.ts'
 import type { ClientCall } from '../../../search/faults/profile.ts'
-import { type Baseline, checkAfterFaults } from '../../../search/recovery.ts'
+import { type Baseline, recover } from '../../../search/recovery.ts'
 import { Bridge } from '../../serve/bridge.ts'
 import { runToEnd } from '../../serve/controller.ts'
 import { bootstrapTimeOf, describeEndpoints } from '../../serve/server.ts'
@@ -27,7 +28,7 @@ export interface ExecutionSettings {
 
 export interface Execution extends ProcessEnd {
   readonly run: Run
-  /** See `checkAfterFaults`. */
+  /** See `CaseDecision.excuse`. */
   readonly excuse: string | undefined
   readonly simulation: Simulation
   readonly calls: readonly ClientCall[]
@@ -80,19 +81,16 @@ export async function execute(
   const seconds = (performance.now() - startedAt) / 1000
   const simulation = bridge.session.run
   const endedAt = simulation.now
-  const appFailures = describeFailure(end, calls, timeoutUs).map(
+  const otherFailures = describeFailure(end, calls, timeoutUs).map(
     (failure): FailureFacts => ({ ...failure, kind: 'test', at: endedAt, location: null }),
   )
   await runToEnd(simulation)
   simulation.decideExpectations()
-  const stop = { kind: 'time-reached', at: simulation.now, events: simulation.eventCount } as const
-  const after = baseline && checkAfterFaults(simulation, baseline)
-  const run = evaluateRun(simulation, stop, {
-    appFailures: [...appFailures, ...(after?.failures ?? [])],
-    hasGeneratedFaults: baseline !== undefined,
-  })
-  const excuse = run.verdict.kind === 'failed' ? undefined : after?.excuse
-  return { ...end, run, excuse, simulation, calls, endedAt, seconds }
+  const ended = baseline ? recover(simulation, baseline) : simulation
+  const hasGeneratedFaults = baseline !== undefined
+  const decision = decideCase(ended, baseline, { otherFailures, hasGeneratedFaults })
+  const run = evaluateRun(ended, undefined, decision)
+  return { ...end, run, excuse: decision.excuse, simulation, calls, endedAt, seconds }
 }
 
 function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], timeoutUs: Micros) {

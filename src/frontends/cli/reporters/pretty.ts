@@ -1,9 +1,9 @@
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { formatCount } from '../../../base/text/format-count.ts'
+import { formatCount, formatShare } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
-import { formatEarlyStop, formatShare, formatVersions } from './reporter.ts'
+import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
   failureKey,

@@ -6,6 +6,7 @@
 // those that `--reporter` selects.
 
 import type { Issue } from '../../../base/errors.ts'
+import { formatShare } from '../../../base/text/format-count.ts'
 import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
@@ -86,10 +87,6 @@ export const REPORTERS = ['pretty', 'tap', 'junit', 'github', 'json', 'ndjson', 
 
 export const formatVersions = ({ versions: { etcdsim, node } }: JobInfo): string =>
   `etcdsim ${etcdsim}, Node ${node}`
-
-/** Formats `3 of 10`, or just `3` if the total is infinite. */
-export const formatShare = (done: number, total: number): string =>
-  total === Infinity ? `${done}` : `${done} of ${total}`
 
 /** Returns the message for a job that stopped early, or '' if it completed. */
 export const formatEarlyStop = (

@@ -1,7 +1,7 @@
 // `etcdsim run`, on which `etcdsim fuzz` (fuzz-command.ts) is built.
 //
 // A job is all the runs of one command. plan.ts expands scenarios and seeds into runs, and
-// execute-plan.ts submits each run as a task (run-task.ts) to the worker pool. report-results.ts
+// plan-subject.ts submits each run as a task (run-task.ts) to the worker pool. The search's driver
 // passes the results to the reporters in plan order, so the output does not depend on `--jobs`. The
 // remaining files implement individual options, such as `--watch`, `--resume` and `--shrink`.
 
@@ -9,24 +9,21 @@ import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { listCoveragePoints } from '../../../search/coverage.ts'
-import { SearchTally } from '../../../search/tally.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { packageVersion } from '../../files/package.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
 import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
+import { reportSearch } from '../report-search.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { builtinScenarioFiles } from '../scenario-files.ts'
 import { iterateSeeds, type SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { openTaskPool } from '../worker-pool.ts'
-import { executePlan } from './execute-plan.ts'
 import { type ExtensionOptions, loadExtensions } from './extensions.ts'
 import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
 import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
-import { ProgressLogger } from './progress-logger.ts'
-import { reportRuns } from './report-results.ts'
+import { createPlanSubject } from './plan-subject.ts'
 import { ResumeFile } from './resume-file.ts'
 import { RUN_TASKS, type RunSettings, type SearchSettings } from './run-task.ts'
 import type { ShrinkOptions } from './shrink-failures.ts'
@@ -107,7 +104,6 @@ async function runOnce(
   const requests =
     search?.strategy === 'every-step' ? await requestEveryStep(settings, options) : inputs.requests
   const plan = planRuns(requests, { seed, seeds, shard, isSearch, inRounds: maxTime !== undefined })
-  const deadline = Date.now() + (maxTime ?? Infinity) / 1000
   const resumeFile = options.resume === undefined ? null : new ResumeFile(options.resume, settings)
   const jobs = chooseJobCount(plan, settings, options.jobs, terminal)
   const pool = openTaskPool(RUN_TASKS, settings, jobs, terminal)
@@ -115,12 +111,6 @@ async function runOnce(
     plan,
     loaded.invalidFiles.map(({ file }) => file),
   )
-  const progress = new ProgressLogger({
-    total: plan.count,
-    write: terminal.isErrTerminal ? () => undefined : terminal.err,
-    now: Date.now,
-    remainingMs: () => Math.max(0, deadline - Date.now()),
-  })
   const reporter = openReporters(options.reporter ?? [], terminal, {
     count: plan.count,
     invalidFiles: loaded.invalidFiles,
@@ -129,12 +119,11 @@ async function runOnce(
     isVerbose: options.verbose === true,
   })
   const shrinker =
-    options.shrink === true
+    options.shrink === true && options.shrinkTime !== 0
       ? new (await import('./shrink-failures.ts')).FailureShrinker(
-          plan,
           settings,
-          options,
           terminal,
+          options.output,
         )
       : null
   const interruption = new AbortController()
@@ -142,25 +131,28 @@ async function runOnce(
   const handleSignals = () => void terminal.interrupted?.().then(() => interruption.abort())
   // A signal handler cannot run while this process is simulating. A job of one run has no partial
   // results to report, so a signal ends it at once, unless it is already shrinking.
-  if (plan.count > 1) handleSignals()
-  const limits = { jobs, maxTimeUs: maxTime, signal }
-  const reports = executePlan(plan, { pool, settings, limits, progress, resumeFile })
-  const succeeded = await reportRuns(plan, reports, {
-    reporter,
+  if (plan.count > 1 || shrinker) handleSignals()
+  const isPartial = (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1)
+  const subject = createPlanSubject(plan, { pool, settings, resumeFile, shrinker, isPartial })
+  const { tally, hasPassed } = await reportSearch(subject, {
+    count: plan.count,
+    jobs,
     bail,
     signal,
-    isSearch,
-    isPartial: (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1),
-    tally: new SearchTally(
-      loaded.scenarios.flatMap(({ etcdVersion }) => listCoveragePoints(etcdVersion)),
-    ),
-    err: terminal.err,
-    onRun: (finished) => shrinker?.add(finished),
+    maxTimeUs: maxTime,
+    shrinkTimeUs: options.shrinkTime,
+    log: terminal.err,
+    showsProgress: terminal.isErrTerminal,
+    reporter,
+    formatCoverage: search && ((all) => (all.runs > 1 ? all.formatCoverage() : [])),
   }).finally(pool.close)
-  if (plan.count === 1 && shrinker !== null) handleSignals()
-  await shrinker?.run(signal)
+  if (!isSearch && tally.failures === 0) {
+    const unmet = isPartial ? tally.describeUnmetProperties() : []
+    for (const text of [...tally.describeIdleExtensions(), ...unmet])
+      terminal.err(`warning: ${text}\n`)
+  }
   if (loaded.invalidFiles.length > 0) return 2
-  return succeeded && !signal.aborted ? 0 : 1
+  return hasPassed ? 0 : 1
 }
 
 /**
@@ -171,13 +163,13 @@ async function requestEveryStep(
   settings: RunSettings,
   { seed: only, seeds, runs = Infinity }: RunCommandOptions,
 ): Promise<readonly ScenarioRequest[]> {
-  const subjects = new (await import('./subjects.ts')).Subjects(settings)
+  const cases = new (await import('./cases.ts')).JobCases(settings)
   const extensions = loadExtensions(settings.extensions, settings.bugs)
   const requests: ScenarioRequest[] = []
   for (const scenario of settings.scenarios) {
     const diagnoser = await loadDiagnoserIfAsserted(scenario)
     for (const seed of seeds === undefined ? [only ?? scenario.seed] : iterateSeeds(seeds)) {
-      const { count } = subjects.open(scenario, seed, { ...extensions, diagnoser })
+      const { count } = cases.open(scenario, seed, { ...extensions, diagnoser })
       requests.push({ scenario, seed, faultCount: Math.min(count, runs) })
     }
   }

@@ -5,15 +5,15 @@ import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
 import { collectCoverage } from '../../../search/coverage.ts'
-import type { CaseOptions, CaseResult } from '../../../search/scenario-subject.ts'
+import type { CaseOptions, CaseResult } from '../../../search/scenario-cases.ts'
 import { rethrowWithSeed, watchBugs } from '../../../search/tally.ts'
 import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
+import type { JobCases } from './cases.ts'
 import { type ExtensionOptions, formatExtensionArgs, loadExtensions } from './extensions.ts'
 import type { PlannedRun, RunTask } from './plan.ts'
-import type { Subjects } from './subjects.ts'
 import { TraceFolder } from './trace-folder.ts'
 
 /** How `fuzz` generates faults. */
@@ -110,7 +110,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
   const loaded = loadExtensions(settings.extensions, bugs)
   const watched = watchBugs(loaded.bugs)
   const extensions = { ...loaded, bugs: watched.bugs }
-  let subjects: Subjects | undefined
+  let cases: JobCases | undefined
   const runTask = async (
     scenario: Scenario,
     task: RunTask,
@@ -120,8 +120,8 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
     const startedAt = performance.now()
     let found: CaseResult | undefined
     if (isSearched(scenario, settings)) {
-      subjects ??= new (await import('./subjects.ts')).Subjects(settings)
-      found = subjects.run({ ...task, scenario }, options)
+      cases ??= new (await import('./cases.ts')).JobCases(settings)
+      found = cases.run({ ...task, scenario }, options)
     }
     const run = found?.run ?? runScenario(scenario, { ...options, seed: task.seed })
     const seconds = (performance.now() - startedAt) / 1000
@@ -137,7 +137,8 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
     return {
       ...report,
       ...(found && describeFaults(found, report)),
-      ...(found && describeExcuse(found, report)),
+      ...(found?.excuse && report.verdict !== 'failed' && { excuse: found.excuse }),
+      ...(found && report.customChecks && { customChecks: found.customChecks }),
       ...(needsCoverage && { coverage: collectCoverage(run) }),
     }
   }
@@ -163,18 +164,4 @@ function describeFaults(
     ? ['The scenario fails without any fault, so none was injected.']
     : ['Generated faults:', ...injected.map((step) => `  - ${step}`)]
   return { injected, details: [...report.details, ...lines] }
-}
-
-function describeExcuse({ excuse }: CaseResult, report: RunReport): Partial<RunReport> {
-  if (excuse === undefined || report.verdict !== 'expected-failure') return {}
-  // The last reason refers to the key `expected-failure`, which the user has not written.
-  const reasons = report.reasons.slice(0, -1)
-  if (report.knownBugs?.includes(excuse)) return { excuse, reasons }
-  return {
-    excuse,
-    reasons: [
-      ...reasons,
-      "The run is excused: one of the scenario's own steps explains its failure.",
-    ],
-  }
 }

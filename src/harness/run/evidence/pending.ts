@@ -8,6 +8,7 @@ import { formatPattern, matchesValue } from '../../../world/pattern.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { type FailureFacts, failureNameOf } from '../failure.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
+import { RECOVERY_AUDIT } from '../recovery.ts'
 import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
 import { listErrorExits } from './system.ts'
@@ -38,8 +39,7 @@ export function examinePending(input: EvidenceInput): Finding<PendingEvidence> {
       },
     ]
   })
-  const workloads = hasGeneratedFaults ? [] : checkWorkloads(input)
-  return { counts: { steps: pending.length }, failures: [...workloads, ...failures] }
+  return { counts: { steps: pending.length }, failures: [...checkWorkloads(input), ...failures] }
 }
 
 /** Returns why a step has not run, or undefined if it has. */
@@ -60,7 +60,7 @@ function explainPending(step: ScenarioStep, simulation: Simulation): string | un
 }
 
 /** Returns a clause that says what keeps the audit of the workload `id` from finishing. */
-export function describeAudit(simulation: Simulation, id: string): string {
+function describeAudit(simulation: Simulation, id: string): string {
   const obstacle = simulation.workloads.find(({ config }) => config.id === id)?.obstacle
   if (obstacle === undefined) return 'its audit had not yet written and read through every member'
   const exit = listErrorExits(simulation).findLast(({ machine }) => machine === obstacle.stoppedOn)
@@ -68,7 +68,8 @@ export function describeAudit(simulation: Simulation, id: string): string {
 }
 
 /** Reports each workload that must succeed, and is unfinished or completed no request. */
-function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly FailureFacts[] {
+function checkWorkloads(input: EvidenceInput): readonly FailureFacts[] {
+  const { simulation, expectations, hasGeneratedFaults } = input
   // An expectation that has failed already reports the workload, and `never` intends that outcome.
   const assertions = expectations.flatMap(({ expectation, holds }) =>
     !holds || expectation.timing.kind === 'never' ? expectation.assertions : [],
@@ -76,6 +77,7 @@ function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly F
   const isEndAsserted = (id: string) =>
     assertions.some((one) => isRecoveryAssertion(one) && matchesValue(one.pattern.id ?? id, id))
   return simulation.workloads.flatMap(({ config, endsAt, completed, isFinished }) => {
+    if (hasGeneratedFaults && config.id !== RECOVERY_AUDIT) return []
     const step = simulation.steps.find(({ actions }) =>
       actions.map(withoutTrigger).some((one) => one.kind === 'workload' && one.id === config.id),
     )

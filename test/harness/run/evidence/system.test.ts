@@ -8,8 +8,8 @@ import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { type Assertions, runScenario, Simulation, scenario } from '../../../../src/index.ts'
 import { documentFromScenario } from '../../../../src/search/document.ts'
-import { ScenarioSubject } from '../../../../src/search/scenario-subject.ts'
 import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
+import { openDocument } from '../../../search/subjects.ts'
 import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
 
 /** Parses the keys of a scenario in flow style. It has three members unless the keys differ. */
@@ -199,7 +199,7 @@ test('a step that was applied for a time after the end is pending', () => {
 })
 
 test.each(sampleCases(FAILING))('a search for faults fails at once if %s', (_, keys) => {
-  const { faults, run } = new ScenarioSubject(documentFromScenario(parse(keys)), '1').run()
+  const { faults, run } = openDocument(documentFromScenario(parse(keys)), '1').run()
 
   expect([faults, run.verdict.kind]).toEqual([[], 'failed'])
 })

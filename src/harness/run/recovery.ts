@@ -1,8 +1,7 @@
-// Decides the properties that stay open until a run ends: `eventually` and `sometimes`.
+// The wait for a cluster to recover from its faults, which `eventually` and the search share.
 
 import {
   evaluateProperty,
-  formatProperty,
   isStateProperty,
   type StateProperty,
 } from '../../analysis/invariants/property.ts'
@@ -19,23 +18,44 @@ import type { Simulation } from './simulation.ts'
  */
 export const recoveryTimeAfter = (outageUs: Micros): Micros => maxStallAfter(outageUs) + seconds(60)
 
+/** The name of the audit that a search adds after a test's body or a command. */
+export const RECOVERY_AUDIT = 'recovery-audit'
+
+/** Advances a simulation until the faults that have a duration have ended. */
+export function outlastFaults(simulation: Simulation): void {
+  const ends = simulation.activeFaults.map(({ since, action }) => since + (action.durationUs ?? 0))
+  simulation.runUntil(Math.max(simulation.now, ...ends))
+}
+
+/** Advances a simulation until it has recovered, or the time for that is up. Returns true if it has. */
+export function awaitRecovery(
+  simulation: Simulation,
+  hasRecovered: () => boolean,
+  withinUs = recoveryTimeAfter(simulation.now),
+): boolean {
+  const deadline = simulation.now + withinUs
+  for (let waitUs = ms(100); !hasRecovered(); waitUs += ms(100)) {
+    if (simulation.now >= deadline) return false
+    simulation.runUntil(Math.min(deadline, simulation.now + waitUs))
+  }
+  return true
+}
+
 /** Returns the failures of the `eventually` properties of a run that ends now. It continues in a fork. */
 export function checkEventually(simulation: Simulation): readonly FailureFacts[] {
-  const { now, options, activeFaults } = simulation
+  const { now, options } = simulation
   const properties = options.properties?.filter(isStateProperty) ?? []
   let pending = properties.filter(({ kind }) => kind === 'eventually')
   if (pending.length === 0) return []
   const fork = simulation.fork()
   const evaluate = (property: StateProperty) =>
     evaluateProperty(property, new LazyClusterView(fork))
-  const ends = activeFaults.map(({ since, action }) => since + (action.durationUs ?? 0))
-  fork.runUntil(Math.max(now, ...ends))
-  const deadline = fork.now + recoveryTimeAfter(fork.now)
-  for (let waitUs = ms(100); fork.now < deadline; waitUs *= 2) {
+  const haveAllHeld = () => {
     pending = pending.filter((property) => evaluate(property) !== true)
-    if (pending.length === 0) return []
-    fork.runUntil(Math.min(deadline, fork.now + waitUs))
+    return pending.length === 0
   }
+  outlastFaults(fork)
+  if (awaitRecovery(fork, haveAllHeld)) return []
   const knownBug = explainStuckCluster(fork)
   return pending.flatMap((property) => {
     const result = evaluate(property)
@@ -44,11 +64,3 @@ export function checkEventually(simulation: Simulation): readonly FailureFacts[]
     return { ...failure, at: now, isEventual: true, ...(knownBug && { knownBug }) }
   })
 }
-
-/** Returns the failures of the `sometimes` properties of a run that is not part of a search. */
-export const checkSometimes = ({ checks, now }: Simulation): readonly FailureFacts[] =>
-  checks.results.flatMap(({ kind, name, checked, violations }) => {
-    if (kind !== 'sometimes' || checked + violations.length > 0) return []
-    const message = `The property ${formatProperty({ kind, name })} was never true.`
-    return { kind: 'invariant', name, message, at: now, location: null }
-  })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ProgressLogger } from '../../../src/frontends/cli/run/progress-logger.ts'
+import { ProgressLogger } from '../../src/search/progress-logger.ts'
 
 test('logs progress every ten seconds and caps the estimate at the deadline', () => {
   const lines: string[] = []

@@ -1,4 +1,4 @@
-// Turns the scenarios of a job into subjects of the search. Imported on demand, because an ordinary
+// Turns the scenarios of a job into cases of the search. Imported on demand, because an ordinary
 // `run` does not need the search.
 
 import { statSync } from 'node:fs'
@@ -11,27 +11,29 @@ import {
   documentFromText,
   type ScenarioDocument,
 } from '../../../search/document.ts'
-import { createGeneratedSubject } from '../../../search/generated.ts'
+import { generateCases } from '../../../search/generated.ts'
 import {
   type CaseOptions,
   type CaseResult,
-  ScenarioSubject,
-} from '../../../search/scenario-subject.ts'
+  type Cases,
+  createCases,
+  runBaseline,
+} from '../../../search/scenario-cases.ts'
 import { IncludedFiles, readDocument } from '../../files/load-scenario.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { PlannedRun } from './plan.ts'
 
-interface SubjectSettings {
+interface CaseSettings {
   readonly etcdVersion: EtcdVersion | undefined
   readonly search: CaseOptions | undefined
 }
 
-export class Subjects {
-  private readonly settings: SubjectSettings
+export class JobCases {
+  private readonly settings: CaseSettings
   private readonly documents = new Map<Scenario, ScenarioDocument>()
-  private latest: { scenario: Scenario; seed: string; subject: ScenarioSubject } | undefined
+  private latest: { scenario: Scenario; seed: string; cases: Cases } | undefined
 
-  constructor(settings: SubjectSettings) {
+  constructor(settings: CaseSettings) {
     this.settings = settings
   }
 
@@ -43,14 +45,14 @@ export class Subjects {
   }
 
   /** Runs the baseline of a seed. Consecutive calls for one seed share it. */
-  open(scenario: Scenario, seed: string, extensions: Extensions): ScenarioSubject {
-    if (this.latest?.scenario === scenario && this.latest.seed === seed) return this.latest.subject
+  open(scenario: Scenario, seed: string, extensions: Extensions): Cases {
+    if (this.latest?.scenario === scenario && this.latest.seed === seed) return this.latest.cases
     const options = { ...this.settings.search, extensions }
-    const subject = scenario.fuzz
-      ? createGeneratedSubject(scenario.fuzz, seed, options)
-      : new ScenarioSubject(this.documentOf(scenario), seed, options)
-    this.latest = { scenario, seed, subject }
-    return subject
+    const cases = scenario.fuzz
+      ? generateCases(scenario.fuzz, seed, options)
+      : createCases(runBaseline(this.documentOf(scenario), seed, extensions), seed, options)
+    this.latest = { scenario, seed, cases }
+    return cases
   }
 
   run(

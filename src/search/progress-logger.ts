@@ -1,5 +1,5 @@
-import { formatDuration } from '../../../base/text/duration.ts'
-import { formatShare } from '../reporters/reporter.ts'
+import { formatDuration } from '../base/text/duration.ts'
+import { formatShare } from '../base/text/format-count.ts'
 
 /** Often enough to show in a CI log that the job is still running. */
 export const LOG_INTERVAL_MS = 10_000
@@ -38,9 +38,8 @@ export class ProgressLogger {
     this.lastLoggedAt = at
     const rate = (this.completed * 1000) / (at - this.startedAt)
     const seconds = Math.min((total - this.completed) / rate, remainingMs() / 1000)
-    const left = formatDuration(Math.ceil(seconds) * 1_000_000)
-    write(
-      `${formatShare(this.completed, total)} runs, ${rate.toFixed(1)} per second, ${left} left\n`,
-    )
+    const left =
+      seconds === Infinity ? '' : `, ${formatDuration(Math.ceil(seconds) * 1_000_000)} left`
+    write(`${formatShare(this.completed, total)} runs, ${rate.toFixed(1)} per second${left}\n`)
   }
 }

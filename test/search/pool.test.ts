@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { seconds } from '../../src/base/time.ts'
-import { search } from '../../src/search/search.ts'
+import { runPool } from '../../src/search/pool.ts'
 
 function* countUp(): Generator<number> {
   for (let next = 1; ; next += 1) yield next
@@ -24,15 +24,8 @@ test('yields results in the order of the cases, while a free job overtakes a slo
     return turns
   }
 
-  expect(await collect(search([9, 2, 1], run, { jobs: 2 }))).toEqual([9, 2, 1])
+  expect(await collect(runPool([9, 2, 1], run, { jobs: 2 }))).toEqual([9, 2, 1])
   expect(finished).toEqual([2, 1, 9])
-})
-
-test('ends after `bail` failures, and aborts the cases in progress', async () => {
-  const run = async (n: number, signal: AbortSignal) => (n > 4 ? untilAborted(signal) : n)
-  const limits = { jobs: 3, bail: 2, isFailure: (n: number) => n % 2 === 0 }
-
-  expect(await collect(search(countUp(), run, limits))).toEqual([1, 2, 3, 4])
 })
 
 test('starts no case after the time limit', async () => {
@@ -43,7 +36,7 @@ test('starts no case after the time limit', async () => {
     return Promise.resolve(n)
   }
 
-  expect(await collect(search(countUp(), run, { maxTimeUs: seconds(3) }))).toEqual([1, 2, 3])
+  expect(await collect(runPool(countUp(), run, { maxTimeUs: seconds(3) }))).toEqual([1, 2, 3])
 })
 
 test('an interrupted search yields the cases that have finished', async () => {
@@ -53,7 +46,7 @@ test('an interrupted search yields the cases that have finished', async () => {
     return n === 1 ? untilAborted(signal) : Promise.resolve(n)
   }
 
-  expect(await collect(search(countUp(), run, { jobs: 2, signal: controller.signal }))).toEqual([
+  expect(await collect(runPool(countUp(), run, { jobs: 2, signal: controller.signal }))).toEqual([
     2, 3,
   ])
 })
@@ -62,5 +55,5 @@ test('an exception in one case aborts the others', async () => {
   const run = (n: number, signal: AbortSignal) =>
     n === 1 ? untilAborted(signal) : Promise.reject(new Error('broken'))
 
-  await expect(collect(search(countUp(), run, { jobs: 2 }))).rejects.toThrow('broken')
+  await expect(collect(runPool(countUp(), run, { jobs: 2 }))).rejects.toThrow('broken')
 })

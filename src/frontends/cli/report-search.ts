@@ -1,0 +1,52 @@
+import {
+  type DriverOptions,
+  type SearchOutcome,
+  type Subject,
+  search,
+} from '../../search/search.ts'
+import type { SearchedRun, SearchTally } from '../../search/tally.ts'
+import type { Reporter, RunGroup } from './reporters/reporter.ts'
+import type { RunReport } from './reporters/run-report.ts'
+
+export interface ReportedRun extends SearchedRun {
+  readonly report: RunReport
+  readonly group: RunGroup
+}
+
+interface ReportOptions extends Omit<DriverOptions<ReportedRun>, 'onRun' | 'onEnd'> {
+  readonly reporter: Reporter
+  /** Undefined for `run`, whose summary has neither coverage nor generated faults. */
+  readonly formatCoverage: ((tally: SearchTally) => readonly string[]) | undefined
+}
+
+/** Runs a subject for a command, and passes the results to a reporter. A group without runs is left out. */
+export function reportSearch<Case, Result extends ReportedRun>(
+  subject: Subject<Case, Result>,
+  { reporter, formatCoverage, ...options }: ReportOptions,
+): Promise<SearchOutcome> {
+  const { count, signal, log } = options
+  let current: RunGroup | undefined
+  return search(subject, {
+    ...options,
+    onRun({ report, group }, { problems }) {
+      if (group !== current) {
+        if (current !== undefined) reporter.close?.(current)
+        reporter.begin?.(group)
+        current = group
+      }
+      reporter.add(report, problems.length > 0)
+    },
+    onEnd({ tally, problems }) {
+      const completed = tally.runs
+      if (current !== undefined) reporter.close?.(current)
+      reporter.end({
+        completed,
+        stoppedEarly: count === Infinity ? signal?.aborted || completed === 0 : completed < count,
+        problems,
+        generatedFaults: formatCoverage && tally.faults,
+        coverage: formatCoverage?.(tally) ?? [],
+      })
+      for (const problem of problems) log(`${problem}\n`)
+    },
+  })
+}

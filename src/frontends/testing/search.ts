@@ -1,0 +1,127 @@
+// What `check` and `fuzz` have in common: their limits, their call of the driver, and their result.
+
+import { BOOLEAN, CHECKED_LATER, integer, type OptionRules } from '../../base/arguments.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { type Duration, requireDuration } from '../../base/text/duration.ts'
+import { formatCount } from '../../base/text/format-count.ts'
+import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
+import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
+import { type SearchedRun, SearchTally } from '../../search/tally.ts'
+import type { TestIdentity } from './replay.ts'
+import { findReplay, type Replay } from './replay.ts'
+import type { TestResult } from './world.ts'
+
+/** The options that `check` and `fuzz` share. */
+export interface SearchOptions {
+  /** The most runs with generated faults. Default: 100, or no limit with `maxTime` or `everyStep`. */
+  readonly runs?: number
+  /** The real time after which no run starts. Default: no limit. */
+  readonly maxTime?: Duration
+  /** The real time for shrinking a failure. Default: `'30s'`. */
+  readonly shrinkTime?: Duration
+  /**
+   * If true, there is one run for each fault at each step of the run without faults, in shuffled
+   * order. The steps are the calls of applications or, if there are none, the events of the cluster.
+   * With a `faults.max` above 1, each run is repeated with a second fault at each later step.
+   * Default: false.
+   */
+  readonly everyStep?: boolean
+}
+
+export const SEARCH_OPTIONS: OptionRules<SearchOptions> = {
+  runs: integer(1),
+  maxTime: CHECKED_LATER,
+  shrinkTime: CHECKED_LATER,
+  everyStep: BOOLEAN,
+}
+
+/** @throws {SimError} BAD_DURATION. */
+export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
+  const { runs, maxTime, shrinkTime, everyStep } = options
+  return {
+    runs: runs ?? (maxTime !== undefined || everyStep ? Infinity : defaultRuns),
+    maxTimeUs: maxTime === undefined ? undefined : requireDuration(maxTime, 'maxTime'),
+    shrinkTimeUs: shrinkTime === undefined ? undefined : requireDuration(shrinkTime, 'shrinkTime'),
+  }
+}
+
+/** The result of a `check` or `fuzz` that passed. */
+export interface SearchResult {
+  /** The value of the option `seed` that repeats the same runs. */
+  readonly seed: number
+  /** The number of runs with faults, or 1 for a replay. */
+  readonly runs: number
+  /** The generated faults of all runs: how many were injected, and how many touched something. */
+  readonly faults: FaultCounts
+  /**
+   * The number of runs that reached each situation, which may be 0. In `fuzz`, a coverage point is a
+   * kind of event such as `raft.snapshot-sent`, a fault such as `fault crash`, or a response. In a
+   * `check` with a body, it matters to the applications, such as `a lease expired`. Empty for a
+   * `check` without a body, and for a replay.
+   */
+  readonly coverage: Readonly<Record<string, number>>
+  /** The number of runs whose failure was excused, by the name of a known upstream bug or `own-step`. */
+  readonly excused: Readonly<Record<string, number>>
+  /** The seeds of the runs that hit a known upstream bug, by its name. */
+  readonly knownBugs: Readonly<Record<string, readonly number[]>>
+  /** The evidence of the first run without faults, or of the replay. */
+  readonly evidence: TestResult['evidence']
+  /** The warnings of that run. */
+  readonly warnings: TestResult['warnings']
+}
+
+export interface TestRun extends SearchedRun {
+  /** Undefined if the run without faults has failed. */
+  readonly withoutFaults: Pick<TestResult, 'evidence' | 'warnings'> | undefined
+}
+
+/** A subject whose counterexample is the error that fails the test. */
+export interface TestSubject<Case, Result extends TestRun> extends Subject<Case, Result, Error> {
+  /** Repeats a saved run, and throws its error if it still fails. */
+  replay(replay: Replay): TestRun | Promise<TestRun>
+  /** Returns more lines for the summary of a search that has passed. */
+  summarize?(tally: SearchTally): readonly string[]
+}
+
+/** Searches until the first failure and throws it. Prints the progress and a summary to standard error. */
+export async function runSearch<Case, Result extends TestRun>(
+  subject: TestSubject<Case, Result>,
+  test: TestIdentity,
+  options: SearchOptions & { readonly seed: number },
+): Promise<SearchResult> {
+  const { seed } = options
+  const { runs: count, ...limits } = readLimits(options)
+  const replay = findReplay(test)
+  if (replay !== undefined) {
+    const [tally, run] = [new SearchTally(), await subject.replay(replay)]
+    tally.add(run)
+    return toResult(seed, tally, run)
+  }
+  let first: TestRun | undefined
+  const { tally, problems, counterexamples } = await search(subject, {
+    ...limits,
+    count,
+    bail: 1,
+    log: (line) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`),
+    onRun(run) {
+      first ??= run
+    },
+  })
+  if (counterexamples.length > 0) throw counterexamples[0]
+  if (first === undefined) throw new Error('The search made no run with faults. Raise maxTime.')
+  if (problems.length > 0)
+    throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
+  const lines = [
+    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).`,
+    ...(subject.summarize?.(tally) ?? []),
+    ...Object.keys(tally.knownBugs).map((name) => `It hit the known upstream bug ${name}.`),
+  ]
+  console.error(lines.join('\n  '))
+  return toResult(seed, tally, first)
+}
+
+function toResult(seed: number, tally: SearchTally, first: TestRun): SearchResult {
+  const { runs, faults, coverage, excused, knownBugs } = tally
+  const { evidence, warnings } = assertDefined(first.withoutFaults, 'the baseline has passed')
+  return { seed, runs, faults, coverage, excused, knownBugs, evidence, warnings }
+}

@@ -1,0 +1,171 @@
+// The verdict on a run of a search. It is that of `etcdsim run`, with two more requirements: a
+// linearizable history, and no exit that the faults do not explain (exits.ts). A failure is excused
+// if a known upstream bug or one of the subject's own steps has caused it.
+
+import { ms } from '../base/time.ts'
+import { checkRunLinearizability } from '../harness/run/assertions/linearizable.ts'
+import { endSentence, type FailureFacts } from '../harness/run/failure.ts'
+import { recordsOf } from '../harness/run/run-view.ts'
+import type { Simulation } from '../harness/run/simulation.ts'
+import { type Decision, decideVerdict, type VerdictOptions } from '../harness/run/verdict.ts'
+import type { Assertion, Expectation, Timing } from '../harness/scenario/scenario.ts'
+import { hasProperty } from '../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../world/host-roles.ts'
+import { findUnexplainedExit, toExitKey } from './exits.ts'
+import { type Baseline, listLastingChanges } from './recovery.ts'
+
+/** The excuse for a run in which a step, and not etcd, has left a member unable to run. */
+const OWN_STEP = 'own-step'
+
+export interface CaseDecision extends Decision {
+  /** The failures that only a search looks for. They are among `failures` too. */
+  readonly found: readonly SearchFailure[]
+  /** See `findExcuse`. An excused run has the verdict `expected-failure`. */
+  readonly excuse: string | undefined
+}
+
+/**
+ * Decides a run that has ended with the check of recovery. Does not change the simulation.
+ * @param baseline Undefined for a run as its author wrote it, which gets the verdict of `etcdsim run`.
+ */
+export function decideCase(
+  simulation: Simulation,
+  baseline: Baseline | undefined,
+  options: VerdictOptions = {},
+): CaseDecision {
+  const found = baseline ? listSearchFailures(simulation, baseline) : []
+  const otherFailures = [...(options.otherFailures ?? []), ...found]
+  const { verdict, ...decision } = decideVerdict(simulation, { ...options, otherFailures })
+  if (baseline === undefined || verdict.kind !== 'failed')
+    return { ...decision, verdict, found, excuse: undefined }
+  // A test that allows a violation, such as a split cluster, also allows its consequences.
+  const isConsequence = ({ kind, signature, isUnfinishedAudit }: FailureFacts) =>
+    kind === 'invariant' || isUnfinishedAudit || found.some((one) => one.signature === signature)
+  const isAllowed =
+    simulation.violations().some(({ invariant }) => options.allowViolations?.includes(invariant)) &&
+    decision.failures.every(isConsequence)
+  const excuse = isAllowed ? OWN_STEP : findExcuse(simulation, decision.failures, baseline)
+  if (excuse === undefined) return { ...decision, verdict, found, excuse }
+  const reasons = [...verdict.reasons, ...(excuse === OWN_STEP ? [OWN_STEP_REMARK] : [])]
+  return { ...decision, verdict: { ...verdict, kind: 'expected-failure', reasons }, found, excuse }
+}
+
+const OWN_STEP_REMARK = "The run is excused: one of the scenario's own steps explains its failure."
+
+/** A failure that only a search looks for, with the expectation that makes `run` find it too. */
+export type SearchFailure = FailureFacts & { readonly expectation: Expectation }
+
+function listSearchFailures(simulation: Simulation, baseline: Baseline): readonly SearchFailure[] {
+  const { now } = simulation
+  const describe = (text: string, timing: Timing, assertion: Assertion) => ({
+    kind: 'expectation' as const,
+    name: text,
+    location: null,
+    expectation: { timing, assertions: [assertion], text, location: null },
+  })
+  const failures: SearchFailure[] = []
+  const exit = findUnexplainedExit(simulation, baseline.exits)
+  if (exit !== undefined) {
+    const { machine, at, code, reason } = exit
+    const window = {
+      kind: 'never',
+      from: Math.max(0, at - ms(1) - (at % ms(1))),
+      until: now,
+    } as const
+    failures.push({
+      ...describe(`never: { exit-code: ${code} }`, window, {
+        kind: 'exit',
+        on: machine,
+        program: 'etcd',
+        code,
+      }),
+      signature: `expectation exit ${toExitKey(reason)}`,
+      message: endSentence(
+        `etcd exited on ${machine} with an error that no fault explains: ${reason}`,
+      ),
+      at,
+    })
+  }
+  const history = baseline.isLinearizable ? checkRunLinearizability(simulation) : undefined
+  if (history?.kind === 'violated') {
+    failures.push({
+      ...describe(
+        'linearizable: true',
+        { kind: 'at', at: now },
+        { kind: 'linearizable', expected: true },
+      ),
+      signature: 'expectation linearizable',
+      message: history.message,
+      data: history.data,
+      at: now,
+    })
+  }
+  return failures
+}
+
+/** Returns a known upstream bug or `OWN_STEP` if such causes explain all the failures of a run. */
+export function findExcuse(
+  simulation: Simulation,
+  failures: readonly FailureFacts[],
+  baseline: Baseline,
+): string | undefined {
+  const excuses = failures.map((failure) => {
+    const { kind, name, knownBug } = failure
+    if (kind === 'invariant' && baseline.violated.includes(name)) return OWN_STEP
+    if (knownBug !== undefined) return simulation.options.failOnKnownBugs ? undefined : knownBug
+    if (failure.isEventual)
+      return isUnmetByOwnStep(simulation, name, baseline) ? OWN_STEP : undefined
+    if (failure.isUnfinishedAudit)
+      return isStuckByOwnStep(simulation, baseline) ? OWN_STEP : undefined
+    const isErrorExit =
+      failure.expectation?.timing.kind === 'never' &&
+      failure.expectation.assertions.some((one) => one.kind === 'exit' && one.code === 1)
+    return isErrorExit && hasDiverged(simulation, baseline) ? OWN_STEP : undefined
+  })
+  return excuses.includes(undefined) ? undefined : excuses[0]
+}
+
+/** Replacing a member also counts, because it changes the member list on which those steps rely. */
+const hasDiverged = (simulation: Simulation, { changes }: Baseline): boolean =>
+  listLastingChanges(simulation).join() !== changes.join() ||
+  (changes.length > 0 &&
+    recordsOf(simulation, 'action.applied').some(
+      ({ event }) => event.action.kind === 'replace-member',
+    ))
+
+/**
+ * Returns true if the machines that stay off are needed for a quorum, or if the steps with a lasting
+ * effect have gone differently than in the baseline and a member cannot run, is cut off or is gone.
+ */
+function isStuckByOwnStep(simulation: Simulation, baseline: Baseline): boolean {
+  const problems = simulation.healthProblems() ?? []
+  const absent = problems.filter(
+    ({ kind, machine }) =>
+      (kind === 'stopped' || kind === 'not-started') && simulation.machine(machine),
+  )
+  const voters = simulation
+    .members()
+    .filter(
+      ({ machine, view }) =>
+        !isDiscoveryHost(machine) && !view.isLearner && view.members.length > 0,
+    )
+  if (absent.length > 0 && absent.length >= voters.length) return true
+  const isBlocked =
+    problems.some(
+      ({ kind }) => kind === 'not-running' || kind === 'separate-cluster' || kind === 'proxy',
+    ) || simulation.activeFaults.some(({ action }) => !hasProperty(action, 'shutdown'))
+  const isTooSmall = voters.some(({ view }) => view.members.length < baseline.serving.length)
+  return (isBlocked || isTooSmall) && hasDiverged(simulation, baseline)
+}
+
+/** Unlike the audit, an `eventually` property also sees machines that are off, and learners. */
+function isUnmetByOwnStep(simulation: Simulation, name: string, baseline: Baseline): boolean {
+  const isIncomplete = simulation
+    .healthProblems()
+    ?.some(({ kind }) => kind === 'stopped' || kind === 'not-started' || kind === 'learner')
+  return (
+    baseline.unreachable?.includes(name) ||
+    (isIncomplete && hasDiverged(simulation, baseline)) ||
+    isStuckByOwnStep(simulation, baseline)
+  )
+}

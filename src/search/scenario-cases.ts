@@ -1,0 +1,324 @@
+// The cases of a scenario without a test body or a command. Each is that scenario with more
+// steps: the faults, and the audit that checks recovery.
+
+import { Random } from '../base/random.ts'
+import { minutes, ms, type SimTime } from '../base/time.ts'
+import { formatCheckName } from '../harness/run/failure.ts'
+import {
+  evaluateRun,
+  type Run,
+  type RunCheck,
+  selectCustomChecks,
+  summarizeChecks,
+} from '../harness/run/run.ts'
+import { Simulation } from '../harness/run/simulation.ts'
+import type { Decision } from '../harness/run/verdict.ts'
+import { parseScenario } from '../harness/scenario/parse.ts'
+import type { Scenario } from '../harness/scenario/scenario.ts'
+import type { Step } from '../harness/scenario/schema.ts'
+import { serializeExpectation } from '../harness/scenario/serialize/assertions.ts'
+import { mapExpectationTimes } from '../harness/scenario/timing.ts'
+import { isAudit } from '../world/actions/action-properties.ts'
+import { latestBootOf } from '../world/config.ts'
+import type { Extensions } from './attempt.ts'
+import { type CaseDecision, decideCase, type SearchFailure } from './decide.ts'
+import {
+  append,
+  type Edit,
+  edit,
+  endAt,
+  remove,
+  resolveDocument,
+  type ScenarioDocument,
+  set,
+} from './document.ts'
+import { profileCluster, profileScenario } from './faults/cluster-profile.ts'
+import {
+  createFaultSpace,
+  endOfSteps,
+  type FaultOptions,
+  type FaultSpace,
+  toMicros,
+} from './faults/space.ts'
+import { appendRecovery, type Baseline, observeBaseline } from './recovery.ts'
+import { searchBranches } from './strategies/branches.ts'
+import {
+  type FaultAtStep,
+  listEveryStep,
+  selectSecondFaults,
+  throwNoSteps,
+} from './strategies/every-step.ts'
+import { drawClusterFaults } from './strategies/random.ts'
+import { drawSequences } from './strategies/sequences.ts'
+
+export interface CaseOptions {
+  readonly faults?: FaultOptions | undefined
+  /** Where the faults are placed. Default: random. */
+  readonly strategy?: 'random' | 'every-step' | 'branches' | undefined
+  readonly extensions?: Extensions | undefined
+  /** Changes to the scenario for its runs with faults, such as a heavier workload. */
+  readonly underFaults?: readonly Edit[] | undefined
+}
+
+export interface CaseResult {
+  /** Its scenario gives the same fingerprint and verdict under `etcdsim run`. */
+  readonly run: Run
+  /** The generated steps. */
+  readonly faults: readonly Step[]
+  /** The evidence and the warnings of the run without them. */
+  readonly withoutFaults: Pick<Decision, 'evidence' | 'warnings'>
+  /** True if `run` is the baseline, which has failed. */
+  readonly failsWithoutFaults: boolean
+  /** The results of the user's properties. The baseline can satisfy a `sometimes` too. */
+  readonly customChecks: readonly RunCheck[]
+  /** See `CaseDecision.excuse`. */
+  readonly excuse: string | undefined
+  /** The scenario of `run`, as it is written. */
+  readonly document: ScenarioDocument
+  /** Undefined if the scenario's own expectations have decided the verdict. */
+  readonly baseline: Baseline | undefined
+}
+
+/** A run that has ended, and its verdict. */
+export interface DecidedRun {
+  readonly document: ScenarioDocument
+  readonly simulation: Simulation
+  /** What the run was held to. See `decideCase`. */
+  readonly baseline: Baseline | undefined
+  readonly decision: CaseDecision
+}
+
+/** The run without generated faults. */
+export interface BaselineRun extends DecidedRun {
+  /**
+   * The time from which nothing happens in a scenario whose duration its author has not chosen.
+   * Faults still start until its end, but the check of recovery does not wait for that.
+   */
+  readonly idleFrom?: SimTime | undefined
+}
+
+/**
+ * Runs a scenario as it is written.
+ * @param advance Runs the simulation. Default: to its end.
+ * @throws {SimError} The codes of `Simulation.start`.
+ */
+export function runBaseline(
+  given: ScenarioDocument,
+  seed: string,
+  extensions?: Extensions,
+  advance = (simulation: Simulation): unknown => simulation.runToEnd(),
+): BaselineRun {
+  const { source } = given
+  // Only the text has the line numbers for a report.
+  const written = source ? parseScenario(source.text, source.options) : resolveDocument(given)
+  // A scenario with a fixed seed holds only with that seed, so other seeds vary just its faults.
+  const keepsSeed = written.fixedSeed || written.expectedFailure !== null
+  const document = keepsSeed ? given : edit(given, [set(['seed'], seed)])
+  const simulation = Simulation.start(keepsSeed ? written : { ...written, seed }, extensions)
+  advance(simulation)
+  return { document, simulation, baseline: undefined, decision: decideCase(simulation, undefined) }
+}
+
+/** The cases that follow from one baseline. */
+export interface Cases {
+  /** The number of cases: that of the possible faults for `every-step`, and otherwise 1. */
+  readonly count: number
+  /**
+   * Runs a case. For `every-step` with more than one fault, also tries each later fault after it,
+   * and returns the first pair that fails.
+   * @param given The faults to inject instead of those of the strategy.
+   */
+  run(index?: number, given?: readonly Step[]): CaseResult
+}
+
+/** Returns the baseline as the only case. */
+export const onlyBaseline = (first: BaselineRun): Cases => ({
+  count: 1,
+  run: () => toResult(first, first, []),
+})
+
+/**
+ * Returns the cases of a scenario. One that fails as it is written gets no faults.
+ * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `createFaultSpace`.
+ */
+export const createCases = (first: BaselineRun, seed: string, options: CaseOptions): Cases =>
+  hasFailed(first) ? onlyBaseline(first) : new FaultCases(first, seed, options)
+
+const hasFailed = ({ decision }: DecidedRun): boolean => decision.verdict.kind === 'failed'
+
+export class FaultCases implements Cases {
+  readonly count: number
+  private readonly first: BaselineRun
+  private readonly seed: string
+  private readonly options: CaseOptions
+  private readonly space: FaultSpace
+  private readonly everyStep: readonly FaultAtStep[] | undefined
+  private baseline: Baseline
+
+  constructor(first: BaselineRun, seed: string, options: CaseOptions) {
+    const { simulation, idleFrom } = first
+    this.first = first
+    this.seed = seed
+    this.options = options
+    this.baseline = first.baseline ?? observeBaseline(simulation, true)
+    const end = idleFrom === undefined ? simulation.now : simulation.scenario.endsAt
+    this.space = this.createSpace(simulation, end)
+    this.everyStep = options.strategy === 'every-step' ? listEveryStep(this.space, seed) : undefined
+    this.count = this.everyStep?.length ?? 1
+    if (this.count === 0) throwNoSteps()
+  }
+
+  run(index = 0, given?: readonly Step[]): CaseResult {
+    const single = given === undefined ? this.everyStep?.[index] : undefined
+    const run = this.runWith(given ?? single?.steps ?? this.drawFaults())
+    const triesPairs = single && (this.options.faults?.max ?? 1) > 1 && !hasFailed(run)
+    const reported = (triesPairs && this.findFailingPair(single, run.simulation)) || run
+    return toResult(reported, this.first, reported.faults)
+  }
+
+  private findFailingPair(single: FaultAtStep, simulation: Simulation) {
+    const space = this.createSpace(simulation, simulation.now)
+    for (const next of selectSecondFaults(space, single, listEveryStep(space, this.seed))) {
+      const pair = this.runWith([...single.steps, ...next.steps])
+      if (hasFailed(pair)) return pair
+    }
+    return undefined
+  }
+
+  private createSpace(simulation: Simulation, end: SimTime): FaultSpace {
+    const cluster = profileCluster(simulation, { origin: 0, end })
+    const options = { ...this.options.faults, etcdVersion: simulation.scenario.etcdVersion }
+    const clients = { profile: profileScenario(simulation), isRealTime: false }
+    return createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
+  }
+
+  private drawFaults(): readonly Step[] {
+    const { space, options } = this
+    const { scenario, workloads } = this.first.simulation
+    const random = new Random(`faults ${this.seed}`)
+    if (options.strategy === 'branches')
+      return searchBranches(space, random, Simulation.start(scenario, options.extensions))
+    // Under a workload, there is something for a fault to disturb at any time.
+    const isBusy = workloads.some(({ config }) => !isAudit(config))
+    const sequences = random.chance(isBusy ? 60 : 15) ? drawSequences(space, random) : []
+    if (sequences.length > 0 && (space.options.max || random.chance(60))) return sequences
+    const max = space.options.max ?? (isBusy ? 8 : 3)
+    return [
+      ...sequences,
+      ...drawClusterFaults({ ...space, options: { ...space.options, max } }, random).flat(),
+    ]
+  }
+
+  /** @param cutAt If given, the scenario ends at this time, without its later steps. */
+  private runWith(
+    allFaults: readonly Step[],
+    cutAt = Infinity,
+  ): DecidedRun & Pick<CaseResult, 'faults'> {
+    const { baseline, first } = this
+    const { scenario, now } = first.simulation
+    const { input } = first.document
+    const isInTime = ({ at }: Step) => toMicros(at) <= cutAt
+    const [own, faults] = [input.steps?.filter(isInTime) ?? [], allFaults.filter(isInTime)]
+    const lastAt = Math.max(Math.min(first.idleFrom ?? now, cutAt), endOfSteps(faults))
+    const until = ms(100) * Math.ceil((lastAt + 1) / ms(100))
+    const from = Math.min(until, ...faults.map(({ at }) => toMicros(at)))
+    // The scenario's expectations describe it without faults, and a fault can make any step fail.
+    const document = edit(first.document, [
+      ...(this.options.underFaults ?? []),
+      ...(cutAt === Infinity ? [] : endAt(input, cutAt)),
+      ...['expect', 'narration', 'takeaway', 'expected-failure', 'strict'].map((key) =>
+        remove([key]),
+      ),
+      ...own.map((_, index) => set(['steps', index, 'allow-failure'], true)),
+      append(
+        'steps',
+        faults.map((step) => ({ ...step, 'allow-failure': true })),
+      ),
+      set(['allow-etcd-failure'], true),
+      ...appendRecovery(scenario, baseline, { from, until }),
+    ])
+    const simulation = Simulation.start(resolveDocument(document, own.length), {
+      ...this.options.extensions,
+      strict: false,
+    })
+    if (cutAt === Infinity && staysStuck(simulation, until))
+      return this.runWith(faults, Math.max(simulation.now, lastBootOf(scenario)))
+    simulation.runToEnd()
+    const decision = decideCase(simulation, baseline)
+    // A healthy baseline is audited only now, before the faults get the blame.
+    const isStuck = baseline.audit && decision.failures.some((one) => one.isUnfinishedAudit)
+    if (isStuck && observeBaseline(first.simulation).audit === null) {
+      this.baseline = { ...baseline, audit: null }
+      return this.runWith(faults, cutAt)
+    }
+    return { document, simulation, baseline, decision, faults }
+  }
+}
+
+/** Reports a run, and writes into its document what the search has added to the verdict. */
+function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step[]): CaseResult {
+  const { simulation, baseline, decision } = decided
+  const { failures, found, excuse } = decision
+  const names = [...new Set(failures.map((one) => one.knownBug ?? formatCheckName(one)))]
+  const edits = [
+    ...(found.length === 0 ? [] : [stateFailures(found, simulation)]),
+    ...(excuse === undefined ? [] : [set(['expected-failure'], names)]),
+  ]
+  const document = edit(decided.document, edits)
+  const scenario = edits.length === 0 ? simulation.scenario : resolveDocument(document)
+  // Warnings are about the scenario as it is written.
+  const { warnings } = first.decision
+  const run = evaluateRun(simulation, undefined, { ...decision, scenario, warnings })
+  const reached = summarizeChecks(first.simulation).filter(
+    ({ kind, checked }) => kind === 'sometimes' && checked > 0,
+  )
+  const customChecks = selectCustomChecks(run.checks).map(
+    (own) => (own.holds && reached.find(({ name }) => name === own.name)) || own,
+  )
+  const failsWithoutFaults = decided === first && failures.length > 0
+  return {
+    run,
+    faults,
+    withoutFaults: first.decision,
+    failsWithoutFaults,
+    customChecks,
+    excuse,
+    document,
+    baseline,
+  }
+}
+
+/**
+ * Runs most of a long scenario, unless a member keeps failing to start or to find a leader. That cannot
+ * be fast-forwarded, so a week of it would take many minutes. Returns true if it stopped for that reason.
+ */
+function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
+  const until = endsAt - minutes(10)
+  for (let failed = 0; simulation.now < until; ) {
+    const { kind } = simulation.runUntil(until, { maxEvents: 50_000 })
+    const isStuck = simulation
+      .healthProblems()
+      ?.some((one) => one.kind === 'no-leader' || one.kind === 'not-running')
+    failed = kind === 'max-events' && isStuck ? failed + 1 : 0
+    if (failed === 4) return true
+  }
+  return false
+}
+
+/** A scenario cannot end before this time. */
+export const lastBootOf = ({ machines }: Scenario): SimTime =>
+  Math.max(...machines.map(latestBootOf))
+
+/** Returns the edit that adds the expectations with which `run` finds the failures of a search. */
+export const stateFailures = (
+  failures: readonly SearchFailure[],
+  { now, scenario }: Simulation,
+): Edit =>
+  append(
+    'expect',
+    failures.map(({ expectation }) =>
+      serializeExpectation(
+        mapExpectationTimes(expectation, (time) => (time === now ? scenario.endsAt : time)),
+      ),
+    ),
+  )
