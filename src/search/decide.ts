@@ -4,6 +4,7 @@
 
 import { ms } from '../base/time.ts'
 import { checkRunLinearizability } from '../harness/run/assertions/linearizable.ts'
+import { examineFaults } from '../harness/run/evidence/faults.ts'
 import { endSentence, type FailureFacts } from '../harness/run/failure.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
@@ -12,7 +13,7 @@ import type { Assertion, Expectation, Timing } from '../harness/scenario/scenari
 import { hasProperty } from '../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import { findUnexplainedExit, toExitKey } from './exits.ts'
-import { type Baseline, listLastingChanges } from './recovery.ts'
+import { type Baseline, listLastingChanges, recover } from './recovery.ts'
 
 /** The excuse for a run in which a step, and not etcd, has left a member unable to run. */
 const OWN_STEP = 'own-step'
@@ -48,6 +49,21 @@ export function decideCase(
   if (excuse === undefined) return { ...decision, verdict, found, excuse }
   const reasons = [...verdict.reasons, ...(excuse === OWN_STEP ? [OWN_STEP_REMARK] : [])]
   return { ...decision, verdict: { ...verdict, kind: 'expected-failure', reasons }, found, excuse }
+}
+
+/** Decides a run whose test body or command has ended. `recovered` has the events of its failures. */
+export function recoverAndDecide(
+  simulation: Simulation,
+  baseline: Baseline | undefined,
+  options: VerdictOptions,
+): CaseDecision & { readonly recovered: Simulation } {
+  if (baseline === undefined)
+    return { ...decideCase(simulation, baseline, options), recovered: simulation }
+  const recovered = recover(simulation, baseline)
+  const decision = decideCase(recovered, baseline, options)
+  // A fault that has touched something only after the clients had ended has not tested them.
+  const faults = examineFaults({ simulation, hasGeneratedFaults: true }).counts
+  return { ...decision, evidence: { ...decision.evidence, faults }, recovered }
 }
 
 const OWN_STEP_REMARK = "The run is excused: one of the scenario's own steps explains its failure."

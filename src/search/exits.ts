@@ -40,6 +40,8 @@ interface History {
   readonly hasServed: boolean
   /** True if, while the process ran, a peer was still down after an exit that a fault explains. */
   readonly hadFailedPeer: boolean
+  /** When the last leader that was elected before the process started had lost its office, if it had. */
+  readonly leaderLostAt: SimTime | undefined
   /** True if the clients of a workload may have added and removed members. */
   readonly hasRandomMembers: boolean
 }
@@ -90,8 +92,12 @@ const repeatedDiscovery: Excuse = (history) =>
     listOnWayToDiscovery(history).some(({ recoveredAt }) => recoveredAt >= history.firstStartedAt))
 
 /** A joining machine may ask any member, and etcd 0.4 also needs the members to have a leader. */
-const missedPeers: Excuse = ({ earlier, startedAt, hadFailedPeer }) =>
-  hadFailedPeer || earlier.some(({ recoveredAt }) => recoveredAt >= startedAt)
+const missedPeers: Excuse = ({ earlier, startedAt, hadFailedPeer, leaderLostAt = Infinity }) =>
+  hadFailedPeer ||
+  earlier.some(
+    ({ from, recoveredAt }) =>
+      recoveredAt >= startedAt || (from <= leaderLostAt && leaderLostAt <= recoveredAt),
+  )
 
 /** The flags or the version of a joining machine no longer fit its cluster, or a peer is behind. */
 const joinedChangedCluster: Excuse = (history) =>
@@ -156,6 +162,7 @@ export function findUnexplainedExit(
       startedAt,
       firstStartedAt: starts.find(isEarlier)?.t ?? at,
       hasServed: listening.some(isEarlier),
+      leaderLostAt: findLossOfLeader(simulation, startedAt),
       hasRandomMembers: simulation.workloads.some(({ config }) => config.joiners.length > 0),
       hadFailedPeer: [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
     }
@@ -163,6 +170,16 @@ export function findUnexplainedExit(
     downUntil.set(machine, findRecovery(machine, at))
   }
   return undefined
+}
+
+function findLossOfLeader(simulation: Simulation, before: SimTime): SimTime | undefined {
+  const election = recordsOf(simulation, 'raft.became-leader').findLast(
+    ({ machine, t }) => t <= before && !isDiscoveryHost(machine),
+  )
+  // A leader that has crashed restarts as a follower.
+  return recordsOf(simulation, 'raft.became-follower').find(
+    ({ machine, seq, t }) => machine === election?.machine && seq > election.seq && t <= before,
+  )?.t
 }
 
 /** The time for a member that has opened its ports to elect a leader, or to catch up with one. */

@@ -79,3 +79,15 @@ duration: 22s`
 
   expect(findReason(surplus, ['{ at: 8s, boot: m2 }', silence])).toBeUndefined()
 })
+
+longTest(
+  'a machine may keep failing to join a cluster that a fault has left without a leader',
+  () => {
+    const scenario =
+      'etcd-version: "0.4"\nseed: 42\ncluster: { size: 3, bootstrap: discovery }\nduration: 1m'
+    const crash =
+      '{ at: 1.9s, when: { kind: raft.appended, machine: m1 }, crash: m1, duration: 62ms }'
+
+    expect(findReason(scenario, [crash])).toBeUndefined()
+  },
+)

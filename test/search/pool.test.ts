@@ -57,3 +57,12 @@ test('an exception in one case aborts the others', async () => {
 
   await expect(collect(runPool(countUp(), run, { jobs: 2 }))).rejects.toThrow('broken')
 })
+
+test('aborts the cases in progress when the caller stops reading', async () => {
+  const run = async (n: number, signal: AbortSignal) => (n > 4 ? untilAborted(signal) : n)
+  const read: number[] = []
+
+  for await (const n of runPool(countUp(), run, { jobs: 3 })) if (read.push(n) === 4) break
+
+  expect(read).toEqual([1, 2, 3, 4])
+})

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
-import { decideCase } from '../../src/search/decide.ts'
+import { recoverAndDecide } from '../../src/search/decide.ts'
 import { formatDocument } from '../../src/search/document.ts'
-import { type Baseline, observeBaseline, recover } from '../../src/search/recovery.ts'
+import { type Baseline, observeBaseline } from '../../src/search/recovery.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import { createSubject, findCase, hasFailed, parseText, runText } from './subjects.ts'
@@ -55,7 +55,7 @@ longTest('a known bug excuses a case and its saved file, unless known bugs must 
 })
 
 const decide = (simulation: Simulation, baseline: Baseline) =>
-  decideCase(recover(simulation, baseline), baseline, { hasGeneratedFaults: true })
+  recoverAndDecide(simulation, baseline, { hasGeneratedFaults: true })
 
 function finish(steps: string): Simulation {
   const simulation = Simulation.start(

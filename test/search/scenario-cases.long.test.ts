@@ -1,11 +1,16 @@
-import { expect, test } from 'vitest'
-import { minutes } from '../../src/base/time.ts'
+import { describe, expect, test } from 'vitest'
+import { Random } from '../../src/base/random.ts'
+import { minutes, seconds } from '../../src/base/time.ts'
+import { openScenario } from '../../src/frontends/testing/open-scenario.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
-import { scenario } from '../../src/harness/scenario/build.ts'
+import { type ScenarioArgument, scenario } from '../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../src/harness/scenario/schema.ts'
 import { documentFromScenario } from '../../src/search/document.ts'
+import { profileCluster } from '../../src/search/faults/cluster-profile.ts'
+import { createFaultSpace, endOfSteps, toMicros } from '../../src/search/faults/space.ts'
 import type { CaseOptions } from '../../src/search/scenario-cases.ts'
-import { openDocument } from './subjects.ts'
+import { drawSequences } from '../../src/search/strategies/sequences.ts'
+import { listSeeds, openDocument } from './subjects.ts'
 
 const runCase = (input: ScenarioInput, seed: number, options: CaseOptions) =>
   openDocument(documentFromScenario(scenario(input)), `${seed}`, options).run()
@@ -42,4 +47,63 @@ test('idle time before the last workload is skipped', () => {
   const week = scenario({ cluster: 3, steps, duration: '8d', 'end-with-workload': true })
 
   expect(Simulation.start(week).runToEnd({ maxEvents: 500_000 }).kind).toBe('time-reached')
+})
+
+test('a healthy baseline that cannot serve is not blamed on the faults', () => {
+  const steps = [{ at: '4s', firewall: { to: 'm1', port: 2379 }, 'allow-failure': true }]
+  const { run, baseline } = runCase({ cluster: 3, steps, duration: '8s' }, 1, {
+    faults: { kinds: ['pause'] },
+  })
+
+  expect([run.verdict.kind, baseline?.audit]).toEqual(['passed', null])
+})
+
+describe('a check without a duration', () => {
+  const EARLY = { faults: { kinds: ['pause'], within: '1s', maxDuration: '1s' } } as const
+
+  test('checks recovery right after its faults, unlike one with a duration', () => {
+    const findEnd = (argument: ScenarioArgument) =>
+      openScenario(argument, EARLY, 'up')('1').run().run.end.at
+
+    expect(findEnd(1)).toBeLessThan(seconds(10))
+    expect(findEnd({ cluster: 1, duration: '30s' })).toBeGreaterThan(seconds(30))
+  })
+
+  test('waits for its end if the cluster does not stay idle', () => {
+    const flags = ['--auto-compaction-retention=20s']
+    const { run } = openScenario({ cluster: { size: 3, flags } }, EARLY, 'up')('1').run()
+
+    expect(run.end.at).toBeGreaterThan(seconds(30))
+  })
+
+  test('gives a seed the same case after a short baseline as after a whole one', () => {
+    const open = () => openScenario(3, {}, 'up')
+    const shared = open()
+    const runs = ['1', '2', '3', '4'].map((seed) => shared(seed).run())
+
+    for (const { run } of runs) expect(open()(run.seed).run().run.fingerprint).toBe(run.fingerprint)
+    expect(
+      endOfSteps(runs.slice(1).flatMap(({ faults }) => faults.map(({ at = 0 }) => ({ at })))),
+    ).toBeGreaterThan(seconds(15))
+  })
+})
+
+test('sequences of faults obey the options, also in a cluster that uses discovery', () => {
+  const simulation = Simulation.start(
+    scenario({ cluster: { size: 3, bootstrap: 'discovery' }, duration: '10s' }),
+  )
+  simulation.runToEnd()
+  const cluster = profileCluster(simulation, { origin: 0, end: seconds(30) })
+  const options = { exclude: ['crash'], max: 2, maxDuration: '4s', within: '9s' } as const
+  const space = createFaultSpace(cluster.machines, options, undefined, cluster)
+  const lists = listSeeds(100).map((seed) =>
+    drawSequences(space, new Random(seed)).filter(({ duration }) => duration),
+  )
+
+  expect(Math.max(...lists.map(({ length }) => length))).toBe(2)
+  for (const { duration, ...step } of lists.flat()) {
+    expect(step).not.toHaveProperty('crash')
+    expect(toMicros(duration)).toBeLessThanOrEqual(seconds(4))
+    expect(endOfSteps([step])).toBeLessThanOrEqual(seconds(9))
+  }
 })

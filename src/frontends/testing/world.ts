@@ -52,8 +52,8 @@ import {
 import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { decideCase } from '../../search/decide.ts'
-import { type Baseline, recover } from '../../search/recovery.ts'
+import { recoverAndDecide } from '../../search/decide.ts'
+import type { Baseline } from '../../search/recovery.ts'
 import { latestBootOf } from '../../world/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import {
@@ -526,8 +526,7 @@ export class World {
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
     this.simulation.decideExpectations()
-    const ended = baseline ? recover(this.simulation, baseline) : this.simulation
-    const decision = decideCase(ended, baseline, {
+    const decision = recoverAndDecide(this.simulation, baseline, {
       ...options,
       otherFailures: apps.failures,
       bodyExpectations: [...this.asserted.values()].map((result) =>
@@ -536,7 +535,7 @@ export class World {
       bodyWarnings: this.warnings,
     })
     const { verdict, warnings, evidence } = decision
-    if (verdict.kind === 'failed') throw new VerdictError(decision, ended)
+    if (verdict.kind === 'failed') throw new VerdictError(decision, decision.recovered)
     this.decided = { verdict, warnings, evidence: { ...evidence, applications: apps.counts } }
     return decision.excuse
   }

@@ -17,7 +17,7 @@ import {
   placeFaults,
   REAL_TIME_SCALE_MS,
 } from './client-aims.ts'
-import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
+import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
 import { drawClusterFaults } from './random.ts'
 
 /** The percentage of the runs whose faults are placed at the events of the cluster instead. */
@@ -46,10 +46,7 @@ function drawClientFaults(space: FaultSpace, random: Random): FaultList {
     afterMs: Math.ceil(afterUs / 1000),
     maxDurationMs: Math.floor(maxDurationUs / 1000),
   })
-  // An operator replaces one member at a time.
-  const replacement = placed.find(({ spec }) => spec.kind === 'replace-member')
-  const allowed = placed.filter((one) => one.spec !== replacement?.spec || one === replacement)
-  const drawn = allowed.map((fault) => {
+  const drawn = limitMemberChanges(placed).map((fault) => {
     // A fault that waits for a call could overlap any other, so `keepQuorum` would drop those.
     const needsTime = options.keepQuorum && !fault.spec.keepsQuorum
     return { ...fault, steps: toSteps(space, needsTime ? { ...fault, trigger: undefined } : fault) }

@@ -3,7 +3,7 @@
 import { type Micros, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import type { Choice } from '../faults/catalogue.ts'
+import type { Choice, FaultSpec } from '../faults/catalogue.ts'
 import { endOfSteps, type FaultSpace, NON_MACHINE_HOSTS, toMicros } from '../faults/space.ts'
 
 /** A fault with its steps. `host` is the target that they name, which may be a role or an alias. */
@@ -43,6 +43,15 @@ export function keepQuorum<Fault extends DrawnFault>(
   return kept
 }
 
+const changesMembers = ({ isPermanent, kind }: FaultSpec) =>
+  isPermanent || kind === 'replace-member'
+
+/** Even without `keepQuorum`, a run replaces, removes or wipes only one member, as an operator would. */
+export const limitMemberChanges = <Fault extends Choice>(faults: readonly Fault[]): Fault[] =>
+  faults.filter(
+    (one) => !changesMembers(one.spec) || one === faults.find(({ spec }) => spec === one.spec),
+  )
+
 /** Returns the machines, roles and aliases whose members a fault may take away from the quorum. */
 function listAffected(
   { options }: FaultSpace,
@@ -59,7 +68,7 @@ const startOf = ({ steps }: DrawnFault): Micros => toMicros(steps[0]?.at)
 /** Returns the time by which the members have recovered from a fault. */
 function recoveryOf({ spec, steps }: DrawnFault): Micros {
   const mayStartAnyTime = steps.some(({ when, within }) => when && within === undefined)
-  if (mayStartAnyTime || spec.isPermanent || spec.kind === 'replace-member') return Infinity
+  if (mayStartAnyTime || changesMembers(spec)) return Infinity
   const durationUs = Math.max(0, ...steps.map(({ duration }) => toMicros(duration)))
   return endOfSteps(steps) + maxStallAfter(durationUs) + REJOIN_US
 }

@@ -14,7 +14,7 @@ import {
   startSteps,
 } from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
-import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
+import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
 
 type Period = ReturnType<typeof selectPeriod>
 
@@ -62,13 +62,10 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
     )
     // Such a fault would block discovery for ever; see the departure `discovery-keep-alive`.
     if (spec.needsKeepAlive && period.hasDiscovery && space.options.kinds === undefined) continue
-    // An operator replaces or removes only one member at a time.
-    const changesMembers = spec.isPermanent || spec.kind === 'replace-member'
-    if (changesMembers && faults.some((other) => other.spec === spec)) continue
     faults.push({ spec, host, steps, at: start.at })
   }
-  faults.sort((a, b) => a.at - b.at)
-  return keepQuorum(space, faults).map(({ steps }) => steps)
+  const sorted = limitMemberChanges(faults).sort((a, b) => a.at - b.at)
+  return keepQuorum(space, sorted).map(({ steps }) => steps)
 }
 
 /** Groups points by their kind of event, so that a rare kind can get as many faults as a frequent one. */

@@ -204,7 +204,7 @@ longTest('without --every-step, each seed draws its own faults', async () => {
 })
 
 test.each([
-  ['fuzz new-cluster --every-step --within 1ms', 'No member takes a step'],
+  ['fuzz new-cluster --every-step --within 1ms', 'There is nothing to try'],
   ['fuzz --after 5s --within 1s', 'cannot start both'],
   ['fuzz --kind bootstrap', 'Cannot generate steps'],
   ['fuzz --seed word --runs 2', 'Pass an integer'],

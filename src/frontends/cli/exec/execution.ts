@@ -8,9 +8,9 @@ import type { FailureFacts } from '../../../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { decideCase } from '../../../search/decide.ts'
+import { recoverAndDecide } from '../../../search/decide.ts'
 import type { ClientCall } from '../../../search/faults/profile.ts'
-import { type Baseline, recover } from '../../../search/recovery.ts'
+import type { Baseline } from '../../../search/recovery.ts'
 import { Bridge } from '../../serve/bridge.ts'
 import { runToEnd } from '../../serve/controller.ts'
 import { bootstrapTimeOf, describeEndpoints } from '../../serve/server.ts'
@@ -86,10 +86,9 @@ export async function execute(
   )
   await runToEnd(simulation)
   simulation.decideExpectations()
-  const ended = baseline ? recover(simulation, baseline) : simulation
   const hasGeneratedFaults = baseline !== undefined
-  const decision = decideCase(ended, baseline, { otherFailures, hasGeneratedFaults })
-  const run = evaluateRun(ended, undefined, decision)
+  const decision = recoverAndDecide(simulation, baseline, { otherFailures, hasGeneratedFaults })
+  const run = evaluateRun(decision.recovered, undefined, decision)
   return { ...end, run, excuse: decision.excuse, simulation, calls, endedAt, seconds }
 }
 
