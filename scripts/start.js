@@ -132,4 +132,14 @@ const bundle = await prepareBundle().catch((thrown) => {
   process.exit(1)
 })
 
+// npm forwards SIGTERM to its shell, and a shell such as dash then exits without passing it on.
+if (process.env.npm_lifecycle_event === 'start') {
+  const shell = process.ppid
+  const poll = setInterval(() => {
+    if (process.ppid === shell) return
+    clearInterval(poll)
+    process.kill(process.pid, 'SIGTERM')
+  }, 100).unref()
+}
+
 await import(pathToFileURL(join(bundle, 'main.js')).href)

@@ -3,6 +3,7 @@
 import { formatProperty } from '../analysis/invariants/property.ts'
 import { AssertionError } from '../base/assert.ts'
 import { errorMessage, type Issue, SimError } from '../base/errors.ts'
+import { InterruptedError } from '../base/interruption.ts'
 import { formatCount } from '../base/text/format-count.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/run/evidence/faults.ts'
 import type { Run, RunCheck } from '../harness/run/run.ts'
@@ -78,6 +79,7 @@ export function rethrowWithSeed(
   { seed, reproCommand }: Pick<Run, 'seed' | 'reproCommand'>,
   { bugs, properties = [] }: Extensions,
 ): never {
+  if (thrown instanceof InterruptedError) throw thrown
   const note = `Reproduce seed ${seed} with \`${reproCommand}\`.`
   const suspects = [
     ...listCustomBugs(bugs),

@@ -1,14 +1,19 @@
 import { formatIssue, type Issue, SimError } from '../../base/errors.ts'
+import { InterruptedError } from '../../base/interruption.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
 /** Maximum number of issues to print. The rest are only counted. */
 const MAX_ISSUES = 50
 
 /**
- * Prints an error that a command threw and returns the exit code: 2 for invalid input, and 3 (with
- * a stack trace) for an internal error.
+ * Prints an error that a command threw and returns the exit code: 1 after a signal, 2 for invalid
+ * input, and 3 (with a stack trace) for an internal error.
  */
 export function handleCommandError(thrown: unknown, { err }: Pick<Terminal, 'err'>): ExitCode {
+  if (thrown instanceof InterruptedError) {
+    err(`${thrown.message}\n`)
+    return 1
+  }
   if (thrown instanceof SimError) {
     err(renderIssues(thrown.issues))
     return 2

@@ -2,54 +2,74 @@
 import { fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
+import { parentPort, workerData } from 'node:worker_threads'
 import { runCommandLine } from './command-line.ts'
 import { detectProgramName } from './program-name.ts'
+import { connectToMainThread, runInThread, waitForSignal } from './signals.ts'
+import type { ProcessIo } from './terminal.ts'
 import { tuneV8 } from './v8-flags.ts'
 import { createTtyKeyboard } from './walk/keyboard.ts'
 
-// A command runs to its end even if its output is lost, so that its exit code and its files are right.
-let hasLostOutput = false
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on('error', (error: NodeJS.ErrnoException) => {
-    // EPIPE means that the reader closed the pipe, as in `etcdsim | head`. That is not an error.
-    if (error.code === 'EPIPE' || hasLostOutput) return
-    hasLostOutput = true
-    if (stream === process.stdout)
-      process.stderr.write(
-        `Cannot write to standard output: ${error.message}. [CLI_CANNOT_WRITE]\n`,
-      )
-    process.on('exit', () => {
-      process.exitCode = 2
-    })
-  })
+/** These have something to report after a signal (signals.ts). Any other command just ends. */
+const THREADED_COMMANDS = ['run', 'fuzz', 'exec', 'serve']
+
+const args = process.argv.slice(2)
+/** `.ts` in the sources, and `.js` in a bundle. */
+const extension = extname(import.meta.url)
+const io = parentPort === null ? openProcessIo() : connectToMainThread(parentPort, workerData)
+
+// tsx cannot load the sources in a thread, so there a signal waits for the current run.
+if (parentPort === null && extension !== '.ts' && THREADED_COMMANDS.includes(args[0] ?? '')) {
+  process.exitCode = await runInThread(new URL(import.meta.url), io)
+} else {
+  tuneV8()
+  const workerUrl = new URL(`worker${extension}`, import.meta.url)
+  process.exitCode = await runCommandLine(
+    args,
+    Object.assign(io, {
+      env: process.env,
+      cores: availableParallelism(),
+      forkWorker: () => fork(workerUrl, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] }),
+    }),
+  )
 }
 
-tuneV8()
+function openProcessIo(): Omit<ProcessIo, 'env'> {
+  tolerateLostOutput()
+  const { stdin, stdout, stderr, env } = process
+  const isInteractive = stdin.isTTY === true && stdout.isTTY === true && env.TERM !== 'dumb'
+  return {
+    name: detectProgramName(env, process.argv[1] ?? '', process.cwd()),
+    out: (text) => stdout.write(text),
+    err: (text) => stderr.write(text),
+    isTerminal: stdout.isTTY === true,
+    isErrTerminal: stderr.isTTY === true,
+    get columns() {
+      return stdout.columns
+    },
+    get rows() {
+      return stdout.rows
+    },
+    keyboard: isInteractive ? createTtyKeyboard(stdin, stdout) : undefined,
+    interrupted: (options) => waitForSignal(options?.others),
+  }
+}
 
-// The worker is next to this file: worker.ts in the sources, and worker.js in a bundle.
-const workerUrl = new URL(`worker${extname(import.meta.url)}`, import.meta.url)
-const { stdin, stdout } = process
-const isInteractive = stdin.isTTY === true && stdout.isTTY === true && process.env.TERM !== 'dumb'
-
-process.exitCode = await runCommandLine(process.argv.slice(2), {
-  name: detectProgramName(process.env, process.argv[1] ?? '', process.cwd()),
-  out: (text) => process.stdout.write(text),
-  err: (text) => process.stderr.write(text),
-  env: process.env,
-  isTerminal: process.stdout.isTTY === true,
-  isErrTerminal: process.stderr.isTTY === true,
-  get columns() {
-    return stdout.columns
-  },
-  get rows() {
-    return stdout.rows
-  },
-  keyboard: isInteractive ? createTtyKeyboard(stdin, stdout) : undefined,
-  interrupted: (others = []) =>
-    new Promise((resolve) => {
-      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', ...others])
-        process.once(signal, () => resolve())
-    }),
-  cores: availableParallelism(),
-  forkWorker: () => fork(workerUrl, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] }),
-})
+/** A command runs to its end even if its output is lost, so that its exit code and its files are right. */
+function tolerateLostOutput(): void {
+  let hasLostOutput = false
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.on('error', (error: NodeJS.ErrnoException) => {
+      // EPIPE means that the reader closed the pipe, as in `etcdsim | head`. That is not an error.
+      if (error.code === 'EPIPE' || hasLostOutput) return
+      hasLostOutput = true
+      if (stream === process.stdout)
+        process.stderr.write(
+          `Cannot write to standard output: ${error.message}. [CLI_CANNOT_WRITE]\n`,
+        )
+      process.on('exit', () => {
+        process.exitCode = 2
+      })
+    })
+  }
+}

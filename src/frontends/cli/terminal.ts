@@ -25,9 +25,12 @@ export interface ProcessIo {
   readonly keyboard?: Keyboard | undefined
   /**
    * Resolves on SIGINT, SIGTERM, SIGHUP or a signal in `others`. Only long-running commands call
-   * this function, because it installs signal handlers.
+   * this function, because it installs signal handlers. From `graceMs` after the signal on (default: about
+   * a second), every simulation throws `InterruptedError`.
    */
-  readonly interrupted?: ((others?: readonly NodeJS.Signals[]) => Promise<void>) | undefined
+  readonly interrupted?:
+    | ((options?: { others?: readonly NodeJS.Signals[]; graceMs?: number }) => Promise<void>)
+    | undefined
   /** Number of CPU cores available to worker processes. Default: 1. */
   readonly cores?: number
   /**

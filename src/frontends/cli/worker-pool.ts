@@ -7,6 +7,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { setImmediate } from 'node:timers/promises'
 import { type Issue, SimError } from '../../base/errors.ts'
+import { InterruptedError } from '../../base/interruption.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Work that can be sent to a worker process. All three type parameters must be plain JSON data. */
@@ -20,7 +21,7 @@ export type TaskHandler<Task, Result> = (task: Task) => Result | Promise<Result>
 export interface TaskPool<Task, Result> {
   /**
    * Queues a task. Tasks start in the order in which they were queued.
-   * @throws {TaskLostError} if the worker exits or the pool is closed before the task has a result.
+   * @throws {TaskLostError} if the worker exits, the pool is closed or a signal ends the task.
    * @throws {SimError} if the task's handler throws one.
    */
   run(task: Task): Promise<Result>
@@ -89,6 +90,8 @@ function createQueue<Task, Result>(
         await setImmediate()
         if (isClosed) throw new TaskLostError('the worker pool was closed')
         return await executor.run(task)
+      } catch (thrown) {
+        throw thrown instanceof InterruptedError ? new TaskLostError('it was interrupted') : thrown
       } finally {
         const next = waiting.shift()
         if (next === undefined) idle.push(executor)

@@ -6,6 +6,7 @@ import { assert } from '../../base/assert.ts'
 import { SimError } from '../../base/errors.ts'
 import { handleCommandError } from './error-handler.ts'
 import { RUN_TASKS } from './run/run-task.ts'
+import { STOP_SIGNALS } from './signals.ts'
 import { tuneV8 } from './v8-flags.ts'
 import type { ParentMessage, TaskHandler, WorkerMessage } from './worker-pool.ts'
 
@@ -47,6 +48,8 @@ async function serveTasks(): Promise<void> {
   }
 }
 
+// Ctrl-C reaches the whole process group. If it ended a worker, the parent could report a crash.
+for (const signal of STOP_SIGNALS) process.on(signal, () => undefined)
 tuneV8()
 serveTasks().catch((thrown) => {
   process.exitCode = handleCommandError(thrown, { err: (text) => process.stderr.write(text) })

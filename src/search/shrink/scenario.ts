@@ -1,6 +1,7 @@
 // Shrinks a failing scenario, given or generated, to a file that fails in the same way under `run`.
 
 import { SimError, throwIssue } from '../../base/errors.ts'
+import { InterruptedError } from '../../base/interruption.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
 import { findLastChange } from '../../harness/run/failure-events.ts'
@@ -12,6 +13,7 @@ import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
 import {
   append,
+  type Edit,
   edit,
   formatDocument,
   remove,
@@ -64,8 +66,9 @@ export async function shrinkScenario(
   const { signal, maxTimeUs = DEFAULT_SHRINK_TIME_US } = options
   const extensions = extensionsOf(options.extensions ?? {})
   const original = includeOverrides(failing.document, baseline !== undefined, options)
-  const run = (candidate: Candidate) => runCandidate(candidate, extensions, baseline)
-  const first = run(original)
+  // The result is not run again for its expectations, because a signal leaves no time for that.
+  const statements = new WeakMap<Candidate, Edit>()
+  const first = runCandidate(original, extensions, baseline)
   // Prefer the violation of a custom invariant, since the user is searching for it.
   const main =
     first.failures.find(({ name }) => extensions.properties?.some((own) => own.name === name)) ??
@@ -76,19 +79,27 @@ export async function shrinkScenario(
       message: `Nothing fails with seed ${first.simulation.seed}, so there is nothing to shrink.`,
       hint: 'Choose a seed that fails, or add an expectation that fails.',
     })
+  const stateMainFailure = ({ found, simulation }: typeof first): Edit =>
+    stateFailures(
+      found.filter((one) => signatureOf(one) === signatureOf(main)),
+      simulation,
+    )
   const subject: Omit<Shrinkable<Candidate>, 'passes'> = {
     identify: ({ input }) => JSON.stringify(input),
     async run(candidate) {
       // A signal is handled only between two turns of the event loop.
       if (signal !== undefined) await new Promise((resolve) => setTimeout(resolve))
       try {
-        const { failures, toKeyed } = run(candidate)
-        const keyed = failures.map(toKeyed)
+        const result = runCandidate(candidate, extensions, baseline)
+        statements.set(candidate, stateMainFailure(result))
+        const keyed = result.failures.map(result.toKeyed)
         // Without its faults, a scenario's other steps and expectations may fail for lack of them.
         return candidate.without === 'faults'
           ? keyed.filter(({ key }) => key === target.key)
           : keyed
       } catch (thrown) {
+        // An unknown failure rejects the candidate, also if this run is its control.
+        if (thrown instanceof InterruptedError) return [{ key: 'interrupted', at: 0 }]
         // A custom bug that makes the simulator throw is a different failure.
         if (thrown instanceof SimError || extensions.bugs?.length) return []
         throw thrown
@@ -129,10 +140,8 @@ export async function shrinkScenario(
     { ...subject, passes: canReduce ? TIDYING_PASSES : [] },
     limit(TIDYING_SHARE),
   )
-  const last = run(smallest)
-  const stated = last.found.filter((one) => signatureOf(one) === signatureOf(main))
   return {
-    ...formatDocument(edit(smallest, [stateFailures(stated, last.simulation)])),
+    ...formatDocument(edit(smallest, [statements.get(smallest) ?? stateMainFailure(first)])),
     size: describe(smallest),
     attempts: reduced.attempts + attempts,
     isMinimal: reduced.isMinimal,

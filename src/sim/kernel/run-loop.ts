@@ -1,5 +1,8 @@
+import { throwIfInterrupted } from '../../base/interruption.ts'
 import type { SimTime } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
+
+const EVENTS_PER_INTERRUPT_CHECK = 256
 
 /**
  * The result of one step: an event was `handled`, a stop event was reached (`stopped`), or no event
@@ -44,6 +47,7 @@ export function runLoop(world: Steppable, limits: RunLimits, until?: () => boole
   let events = 0
   if (until?.() === true) return { kind: 'condition-met', at: world.now, events }
   while (events < limits.maxEvents) {
+    if (events % EVENTS_PER_INTERRUPT_CHECK === 0) throwIfInterrupted()
     const result = world.step()
     switch (result) {
       case 'handled':

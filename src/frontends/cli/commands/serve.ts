@@ -62,7 +62,6 @@ export async function serveCommand(
     ...(options.strict && { isStrict: true }),
   }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
-  const interrupted = terminal.interrupted?.()
   const { speed, at, listenHost, advertiseHost, ipPrefix, controlHost } = options
   const serveOptions: ServeOptions = {
     speed,
@@ -84,11 +83,10 @@ export async function serveCommand(
     terminal.err(`warning: ${message}\n`),
   )
   tuneV8ForServer()
+  // A signal is the normal end of a session, whose verdict must not depend on the computer's speed.
+  const interrupted = terminal.interrupted?.({ graceMs: Infinity })
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
-  // Keep handling signals until the recording is saved. One Ctrl-C can arrive twice, because npm
-  // forwards it.
-  void terminal.interrupted?.()
   const failure = await cluster.close().catch((thrown: unknown) => {
     if (thrown instanceof FailedRunError) return thrown
     throw thrown

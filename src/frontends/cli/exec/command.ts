@@ -110,11 +110,7 @@ export async function execCommand(
 ): Promise<ExitCode> {
   const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
   const interruption = new AbortController()
-  void terminal.interrupted?.(OTHER_FATAL_SIGNALS).then(() => {
-    // One Ctrl-C can arrive twice, because npm forwards it.
-    void terminal.interrupted?.()
-    interruption.abort()
-  })
+  void terminal.interrupted?.({ others: OTHER_FATAL_SIGNALS }).then(() => interruption.abort())
   const { signal } = interruption
   const base = { ...addClientHosts(opened, CLIENTS), ...(options.strict && { isStrict: true }) }
   const job = new ExecJob(base, command, options, terminal, signal)

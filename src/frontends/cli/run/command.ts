@@ -139,10 +139,7 @@ async function runOnce(
       : null
   const interruption = new AbortController()
   const { signal } = interruption
-  const handleSignals = () => void terminal.interrupted?.().then(() => interruption.abort())
-  // A signal handler cannot run while this process is simulating. A job of one run has no partial
-  // results to report, so a signal ends it at once, unless it is already shrinking.
-  if (plan.count > 1) handleSignals()
+  void terminal.interrupted?.().then(() => interruption.abort())
   const limits = { jobs, maxTimeUs: maxTime, signal }
   const reports = executePlan(plan, { pool, settings, limits, progress, resumeFile })
   const succeeded = await reportRuns(plan, reports, {
@@ -157,7 +154,6 @@ async function runOnce(
     err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)
-  if (plan.count === 1 && shrinker !== null) handleSignals()
   await shrinker?.run(signal)
   if (loaded.invalidFiles.length > 0) return 2
   return succeeded && !signal.aborted ? 0 : 1

@@ -5,6 +5,7 @@
 
 import { dirname, join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
+import { InterruptedError } from '../../../base/interruption.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { SerializedScenario } from '../../../harness/scenario/serialize/serialize.ts'
@@ -138,7 +139,7 @@ export class FailureShrinker {
       const shrunk = await shrinkScenario(failing, options).finally(() => status(''))
       return { ...shrunk, ...copyIncludedFiles(shrunk, failing.document) }
     } catch (thrown) {
-      if (!(thrown instanceof SimError)) throw thrown
+      if (!(thrown instanceof SimError || thrown instanceof InterruptedError)) throw thrown
       err(`${label} was not shrunk: ${thrown.message}\n`)
       return undefined
     }

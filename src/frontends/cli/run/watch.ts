@@ -24,7 +24,7 @@ export async function watchFiles(
     const paths = await findWatchedPaths(args)
     const before = statSignature(paths)
     const code = await runOnce()
-    terminal.err('Waiting for changes. Press Ctrl-C to stop.\n')
+    if (!isInterrupted) terminal.err('Waiting for changes. Press Ctrl-C to stop.\n')
     while (!isInterrupted && statSignature(paths) === before) await setTimeout(POLL_INTERVAL_MS)
     if (isInterrupted) return code
   }

@@ -1,4 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty'
+import { STOP_SIGNALS } from '../signals.ts'
 import type { Keyboard } from '../terminal.ts'
 import { splitKeys } from './pager-cursor.ts'
 
@@ -6,7 +7,6 @@ import { splitKeys } from './pager-cursor.ts'
 const ENTER_ALT_SCREEN = '\u001b[?1049h\u001b[?25l\u001b[H\u001b[2J'
 const LEAVE_ALT_SCREEN = '\u001b[?25h\u001b[?1049l'
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const SIGNAL_NUMBERS = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 } as const
 
 /**
@@ -24,7 +24,7 @@ export function createTtyKeyboard(input: ReadStream, output: WriteStream): Keybo
         input.setRawMode(false)
         output.write(LEAVE_ALT_SCREEN)
         process.off('exit', close)
-        for (const signal of SIGNALS) process.off(signal, onSignal)
+        for (const signal of STOP_SIGNALS) process.off(signal, onSignal)
       }
       const onData = (text: string): void => {
         for (const key of splitKeys(text)) if (isOpen) onKey(key)
@@ -37,7 +37,7 @@ export function createTtyKeyboard(input: ReadStream, output: WriteStream): Keybo
       input.setRawMode(true)
       output.write(ENTER_ALT_SCREEN)
       process.on('exit', close)
-      for (const signal of SIGNALS) process.on(signal, onSignal)
+      for (const signal of STOP_SIGNALS) process.on(signal, onSignal)
       input.setEncoding('utf8').on('data', onData).on('end', onEnd).resume()
       return close
     },

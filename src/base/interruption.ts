@@ -1,0 +1,15 @@
+// Lets the CLI abandon a simulation that keeps its thread from the event loop. The check is global
+// because a signal concerns every simulation of the process. It can end a run, but not change one.
+
+/** Thrown out of a simulation that has no result because the command was interrupted. */
+export class InterruptedError extends Error {}
+
+let isInterrupted = (): boolean => false
+
+export function interruptWhen(condition: () => boolean): void {
+  isInterrupted = condition
+}
+
+export function throwIfInterrupted(): void {
+  if (isInterrupted()) throw new InterruptedError('Interrupted.')
+}
