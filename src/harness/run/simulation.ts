@@ -779,7 +779,7 @@ export class Simulation {
    *   in microseconds; or a predicate, which is checked until the scenario ends.
    *   Exceptions from the predicate or a listener are rethrown after the event is fully handled, so
    *   the run can be resumed.
-   * @throws {SimError} BAD_DURATION; SIMULATION_BAD_TIME if the time has passed;
+   * @throws {SimError} BAD_DURATION; SIMULATION_BAD_TIME if the time has passed or cannot advance;
    *   SIMULATION_IS_RUNNING if called from a listener or predicate.
    * @example
    * ```ts

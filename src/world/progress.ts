@@ -1,0 +1,48 @@
+// Notices a world that handles many events and gets nowhere.
+
+import { throwIssue } from '../base/errors.ts'
+import { formatDuration } from '../base/text/duration.ts'
+import { ms } from '../base/time.ts'
+import type { Core } from './core.ts'
+
+/** Progress is measured over windows of this many executed events. */
+const WINDOW_EVENTS = 50_000
+
+/**
+ * Time counts as stalled if a window covers less than this. It is not 0, because a step that reacts
+ * to an event takes a microsecond. At this pace, a virtual second would take minutes to simulate.
+ */
+const MIN_WINDOW_US = ms(10)
+
+export class Progress {
+  eventsLeftInWindow = WINDOW_EVENTS
+  /** True if time stalled in the last window. One such window can be a burst that ends by itself. */
+  private wasStalled = false
+  private start = { now: 0 }
+
+  constructor(from?: Progress) {
+    Object.assign(this, from)
+  }
+
+  /** Work that keeps arriving from outside, as from real clients, is not a loop in the world. */
+  noteInput(): void {
+    this.wasStalled = false
+  }
+
+  /** @throws {SimError} SIMULATION_BAD_TIME if time has stalled in two windows in a row. */
+  countEvent(core: Core): void {
+    this.eventsLeftInWindow -= 1
+    if (this.eventsLeftInWindow > 0) return
+    const { now } = core
+    const { start, wasStalled } = this
+    this.eventsLeftInWindow = WINDOW_EVENTS
+    this.start = { now }
+    this.wasStalled = now - start.now < MIN_WINDOW_US
+    if (!wasStalled || !this.wasStalled) return
+    throwIssue({
+      code: 'SIMULATION_BAD_TIME',
+      message: `Virtual time is stuck at ${formatDuration(now)}, because something repeats without a delay.`,
+      hint: 'Raise the delays that are near 0 to 1ms or more: the times under "network", the "pause" of a workload, or RestartSec= of a unit.',
+    })
+  }
+}
