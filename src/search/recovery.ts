@@ -89,7 +89,7 @@ function runAudit(fork: Simulation, audit: Step, withinUs: Micros): boolean {
   fork.scheduleSteps(parseSteps({ ...audit, as: AUDIT_NAME }, fork.stepScope))
   const hasPassed = () =>
     fork.workloads.some(({ config, isFinished }) => isFinished && config.id === AUDIT_NAME)
-  while (!hasPassed() && fork.now < deadline) fork.runUntil(fork.now + ms(201))
+  while (!hasPassed() && fork.now < deadline && !fork.isFlooded) fork.runUntil(fork.now + ms(201))
   return hasPassed()
 }
 

@@ -313,7 +313,7 @@ export class ScenarioSubject {
  */
 function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
   const until = endsAt - minutes(10)
-  for (let failed = 0; simulation.now < until; ) {
+  for (let failed = 0; simulation.now < until && !simulation.isFlooded; ) {
     const { kind } = simulation.runUntil(until, { maxEvents: 50_000 })
     const isStuck = simulation
       .healthProblems()
@@ -330,7 +330,7 @@ function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
  */
 function findEarlyFailure(simulation: Simulation): SimTime | undefined {
   const until = simulation.scenario.steps.at(-1)?.at ?? 0
-  while (simulation.now < until) {
+  while (simulation.now < until && !simulation.isFlooded) {
     simulation.runUntil(until, { maxEvents: 100_000 })
     const times = simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
     if (times.length > 0) return Math.min(...times)

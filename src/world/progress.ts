@@ -2,7 +2,7 @@
 
 import { throwIssue } from '../base/errors.ts'
 import { formatDuration } from '../base/text/duration.ts'
-import { ms } from '../base/time.ts'
+import { ms, seconds } from '../base/time.ts'
 import type { Core } from './core.ts'
 
 /** Progress is measured over windows of this many executed events. */
@@ -14,11 +14,16 @@ const WINDOW_EVENTS = 50_000
  */
 const MIN_WINDOW_US = ms(10)
 
+/** Idle members need much more time for a window, and busy ones record many more of its events. */
+const SPINNING = { us: seconds(5), records: WINDOW_EVENTS / 20 }
+
 export class Progress {
+  /** True if the last window was dense with events, of which hardly any had an effect to record. */
+  isSpinning = false
   eventsLeftInWindow = WINDOW_EVENTS
   /** True if time stalled in the last window. One such window can be a burst that ends by itself. */
   private wasStalled = false
-  private start = { now: 0 }
+  private start = { now: 0, seq: 0 }
 
   constructor(from?: Progress) {
     Object.assign(this, from)
@@ -33,10 +38,11 @@ export class Progress {
   countEvent(core: Core): void {
     this.eventsLeftInWindow -= 1
     if (this.eventsLeftInWindow > 0) return
-    const { now } = core
+    const { now, seq } = core
     const { start, wasStalled } = this
     this.eventsLeftInWindow = WINDOW_EVENTS
-    this.start = { now }
+    this.start = { now, seq }
+    this.isSpinning = now - start.now < SPINNING.us && seq - start.seq < SPINNING.records
     this.wasStalled = now - start.now < MIN_WINDOW_US
     if (!wasStalled || !this.wasStalled) return
     throwIssue({

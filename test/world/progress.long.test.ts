@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Simulation, scenario } from '../../src/index.ts'
+import { runScenario, Simulation, scenario } from '../../src/index.ts'
 
 const network = {
   latency: '0s',
@@ -50,3 +50,35 @@ test.each([
   },
   120_000,
 )
+
+test('a run stops when a violation makes a follower reject appends in a growing loop', () => {
+  const trigger = { at: '1.6s', within: '4s' } as const
+  const machine = ['m1', 'm2', 'm3']
+  const flooded = scenario({
+    seed: 33,
+    cluster: { size: 3, bootstrap: 'discovery' },
+    bugs: ['short-log-elected'],
+    steps: [
+      {
+        ...trigger,
+        when: { kind: 'raft.applied', machine },
+        nth: 7,
+        isolate: 'event-machine',
+        duration: '19.464s',
+      },
+      {
+        ...trigger,
+        when: { kind: 'raft.became-leader', machine },
+        'partition-oneway': { from: 'event-machine', to: '*' },
+        duration: '7.077s',
+      },
+    ],
+    duration: '10m',
+  })
+  const { failures } = runScenario(flooded, { maxEvents: 300_000 })
+  const run = Simulation.start(flooded)
+
+  expect(failures.map(({ kind }) => kind)).toContain('invariant')
+  expect(failures.map(({ message }) => message).join()).toContain('flood each other')
+  expect(run.runToEnd({ maxEvents: 300_000 }).events).toBe(100_000)
+})

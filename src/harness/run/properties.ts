@@ -24,7 +24,7 @@ export function checkEventually(simulation: Simulation): readonly FailureFacts[]
   const { now, options, activeFaults } = simulation
   const properties = options.properties?.filter(isStateProperty) ?? []
   let pending = properties.filter(({ kind }) => kind === 'eventually')
-  if (pending.length === 0) return []
+  if (pending.length === 0 || simulation.isFlooded) return []
   const fork = simulation.fork()
   const evaluate = (property: StateProperty) =>
     evaluateProperty(property, new LazyClusterView(fork))

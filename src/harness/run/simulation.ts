@@ -800,7 +800,8 @@ export class Simulation {
   /**
    * Runs to the end of the scenario. A scenario with `endsWithWorkload` ends before `endsAt` if its
    * workloads have finished, all steps have run, and no expectation with an earlier deadline is
-   * pending.
+   * pending. A run that has violated an invariant stops with `max-events` if its members flood each
+   * other with messages.
    * @throws {SimError} The codes of `runUntil`.
    */
   runToEnd(limits: Pick<SimulationLimits, 'maxEvents'> = {}): StopReason {
@@ -811,17 +812,18 @@ export class Simulation {
       .flatMap(({ actions }) => actions)
       .filter(({ kind }) => kind === 'workload')
     if (endsWithWorkload !== true || workloads.length === 0)
-      return this.runUntil(endsAt, { maxEvents })
+      return this.runUnlessFlooded(endsAt, maxEvents)
     const deadlines = expect.map(({ timing }) => deadlineOf(timing)).filter((at) => at < endsAt)
     const earliestEnd = Math.max(steps.at(-1)?.at ?? 0, ...deadlines)
     // Polling starts only when the run may end, because it keeps idle time from being skipped.
     const pollFrom = earliestEnd - (earliestEnd % END_CHECK_INTERVAL_US) - END_CHECK_INTERVAL_US
-    const first = this.runUntil(Math.max(this.now, pollFrom), { maxEvents })
+    const first = this.runUnlessFlooded(Math.max(this.now, pollFrom), maxEvents)
     if (first.kind !== 'time-reached') return first
     for (let events = 0; ; ) {
-      const stop = this.runUntil(Math.min(endsAt, this.now + END_CHECK_INTERVAL_US), {
-        maxEvents: maxEvents - events,
-      })
+      const stop = this.runUnlessFlooded(
+        Math.min(endsAt, this.now + END_CHECK_INTERVAL_US),
+        maxEvents - events,
+      )
       events += stop.events
       const finished = this.workloads.filter((workload) => workload.isFinished)
       const isFinished = finished.length >= workloads.length && this.now >= earliestEnd
@@ -829,6 +831,31 @@ export class Simulation {
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
         return { ...stop, events: first.events + events }
     }
+  }
+
+  /**
+   * True if the run has violated an invariant and is too expensive to continue. Without safety, Raft
+   * need not come to rest: a follower that has lost a committed entry rejects the same append forever,
+   * and each heartbeat starts one more such loop, so the cost grows with the square of the time.
+   *
+   * @internal
+   */
+  get isFlooded(): boolean {
+    return this.world.progress.isSpinning && this.violations().length > 0
+  }
+
+  private runUnlessFlooded(time: SimTime, maxEvents: number): StopReason {
+    const { world, eventCount: before } = this
+    const maxExecuted = world.executedEventCount + maxEvents
+    let kind: StopReason['kind'] = 'max-events'
+    while (kind === 'max-events' && world.executedEventCount < maxExecuted && !this.isFlooded) {
+      const left = Math.min(
+        maxExecuted - world.executedEventCount,
+        world.progress.eventsLeftInWindow,
+      )
+      kind = this.runUntil(time, { maxEvents: left }).kind
+    }
+    return { kind, at: this.now, events: this.eventCount - before }
   }
 
   /**

@@ -242,6 +242,11 @@ function listLimitFailures(
   end: StopReason | undefined,
   simulation: Simulation,
 ): readonly FailureFacts[] {
+  if (simulation.isFlooded) {
+    const message =
+      'After a violation, the members flood each other with messages, so the run cannot be checked to its end.'
+    return [describeLimit('maxEvents', message, simulation)]
+  }
   if (end?.kind !== 'max-events') return []
   const message = `The run reached its limit of ${end.events} events before the scenario ended.`
   return [describeLimit('maxEvents', message, simulation)]
