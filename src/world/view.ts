@@ -147,27 +147,56 @@ function listPartitionedHosts({ network }: Core, host: number): readonly string[
     .map(({ name }) => name)
 }
 
-/** @param views Views to reuse. New ones are added to it. */
-export function listRunningMembers(core: Core, views?: Core['views']): readonly RunningMember[] {
+/** @param views Current views to reuse. */
+export function listRunningMembers(
+  core: Core,
+  views?: ReadonlyMap<Process, MemberView>,
+): readonly RunningMember[] {
   const members: RunningMember[] = []
   for (const { config, number, name } of core.machines) {
     if (config === null) continue
     for (const process of core.processes.values()) {
       if (process.machine !== number || process.status !== 'running') continue
-      const known = views?.get(process)
-      const view = known ?? inspect(core, process)
+      const view = views?.get(process) ?? inspect(core, process)
       if (view === undefined) continue
-      if (known === undefined) views?.set(process, view)
       members.push({ machine: name, program: process.program, view })
     }
   }
   return members
 }
 
-/** Like `listRunningMembers`, but inspects only the processes that have had an input since the last call. */
-export function listMembersBetweenEvents(core: Core): readonly RunningMember[] {
-  core.views ??= new WeakMap()
-  return listRunningMembers(core, core.views)
+/** Follows the members from one event to the next, by inspecting only the processes that it touched. */
+export class MemberWatch {
+  private readonly core: Core
+  private readonly views = new Map<Process, MemberView>()
+
+  constructor(core: Core) {
+    this.core = core
+  }
+
+  /** Returns false if the same members run as at the last call, and each of them `isSame` as then. */
+  update(isSame: (before: MemberView, after: MemberView) => boolean): boolean {
+    const { core, views } = this
+    let hasChanged = core.touched === undefined
+    core.touched ??= [...views.keys(), ...core.processes.values()]
+    for (let process = core.touched.pop(); process !== undefined; process = core.touched.pop()) {
+      if (core.machine(process.machine).config === null) continue
+      const before = views.get(process)
+      const after = process.status === 'running' ? inspect(core, process) : undefined
+      hasChanged ||= before && after ? !isSame(before, after) : before !== after
+      if (after === undefined) views.delete(process)
+      else views.set(process, after)
+    }
+    return hasChanged
+  }
+
+  /** Stops collecting changes until the next `update`. */
+  suspend(): void {
+    this.core.touched = undefined
+  }
+
+  /** Like `listRunningMembers`. Valid from an `update` until the next event. */
+  readonly list = (): readonly RunningMember[] => listRunningMembers(this.core, this.views)
 }
 
 /** Returns the entry for a machine in a running member's member list, matched by peer URL. */

@@ -36,7 +36,7 @@ interface WatchedProperty {
   readonly property: StateProperty
   /** The number of states in which the predicate was true. */
   checked: number
-  /** True while the predicate is evaluated after every event. */
+  /** True until a state has decided the property. */
   isOpen: boolean
 }
 
@@ -112,6 +112,12 @@ export class Checker implements WorldSink {
         this.retained.push(describe(watched.property, result))
       }
     }
+  }
+
+  /** Like `checkState`, for a state in which every predicate would repeat its last answer. */
+  countSameState(): void {
+    for (const watched of this.watched)
+      if (watched.isOpen && watched.property.kind === 'always') watched.checked += 1
   }
 
   /** The first 1000 violations, in order of detection. */

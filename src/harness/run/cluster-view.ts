@@ -17,20 +17,40 @@ import { describeHealth, isHealthy } from './assertions/state.ts'
 import { endSentence } from './failure.ts'
 import { type RunView, recordsOf } from './run-view.ts'
 
+/** Compares every field of `MemberState` that can change, except for `keys`. */
+export const isSameMemberState = (a: MemberView, b: MemberView): boolean =>
+  a.commitIndex === b.commitIndex &&
+  a.role === b.role &&
+  a.term === b.term &&
+  a.id === b.id &&
+  a.name === b.name &&
+  a.isLearner === b.isLearner &&
+  a.clusterId === b.clusterId &&
+  a.members.length === b.members.length &&
+  a.members.every(({ name, peerUrl, clientUrl }, index) => {
+    const other = b.members[index]
+    return name === other?.name && peerUrl === other.peerUrl && clientUrl === other.clientUrl
+  })
+
 export class LazyClusterView implements ClusterView {
   readonly #run: RunView
   readonly #listMembers: RunView['members']
+  readonly #onUntrackedRead: () => void
   #members: readonly MemberState[] | undefined
   #healthy: boolean | undefined
 
-  constructor(run: RunView, listMembers = () => run.members()) {
+  /** @param onUntrackedRead Called when a field is read that `isSameMemberState` does not cover. */
+  constructor(run: RunView, listMembers = () => run.members(), onUntrackedRead = () => {}) {
+    this.#onUntrackedRead = onUntrackedRead
     this.#listMembers = listMembers
     this.#run = run
   }
 
   /** Returns a copy, so that a predicate that sorts the list does not affect the next one. */
   get members(): readonly MemberState[] {
-    this.#members ??= this.#listMembers().map((member) => new LazyMemberState(member))
+    this.#members ??= this.#listMembers().map(
+      (member) => new LazyMemberState(member, this.#onUntrackedRead),
+    )
     return this.#members.slice()
   }
 
@@ -39,10 +59,12 @@ export class LazyClusterView implements ClusterView {
   }
 
   get registry(): ClusterView['registry'] {
+    this.#onUntrackedRead()
     return this.#run.registry()
   }
 
   get healthy(): boolean {
+    this.#onUntrackedRead()
     this.#healthy ??= isHealthy(this.#run)
     return this.#healthy
   }
@@ -58,8 +80,10 @@ class LazyMemberState implements MemberState {
   readonly clusterId
   readonly commitIndex
   readonly #view: MemberView
+  readonly #onUntrackedRead: () => void
 
-  constructor({ machine, view }: RunningMember) {
+  constructor({ machine, view }: RunningMember, onUntrackedRead: () => void) {
+    this.#onUntrackedRead = onUntrackedRead
     this.machine = machine
     this.id = view.id ?? null
     this.name = view.name
@@ -76,6 +100,7 @@ class LazyMemberState implements MemberState {
   }
 
   get keys(): ReadonlyMap<string, string> {
+    this.#onUntrackedRead()
     const keys = new Map(listV2Keys(this.#view, '/'))
     for (const { key, value } of this.#view.storedState?.().keys ?? [])
       keys.set(decodeUtf8(key), decodeUtf8(value))

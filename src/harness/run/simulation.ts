@@ -53,7 +53,7 @@ import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
-import { describePropertyFailure, LazyClusterView } from './cluster-view.ts'
+import { describePropertyFailure, isSameMemberState, LazyClusterView } from './cluster-view.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
 import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
@@ -122,12 +122,14 @@ export class Simulation {
    */
   readonly listeners = new RunEvents()
   /**
-   * Called whenever the properties are evaluated. A fork has none.
+   * Called after every event, because they may depend on more than the view. A fork has none.
    * @internal
    */
   readonly stateObservers: ((cluster: ClusterView) => void)[] = []
   private readonly timeControl: TimeControl
   private readonly stepMonitor: StepMonitor
+  /** True if the last evaluation of the properties read a field whose changes are not tracked. */
+  private hasReadUntracked = false
   private raftObserver: RaftObserver | undefined
 
   /** @internal */
@@ -203,8 +205,18 @@ export class Simulation {
     })
   }
 
+  /** A predicate depends only on its view, so its answer stands until something that it read changes. */
   private checkState(): void {
-    const cluster = new LazyClusterView(this, () => this.world.membersBetweenEvents())
+    const { memberWatch } = this.world
+    const hasChanged = memberWatch.update(isSameMemberState)
+    if (!hasChanged && !this.hasReadUntracked && this.stateObservers.length === 0) {
+      this.checks.countSameState()
+      return
+    }
+    this.hasReadUntracked = false
+    const cluster = new LazyClusterView(this, memberWatch.list, () => {
+      this.hasReadUntracked = true
+    })
     this.checks.checkState(cluster, (property, result) =>
       describePropertyFailure(this, property, result),
     )

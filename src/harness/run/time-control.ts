@@ -184,6 +184,7 @@ export class TimeControl {
     // The verdict needs to know whether the cluster was ever healthy.
     const awaitsHealth = !view.scenario.allowsEtcdFailure && !intended.observeHealth(view)
     const needsState = this.parts.needsState()
+    if (!needsState) world.memberWatch.suspend()
     const isWatched = awaitsHealth || needsState || monitor.needsEveryEvent
     if (!isWatched && predicate === undefined && !listeners.isUsed) {
       return world.runUntil(by, { maxEvents, isComplete })

@@ -80,6 +80,7 @@ export function startProcess(core: Core, id: ProcessId): void {
   if (core.processes.get(id)?.status !== 'starting') return
   process.state = state
   process.status = 'running'
+  core.touched?.push(process)
 }
 
 /**
@@ -120,6 +121,7 @@ export function releaseProcess(
     entry.program.persist?.(process.state, system.disk)
   }
   process.status = 'ended'
+  core.touched?.push(process)
   process.code = exit.code
   process.signal = exit.signal
   process.state = undefined

@@ -108,7 +108,7 @@ export class Scheduler {
     this.lagging.listeners.on(kind, listener)
   }
 
-  /** Calls `observe` whenever properties are evaluated, except while the simulation is catching up. */
+  /** Calls `observe` after every event, except while the simulation is catching up. */
   observeState(observe: (cluster: ClusterView) => void): void {
     this.lagging.stateObservers.push((cluster) => {
       if (!this.isStopped && this.lagging.now >= this.time) observe(cluster)
