@@ -88,7 +88,7 @@ export function runGeneratedBaseline(
  */
 function findEarlyFailure(simulation: Simulation): SimTime | undefined {
   const until = simulation.scenario.steps.at(-1)?.at ?? 0
-  while (simulation.now < until) {
+  while (simulation.now < until && !simulation.isFlooded) {
     simulation.runUntil(until, { maxEvents: 100_000 })
     const times = simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
     if (times.length > 0) return Math.min(...times)

@@ -294,7 +294,7 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
  */
 function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
   const until = endsAt - minutes(10)
-  for (let failed = 0; simulation.now < until; ) {
+  for (let failed = 0; simulation.now < until && !simulation.isFlooded; ) {
     const { kind } = simulation.runUntil(until, { maxEvents: 50_000 })
     const isStuck = simulation
       .healthProblems()

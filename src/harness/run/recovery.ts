@@ -35,7 +35,7 @@ export function awaitRecovery(
 ): boolean {
   const deadline = simulation.now + withinUs
   for (let waitUs = ms(100); !hasRecovered(); waitUs += ms(100)) {
-    if (simulation.now >= deadline) return false
+    if (simulation.now >= deadline || simulation.isFlooded) return false
     simulation.runUntil(Math.min(deadline, simulation.now + waitUs))
   }
   return true
@@ -46,7 +46,7 @@ export function checkEventually(simulation: Simulation): readonly FailureFacts[]
   const { now, options } = simulation
   const properties = options.properties?.filter(isStateProperty) ?? []
   let pending = properties.filter(({ kind }) => kind === 'eventually')
-  if (pending.length === 0) return []
+  if (pending.length === 0 || simulation.isFlooded) return []
   const fork = simulation.fork()
   const evaluate = (property: StateProperty) =>
     evaluateProperty(property, new LazyClusterView(fork))

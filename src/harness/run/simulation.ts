@@ -53,7 +53,7 @@ import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
-import { describePropertyFailure, LazyClusterView } from './cluster-view.ts'
+import { describePropertyFailure, isSameMemberState, LazyClusterView } from './cluster-view.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
 import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
@@ -122,12 +122,14 @@ export class Simulation {
    */
   readonly listeners = new RunEvents()
   /**
-   * Called whenever the properties are evaluated. A fork has none.
+   * Called after every event, because they may depend on more than the view. A fork has none.
    * @internal
    */
   readonly stateObservers: ((cluster: ClusterView) => void)[] = []
   private readonly timeControl: TimeControl
   private readonly stepMonitor: StepMonitor
+  /** True if the last evaluation of the properties read a field whose changes are not tracked. */
+  private hasReadUntracked = false
   private raftObserver: RaftObserver | undefined
 
   /** @internal */
@@ -203,8 +205,18 @@ export class Simulation {
     })
   }
 
+  /** A predicate depends only on its view, so its answer stands until something that it read changes. */
   private checkState(): void {
-    const cluster = new LazyClusterView(this, () => this.world.membersBetweenEvents())
+    const { memberWatch } = this.world
+    const hasChanged = memberWatch.update(isSameMemberState)
+    if (!hasChanged && !this.hasReadUntracked && this.stateObservers.length === 0) {
+      this.checks.countSameState()
+      return
+    }
+    this.hasReadUntracked = false
+    const cluster = new LazyClusterView(this, memberWatch.list, () => {
+      this.hasReadUntracked = true
+    })
     this.checks.checkState(cluster, (property, result) =>
       describePropertyFailure(this, property, result),
     )
@@ -779,7 +791,7 @@ export class Simulation {
    *   in microseconds; or a predicate, which is checked until the scenario ends.
    *   Exceptions from the predicate or a listener are rethrown after the event is fully handled, so
    *   the run can be resumed.
-   * @throws {SimError} BAD_DURATION; SIMULATION_BAD_TIME if the time has passed;
+   * @throws {SimError} BAD_DURATION; SIMULATION_BAD_TIME if the time has passed or cannot advance;
    *   SIMULATION_IS_RUNNING if called from a listener or predicate.
    * @example
    * ```ts
@@ -800,7 +812,8 @@ export class Simulation {
   /**
    * Runs to the end of the scenario. A scenario with `endsWithWorkload` ends before `endsAt` if its
    * workloads have finished, all steps have run, and no expectation with an earlier deadline is
-   * pending.
+   * pending. A run that has violated an invariant stops with `max-events` if its members flood each
+   * other with messages.
    * @throws {SimError} The codes of `runUntil`.
    */
   runToEnd(limits: Pick<SimulationLimits, 'maxEvents'> = {}): StopReason {
@@ -811,17 +824,18 @@ export class Simulation {
       .flatMap(({ actions }) => actions)
       .filter(({ kind }) => kind === 'workload')
     if (endsWithWorkload !== true || workloads.length === 0)
-      return this.runUntil(endsAt, { maxEvents })
+      return this.runUnlessFlooded(endsAt, maxEvents)
     const deadlines = expect.map(({ timing }) => deadlineOf(timing)).filter((at) => at < endsAt)
     const earliestEnd = Math.max(steps.at(-1)?.at ?? 0, ...deadlines)
     // Polling starts only when the run may end, because it keeps idle time from being skipped.
     const pollFrom = earliestEnd - (earliestEnd % END_CHECK_INTERVAL_US) - END_CHECK_INTERVAL_US
-    const first = this.runUntil(Math.max(this.now, pollFrom), { maxEvents })
+    const first = this.runUnlessFlooded(Math.max(this.now, pollFrom), maxEvents)
     if (first.kind !== 'time-reached') return first
     for (let events = 0; ; ) {
-      const stop = this.runUntil(Math.min(endsAt, this.now + END_CHECK_INTERVAL_US), {
-        maxEvents: maxEvents - events,
-      })
+      const stop = this.runUnlessFlooded(
+        Math.min(endsAt, this.now + END_CHECK_INTERVAL_US),
+        maxEvents - events,
+      )
       events += stop.events
       const finished = this.workloads.filter((workload) => workload.isFinished)
       const isFinished = finished.length >= workloads.length && this.now >= earliestEnd
@@ -829,6 +843,31 @@ export class Simulation {
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
         return { ...stop, events: first.events + events }
     }
+  }
+
+  /**
+   * True if the run has violated an invariant and is too expensive to continue. Without safety, Raft
+   * need not come to rest: a follower that has lost a committed entry rejects the same append forever,
+   * and each heartbeat starts one more such loop, so the cost grows with the square of the time.
+   *
+   * @internal
+   */
+  get isFlooded(): boolean {
+    return this.world.progress.isSpinning && this.violations().length > 0
+  }
+
+  private runUnlessFlooded(time: SimTime, maxEvents: number): StopReason {
+    const { world, eventCount: before } = this
+    const maxExecuted = world.executedEventCount + maxEvents
+    let kind: StopReason['kind'] = 'max-events'
+    while (kind === 'max-events' && world.executedEventCount < maxExecuted && !this.isFlooded) {
+      const left = Math.min(
+        maxExecuted - world.executedEventCount,
+        world.progress.eventsLeftInWindow,
+      )
+      kind = this.runUntil(time, { maxEvents: left }).kind
+    }
+    return { kind, at: this.now, events: this.eventCount - before }
   }
 
   /**

@@ -128,10 +128,7 @@ async function runOnce(
       : null
   const interruption = new AbortController()
   const { signal } = interruption
-  const handleSignals = () => void terminal.interrupted?.().then(() => interruption.abort())
-  // A signal handler cannot run while this process is simulating. A job of one run has no partial
-  // results to report, so a signal ends it at once, unless it is already shrinking.
-  if (plan.count > 1 || shrinker) handleSignals()
+  void terminal.interrupted?.().then(() => interruption.abort())
   const isPartial = (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1)
   const subject = createPlanSubject(plan, { pool, settings, resumeFile, shrinker, isPartial })
   const { tally, hasPassed } = await reportSearch(subject, {
