@@ -117,6 +117,16 @@ export function endAt({ steps = [], expect = [] }: ScenarioInput, end: SimTime):
   ]
 }
 
+/** Returns the edits that add the built-in ones of some bugs to a document. */
+export function addBugs(
+  { input }: ScenarioDocument,
+  bugs: readonly unknown[] = [],
+): readonly Edit[] {
+  const { bugs: own = [] } = input
+  const added = bugs.filter((bug) => typeof bug === 'string' && !own.includes(bug))
+  return added.length === 0 ? [] : [set(['bugs'], [...own, ...added])]
+}
+
 function editValue(value: unknown, [key, ...rest]: YamlPath, one: Edit): unknown {
   if (key === undefined) {
     if (one.kind === 'append')

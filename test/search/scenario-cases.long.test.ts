@@ -78,12 +78,14 @@ describe('a check without a duration', () => {
 
   test('gives a seed the same case after a short baseline as after a whole one', () => {
     const open = () => openScenario(3, {}, 'up')
-    const shared = open()
-    const runs = ['1', '2', '3', '4'].map((seed) => shared(seed).run())
+    const [shared, seeds] = [open(), ['1', '2', '5', '6']]
+    const runs = seeds.map((seed) => shared(seed).run())
 
-    for (const { run } of runs) expect(open()(run.seed).run().run.fingerprint).toBe(run.fingerprint)
+    expect(seeds.map((seed) => open()(seed).run().run.fingerprint)).toEqual(
+      runs.map(({ run }) => run.fingerprint),
+    )
     expect(
-      endOfSteps(runs.slice(1).flatMap(({ faults }) => faults.map(({ at = 0 }) => ({ at })))),
+      endOfSteps(runs.slice(2).flatMap(({ faults }) => faults.map(({ at = 0 }) => ({ at })))),
     ).toBeGreaterThan(seconds(15))
   })
 })

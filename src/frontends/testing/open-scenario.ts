@@ -26,10 +26,13 @@ import { isClusterUp } from './cluster.ts'
 /** A scenario without a `duration` ends this long after its last boot, step or expectation. */
 const DEFAULT_TAIL_US = seconds(30)
 
+/** Consecutive seeds try their faults on one boot, because a baseline is a quarter of a case's cost. */
+const SEEDS_PER_BOOT = 4
+
 /**
  * Returns a function that runs the baseline of a seed. A cluster without steps, expectations or a
  * duration may have nothing to do after its boot. Once a whole baseline has shown that, those of
- * other seeds end as soon as they are idle.
+ * other seeds end as soon as they are idle. Several seeds of such a cluster share a baseline.
  *
  * @param from The moment from which the times in `options.faults` count.
  */
@@ -42,7 +45,7 @@ export function openScenario(
   const { steps = [], expect = [], duration } = Object(argument)
   const mayEndEarly = !isScenario(argument) && !duration && steps.length + expect.length === 0
   let staysIdle = false
-  return (seed) => {
+  const run = (seed: string) => {
     let upAt = 0
     let idleFrom: SimTime | undefined
     const first = runBaseline(document, seed, options.extensions, (simulation) => {
@@ -53,7 +56,13 @@ export function openScenario(
       staysIdle = idleFrom !== undefined && isIdleSince(simulation, idleFrom)
     })
     const faults = delayFaults(options.faults ?? {}, from === 'up' ? upAt : 0)
-    return createCases(staysIdle ? { ...first, idleFrom } : first, seed, { ...options, faults })
+    return { seed, faults, first: staysIdle ? { ...first, idleFrom } : first }
+  }
+  let latest: ReturnType<typeof run> | undefined
+  return (seed) => {
+    const worldSeed = mayEndEarly ? `${Number(seed) - ((Number(seed) - 1) % SEEDS_PER_BOOT)}` : seed
+    if (latest?.seed !== worldSeed) latest = run(worldSeed)
+    return createCases(latest.first, seed, { ...options, faults: latest.faults })
   }
 }
 

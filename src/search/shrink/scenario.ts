@@ -12,6 +12,7 @@ import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
 import { decideCase, findExcuse } from '../decide.ts'
 import {
+  addBugs,
   append,
   type Edit,
   edit,
@@ -154,10 +155,7 @@ function includeOverrides(
   isCase: boolean,
   { seed, extensions }: ScenarioShrinkOptions,
 ): ScenarioDocument {
-  const { bugs: own = [], seed: ownSeed = '1', expect = [] } = document.input
-  const bugs = [
-    ...new Set([...own, ...(extensions?.bugs ?? []).filter((bug) => typeof bug === 'string')]),
-  ]
+  const { seed: ownSeed = '1', expect = [] } = document.input
   // The search finds these failures by itself, at whatever time they occur in a candidate.
   const kept = expect.filter(
     (one) => !isCase || !('linearizable' in one || 'exit-code' in Object(one.never)),
@@ -166,7 +164,7 @@ function includeOverrides(
     remove(['expected-failure']),
     ...(kept.length < expect.length ? [remove(['expect']), append('expect', kept)] : []),
     ...(isCase || seed === undefined || seed === String(ownSeed) ? [] : [set(['seed'], seed)]),
-    ...(bugs.length > own.length ? [set(['bugs'], bugs)] : []),
+    ...addBugs(document, extensions?.bugs),
   ])
 }
 

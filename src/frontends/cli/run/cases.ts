@@ -7,8 +7,11 @@ import type { EtcdVersion } from '../../../base/version.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../../search/attempt.ts'
 import {
+  addBugs,
   documentFromScenario,
   documentFromText,
+  edit,
+  formatDocument,
   type ScenarioDocument,
 } from '../../../search/document.ts'
 import { generateCases } from '../../../search/generated.ts'
@@ -24,6 +27,7 @@ import { resolveScenarioFile } from '../scenario-files.ts'
 import type { PlannedRun } from './plan.ts'
 
 interface CaseSettings {
+  readonly bugs: readonly string[]
   readonly etcdVersion: EtcdVersion | undefined
   readonly search: CaseOptions | undefined
 }
@@ -60,6 +64,11 @@ export class JobCases {
     extensions: Extensions,
   ): CaseResult {
     return this.open(scenario, seed, extensions).run(fault - 1)
+  }
+
+  /** Returns the scenario file that repeats a case. */
+  format({ document }: CaseResult): string {
+    return formatDocument(edit(document, addBugs(document, this.settings.bugs))).yaml
   }
 
   private read(scenario: Scenario): ScenarioDocument {

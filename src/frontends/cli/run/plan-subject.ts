@@ -8,15 +8,13 @@ import { failureKey, type RunReport } from '../reporters/run-report.ts'
 import { TaskLostError, type TaskPool } from '../worker-pool.ts'
 import type { PlannedRun, RunPlan, RunTask } from './plan.ts'
 import type { ResumeFile } from './resume-file.ts'
-import { createBareReport, type RunSettings, toTask } from './run-task.ts'
+import { createBareReport, type RunSettings, type TaskResult, toTask } from './run-task.ts'
 import type { FailureShrinker } from './shrink-failures.ts'
 
-interface FinishedRun extends ReportedRun {
-  readonly run: PlannedRun
-}
+type FinishedRun = ReportedRun & TaskResult & { readonly run: PlannedRun }
 
 interface JobContext {
-  readonly pool: TaskPool<RunTask, RunReport>
+  readonly pool: TaskPool<RunTask, TaskResult>
   readonly settings: RunSettings
   /** Null without `--resume`. */
   readonly resumeFile: ResumeFile | null
@@ -34,12 +32,12 @@ export function createPlanSubject(
   const points = [...versions].flatMap(listCoveragePoints)
 
   /** A run whose worker exits is reported as crashed, unless the job was aborted. */
-  async function execute(run: PlannedRun, signal: AbortSignal): Promise<RunReport | undefined> {
+  async function execute(run: PlannedRun, signal: AbortSignal): Promise<TaskResult | undefined> {
     signal.addEventListener('abort', pool.close)
     try {
-      const report = await pool.run(toTask(run, settings))
+      const { unshrunk, ...report } = await pool.run(toTask(run, settings))
       resumeFile?.add(run, report)
-      return report
+      return { ...report, unshrunk }
     } catch (thrown) {
       if (!(thrown instanceof TaskLostError)) throw thrown
       if (signal.aborted) return undefined
@@ -54,9 +52,11 @@ export function createPlanSubject(
   return {
     listCases: plan.runs,
     async run(run, signal) {
-      const report = resumeFile?.find(run) ?? (await execute(run, signal))
+      const result: TaskResult | undefined = resumeFile?.find(run) ?? (await execute(run, signal))
+      if (result === undefined) return undefined
+      const { unshrunk: _, ...report } = result
       const group = assertDefined(plan.groups[run.group], 'the run has a group')
-      return report && { ...report, points, report, group, run }
+      return { ...result, points, report, group, run }
     },
     revise: excuseIdleFaults,
     classify({ report }) {
@@ -68,7 +68,7 @@ export function createPlanSubject(
         ? failureKey(report)
         : undefined
     },
-    shrink: async ({ run, report }, budget) => shrinker?.shrinkAndSave(run, report, budget),
+    shrink: async (failed, budget) => shrinker?.shrinkAndSave(failed.run, failed, budget),
     listProblems(tally) {
       if (isPartial || tally.runs === 0) return []
       return settings.search ? tally.listProblems() : tally.describeUnmetProperties()

@@ -99,11 +99,16 @@ export function createBareReport(
 /** The most shards that `--shard` accepts. A scenario has far fewer faults. */
 const MAX_SHARDS = 999_999
 
+export interface TaskResult extends RunReport {
+  /** The scenario file of a failed case. After a signal, there is no time to run the case again. */
+  readonly unshrunk?: string | undefined
+}
+
 /** Each task is one run of one scenario. */
-export const RUN_TASKS: TaskKind<RunSettings, RunTask, RunReport> = { createHandler }
+export const RUN_TASKS: TaskKind<RunSettings, RunTask, TaskResult> = { createHandler }
 
 /** @throws {SimError} if the directory of `--trace` or `--baseline` is unusable. */
-function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
+function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> {
   const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
   const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
@@ -115,7 +120,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
     scenario: Scenario,
     task: RunTask,
     bare: RunReport,
-  ): Promise<RunReport> => {
+  ): Promise<TaskResult> => {
     const options = { ...extensions, diagnoser: await loadDiagnoserIfAsserted(scenario) }
     const startedAt = performance.now()
     let found: CaseResult | undefined
@@ -139,6 +144,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
       ...(found && describeFaults(found, report)),
       ...(found?.excuse && report.verdict !== 'failed' && { excuse: found.excuse }),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
+      ...(found && report.verdict === 'failed' && { unshrunk: cases?.format(found) }),
       ...(needsCoverage && { coverage: collectCoverage(run) }),
     }
   }

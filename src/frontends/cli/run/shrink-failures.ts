@@ -13,14 +13,14 @@ import { shrinkScenario } from '../../../search/shrink/scenario.ts'
 import { IncludedFiles } from '../../files/load-scenario.ts'
 import { quotePath, toPortablePath } from '../../files/platform.ts'
 import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
-import { formatRunName, type RunReport } from '../reporters/run-report.ts'
+import { formatRunName } from '../reporters/run-report.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
 import { writeWithDirectory } from '../write-file.ts'
 import { JobCases } from './cases.ts'
 import { formatExtensionArgs, loadExtensions } from './extensions.ts'
 import type { PlannedRun } from './plan.ts'
-import { isSearched, type RunSettings } from './run-task.ts'
+import { isSearched, type RunSettings, type TaskResult } from './run-task.ts'
 import { toFileName } from './trace-folder.ts'
 
 export interface ShrinkOptions {
@@ -47,7 +47,7 @@ export class FailureShrinker {
    * A failure that cannot be shrunk is mentioned, and is not an error.
    * @throws {SimError} CLI_CANNOT_WRITE.
    */
-  async shrinkAndSave(run: PlannedRun, report: RunReport, budget: ShrinkBudget): Promise<void> {
+  async shrinkAndSave(run: PlannedRun, report: TaskResult, budget: ShrinkBudget): Promise<void> {
     const { terminal, settings, folders, output } = this
     const shrunk = await this.shrink(run, report, budget)
     if (shrunk === undefined) return
@@ -67,7 +67,7 @@ export class FailureShrinker {
     terminal.err(`  Reproduce: ${terminal.name} run ${args.join(' ')}\n`)
   }
 
-  private async shrink(run: PlannedRun, report: RunReport, limits: ShrinkBudget) {
+  private async shrink(run: PlannedRun, report: TaskResult, limits: ShrinkBudget) {
     const { settings } = this
     const { err, status, isErrTerminal } = this.terminal
     const { scenario, seed } = run
@@ -81,17 +81,20 @@ export class FailureShrinker {
     }
     const diagnoser = await loadDiagnoserIfAsserted(scenario)
     const extensions = { ...loadExtensions(settings.extensions, settings.bugs), diagnoser }
+    const cases = new JobCases(settings)
     try {
-      const cases = new JobCases(settings)
       const found = isSearched(scenario, settings) ? cases.run(run, extensions) : undefined
       const failing = found?.baseline ? found : { document: cases.documentOf(scenario) }
       const options = { ...limits, seed: found?.run.seed ?? seed, extensions, onProgress }
       const shrunk = await shrinkScenario(failing, options).finally(() => status(''))
-      return { ...shrunk, ...copyIncludedFiles(shrunk, failing.document) }
+      return { ...shrunk, ...copyIncludedFiles(shrunk, failing.document.source) }
     } catch (thrown) {
       if (!(thrown instanceof SimError || thrown instanceof InterruptedError)) throw thrown
       err(`${label} was not shrunk: ${thrown.message}\n`)
-      return undefined
+      if (thrown instanceof SimError || report.unshrunk === undefined) return undefined
+      const { source, files = new Map() } = scenario.fuzz ? {} : cases.documentOf(scenario)
+      const saved = copyIncludedFiles({ yaml: report.unshrunk, files }, source)
+      return { ...saved, size: 'all steps', attempts: 0, isMinimal: false }
     }
   }
 }
@@ -99,7 +102,7 @@ export class FailureShrinker {
 /** Adds the user's files that a shrunk scenario still includes. */
 function copyIncludedFiles(
   shrunk: SerializedScenario,
-  { source }: ScenarioDocument,
+  source: ScenarioDocument['source'],
 ): SerializedScenario {
   if (source === undefined) return shrunk
   const { file } = source.options
