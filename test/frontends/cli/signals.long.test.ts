@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createBundledPackage } from '../../support/bundled-package.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
-import { IDLE_MACHINE, writeTempFile } from './run-cli.ts'
+import { etcdsim, IDLE_MACHINE, writeTempFile } from './run-cli.ts'
 
 const { dist } = await createBundledPackage()
 const short = writeTempFile('a-short.yaml', IDLE_MACHINE)
@@ -72,6 +72,20 @@ describe.skipIf(IS_WINDOWS)('a signal', () => {
       end: 1,
       output: expect.stringContaining('interrupted, may not be minimal'),
     })
+  })
+
+  test('saves a failed case that there is no time to run again', async () => {
+    const file = writeTempFile('case.yaml', 'cluster: 3\nduration: 10s\n')
+    const wait = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000)'
+    const slow = announcing('late', `global.runs = (global.runs ?? 0) + 1; if (runs > 2) ${wait}`)
+    const options = '--kind kill --after 9s --seed 1 --bug term-reset-on-restart'.split(' ')
+
+    const { output } = await interrupt(['fuzz', file, ...options, '--module', slow], 'SIGINT', [
+      /(simulating.*){3}/s,
+    ])
+
+    const saved = join(dirname(short), /(\S+): all steps/.exec(output)?.[1] ?? output)
+    expect((await etcdsim('run', saved)).out).toContain('raft-promises-kept was violated')
   })
 
   test('ends the process the second time, even inside an endless predicate', async () => {
