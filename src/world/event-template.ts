@@ -34,18 +34,26 @@ export function withTimestamp(
   return { kind, source, pid, text: date(wallClock) + text } as JournalLine
 }
 
+const withKindOnly = (template: EventTemplate): EventTemplate => ({
+  ...template,
+  event: { kind: template.event.kind },
+})
+
 /**
  * Returns how many more cycles can repeat the last `count` events, judging by the last three
  * cycles.
  *
  * Causes are compared only for the last two cycles, because those of the first may predate the
  * cycle. Each cause must either stay the same or advance by exactly one cycle.
+ *
+ * @param isLoop If true, the events need to agree only in kind, because they can be replayed.
  */
 export function countEventRepeats(
   templates: EventTemplates,
   count: number,
   cycleUs: Micros,
   comparison: SnapshotComparison,
+  isLoop: boolean,
 ): number {
   let times = count === 0 || templates.length >= 3 * count ? UNLIMITED_PERIODS : 0
   for (let index = templates.next - count; index < templates.next && times > 0; index += 1) {
@@ -55,7 +63,10 @@ export function countEventRepeats(
     const causeShift = three.cause - two.cause
     if (two.at + cycleUs !== three.at || (causeShift !== 0 && causeShift !== count)) return 0
     const first = { ...one, cause: two.cause - causeShift }
-    times = Math.min(times, comparison.timesOf(first, two, three))
+    // The limit of an event that is linear applies in a loop too, since that event is extrapolated.
+    const isReplayed = isLoop && comparison.timesOf(one.event, two.event, three.event) === 0
+    const [a, b, c] = isReplayed ? [first, two, three].map(withKindOnly) : [first, two, three]
+    times = Math.min(times, comparison.timesOf(a, b, c))
   }
   return times
 }

@@ -52,12 +52,15 @@ export function comparePendingEvents(
     first.length === third.length && second.length === third.length ? UNLIMITED_PERIODS : 0
   for (let index = 0; index < third.length && times > 0; index += 1) {
     const [one, two, three] = [first[index], second[index], third[index]]
-    const isSame = one?.rank === three?.rank && two?.rank === three?.rank
-    if (!isSame || one === undefined || two === undefined || three === undefined) return NO_CYCLE
+    if (one === undefined || two === undefined || three === undefined) return NO_CYCLE
     if (two.at === three.at) nextOneOffAt = Math.min(nextOneOffAt, three.at)
     else if (two.at + cycleUs !== three.at || one.at + cycleUs !== two.at) return NO_CYCLE
     times = Math.min(
       times,
+      // The rank of a packet identifies its link. Other ranks contain a process ID, which may grow.
+      three.payload && two.rank !== three.rank
+        ? 0
+        : comparison.timesOf(one.rank, two.rank, three.rank),
       comparison.timesOf(one.serial, two.serial, three.serial),
       comparison.timesOf(one.cause, two.cause, three.cause),
       comparison.timesOf(one.payload, two.payload, three.payload),

@@ -8,6 +8,7 @@ import type { ListenerTls } from '../sim/network/tls.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import type { Machine, ProcessExit } from './machines.ts'
+import { recentExits } from './machines.ts'
 import type { Process } from './processes/processes.ts'
 
 /** A read-only snapshot of one machine. */
@@ -134,7 +135,7 @@ function toMachineView(core: Core, machine: Machine): MachineView | undefined {
     boot: machine.boot,
     ip: addressOf(machine.config),
     programs: runningOn(core, machine.number).map(({ program }) => program),
-    exits: [...machine.exits],
+    exits: recentExits(machine.exits),
     clockOffsetUs: wallClockAt(machine.clock, core.now, 0) - core.now,
     partitionedFrom: listPartitionedHosts(core, machine.number),
   }

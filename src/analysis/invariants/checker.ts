@@ -10,7 +10,7 @@ import type {
   Violation,
 } from './invariant.ts'
 import { type ClusterView, evaluateProperty, type StateProperty } from './property.ts'
-import { startChecks } from './registry.ts'
+import { INVARIANT_NAMES, startChecks } from './registry.ts'
 
 /** Violations beyond this number are counted but not retained. */
 const MAX_VIOLATIONS = 1000
@@ -82,10 +82,24 @@ export class Checker implements WorldSink {
     this.add(event, false)
   }
 
-  /** Checks events repeated during a fast-forward, if any invariant subscribes to them. */
+  /**
+   * Checks events repeated during a fast-forward. The built-in invariants check only the executed
+   * cycles of a retry loop. A custom one may count events, so it receives them all.
+   */
   repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
-    if (![...events.kinds].some((kind) => this.subscribers.has(kind))) return
-    for (let index = 0; index < events.length; index += 1) this.add(events.at(index), false)
+    const { period, isLoop } = events
+    this.flush()
+    const spared = this.checks.filter((check) => isLoop && isBuiltIn(check))
+    for (const { group, state } of spared)
+      group.onLoopSkipped?.(state, events.at(0).seq - period.length)
+    const receivers = period.map((kind) =>
+      (this.subscribers.get(kind) ?? []).filter((check) => !spared.includes(check)),
+    )
+    if (receivers.every(({ length }) => length === 0)) return
+    for (let index = 0; index < events.length; index += 1) {
+      const checks = receivers[index % period.length]
+      if (checks?.length) this.dispatch(events.at(index), false, checks)
+    }
   }
 
   emitTransient(event: TraceRecord<DomainEvent>): void {
@@ -188,8 +202,12 @@ export class Checker implements WorldSink {
     }
   }
 
-  private dispatch(event: TraceRecord<DomainEvent>, isTransient: boolean): void {
-    for (const check of this.subscribers.get(event.event.kind) ?? NO_SUBSCRIBERS) {
+  private dispatch(
+    event: TraceRecord<DomainEvent>,
+    isTransient: boolean,
+    checks = this.subscribers.get(event.event.kind) ?? NO_SUBSCRIBERS,
+  ): void {
+    for (const check of checks) {
       // Sinks are typed with the base event type, but the world only emits checker events.
       const violation = check.group.onEvent(check.state, event as CheckerEvent, isTransient)
       if (violation !== undefined) this.recordViolation(violation)
@@ -206,6 +224,9 @@ export class Checker implements WorldSink {
     if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
   }
 }
+
+const isBuiltIn = ({ group }: RunningCheck): boolean =>
+  group.invariants.every(({ name }) => INVARIANT_NAMES.includes(name))
 
 function indexByKind(
   checks: readonly RunningCheck[],

@@ -135,6 +135,8 @@ export type ViolationLabel = string | ((data: ViolationData) => string)
 /** An invariant of the registry. */
 export interface BuiltInInvariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   extends Invariant<S, H> {
+  /** Called when the events from this `seq` on have been repeated without being checked. */
+  onLoopSkipped?(state: S, since: number): void
   readonly label: ViolationLabel
 }
 
@@ -144,11 +146,14 @@ export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds' | 'create'
   clone(state: S): S
   onEvent(state: S, record: CheckerEvent, isTransient: boolean): Violation | undefined
   countChecked(state: S, name: string): number
+  onLoopSkipped?(state: S, since: number): void
 }
 
 /** Wraps a single invariant in an `InvariantGroup`. */
 export function toGroup<S>(
-  invariant: Invariant<S, TraceRecord<DomainEvent>> & Pick<InvariantInfo, 'label'>,
+  invariant: Invariant<S, TraceRecord<DomainEvent>> &
+    Pick<InvariantInfo, 'label'> &
+    Pick<InvariantGroup<S>, 'onLoopSkipped'>,
 ): InvariantGroup<{ readonly inner: S; events: number }> {
   const { name, label, description = name, unit = 'events', kinds } = invariant
   return {
@@ -163,6 +168,7 @@ export function toGroup<S>(
     }),
     countChecked: ({ inner, events }) =>
       events === 0 ? 0 : (invariant.countChecked?.(inner) ?? events),
+    onLoopSkipped: ({ inner }, since) => invariant.onLoopSkipped?.(inner, since),
     onEvent(state, record, isTransient) {
       state.events += 1
       const result = invariant.onEvent(state.inner, record, isTransient)

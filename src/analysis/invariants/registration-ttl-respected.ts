@@ -76,6 +76,10 @@ export const registrationTtlRespected: BuiltInInvariant<State> = {
     stored: new Map(state.stored),
     drifting: new Set(state.drifting),
   }),
+  onLoopSkipped({ running, stored }, since) {
+    for (const registrations of [running, stored])
+      for (const [key, { seq }] of registrations) if (seq >= since) registrations.delete(key)
+  },
   onEvent(state, record) {
     const { event, machine } = record
     if (event.kind === 'store.changed' && machine !== DISCOVERY_HOST) return undefined

@@ -1,24 +1,15 @@
+import { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { NodeView, StoreEvent } from './event.ts'
-import type { Owner } from './node.ts'
 import { isDescendant } from './path.ts'
 
 /** Maximum number of events in a store's history. */
 const HISTORY_CAPACITY = 1000
 
-/** The store's most recent events, one per index. */
-export interface History {
-  readonly owner: Owner
-  /** A ring buffer. Events are immutable, so copies of the history share them. */
-  readonly events: readonly StoreEvent[]
-  /** Position of the oldest event. */
-  readonly oldest: number
-}
-
-interface MutableHistory {
-  readonly owner: Owner
-  readonly events: StoreEvent[]
-  oldest: number
-}
+/**
+ * The store's events, one per index, of which only the last `HISTORY_CAPACITY` count. Older ones
+ * are dropped in batches, because a log that only grows can be fast-forwarded.
+ */
+export type History = AppendOnlyList<StoreEvent>
 
 export type HistoryMatch =
   | { readonly kind: 'event'; readonly event: StoreEvent }
@@ -34,31 +25,23 @@ export interface HistoryQuery {
 }
 
 /** Creates a history from `events`, which are ordered oldest first. */
-export function createHistory(owner: Owner, events: readonly StoreEvent[] = []): History {
-  return { owner, events: events.slice(-HISTORY_CAPACITY), oldest: 0 }
+export function createHistory(events: readonly StoreEvent[] = []): History {
+  const history = new AppendOnlyList<StoreEvent>(0)
+  for (const event of events) history.push(event)
+  return history
 }
 
-/** Copy-on-write: returns the history if `owner` owns it, otherwise a copy owned by `owner`. */
-export function toMutableHistory(history: History, owner: Owner): MutableHistory {
-  // A matching owner token means that the history is not shared.
-  if (history.owner === owner) return history as MutableHistory
-  return { owner, events: history.events.slice(), oldest: history.oldest }
-}
+const oldestOf = ({ next }: History): number => Math.max(0, next - HISTORY_CAPACITY)
 
 /** Appends an event, evicting the oldest one if the history is full. */
-export function appendToHistory(history: MutableHistory, event: StoreEvent): void {
-  const { events, oldest } = history
-  if (events.length < HISTORY_CAPACITY) {
-    events.push(event)
-    return
-  }
-  events[oldest] = event
-  history.oldest = (oldest + 1) % HISTORY_CAPACITY
+export function appendToHistory(history: History, event: StoreEvent): void {
+  history.push(event)
+  if (history.next % HISTORY_CAPACITY === 0) history.dropBefore(oldestOf(history))
 }
 
 /** Returns all events, oldest first. */
-export function historyEvents({ events, oldest }: History): readonly StoreEvent[] {
-  return [...events.slice(oldest), ...events.slice(0, oldest)]
+export function historyEvents(history: History): readonly StoreEvent[] {
+  return history.slice(oldestOf(history), history.next)
 }
 
 /**
@@ -68,7 +51,7 @@ export function historyEvents({ events, oldest }: History): readonly StoreEvent[
  * Source: etcd v0.4.9, store/event_history.go, scan.
  */
 export function searchHistory(history: History, query: HistoryQuery): HistoryMatch {
-  const count = history.events.length
+  const count = history.next - oldestOf(history)
   const first = eventAt(history, 0)?.node.modifiedIndex ?? 0
   const last = eventAt(history, count - 1)?.node.modifiedIndex ?? 0
   if (query.sinceIndex < first) return { kind: 'cleared', oldestIndex: first }
@@ -81,34 +64,32 @@ export function searchHistory(history: History, query: HistoryQuery): HistoryMat
 }
 
 /**
- * Overwrites the node's expiration in every retained event that has one for it.
+ * Returns a history with the node's expiration replaced in every event that has one for it.
  *
  * Source: etcd v0.4.9, store/node.go, ExpirationAndTTL: events hold a pointer to the node's
  * expiration time.
  */
 export function rewriteExpiration(
-  { events }: MutableHistory,
+  history: History,
   { key, createdIndex }: NodeView,
   expirationUs: number,
-): void {
+): History {
   const sharesExpiration = (node: NodeView | null): node is NodeView =>
     node?.createdIndex === createdIndex && node.key === key && node.expirationUs !== null
-  for (const [position, event] of events.entries()) {
+  const events = historyEvents(history).map((event) => {
     let { node, prevNode } = event
     if (sharesExpiration(node)) node = { ...node, expirationUs }
     if (sharesExpiration(prevNode)) prevNode = { ...prevNode, expirationUs }
-    if (node !== event.node || prevNode !== event.prevNode) {
-      events[position] = { ...event, node, prevNode }
-    }
-  }
+    return node === event.node && prevNode === event.prevNode ? event : { ...event, node, prevNode }
+  })
+  return createHistory(events)
 }
 
 const NO_MATCH: HistoryMatch = { kind: 'none' }
 
 /** Returns the event that is `position` places after the oldest, or undefined if there is none. */
-function eventAt({ events, oldest }: History, position: number): StoreEvent | undefined {
-  if (position < 0 || position >= events.length) return undefined
-  return events[(oldest + position) % HISTORY_CAPACITY]
+function eventAt(history: History, position: number): StoreEvent | undefined {
+  return history.at(oldestOf(history) + position)
 }
 
 function matchesQuery(event: StoreEvent, query: HistoryQuery): boolean {

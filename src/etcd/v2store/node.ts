@@ -16,8 +16,6 @@ interface NodeFields {
   readonly modifiedIndex: number
   /** Unix time in microseconds; null without a TTL. */
   readonly expirationUs: number | null
-  /** 32-bit hash of path, value, indexes and expiration; children not included. */
-  readonly digest: number
 }
 
 /** A key with a value. Immutable: a write replaces the node. */
@@ -25,6 +23,7 @@ export interface FileNode extends NodeFields {
   readonly kind: 'file'
   /** Byte string. */
   readonly value: string
+  readonly valueHash: number
 }
 
 /** A directory node. Only its owner may mutate it. */
@@ -46,7 +45,6 @@ export interface MutableDirectory extends NodeFields {
   readonly kind: 'directory'
   readonly owner: Owner
   expirationUs: number | null
-  digest: number
   readonly children: Map<string, StoreNode>
   slots: (string | null)[] | null
 }
@@ -74,9 +72,9 @@ export function createFile(init: NodeInit, value: string): FileNode {
   const slot = modifiedIndex % fileCache.length
   const cached = fileCache[slot]
   if (cached !== undefined && matchesInit(cached, init) && cached.value === value) return cached
-  const digest = digestNode(init, hashText(value, 1))
+  const valueHash = hashText(value, 1)
   const kind = 'file'
-  const file = { kind, path, createdIndex, modifiedIndex, expirationUs, digest, value } as const
+  const file = { kind, path, createdIndex, modifiedIndex, expirationUs, valueHash, value } as const
   fileCache[slot] = file
   return file
 }
@@ -89,11 +87,10 @@ function matchesInit(node: StoreNode, init: NodeInit): boolean {
 
 export function createDirectory(init: NodeInit, owner: Owner): MutableDirectory {
   const { path, createdIndex, modifiedIndex, expirationUs } = init
-  const digest = digestNode(init, 0)
   const children = new Map<string, StoreNode>()
   const kind = 'directory'
   const slots: (string | null)[] = []
-  return { kind, path, createdIndex, modifiedIndex, expirationUs, digest, owner, children, slots }
+  return { kind, path, createdIndex, modifiedIndex, expirationUs, owner, children, slots }
 }
 
 /**
@@ -118,7 +115,6 @@ export function setDirectoryExpiration(
   expirationUs: number | null,
 ): void {
   directory.expirationUs = expirationUs
-  directory.digest = digestNode(directory, 0)
 }
 
 /** Adds a new child in the first free slot. */
@@ -166,7 +162,9 @@ export function visitPostOrder(top: StoreNode, visit: (node: StoreNode) => void)
   for (let node = preOrder.pop(); node !== undefined; node = preOrder.pop()) visit(node)
 }
 
-function digestNode(init: NodeInit, value: number): number {
-  const indexes = foldNumber(foldNumber(value, init.createdIndex), init.modifiedIndex)
-  return hashText(init.path, foldNumber(indexes, init.expirationUs ?? -1))
+/** Returns a 32-bit hash of path, value, indexes and expiration; children not included. */
+export function digestNode(node: StoreNode): number {
+  const value = node.kind === 'file' ? node.valueHash : 0
+  const indexes = foldNumber(foldNumber(value, node.createdIndex), node.modifiedIndex)
+  return hashText(node.path, foldNumber(indexes, node.expirationUs ?? -1))
 }

@@ -1,6 +1,6 @@
 import { createStoreError, type StoreErrorCode } from './error.ts'
 import type { StoreEvent, StoreResult } from './event.ts'
-import { appendToHistory, toMutableHistory } from './history.ts'
+import { appendToHistory } from './history.ts'
 import { type CountedOperation, type CounterName, countersForFailure } from './statistics.ts'
 import type { Store } from './store.ts'
 import { notifyChange } from './watcher-hub.ts'
@@ -10,9 +10,7 @@ import { notifyChange } from './watcher-hub.ts'
  */
 export function recordChange(store: Store, event: StoreEvent, counter: CounterName): StoreResult {
   store.counters[counter] += 1
-  const history = toMutableHistory(store.history, store.owner)
-  appendToHistory(history, event)
-  store.history = history
+  appendToHistory(store.history, event)
   if (!event.isRefresh) store.notifications.push(...notifyChange(store.watchers, event))
   return { kind: 'event', event }
 }

@@ -56,10 +56,9 @@ export function recoverStore(saved: SavedStore): Store {
   const store = createStore(saved.etcdVersion)
   const rootInit = { path: '/', createdIndex: 0, modifiedIndex: 0, expirationUs: null }
   store.root = createDirectory(rootInit, store.owner)
-  store.contentDigest = 0
   store.index = saved.index
   store.expiries = createExpiryList(store.owner)
-  store.history = createHistory(store.owner, saved.events)
+  store.history = createHistory(saved.events)
   for (const node of saved.nodes) {
     const directory = node.value === null ? createDirectory(node, store.owner) : null
     insertNode(store, directory ?? createFile(node, node.value ?? ''))

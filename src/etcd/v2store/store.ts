@@ -10,7 +10,14 @@
 import { foldNumber } from '../../base/hash.ts'
 import { createExpiryList, type ExpiryList } from './expiry.ts'
 import { createHistory, type History } from './history.ts'
-import { addChild, createDirectory, type Directory, type Owner } from './node.ts'
+import {
+  addChild,
+  createDirectory,
+  type Directory,
+  digestNode,
+  type Owner,
+  visitPostOrder,
+} from './node.ts'
 import { baseName } from './path.ts'
 import { type Counters, createCounters, type StoreStatistics } from './statistics.ts'
 import { type StoreProfile, storeTraits } from './version-profile.ts'
@@ -36,8 +43,8 @@ export interface Store {
   /** Watch events that have not been delivered yet. */
   notifications: Notification[]
   readonly counters: Counters
-  /** Sum of the digests of all nodes except the root. */
-  contentDigest: number
+  /** Sum of the digests of all nodes except the root. Null until `digestStore` needs it. */
+  cachedDigest: number | null
   owner: Owner
 }
 
@@ -46,10 +53,8 @@ export function createStore(etcdVersion: StoreProfile): Store {
   const owner: Owner = { kind: 'owner' }
   const defaults = { createdIndex: 0, modifiedIndex: 0, expirationUs: null }
   const root = createDirectory({ path: '/', ...defaults }, owner)
-  let contentDigest = 0
   for (const path of storeTraits(etcdVersion).namespaces) {
     const namespace = createDirectory({ path, ...defaults }, owner)
-    contentDigest = (contentDigest + namespace.digest) | 0
     addChild(root, baseName(path), namespace)
   }
   return {
@@ -57,11 +62,11 @@ export function createStore(etcdVersion: StoreProfile): Store {
     index: 0,
     root,
     expiries: createExpiryList(owner),
-    history: createHistory(owner),
+    history: createHistory(),
     watchers: createWatcherHub(),
     notifications: [],
     counters: createCounters(),
-    contentDigest,
+    cachedDigest: null,
     owner,
   }
 }
@@ -75,6 +80,7 @@ export function cloneStore(store: Store): Store {
   store.owner = { kind: 'owner' }
   return {
     ...store,
+    history: store.history.clone(),
     watchers: cloneWatcherHub(store.watchers),
     notifications: [...store.notifications],
     counters: { ...store.counters },
@@ -87,7 +93,14 @@ export function cloneStore(store: Store): Store {
  * same entries, since it excludes the history, watchers, counters and local time.
  */
 export function digestStore(store: Store): number {
-  return foldNumber(store.contentDigest, store.index)
+  if (store.cachedDigest === null) {
+    let sum = 0
+    visitPostOrder(store.root, (node) => {
+      if (node !== store.root) sum = (sum + digestNode(node)) | 0
+    })
+    store.cachedDigest = sum
+  }
+  return foldNumber(store.cachedDigest, store.index)
 }
 
 /** The store index: `X-Etcd-Index`, and `index` in error bodies. */

@@ -4,6 +4,7 @@ import {
   addChild,
   createDirectory,
   type Directory,
+  digestNode,
   type FileNode,
   type MutableDirectory,
   reinsertChild,
@@ -134,7 +135,7 @@ function createChildDirectory(
 }
 
 function trackNode(store: Store, node: StoreNode): void {
-  store.contentDigest = (store.contentDigest + node.digest) | 0
+  if (store.cachedDigest !== null) store.cachedDigest = (store.cachedDigest + digestNode(node)) | 0
   if (node.expirationUs === null) return
   const expiries = toMutableExpiries(store.expiries, store.owner)
   addExpiry(expiries, node, storeTraits(store.etcdVersion))
@@ -142,7 +143,7 @@ function trackNode(store: Store, node: StoreNode): void {
 }
 
 function untrackNode(store: Store, node: StoreNode): void {
-  store.contentDigest = (store.contentDigest - node.digest) | 0
+  if (store.cachedDigest !== null) store.cachedDigest = (store.cachedDigest - digestNode(node)) | 0
   if (node.expirationUs === null) return
   const expiries = toMutableExpiries(store.expiries, store.owner)
   removeExpiry(expiries, node, storeTraits(store.etcdVersion))

@@ -1,5 +1,5 @@
 import { type NodeView, type StoreResult, ZERO_TIME_US } from './event.ts'
-import { rewriteExpiration, toMutableHistory } from './history.ts'
+import { rewriteExpiration } from './history.ts'
 import { createDirectory, createFile, type FileNode, type StoreNode } from './node.ts'
 import { toNodeView } from './node-extern.ts'
 import type {
@@ -191,9 +191,7 @@ function propagateExpiration(
   if (!storeTraits(store.etcdVersion).sharesExpiration) return before
   if (before.expirationUs === expirationUs) return before
   const shownUs = expirationUs ?? ZERO_TIME_US
-  const history = toMutableHistory(store.history, store.owner)
-  rewriteExpiration(history, before, shownUs)
-  store.history = history
+  store.history = rewriteExpiration(store.history, before, shownUs)
   return before.expirationUs === null ? before : { ...before, expirationUs: shownUs }
 }
 

@@ -64,7 +64,7 @@ function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean
   const simulation = Simulation.start(buildScenario(spec, library))
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
   if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()
-  const isShort = endsAt <= SLICE_US || endsWithWorkload
+  const isShort = endsAt <= SHORT_US || endsWithWorkload
   const run = evaluateRun(
     simulation,
     isShort ? simulation.runToEnd() : runInSlices(simulation, spec),
@@ -78,10 +78,10 @@ function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean
 }
 
 /**
- * Idle periods are fast-forwarded, but a week of failed elections is not, so runs have an event
- * limit.
+ * Idle periods and restart loops are fast-forwarded, but a week of failed elections is not, so long
+ * runs have a limit on the events that they record without skipping.
  */
-const [SLICE_US, MAX_EVENTS] = [hours(1), 30_000]
+const [SHORT_US, SLICE_EVENTS, MAX_EVENTS] = [hours(1), 50_000, 60_000]
 
 /**
  * Runs until the scenario ends or the event limit is reached. Each step after the last `skip-week`
@@ -90,11 +90,13 @@ const [SLICE_US, MAX_EVENTS] = [hours(1), 30_000]
 function runInSlices(simulation: Simulation, { steps }: RunSpec): StopReason {
   const { endsAt } = simulation.scenario
   const maxEvents = MAX_EVENTS * (steps.length - steps.findLastIndex(isWeekSkip))
-  let end = simulation.runUntil(SLICE_US)
-  while (simulation.now < endsAt && simulation.trace.length < maxEvents) {
-    end = simulation.runUntil(Math.min(endsAt, simulation.now + SLICE_US))
+  simulation.runUntil(SHORT_US)
+  let end = simulation.runUntil(endsAt, { maxEvents: SLICE_EVENTS })
+  while (end.kind === 'max-events' && [...simulation.trace.unrepeated()].length < maxEvents) {
+    end = simulation.runUntil(endsAt, { maxEvents: SLICE_EVENTS })
   }
-  return end
+  // Stopping at a time is not a failure, as stopping at `maxEvents` would be.
+  return end.kind === 'max-events' ? simulation.runUntil(simulation.now) : end
 }
 
 /**

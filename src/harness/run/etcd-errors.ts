@@ -52,7 +52,7 @@ export function describeEtcdFailures(view: RunView): string {
   const running = new Set(view.members().map(({ machine }) => machine))
   const errors = new Map<string, string>()
   const sinceStart = new Map<string, TraceEvent[]>()
-  for (const { machine, event } of view.eventsOfKind(PROCESS_KINDS)) {
+  for (const { machine, event } of view.eventsOfKind(PROCESS_KINDS, 'unrepeated')) {
     if (machine === null || running.has(machine)) continue
     if (event.kind === 'process.started' && isEtcd(event.program)) sinceStart.set(machine, [])
     sinceStart.get(machine)?.push(event)

@@ -261,7 +261,7 @@ export function describeNearest(
     if (assertion.kind !== 'event' && assertion.kind !== 'journal') continue
     const kind = assertion.kind === 'event' ? assertion.pattern.kind : 'journal.line'
     let best: (Resemblance & { readonly record: TraceRecord; readonly gapUs: number }) | undefined
-    for (const record of view.eventsOfKind(new Set([kind]))) {
+    for (const record of view.eventsOfKind(new Set([kind]), 'unrepeated')) {
       const resemblance = compare(bindAlias(assertion, aliases, record) as Sought, record)
       if (resemblance === undefined) continue
       const gapUs = Math.max(0, (timing.from ?? 0) - record.t, record.t - deadlineOf(timing))

@@ -128,8 +128,11 @@ export function addLeadingEvents(
     const isViolation =
       failure.kind === 'invariant' || assertions.some(({ kind }) => kind === 'linearizable')
     if (causes.length > 0 || isViolation) {
-      const events =
-        causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)
+      const { trace } = view
+      const shown = causes.flatMap((seq) => (seq >= trace.first && trace.at(seq)) || [])
+      const others = [...view.eventsOfKind(TIMELINE_KINDS, 'unrepeated')]
+      const bySeq = new Map([...others, ...shown].map((record) => [record.seq, record]))
+      const events = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
       return { ...failure, events: buildTimeline(events, { data, causes, at }) }
     }
     const nearest = expectation && describeNearest(expectation, view)

@@ -43,8 +43,11 @@ export interface RunView {
   violations(): readonly Violation[]
   /** Returns whether the v3 KV history so far is linearizable. */
   v3Linearizability(): LinearizabilityResult
-  /** Returns the retained events of the given kinds, in order. */
-  eventsOfKind(kinds: ReadonlySet<string>): Iterable<TraceRecord>
+  /**
+   * Returns the retained events of the given kinds, in order.
+   * @param which `unrepeated` may omit fast-forwarded repetitions, of which there can be millions.
+   */
+  eventsOfKind(kinds: ReadonlySet<string>, which?: 'unrepeated'): Iterable<TraceRecord>
   /** False if the start of the trace was discarded, which rules out diagnoses. */
   readonly isTraceComplete: boolean
   /** Diagnoses the run. Expensive: it scans the whole trace. */
@@ -62,7 +65,9 @@ export function recordsOf<K extends TraceEvent['kind']>(
   kind: K,
   machine?: string | null,
 ): readonly RecordOf<K>[] {
+  // In a skipped loop, these kinds can only be read by executing it.
+  const which = /^(http\.|raft\.app)/.test(kind) ? 'unrepeated' : undefined
   // The cast is safe: `eventsOfKind` yields only events of the given kinds.
-  const records = [...run.eventsOfKind(new Set([kind]))] as RecordOf<K>[]
+  const records = [...run.eventsOfKind(new Set([kind]), which)] as RecordOf<K>[]
   return machine === undefined ? records : records.filter((record) => record.machine === machine)
 }

@@ -321,9 +321,9 @@ export class Simulation {
    *
    * @internal
    */
-  *eventsOfKind(kinds: ReadonlySet<string>): Generator<TraceRecord> {
+  *eventsOfKind(kinds: ReadonlySet<string>, which?: 'unrepeated'): Generator<TraceRecord> {
     const { trace } = this
-    if (this.isTraceComplete) yield* trace.of(kinds)
+    if (this.isTraceComplete) yield* which ? trace.unrepeated(kinds) : trace.of(kinds)
     else
       for (const record of trace.from(trace.first)) if (kinds.has(record.event.kind)) yield record
   }

@@ -277,7 +277,7 @@ export function matchNarration(simulation: Simulation): NarrationBindings | null
   const { scenario, trace, isTraceComplete } = simulation
   const { narration } = scenario
   if (!isTraceComplete) return narration.steps.length === 0 ? { bound: [], unbound: [] } : null
-  return bindNarration(narration, trace.of(narratedEventKinds(narration)))
+  return bindNarration(narration, trace.unrepeated(narratedEventKinds(narration)))
 }
 
 function listNarrationFailures(simulation: Simulation): readonly FailureFacts[] {

@@ -24,6 +24,7 @@ import {
   handleTimeout,
   requestJob,
 } from '../systemd/jobs.ts'
+import { untilStartLimit } from '../systemd/service.ts'
 import { legacyDropIns } from '../systemd/shipped-units.ts'
 import { type AgentStep, findUnit, type Supervisor, type Systemd } from '../systemd/state.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
@@ -78,6 +79,8 @@ export const INIT_PROGRAM: Program<InitState, InitOptions, InitSystem> = {
   name: 'init',
   timers: ['restart', 'stop-timeout', 'agent', 'start-timeout'],
   handlesSignals: true,
+  fastForwardLimits: ({ units }, system) =>
+    units.flatMap((unit) => untilStartLimit(unit, system.monotonic())),
   start(system, options) {
     const stored = system.disk.value('files') as
       | { entries: readonly [string, string][] }

@@ -41,6 +41,12 @@ function hitsStartLimit(unit: Unit, now: Micros): boolean {
   return burst > 0 && intervalUs > 0 && unit.starts.count > burst
 }
 
+/** Returns the starts and microseconds left in a unit's window. See `Program.fastForwardLimits`. */
+export function untilStartLimit({ definition, starts }: Unit, now: Micros): readonly number[] {
+  const { burst, intervalUs } = definition.startLimit
+  return starts.count > 1 ? [burst - starts.count, starts.sinceUs + intervalUs - now] : []
+}
+
 const startCommands = ({ preCommands, commands }: Unit['definition']): readonly CommandLine[] => [
   ...preCommands,
   ...commands,
@@ -97,7 +103,10 @@ function restartDelay({ definition, failure }: Unit): Micros | null {
 
 function scheduleRestart({ units, system }: Supervisor, unit: Unit, inUs: Micros): void {
   unit.state = 'waiting-to-restart'
-  if (inUs < NEVER) system.setTimer('restart', units.indexOf(unit), inUs)
+  // Rounding must not push a unit over its start limit.
+  const { burst, intervalUs } = unit.definition.startLimit
+  const minUs = burst > 0 ? Math.min(inUs, Math.floor(intervalUs / burst) + 1) : 0
+  if (inUs < NEVER) system.setRetryTimer('restart', units.indexOf(unit), inUs, minUs)
 }
 
 /** Sends SIGTERM to the unit's process. The job keeps running until the process exits. */

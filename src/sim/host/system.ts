@@ -54,6 +54,13 @@ export interface System {
    * @param delay Microseconds on the machine's monotonic clock; at least 0.
    */
   setTimer(timer: TimerName, key: number, delay: Micros): void
+  /**
+   * Like `setTimer`, for the pause between attempts that may go on forever. After ten minutes of
+   * retries the due time is rounded, so that the loop can be fast-forwarded.
+   *
+   * @param minDelay Rounding does not make the delay shorter than this. Default: 0.
+   */
+  setRetryTimer(timer: TimerName, key: number, delay: Micros, minDelay?: Micros): void
   /** Cancels a timer if it is pending. */
   clearTimer(timer: TimerName, key: number): void
   /**

@@ -11,6 +11,10 @@ export interface EventBatch<E> {
   readonly length: number
   /** The kinds of events that occur in the batch. */
   readonly kinds: ReadonlySet<string>
+  /** The kinds of the events of one cycle, in order. */
+  readonly period: readonly string[]
+  /** True for a retry loop. Reading all its events takes as long as executing them. */
+  readonly isLoop: boolean
   /** Returns the event at `index`, from 0 to `length - 1`. */
   at(index: number): E
 }

@@ -28,6 +28,7 @@ import { addressOf, type MachineConfig } from '../config.ts'
 import type { Core } from '../core.ts'
 import type { JoinEvent, WorldEvent } from '../event.ts'
 import type { Machine } from '../machines.ts'
+import { recentExits } from '../machines.ts'
 import { crashMachine, powerOn, shutDown } from '../power.ts'
 import { isEtcd } from '../processes/is-etcd.ts'
 import { startProcess } from '../processes/process-lifecycle.ts'
@@ -430,7 +431,7 @@ function readIdentity(
 function describeAbsence({ name, power, paused, exits }: Machine): string {
   if (power !== 'on') return `${name} is ${power === 'off' ? 'powered off' : 'booting'}`
   if (paused) return `${name} is paused`
-  const code = exits.findLast(({ program }) => isEtcd(program))?.code
+  const code = recentExits(exits).findLast(({ program }) => isEtcd(program))?.code
   return code == null
     ? `no unit on ${name} has started etcd`
     : `etcd on ${name} exited with code ${code}`

@@ -22,6 +22,7 @@ import { INIT_PROGRAM } from '../../machine/init/boot.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import type { Core } from '../core.ts'
+import { recentExits } from '../machines.ts'
 import { membersOn } from '../view.ts'
 import type { Action } from './action.ts'
 import { keepsPoweredOff } from './active-faults.ts'
@@ -117,7 +118,7 @@ const listHosts = (core: Core): readonly Host[] =>
   core.machines.flatMap(({ name, number, config, power, paused, exits, etcdVersion }) => {
     if (config === null) return []
     const [member] = membersOn(core, number)
-    const lastExit = exits.findLast(
+    const lastExit = recentExits(exits).findLast(
       ({ program }) => program === 'etcd' || program === INIT_PROGRAM.name,
     )
     return {

@@ -1,10 +1,14 @@
-import { UNLIMITED_PERIODS } from '../../base/extrapolate.ts'
+import { assert, assertDefined } from '../../base/assert.ts'
+import { createExtrapolator, UNLIMITED_PERIODS } from '../../base/extrapolate.ts'
 import type { Micros } from '../../base/time.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Core } from '../core.ts'
+import { handleNext } from '../dispatch.ts'
 import { countEventRepeats, type EventTemplates } from '../event-template.ts'
 import { comparePendingEvents, shiftPendingEvents } from '../pending-events.ts'
+import type { TraceRecord } from '../trace-record.ts'
 import { liveStateOf, type RoundCheckpoint } from './checkpoint.ts'
-import { repeatEvents } from './repeat-events.ts'
+import { type Replay, repeatEvents } from './repeat-events.ts'
 import { SnapshotComparison, StateExtrapolator } from './steady-state.ts'
 
 /** Skipping fewer events than this is slower than executing them. */
@@ -63,7 +67,7 @@ function compare(
   const maxTimes = Math.min(
     times,
     Math.floor((nextOneOffAt - 1 - third.at) / lengthUs),
-    countEventRepeats(templates, recorded, lengthUs, comparison),
+    countEventRepeats(templates, recorded, lengthUs, comparison, third.isLooping),
     cyclesUntilLimit(first.fastForwardLimits, second.fastForwardLimits, third.fastForwardLimits),
   )
   if (maxTimes * (third.counts.handled - second.counts.handled) < MIN_SKIPPED_EVENTS) return 0
@@ -97,19 +101,42 @@ export function skipCycles(
   times: number,
   templates: EventTemplates,
 ): void {
+  const { before, now, comparison } = cycle
+  const count = now.counts.recorded - before.counts.recorded
+  const replay = now.isLooping ? createReplay(core, cycle, count) : undefined
+  repeatEvents(core, templates, { count, times, comparison, replay })
+  advanceState(core, cycle, times)
+}
+
+/** Returns a function that obtains a skipped event by executing its cycle on a copy of the world. */
+function createReplay(core: Core, cycle: Cycle, count: number): Replay {
+  let records: TraceRecord<DomainEvent>[] = []
+  const origin = core.fork({ emit: (record) => records.push(record) })
+  let copy: Core | undefined
+  let current = 0
+  return (index) => {
+    const wanted = Math.floor(index / count)
+    if (wanted !== current) records = []
+    if (copy === undefined || wanted < current || wanted > current + 1) {
+      copy = origin.fork(origin.sink)
+      if (wanted > 0) advanceState(copy, cycle, wanted)
+    }
+    current = wanted
+    while (records.length < count) {
+      const result = handleNext(copy, () => assert(false, 'a skipped period contains no step'))
+      assert(result === 'handled', 'a cycle repeats')
+    }
+    return assertDefined(records[index % count], 'the cycle has been executed')
+  }
+}
+
+function advanceState(core: Core, cycle: Cycle, times: number): void {
   const { before, now, lengthUs, comparison } = cycle
-  repeatEvents(core, templates, {
-    count: now.counts.recorded - before.counts.recorded,
-    times,
-    comparison,
-  })
   const extrapolator = new StateExtrapolator(comparison, times)
   extrapolator.extrapolate(before.state, liveStateOf(core), now.state)
   shiftPendingEvents(core, before.pending, now.pending, extrapolator)
-  const [handled, draws] = [now.counts.handled, now.counts.draws]
-  core.skipTo(
-    now.at + times * lengthUs,
-    handled + times * (handled - before.counts.handled),
-    draws + times * (draws - before.counts.draws),
-  )
+  const counts = createExtrapolator(before.counts, now.counts)(times)
+  core.seq = counts.recorded
+  core.nextProcess = counts.nextProcess
+  core.skipTo(now.at + times * lengthUs, counts.handled, counts.draws)
 }

@@ -5,10 +5,10 @@
 // checkpoints differ only in clocks and counters that grew linearly, they form a cycle (cycle.ts).
 // The state is then extrapolated over many cycles (steady-state.ts), and the events of those cycles
 // are added to the trace (repeat-events.ts). Anything that does not fit a cycle is executed
-// normally.
+// normally. A restart loop is made periodic too (retry-loops.ts), and then counts as idle.
 
 import { AppendOnlyList } from '../../base/append-only-list.ts'
-import { minutes, type SimTime } from '../../base/time.ts'
+import { hours, type Micros, minutes, type SimTime } from '../../base/time.ts'
 import type { Core } from '../core.ts'
 import type { EventTemplates } from '../event-template.ts'
 import { type RoundCheckpoint, takeCheckpoint } from './checkpoint.ts'
@@ -16,6 +16,11 @@ import { type Cycle, findCycle, skipCycles } from './cycle.ts'
 
 /** Limits how far a fast-forward may go. */
 export interface FastForwardBounds {
+  /**
+   * Since when the caller has been checking the same conditions. Processes come and go within a
+   * loop, so the caller must have seen a whole cycle before one is skipped.
+   */
+  readonly watchedSince: SimTime
   /** The latest time to skip to. */
   readonly until: SimTime
   /** Returns whether an event of this kind could stop the run. Such events are never skipped. */
@@ -26,6 +31,8 @@ export interface FastForwardBounds {
 const MIN_IDLE_US = minutes(5)
 /** Enough checkpoints to detect a cycle of 20 rounds. */
 const MAX_CHECKPOINTS = 40
+/** The longest common period of retry loops that is detected. */
+const MAX_LOOP_US = hours(4)
 /**
  * Skip cycle detection if the queue size changed by more than this in a round, e.g. because of
  * packets to a dead machine.
@@ -37,6 +44,8 @@ const MAX_QUEUE_CHANGE = 64
 const MAX_CREDIT = 128
 /** Executing this many events per machine costs ten times as much as one detection attempt. */
 const EVENTS_PER_ATTEMPT = 200
+/** A recorded event, with the work that led to it, costs about this many heartbeats. */
+const RECORDING_COST = 10
 
 /**
  * Detects cycles at the end of idle rounds and skips them.
@@ -47,20 +56,23 @@ const EVENTS_PER_ATTEMPT = 200
  */
 export class FastForwarder {
   private checkpoints: RoundCheckpoint[] = []
-  /** Remaining detection attempts, and the event count at which they were last topped up. */
+  /** Remaining detection attempts, and the amount of work at which they were last topped up. */
   private credit = MAX_CREDIT
-  private handled = 0
+  private work = 0
   /** Whether detection is suspended until there is enough credit to find a long cycle. */
   private isSuspended = false
   /** Queue size at the end of the previous round. */
   private pending = 0
+  /** The phase of the retry loops at which checkpoints are taken. See `isInPhase`. */
+  private anchor: { readonly phase: string; readonly waitUs: Micros; seenAt: SimTime } | undefined
 
   /** Handles the end of an idle round, and fast-forwards if a cycle is found. */
   endRound(core: Core, bounds: FastForwardBounds): void {
     const isWorthwhile = bounds.until - core.now >= MIN_IDLE_US
     const isSettled = Math.abs(core.queue.size - this.pending) <= MAX_QUEUE_CHANGE
     this.pending = core.queue.size
-    if (isWorthwhile && isSettled && this.updateCredit(core)) this.trySkip(core, bounds)
+    if (isWorthwhile && isSettled && this.isInPhase(core) && this.updateCredit(core))
+      this.trySkip(core, bounds)
   }
 
   /** Discards the checkpoints after new activity. */
@@ -69,9 +81,32 @@ export class FastForwarder {
     core.templates = null
   }
 
+  /**
+   * Loops on several machines can take thousands of rounds to line up again, so they get a
+   * checkpoint only at one phase. If that phase does not return, the current one replaces it and is
+   * awaited twice as long, as in Brent's algorithm.
+   */
+  private isInPhase(core: Core): boolean {
+    const { now, loops } = core
+    if (!loops.isLooping(now)) {
+      this.anchor = undefined
+      return true
+    }
+    const { anchor } = this
+    const phase = loops.phaseAt(now)
+    if (phase === anchor?.phase) anchor.seenAt = now
+    else if (anchor === undefined || now - anchor.seenAt > anchor.waitUs) {
+      const waitUs = anchor ? Math.min(2 * anchor.waitUs, MAX_LOOP_US) : minutes(1)
+      this.anchor = { phase, waitUs, seenAt: now }
+      this.reset(core)
+    }
+    return phase === anchor?.phase
+  }
+
   private updateCredit(core: Core): boolean {
-    const earned = (core.handled - this.handled) / (EVENTS_PER_ATTEMPT * core.machines.length)
-    this.handled = core.handled
+    const work = core.handled + RECORDING_COST * core.seq
+    const earned = (work - this.work) / (EVENTS_PER_ATTEMPT * core.machines.length)
+    this.work = work
     this.credit = Math.min(MAX_CREDIT, this.credit + earned)
     if (this.isSuspended) this.isSuspended = this.credit < MAX_CHECKPOINTS
     else if (this.credit < 1) {
@@ -92,6 +127,9 @@ export class FastForwarder {
       // Keep the checkpoints up to the start of this cycle, since a longer cycle may start there
       // too.
       this.checkpoints.splice(this.checkpoints.indexOf(cycle.first) + 1)
+      if (this.anchor === undefined) return
+      this.anchor.seenAt = core.now
+      this.reset(core)
       return
     }
     this.checkpoints.push(now)
@@ -101,7 +139,8 @@ export class FastForwarder {
 
 function timesWithin(cycle: Cycle, bounds: FastForwardBounds, templates: EventTemplates): number {
   const { before, now, lengthUs, times } = cycle
-  const { until, mayEnd } = bounds
+  const { watchedSince, until, mayEnd } = bounds
+  if (now.isLooping && before.at < watchedSince) return 0
   const cycleEvents = templates.slice(
     templates.next - (now.counts.recorded - before.counts.recorded),
     templates.next,

@@ -11,28 +11,31 @@ import { fingerprintedPartOf } from '../fingerprinted.ts'
 import type { TraceRecord } from '../trace-record.ts'
 import type { SnapshotComparison } from './steady-state.ts'
 
+/** Returns the skipped event with this index by executing its cycle. */
+export type Replay = (index: number) => TraceRecord<DomainEvent>
+
 interface RepeatOptions {
   /** The last `count` events are repeated `times` times. */
   readonly count: number
   readonly times: number
   /** The comparison of those events with the previous cycles. */
   readonly comparison: SnapshotComparison
+  /** Present for a retry loop, some of whose events cannot be extrapolated. */
+  readonly replay: Replay | undefined
 }
 
 /**
- * Records the events of the skipped cycles, extrapolating their changing fields, and appends them
- * to `templates`.
+ * Records the events of the skipped cycles, extrapolating their changing fields, and appends those
+ * of an idle cycle to `templates`.
  */
-export function repeatEvents(
-  core: Core,
-  templates: EventTemplates,
-  { count, times, comparison }: RepeatOptions,
-): void {
+export function repeatEvents(core: Core, templates: EventTemplates, options: RepeatOptions): void {
+  const { count, times, comparison, replay } = options
   if (count === 0) return
   const before = templates.slice(templates.next - 2 * count, templates.next - count)
   const last = templates.slice(templates.next - count, templates.next)
-  const events = new RepeatedEvents(core, before, last, times)
+  const events = new RepeatedEvents(core, before, last, options)
   const digests = last.map(({ event }, index) => {
+    if (replay) return constantly(foldValue(0, { kind: event.kind }))
     if (comparison.isConstant(event)) return constantly(foldValue(0, fingerprintedPartOf(event)))
     const extrapolation = createExtrapolator(before[index]?.event ?? event, event)
     return (time: number) => foldValue(0, fingerprintedPartOf(extrapolation(time)))
@@ -47,11 +50,11 @@ export function repeatEvents(
       core.fingerprint.fold(at, current.host ?? -1, handled, digestAt(time), draws)
     }
   }
-  core.seq += events.length
-  templates.repeat(
-    last.map((_, index) => events.templateAt(events.length - count + index)),
-    times,
-  )
+  if (!events.isLoop)
+    templates.repeat(
+      last.map((_, index) => events.templateAt(events.length - count + index)),
+      times,
+    )
   emitAll(core.sink, events)
 }
 
@@ -61,8 +64,11 @@ const constantly = (digest: number) => () => digest
 class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
   readonly length: number
   readonly kinds: ReadonlySet<string>
-  /** For each event of the cycle, a function that returns its value after some number of cycles. */
-  private readonly extrapolations: readonly ((times: number) => EventTemplate)[]
+  readonly period: readonly string[]
+  readonly isLoop: boolean
+  private readonly replay: Replay | undefined
+  /** For each linear event of the cycle, a function that returns its value after some cycles. */
+  private readonly extrapolations: readonly (((times: number) => EventTemplate) | undefined)[]
   /** The `seq` of the last event before the repetition. */
   private readonly seq: number
   private readonly startUs: Micros
@@ -73,12 +79,17 @@ class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
     core: Core,
     before: readonly EventTemplate[],
     last: readonly EventTemplate[],
-    times: number,
+    { times, comparison, replay }: RepeatOptions,
   ) {
     this.length = last.length * times
-    this.kinds = new Set(last.map(({ event }) => event.kind))
+    this.period = last.map(({ event }) => event.kind)
+    this.kinds = new Set(this.period)
+    this.isLoop = replay !== undefined
+    this.replay = replay
     this.extrapolations = last.map((template, index) =>
-      createExtrapolator(before[index] ?? template, template),
+      comparison.isIrregular(template.event)
+        ? undefined
+        : createExtrapolator(before[index] ?? template, template),
     )
     this.seq = core.seq
     this.startUs = core.worldConfig.startUs
@@ -89,12 +100,13 @@ class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
     const { extrapolations } = this
     const extrapolation = assertDefined(
       extrapolations[index % extrapolations.length],
-      'a repetition has at least one event',
+      'the event changes linearly',
     )
     return extrapolation(Math.floor(index / extrapolations.length) + 1)
   }
 
   at(index: number): TraceRecord<DomainEvent> {
+    if (this.replay && !this.extrapolations[index % this.period.length]) return this.replay(index)
     const { at, host, cause, event, date } = this.templateAt(index)
     const hostInfo = host === null ? undefined : this.hosts[host]
     const wallClock = hostInfo === undefined ? 0 : wallClockAt(hostInfo.clock, at, this.startUs)

@@ -9,6 +9,8 @@ import { InFlightMap } from '../../sim/network/in-flight.ts'
 
 /** A compacted log with more entries than this is treated as not periodic, without comparing it. */
 const MAX_COMPARED = 1000
+/** A field with this name is derived from other state. If it changes, a skip sets it to null. */
+const CACHE_FIELD = 'cachedDigest'
 
 /**
  * Compares three equally spaced snapshots of a state to determine whether it changes linearly.
@@ -54,6 +56,11 @@ export class SnapshotComparison {
     return this.results.get(third) === UNLIMITED_PERIODS
   }
 
+  /** Returns whether an object from the latest snapshot has changed, but not linearly. */
+  isIrregular(third: unknown): boolean {
+    return this.results.get(third) === 0
+  }
+
   /**
    * Returns the changing fields of an object from the latest snapshot, or undefined if it was not
    * compared.
@@ -88,7 +95,7 @@ export class SnapshotComparison {
       // Fast path: most fields are unchanged.
       if (one === three && two === three && three !== undefined) continue
       if (!(name in first) || !(name in second)) return 0
-      const left = this.timesOf(one, two, three)
+      const left = name === CACHE_FIELD ? UNLIMITED_PERIODS - 1 : this.timesOf(one, two, three)
       if (left === 0) return 0
       if (left === UNLIMITED_PERIODS) continue
       times = Math.min(times, left)
@@ -110,7 +117,8 @@ export class SnapshotComparison {
     const count = third.next - second.next
     const isSteady = second.isExtensionOf(first) && second.next - first.next === count
     if (!isSteady || first.length < count) return 0
-    let times = UNLIMITED_PERIODS
+    // A log that grows is not constant, even if its new entries are all equal.
+    let times = count === 0 ? UNLIMITED_PERIODS : UNLIMITED_PERIODS - 1
     for (let index = second.next; index < third.next; index += 1) {
       const items = [third.at(index - 2 * count), third.at(index - count), third.at(index)]
       times = Math.min(times, this.timesOf(items[0], items[1], items[2]))
@@ -159,7 +167,8 @@ export class StateExtrapolator {
     const items = itemsOf(target)
     if (items === undefined) {
       for (const name of this.comparison.changesOf(copy) ?? Object.keys(target)) {
-        target[name] = this.extrapolate(before[name], target[name], copy[name])
+        target[name] =
+          name === CACHE_FIELD ? null : this.extrapolate(before[name], target[name], copy[name])
       }
       return
     }
@@ -203,6 +212,7 @@ function countFields(fields: Fields): number {
 /** Uses spread for plain objects, which preserves their V8 shape and so their access speed. */
 function shallowCopy(value: Fields): Fields {
   if (Array.isArray(value)) return [...value] as unknown as Fields
+  if (value instanceof Map) return new Map(value) as unknown as Fields
   const kind = prototypeOf(value)
   return kind === Object.prototype ? { ...value } : Object.assign(Object.create(kind), value)
 }

@@ -1,6 +1,6 @@
 import { isWildcardHost } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
-import { type Micros, NEVER } from '../../base/time.ts'
+import { type Micros, NEVER, type SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Disk } from '../../sim/host/disk.ts'
 import type { DomainEvent, JournalLine } from '../../sim/host/event.ts'
@@ -92,10 +92,20 @@ export class ProcessHost implements InitSystem, ToolSystem {
   }
 
   setTimer(timer: string, key: number, delay: Micros): void {
+    this.armTimer(timer, key, this.core.now + toTrueDelay(this.host.clock, delay))
+  }
+
+  setRetryTimer(timer: string, key: number, delay: Micros, minDelay = 0): void {
+    const { now, loops } = this.core
+    const { number, clock } = this.host
+    const at = loops.schedule(number, now, toTrueDelay(clock, delay), toTrueDelay(clock, minDelay))
+    this.armTimer(timer, key, at)
+  }
+
+  private armTimer(timer: string, key: number, at: SimTime): void {
     // A handler may keep running after it has called `exit`.
     if (this.self.status === 'ended') return
-    const { now, deadlines, cause } = this.core
-    const at = now + toTrueDelay(this.host.clock, delay)
+    const { deadlines, cause } = this.core
     deadlines.arm(this.timerRank, timerSerial(this.numberOf(timer), key), at, cause)
   }
 

@@ -5,13 +5,10 @@ import { eventRank, PROCESS_EVENT, TIMER_EVENT } from '../../sim/kernel/event-pr
 import { closeProcessConnections } from '../../sim/network/teardown.ts'
 import { withJoinSettings } from '../actions/join-settings.ts'
 import type { Core } from '../core.ts'
-import { INIT_PID, type Machine } from '../machines.ts'
+import { addExit, INIT_PID, type Machine } from '../machines.ts'
 import { isEtcd } from './is-etcd.ts'
 import type { Process } from './processes.ts'
 import { ETCD2_VERSION } from './programs.ts'
-
-/** Maximum number of process exits retained per machine. */
-const MAX_RETAINED_EXITS = 64
 
 export interface SpawnOptions {
   readonly program: string
@@ -97,8 +94,7 @@ export function terminateProcess(
   releaseProcess(core, process, exit)
   const { id, program } = process
   const { code, signal } = exit
-  machine.exits.push({ program, process: id, code, signal, at: core.now })
-  if (machine.exits.length > MAX_RETAINED_EXITS) machine.exits.shift()
+  addExit(machine, { program, process: id, code, signal, at: core.now })
   const event: MachineEvent = { kind: 'process.exited', process: id, program, code, signal }
   core.record(process.machine, event)
   machine.disks.get(process.program)?.releaseProcess(process.id)

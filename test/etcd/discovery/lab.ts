@@ -141,6 +141,7 @@ export class Lab {
       clearTimer: (timer, key) => void timers.delete(`${timer} ${key}`),
       request: (target, request, timeouts) => this.#request(process, target, request, timeouts),
       abort: (id) => this.#abort(id),
+      setRetryTimer: unsupported,
       send: unsupported,
       lookUpAddress: unsupported,
       lookUpSrv: unsupported,

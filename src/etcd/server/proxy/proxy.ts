@@ -185,7 +185,7 @@ function logEndpointsOnce(proxy: V2Proxy, system: System): void {
 function armRefresh(proxy: V2Proxy, system: System): void {
   const { refreshUs } = proxy.config.proxyTimes
   const hasNoEndpoints = refreshUs >= DEFAULT_REFRESH_US && availableEndpoints(proxy).length === 0
-  system.setTimer(REFRESH_TIMER, 0, hasNoEndpoints ? FAST_REFRESH_US : refreshUs)
+  system.setRetryTimer(REFRESH_TIMER, 0, hasNoEndpoints ? FAST_REFRESH_US : refreshUs)
 }
 
 function listen(proxy: V2Proxy, system: System): void {

@@ -124,13 +124,28 @@ export function isEtcdCommand(createCommand: Command): createCommand is EtcdComm
 
 export type CommandContent<C extends Command> = Omit<C, 'digest'>
 
+/**
+ * Stands for the digest of a command with an expiration time. A hash of that time would keep a
+ * repeated registration from being fast-forwarded.
+ */
+const NOT_HASHED = 0
+
+const hashContent = (content: { readonly name: string }): number =>
+  Object.values(content).reduce(foldValue, hashText(content.name))
+
+/** Returns a number that identifies the content of a command. */
+export function digestCommand(command: Command): number {
+  if (command.digest !== NOT_HASHED || !('expirationUs' in command)) return command.digest
+  const { digest: _, ...content } = command
+  return hashContent(content)
+}
+
 /** Creates a command, computing the digest from its content. */
 export function createCommand<C extends EtcdCommand>(
   content: CommandContent<C> & { name: C['name'] },
 ): C {
-  const fields: Record<string, unknown> = { ...content }
-  let digest = hashText(content.name)
-  for (const value of Object.values(fields)) digest = foldValue(digest, value)
+  const expires = 'expirationUs' in content && content.expirationUs !== null
+  const digest = expires ? NOT_HASHED : hashContent(content)
   // TypeScript cannot infer that `Omit<C, 'digest'>` plus `digest` is `C`.
   return { ...content, digest } as unknown as C
 }

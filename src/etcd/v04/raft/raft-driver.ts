@@ -21,7 +21,7 @@ import {
   respondProposalRejected,
 } from '../api/pending-requests.ts'
 import { applyEntry } from '../apply/apply.ts'
-import { type EtcdCommand, isEtcdCommand } from '../apply/command.ts'
+import { digestCommand, type EtcdCommand, isEtcdCommand } from '../apply/command.ts'
 import type { ApplyResult } from '../apply/outcome.ts'
 import type { PendingRequest, Server } from '../state.ts'
 import { learnClusterId } from './cluster-id.ts'
@@ -203,7 +203,7 @@ function armElection(server: Server, system: System): void {
 
 /** Returns a 32-bit hash of an entry's term and command, for comparing logs across members. */
 function digestOf({ command, term }: LogEntry): number {
-  return foldNumber(command.digest, term)
+  return foldNumber(digestCommand(command), term)
 }
 
 function emitAppended(server: Server, entry: LogEntry, system: System): void {

@@ -87,7 +87,7 @@ function listValues(format: Format, view: RunView): readonly unknown[] {
   const fields = new Map(EVENT_KINDS.map((kind) => [kind, fieldsOf(kind)]))
   const kinds = EVENT_KINDS.filter((kind) => fieldsOf(kind).length > 0)
   const values = new Set<unknown>()
-  for (const { event } of view.eventsOfKind(new Set(kinds)))
+  for (const { event } of view.eventsOfKind(new Set(kinds), 'unrepeated'))
     for (const [field] of fields.get(event.kind) ?? []) values.add(Reflect.get(event, field))
   return [...values].flat()
 }
@@ -110,7 +110,10 @@ export function hasConnected({ action }: RequestOutcome, until: SimTime, view: R
   const caused = new Set<number>()
   let hasFailedDial = false
   let wasOff = false
-  for (const { seq, t, cause, machine, event } of view.eventsOfKind(CONNECTION_KINDS)) {
+  for (const { seq, t, cause, machine, event } of view.eventsOfKind(
+    CONNECTION_KINDS,
+    'unrepeated',
+  )) {
     if (t > until) break
     if (event.kind.startsWith('machine.')) {
       if (machine !== action.from) continue

@@ -82,9 +82,18 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   const firstFault = simulation.effects.all.find(
     (effect) => isHarmful(effect.action) && (!effect.isFinal || isEffective(effect)),
   )
-  const unintended = listUnintendedExits(input, exits)
+  // A skipped exit repeats an earlier one, and reading the events around it is slow.
+  const executed = new Set(listExecutedExits(simulation).map(({ seq }) => seq))
+  const unintended = listUnintendedExits(input, exits, executed)
+  const panicking = new Set<string>()
+  const repeatsOrIsPanic = (exit: EtcdExit): boolean => {
+    if (!executed.has(exit.seq)) return exit.code === PANIC_CODE && panicking.has(exit.machine)
+    if (isPanic(exit)) panicking.add(exit.machine)
+    else panicking.delete(exit.machine)
+    return panicking.has(exit.machine)
+  }
   const broken = unintended.filter(
-    (exit) => firstFault === undefined || exit.at < firstFault.at || isPanic(exit),
+    (exit) => firstFault === undefined || exit.at < firstFault.at || repeatsOrIsPanic(exit),
   )
   return {
     counts,
@@ -96,9 +105,13 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   }
 }
 
+const listExecutedExits = (simulation: Simulation): readonly TraceRecord[] => [
+  ...simulation.eventsOfKind(new Set(['process.exited']), 'unrepeated'),
+]
+
 /** Returns the cluster's exits of etcd with an error, each with the error that etcd reported. */
 export const listErrorExits = (simulation: Simulation) =>
-  [...simulation.eventsOfKind(new Set(['process.exited']))]
+  listExecutedExits(simulation)
     .flatMap((record) => (isDiscoveryHost(record.machine) ? [] : toExit(simulation, record)))
     .map((exit) => ({
       machine: exit.machine,
@@ -140,10 +153,14 @@ function toExit({ trace }: Simulation, record: TraceRecord): readonly EtcdExit[]
  * Returns the exits that no expectation matches. An asserted exit also covers the
  * machine's other exits with the same code, as in a restart loop.
  */
-function listUnintendedExits(input: EvidenceInput, exits: readonly EtcdExit[]) {
+function listUnintendedExits(
+  input: EvidenceInput,
+  exits: readonly EtcdExit[],
+  executed: ReadonlySet<number>,
+) {
   const keyOf = ({ machine, code }: EtcdExit): string => `${machine} ${code}`
   const asserted = new Set<string>()
-  for (const exit of exits) {
+  for (const exit of exits.filter(({ seq }) => executed.has(seq))) {
     if (!asserted.has(keyOf(exit)) && assertsExit(input, exit)) asserted.add(keyOf(exit))
   }
   return exits.filter((exit) => !asserted.has(keyOf(exit)))
