@@ -1,5 +1,7 @@
+import { days } from '../../src/base/time.ts'
 import { always, check, fuzz, simulate } from '../../src/frontends/testing/testing.ts'
 import { runScenario, scenario } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'
@@ -24,6 +26,10 @@ const CASES: Readonly<Record<string, () => unknown>> = {
   'a minute with a failover': () =>
     runScenario(scenario({ cluster: 3, steps: [failover], duration: '1m' })),
   'an idle week': () => runScenario(scenario({ cluster: 3, duration: '7d' })),
+  'stale-token, extended by a week': () => {
+    const stale = loadScenario('scenarios/stale-token.yaml')
+    return runScenario({ ...stale, endsAt: stale.endsAt + days(7) })
+  },
   '5,000 puts from a test': () =>
     simulate(3, { seed: 1 }, (world) =>
       world.runApp(

@@ -289,8 +289,8 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
 }
 
 /**
- * Runs most of a long scenario, unless a member keeps failing to start or to find a leader. That cannot
- * be fast-forwarded, so a week of it would take many minutes. Returns true if it stopped for that reason.
+ * Runs most of a long scenario, unless a member keeps failing to start or to find a leader in a way
+ * that is not fast-forwarded. A week of that would take minutes. Returns true if it stopped for that reason.
  */
 function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
   const until = endsAt - minutes(10)
