@@ -66,7 +66,7 @@ export function recoverAndDecide(
   return { ...decision, evidence: { ...decision.evidence, faults }, recovered }
 }
 
-const OWN_STEP_REMARK = "The run is excused: one of the scenario's own steps explains its failure."
+const OWN_STEP_REMARK = 'The run is excused: a step with a lasting effect explains its failure.'
 
 /** A failure that only a search looks for, with the expectation that makes `run` find it too. */
 export type SearchFailure = FailureFacts & { readonly expectation: Expectation }

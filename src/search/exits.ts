@@ -5,6 +5,7 @@
 import { type SimTime, seconds } from '../base/time.ts'
 import type { DiscoveryFailureReason } from '../etcd/shared/discovery-event.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
+import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
 import { maxStallAfter } from '../sim/network/link.ts'
@@ -38,7 +39,7 @@ interface History {
   readonly firstStartedAt: SimTime
   /** True if etcd has opened its ports on the machine before, and so had a data directory. */
   readonly hasServed: boolean
-  /** True if, while the process ran, a peer was still down after an exit that a fault explains. */
+  /** True if, while the process ran, a peer was still down after an exit that a fault explains, or a known bug keeps one out. */
   readonly hadFailedPeer: boolean
   /** When the last leader that was elected before the process started had lost its office, if it had. */
   readonly leaderLostAt: SimTime | undefined
@@ -146,6 +147,7 @@ export function findUnexplainedExit(
   const findRecovery = (host: string, after: SimTime): SimTime =>
     (listening.find(({ machine, t }) => machine === host && t > after)?.t ?? Infinity) + SETTLE_US
   const disturbances = listDisturbances(simulation, findRecovery)
+  const isStuckByBug = explainStuckCluster(simulation) !== undefined
   /** For each machine with an explained exit, the time at which it served again. */
   const downUntil = new Map<string, SimTime>()
   for (const exit of exits) {
@@ -164,7 +166,9 @@ export function findUnexplainedExit(
       hasServed: listening.some(isEarlier),
       leaderLostAt: findLossOfLeader(simulation, startedAt),
       hasRandomMembers: simulation.workloads.some(({ config }) => config.joiners.length > 0),
-      hadFailedPeer: [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
+      hadFailedPeer:
+        isStuckByBug ||
+        [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
     }
     if (!excuse?.(history)) return exit
     downUntil.set(machine, findRecovery(machine, at))

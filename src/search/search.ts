@@ -98,12 +98,18 @@ export async function search<Case, Result extends SearchedRun, Counterexample>(
   }
   const results = runPool(cases, run, { jobs, signal, maxTimeUs: 1000 * remainingMs() })
   const failures = new Map<string, Result>()
-  for await (const result of subject.revise?.(results) ?? results) {
-    tally.add(result)
-    options.onRun?.(result, conclude())
-    const key = classify(result)
-    if (key !== undefined && !failures.has(key)) failures.set(key, result)
-    if (tally.failures === bail) break
+  try {
+    for await (const result of subject.revise?.(results) ?? results) {
+      tally.add(result)
+      options.onRun?.(result, conclude())
+      const key = classify(result)
+      if (key !== undefined && !failures.has(key)) failures.set(key, result)
+      if (tally.failures === bail) break
+    }
+  } catch (thrown) {
+    // The error of one case does not lose the results of the earlier ones.
+    if (tally.runs > 0) options.onEnd?.({ tally, problems: [], hasPassed: false })
+    throw thrown
   }
   options.onEnd?.(conclude())
 

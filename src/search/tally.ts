@@ -93,8 +93,9 @@ export function rethrowWithSeed(
     thrown instanceof SimError
       ? thrown.issues
       : [describeExtensionError(`the simulation with "${suspects.join('", "')}"`, thrown)]
-  if (issue?.code !== 'EXTENSION_FAILED') throw thrown
-  if (suspects.length === 0) throw new Error(`${note}\n${Object(thrown).stack}`)
+  if (issue?.code !== 'EXTENSION_FAILED' && issue?.code !== 'SIMULATION_BAD_TIME') throw thrown
+  if (issue.code === 'EXTENSION_FAILED' && suspects.length === 0)
+    throw new Error(`${note}\n${Object(thrown).stack}`)
   throw Object.assign(new SimError([{ ...issue, hint: `${issue.hint} ${note}` }]), {
     cause: thrown,
   })

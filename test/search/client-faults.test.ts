@@ -170,7 +170,9 @@ test('a watch that resumes behind a compaction counts as that situation', () => 
   simulation.runUntil('10.5s')
   expect(measureClientCoverage(simulation, profile).coverage).toEqual([])
   simulation.runUntil('12s')
-  expect(measureClientCoverage(simulation, profile).coverage).toEqual(['a watch fell behind a compaction'])
+  expect(measureClientCoverage(simulation, profile).coverage).toEqual([
+    'a watch fell behind a compaction',
+  ])
 })
 
 test.each(

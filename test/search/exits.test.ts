@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { listErrorExits } from '../../src/harness/run/evidence/system.ts'
 import { Simulation } from '../../src/index.ts'
 import { findUnexplainedExit } from '../../src/search/exits.ts'
+import { generateCases } from '../../src/search/generated.ts'
 import { longTest } from '../support/long-suite.ts'
 import { parseText } from './subjects.ts'
 
@@ -91,3 +92,9 @@ longTest(
     expect(findReason(scenario, [crash])).toBeUndefined()
   },
 )
+
+longTest('a machine may fail to join a cluster that a known bug has left without a quorum', () => {
+  const { excuse } = generateCases({ etcdVersion: '0.4', kinds: ['bootstrap'] }, '682151').run()
+
+  expect(excuse).toBe('added-but-never-joined')
+})

@@ -35,7 +35,7 @@ const fromLibrary = (result: Promise<SearchResult>) =>
 async function fromCommand(args: string, ...rest: string[]): Promise<string> {
   const { code, out, err } = await etcdsim(...args.split(' '), ...rest)
   if (code !== 0) return nameFailure(out + err)
-  return out.includes("the scenario's own steps") ? 'own-step' : 'passed'
+  return out.includes('a step with a lasting effect') ? 'own-step' : 'passed'
 }
 
 test.each([

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { seconds } from '../../src/base/time.ts'
 import { type DriverOptions, search } from '../../src/search/search.ts'
 import type { SearchedRun } from '../../src/search/tally.ts'
@@ -11,6 +11,7 @@ async function searchLetters(letters: string, options: Partial<DriverOptions<Sea
       listCases: () => letters,
       run(seed) {
         calls.push(seed)
+        if (seed === '!') return Promise.reject(new Error('invalid'))
         const verdict = /[A-Z]/.test(seed) ? 'failed' : 'passed'
         const generatedFaults = { applied: 1, effective: Number(seed !== 'i') }
         return Promise.resolve({ seed, verdict, evidence: null, generatedFaults })
@@ -52,4 +53,11 @@ test('an interrupted search does not pass', async () => {
   const options = { signal: controller.signal, onRun: () => controller.abort() }
 
   expect(await searchLetters('ab', options)).toMatchObject({ calls: 'a end', hasPassed: false })
+})
+
+test('completes the report of the earlier runs if a case throws', async () => {
+  const onEnd = vi.fn()
+
+  await expect(searchLetters('a!', { onEnd })).rejects.toThrow('invalid')
+  expect(onEnd.mock.calls).toMatchObject([[{ tally: { runs: 1 }, hasPassed: false }]])
 })

@@ -28,7 +28,7 @@ interface ThreadData {
 }
 
 type ThreadMessage =
-  | { readonly kind: 'stdout' | 'stderr'; readonly text: string }
+  | { readonly kind: 'stdout' | 'stderr'; readonly text: string | Uint8Array }
   | { readonly kind: 'listen'; readonly others: readonly NodeJS.Signals[] }
 
 /** Resolves on the first signal, and ends the process on the second. Only for the main thread. */
@@ -73,10 +73,15 @@ export function connectToMainThread(
   { facts, signalledAt }: ThreadData,
 ): Omit<ProcessIo, 'env'> {
   const send = (message: ThreadMessage): void => port.postMessage(message)
+  // A thread's own streams would hold text back until the thread is idle, also that of a `--module`.
+  for (const kind of ['stdout', 'stderr'] as const)
+    process[kind].write = (text) => {
+      send({ kind, text })
+      return true
+    }
   let interrupted: Promise<void> | undefined
   return {
     ...facts,
-    // A thread's own `process.stdout` would hold text back until the thread is idle.
     out: (text) => send({ kind: 'stdout', text }),
     err: (text) => send({ kind: 'stderr', text }),
     interrupted({ others = [], graceMs = GRACE_MS } = {}) {

@@ -309,7 +309,7 @@ function describeIdleSearch(
     '  Expected: a fault that touches a packet, a connection, a process or a disk',
     `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or heals all faults`,
     applied === 0
-      ? '  Hint:     Faults need time: await requests, world.runApp() or world.advance() before the test ends or heals.'
+      ? '  Hint:     Faults need time: await requests, world.runApp() or world.advance() before the test ends or heals. With keepQuorum, most also need three members.'
       : '  Hint:     Choose other `faults`, or let the test do more while they are active.',
   ].join('\n')
 }

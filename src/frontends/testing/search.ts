@@ -9,6 +9,7 @@ import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type SearchedRun, SearchTally } from '../../search/tally.ts'
 import type { TestIdentity } from './replay.ts'
 import { findReplay, type Replay } from './replay.ts'
+import { printWarnings } from './simulate.ts'
 import type { TestResult } from './world.ts'
 
 /** The options that `check` and `fuzz` share. */
@@ -117,7 +118,12 @@ export async function runSearch<Case, Result extends TestRun>(
     ...Object.keys(tally.knownBugs).map((name) => `It hit the known upstream bug ${name}.`),
   ]
   console.error(lines.join('\n  '))
-  return toResult(seed, tally, first)
+  const result = toResult(seed, tally, first)
+  printWarnings(
+    test.name,
+    result.warnings.map(({ message }) => message),
+  )
+  return result
 }
 
 function toResult(seed: number, tally: SearchTally, first: TestRun): SearchResult {

@@ -331,7 +331,7 @@ export async function runWorld<T>(
 /** The lines that have been printed, so that a test that runs many worlds warns only once. */
 const printedWarnings = new Set<string>()
 
-function printWarnings(test: string, warnings: readonly string[]): void {
+export function printWarnings(test: string, warnings: readonly string[]): void {
   for (const line of warnings.map((warning) => `etcdsim: "${test}": ${warning}`)) {
     if (!printedWarnings.has(line)) console.error(line)
     printedWarnings.add(line)

@@ -66,7 +66,7 @@ export function recordsOf<K extends TraceEvent['kind']>(
   machine?: string | null,
 ): readonly RecordOf<K>[] {
   // In a skipped loop, these kinds can only be read by executing it.
-  const which = /^(http\.|raft\.app)/.test(kind) ? 'unrepeated' : undefined
+  const which = /^(http\.|journal\.|raft\.app)/.test(kind) ? 'unrepeated' : undefined
   // The cast is safe: `eventsOfKind` yields only events of the given kinds.
   const records = [...run.eventsOfKind(new Set([kind]), which)] as RecordOf<K>[]
   return machine === undefined ? records : records.filter((record) => record.machine === machine)

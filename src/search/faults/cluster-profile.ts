@@ -53,7 +53,7 @@ export function profileCluster(
   const used = machines.filter(({ name }) => starts.some(({ machine }) => machine === name))
   const names = used.map(({ name }) => name)
   const points: InjectionPoint[] = []
-  for (const { t, machine, event } of simulation.eventsOfKind(POINT_KINDS)) {
+  for (const { t, machine, event } of simulation.eventsOfKind(POINT_KINDS, 'unrepeated')) {
     if (machine === null || !names.includes(machine) || t < origin || t > end) continue
     const command = event.kind === 'raft.appended' ? event.command : ''
     const pattern = { kind: event.kind, ...(RARE_COMMAND.test(command) && { command }) }

@@ -1,6 +1,7 @@
 import { assertDefined } from '../../base/assert.ts'
 import { createExtrapolator } from '../../base/extrapolate.ts'
 import { foldValue } from '../../base/hash.ts'
+import { throwIfInterrupted } from '../../base/interruption.ts'
 import type { Micros } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { type MachineClock, wallClockAt } from '../../sim/kernel/clock.ts'
@@ -41,6 +42,7 @@ export function repeatEvents(core: Core, templates: EventTemplates, options: Rep
     return (time: number) => foldValue(0, fingerprintedPartOf(extrapolation(time)))
   })
   for (let time = 1; time <= times; time += 1) {
+    throwIfInterrupted()
     for (let index = 0; index < count; index += 1) {
       const [previous, current, digestAt] = [before[index], last[index], digests[index]]
       if (previous === undefined || current === undefined || digestAt === undefined) break
@@ -106,6 +108,7 @@ class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
   }
 
   at(index: number): TraceRecord<DomainEvent> {
+    throwIfInterrupted()
     if (this.replay && !this.extrapolations[index % this.period.length]) return this.replay(index)
     const { at, host, cause, event, date } = this.templateAt(index)
     const hostInfo = host === null ? undefined : this.hosts[host]

@@ -87,6 +87,9 @@ export async function serveCommand(
   const interrupted = terminal.interrupted?.({ graceMs: Infinity })
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
+  // The rest of a scenario can take long, and a second signal must not lose the session.
+  if (record !== undefined && file !== undefined)
+    writeScenario({ path: record, example: RECORD_EXAMPLE }, cluster.recording())
   const failure = await cluster.close().catch((thrown: unknown) => {
     if (thrown instanceof FailedRunError) return thrown
     throw thrown

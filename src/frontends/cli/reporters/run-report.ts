@@ -356,7 +356,7 @@ export function listKnownCauses({ knownBugs = [], excuse }: RunReport): readonly
   const causes = knownBugs.map((name) => `known upstream bug ${name}`)
   return excuse === undefined || knownBugs.includes(excuse)
     ? causes
-    : [...causes, "excused by the scenario's own steps"]
+    : [...causes, 'excused by a step with a lasting effect']
 }
 
 /** Returns a suffix such as `, 3 excused`, or '' if no run has an excuse. */

@@ -101,6 +101,9 @@ async function runOnce(
   const settings = createRunSettings(inputs, options)
   // An invalid module is reported before any worker starts.
   loadExtensions(settings.extensions, bugs)
+  const interruption = new AbortController()
+  const { signal } = interruption
+  void terminal.interrupted?.().then(() => interruption.abort())
   const requests =
     search?.strategy === 'every-step' ? await requestEveryStep(settings, options) : inputs.requests
   const plan = planRuns(requests, { seed, seeds, shard, isSearch, inRounds: maxTime !== undefined })
@@ -126,9 +129,6 @@ async function runOnce(
           options.output,
         )
       : null
-  const interruption = new AbortController()
-  const { signal } = interruption
-  void terminal.interrupted?.().then(() => interruption.abort())
   const isPartial = (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1)
   const subject = createPlanSubject(plan, { pool, settings, resumeFile, shrinker, isPartial })
   const { tally, hasPassed } = await reportSearch(subject, {
