@@ -2,15 +2,19 @@
 // linearizable history, and no exit that the faults do not explain (exits.ts). A failure is excused
 // if a known upstream bug or one of the subject's own steps has caused it.
 
+import { describeKnownBug } from '../analysis/invariants/known-bugs.ts'
 import { ms } from '../base/time.ts'
 import { checkRunLinearizability } from '../harness/run/assertions/linearizable.ts'
 import { examineFaults } from '../harness/run/evidence/faults.ts'
 import { endSentence, type FailureFacts } from '../harness/run/failure.ts'
+import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
+import { awaitRecovery } from '../harness/run/recovery.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
 import { type Decision, decideVerdict, type VerdictOptions } from '../harness/run/verdict.ts'
 import type { Assertion, Expectation, Timing } from '../harness/scenario/scenario.ts'
 import { hasProperty } from '../world/actions/action-properties.ts'
+import { withoutTrigger } from '../world/actions/triggers.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import { findUnexplainedExit, toExitKey } from './exits.ts'
 import { type Baseline, listLastingChanges, recover } from './recovery.ts'
@@ -65,6 +69,50 @@ export function recoverAndDecide(
   const faults = examineFaults({ simulation, hasGeneratedFaults: true }).counts
   return { ...decision, evidence: { ...decision.evidence, faults }, recovered }
 }
+
+/**
+ * Returns an excused decision for a run whose clients have failed, if a fault that was meant to end
+ * has left the cluster broken for good: through a known upstream bug, or because a generated
+ * replacement met the subject's own steps. No client could have coped with that.
+ */
+export function excuseClients(
+  simulation: Simulation,
+  baseline: Baseline,
+): CaseDecision | undefined {
+  const generated = simulation.steps.flatMap(({ isGenerated, actions }) =>
+    isGenerated ? actions : [],
+  )
+  const mayCollide =
+    baseline.changes.length > 0 &&
+    generated.map(withoutTrigger).some(({ kind }) => kind === 'replace-member')
+  const findCause = (run: Simulation) =>
+    mayCollide && run.replacements.some((machine) => isTakenOut(run, machine))
+      ? OWN_STEP
+      : explainStuckCluster(run)
+  if (findCause(simulation) === undefined) return undefined
+  const recovered = recover(simulation, baseline)
+  if (recovered !== simulation) awaitRecovery(recovered, () => recovered.replacements.length === 0)
+  const excuse = findCause(recovered)
+  if (excuse === undefined || (excuse !== OWN_STEP && simulation.options.failOnKnownBugs))
+    return undefined
+  const decision = decideCase(recovered, baseline, {
+    hasGeneratedFaults: true,
+    deferred: ['eventually', 'sometimes'],
+  })
+  // The excuse covers whatever needs a working cluster, but not a lack of safety.
+  const unsafe = decision.failures.filter(({ kind }) => kind === 'invariant' || kind === 'system')
+  if (unsafe.length > 0 && findExcuse(recovered, unsafe, baseline) === undefined) return undefined
+  const reasons = [excuse === OWN_STEP ? OWN_STEP_REMARK : describeKnownBug(excuse)]
+  return {
+    ...decision,
+    excuse,
+    verdict: { ...decision.verdict, kind: 'expected-failure', reasons },
+  }
+}
+
+/** A replacement whose removal etcd keeps refusing has done no harm. */
+const isTakenOut = (run: Simulation, machine: string): boolean =>
+  run.membership.history.some(({ removed }) => machine in removed)
 
 const OWN_STEP_REMARK = 'The run is excused: a step with a lasting effect explains its failure.'
 

@@ -144,9 +144,7 @@ export function findUnexplainedExit(
   const failures = recordsOf(simulation, 'discovery.failed')
   const starts = recordsOf(simulation, 'etcd.configured')
   const listening = recordsOf(simulation, 'server.listening')
-  const findRecovery = (host: string, after: SimTime): SimTime =>
-    (listening.find(({ machine, t }) => machine === host && t > after)?.t ?? Infinity) + SETTLE_US
-  const disturbances = listDisturbances(simulation, findRecovery)
+  const disturbances = listDisturbances(simulation)
   const isStuckByBug = explainStuckCluster(simulation) !== undefined
   /** For each machine with an explained exit, the time at which it served again. */
   const downUntil = new Map<string, SimTime>()
@@ -171,7 +169,7 @@ export function findUnexplainedExit(
         [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
     }
     if (!excuse?.(history)) return exit
-    downUntil.set(machine, findRecovery(machine, at))
+    downUntil.set(machine, findRecovery(listening, machine, at))
   }
   return undefined
 }
@@ -189,18 +187,21 @@ function findLossOfLeader(simulation: Simulation, before: SimTime): SimTime | un
 /** The time for a member that has opened its ports to elect a leader, or to catch up with one. */
 const SETTLE_US = seconds(5)
 
+const findRecovery = (listening: readonly TraceRecord[], host: string, after: SimTime): SimTime =>
+  (listening.find(({ machine, t }) => machine === host && t > after)?.t ?? Infinity) + SETTLE_US
+
 /** Lists the harmful steps that had an effect. */
-function listDisturbances(
-  simulation: Simulation,
-  findRecovery: (host: string, after: SimTime) => SimTime,
-): readonly Disturbance[] {
+export function listDisturbances(simulation: Simulation): readonly Disturbance[] {
+  const listening = recordsOf(simulation, 'server.listening')
   return simulation.effects.all.flatMap((effect) => {
     const { action, at: from } = effect
     if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
     const endsEtcd = hasProperty(action, 'shutdown') || ['kill', 'upgrade'].includes(action.kind)
     const endsAt = isFault(action) && !endsEtcd ? findEnd(simulation, action, from) : from
     const until = endsAt + maxStallAfter(endsAt - from)
-    const recoveries = endsEtcd ? listHosts(action).map((host) => findRecovery(host, from)) : []
+    const recoveries = endsEtcd
+      ? listHosts(action).map((host) => findRecovery(listening, host, from))
+      : []
     return { action, from, until, recoveredAt: Math.max(until, ...recoveries) }
   })
 }

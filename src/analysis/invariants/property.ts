@@ -28,6 +28,8 @@ export interface MemberState
 export interface ClusterView {
   /** The etcd processes, ordered by machine, including paused ones, proxies and standbys. */
   readonly members: readonly MemberState[]
+  /** The machines of the newest committed configuration, whether or not they run. Until there is one, those that are meant to bootstrap it. */
+  readonly currentMembers: readonly string[]
   /** The members that believe that they lead. A deposed leader does until it notices. */
   readonly leaders: readonly MemberState[]
   /** The registrations under the scenario's token. Undefined unless a discovery service is running. */

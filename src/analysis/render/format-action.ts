@@ -222,7 +222,9 @@ const formatId = ({ id }: Fault): string => (id === undefined ? '' : ` (${id})`)
 
 /** Formats the end of a timed fault, e.g. `healed: partition: m1 | m2, m3`. */
 export const formatHealedFault = (fault: Fault): string =>
-  `healed: ${FORMATS[fault.kind].format(fault as never)}${formatId(fault)}`
+  fault.kind === 'replace-member'
+    ? `${fault.machine} may join again${formatId(fault)}`
+    : `healed: ${FORMATS[fault.kind].format(fault as never)}${formatId(fault)}`
 
 /**
  * Returns true if a walkthrough shows the action as a full-width row. Power, clock and client

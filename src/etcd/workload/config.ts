@@ -26,7 +26,7 @@ export type WorkloadFeature = (typeof WORKLOAD_FEATURES)[number]
 export interface WorkloadConfig {
   /** Prefix of the IDs of the requests, which are numbered: `ID-1`, `ID-2` and so on. */
   readonly id: string
-  /** Client URLs of the initial members, such as `http://10.10.10.1:2379`. At least one. */
+  /** Client URLs, such as `http://10.10.10.1:2379`. If there are none, those of the current voters. */
   readonly endpoints: readonly string[]
   /** The number of concurrent clients. With 0, only the final audit runs. */
   readonly clients: number

@@ -119,6 +119,8 @@ export interface PlannedRequest {
 
 /** A workload's access to the world. */
 export interface WorkloadEnv {
+  /** The client URLs of the current voters, for a workload without endpoints. */
+  readonly endpoints: () => readonly string[]
   readonly now: SimTime
   readonly seed: string
   hosts(): readonly Host[]
@@ -218,8 +220,9 @@ function send(
 ): void {
   const { config, known, random, client } = context
   const listed = known.members.flatMap(({ clientUrls }) => clientUrls)
+  const endpoints = config.endpoints.length > 0 ? config.endpoints : env.endpoints()
   const endpoint =
-    call.endpoint ?? random.pick(listed.length > 0 && random.chance(80) ? listed : config.endpoints)
+    call.endpoint ?? random.pick(listed.length > 0 && random.chance(80) ? listed : endpoints)
   // A stream may stay open while the cluster recovers, but ends at most 1 s after the clients stop,
   // so that it does not delay the audit.
   const timeoutUs = Math.min(

@@ -77,7 +77,7 @@ export interface AppOptions {
 export interface RunAppOptions extends AppOptions {
   /**
    * The hosts to run on: names, roles such as `leader` or `followers`, or aliases. `operator` is a
-   * host without etcd. Default: the cluster's machines.
+   * host without etcd. Default: the cluster's machines, as members have joined and left.
    */
   readonly on?: readonly string[]
   /** The time within which the application must finish. Default: 1 minute. */

@@ -320,7 +320,8 @@ function createSpace(outcome: Outcome<unknown>, given: FaultOptions): FaultSpace
   const profile = createProfile({ simulation, calls, origin, end: faultsEndAt })
   const cluster = profileCluster(simulation, { origin, end: origin + ms(profile.lengthMs) })
   const options = { etcdVersion: simulation.scenario.etcdVersion, ...given }
-  return createFaultSpace(machines, options, { profile, isRealTime: false }, cluster)
+  const hosts = [...new Set([...machines, ...cluster.machines])]
+  return createFaultSpace(hosts, options, { profile, isRealTime: false }, cluster)
 }
 
 /** A case before the baseline of its scenario has run. Only `everyStep` knows its faults by then. */

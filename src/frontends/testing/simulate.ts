@@ -23,7 +23,7 @@ import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { Simulation } from '../../library.ts'
-import { findExcuse } from '../../search/decide.ts'
+import { excuseClients, findExcuse } from '../../search/decide.ts'
 import type { Baseline } from '../../search/recovery.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
@@ -313,12 +313,18 @@ export async function runWorld<T>(
     loadFailures,
     thrower: describeThrower(apps.started, scheduler.failure?.value),
   }
-  const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
+  const excused = scheduler.failure && baseline && excuseClients(run, baseline)
+  const failure = excused
+    ? undefined
+    : scheduler.failure && createFailure(failed, scheduler.failure.value)
+  const result = excused
+    ? { ...excused, evidence: { ...excused.evidence, applications: [] } }
+    : world.result
   return {
     value,
-    result: failure ? undefined : world.result,
+    result: failure ? undefined : result,
     failure,
-    excuse,
+    excuse: excused?.excuse ?? excuse,
     fingerprint,
     timeline,
     simulation: run,

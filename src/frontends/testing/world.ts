@@ -27,7 +27,7 @@ import { formatLiteral } from '../../base/text/format-literal.ts'
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
-import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
+import { followersOf, leaderOf } from '../../harness/run/assertions/state.ts'
 import { LazyClusterView } from '../../harness/run/cluster-view.ts'
 import {
   type ExpectationResult,
@@ -187,9 +187,10 @@ export class World {
     this.machines = parts.machines
   }
 
-  /** The client URLs of `machines`, such as `http://10.10.10.1:2379`. */
+  /** The client URLs of `members`, such as `http://10.10.10.1:2379`, or of `machines` while there are none. */
   get endpoints(): string[] {
-    return this.machines.map((machine) => this.url(machine))
+    const { members, machines } = this
+    return (members.length > 0 ? members : machines).map((machine) => this.url(machine))
   }
 
   /** The underlying simulation, for inspecting its state and subscribing to its events. */
@@ -215,11 +216,11 @@ export class World {
   }
 
   /**
-   * The machines on the leader's member list, whether or not they are running, sorted by name.
-   * Empty if there is no leader.
+   * The current members: the machines of the newest committed configuration, whether or not they run
+   * or have a leader. Until there is one, the machines that are meant to bootstrap it.
    */
   get members(): readonly string[] {
-    return membersOf(this.simulation, null)?.toSorted() ?? []
+    return this.scheduler.lagging.membership.current.members.slice()
   }
 
   /**
@@ -342,9 +343,17 @@ export class World {
     return this.calls.track('runApp', () => this.runToCompletion(app, options, error))
   }
 
+  /** Returns `machines` and the members that have joined, without those that have left for good. */
+  private listDefaultHosts(): readonly string[] {
+    const { membership, replacements } = this.scheduler.lagging
+    const stays = (name: string) =>
+      !(name in membership.current.removed) || replacements.includes(name)
+    return [...new Set([...this.machines.filter(stays), ...this.members])]
+  }
+
   private runToCompletion(app: App, options: RunAppOptions, error: Error): Promise<void> {
     validateOptions('runApp', options, RUN_APP_OPTIONS)
-    const { on = this.machines, duration } = options
+    const { on = this.listDefaultHosts(), duration } = options
     const limitUs =
       duration === undefined
         ? DEFAULT_TIMEOUT_US + this.parts.faults.extraTimeUs

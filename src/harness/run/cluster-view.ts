@@ -54,6 +54,11 @@ export class LazyClusterView implements ClusterView {
     return this.#members.slice()
   }
 
+  get currentMembers(): readonly string[] {
+    this.#onUntrackedRead()
+    return this.#run.membership.current.members.slice()
+  }
+
   get leaders(): readonly MemberState[] {
     return this.members.filter(({ role }) => role === 'leader')
   }

@@ -3,12 +3,10 @@ import {
   type HealthProblem,
   isOutsideCluster,
 } from '../../analysis/health/health-problems.ts'
-import { hostOf } from '../../base/address.ts'
-import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
 import type { MachineConfig } from '../../world/config.ts'
+import { type Configuration, listInitialMachines } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import type { RunView } from './run-view.ts'
@@ -21,15 +19,9 @@ type Progress =
   | { readonly kind: 'proxy' | 'standby' }
   | { readonly kind: 'member'; readonly clusterId: string }
 
-/** Matches the `etcd` or `etcd2` section of a cloud-config, or the name of an etcd unit. */
-const ETCD_IN_USER_DATA = /^\s*etcd2?:|name: *["']?etcd[\w-]*\.service/m
-
 /** The kinds of event after which a cluster can have become healthy. */
 const PROGRESS_KIND =
   /^(raft\.(applied|became-leader|leader-changed|snapshot-restored)|(member|server|standby|proxy|join|fault|action)\.)/
-
-const installsEtcd = ({ etcd, userData }: MachineConfig): boolean =>
-  etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')
 
 /**
  * Tracks which machines are meant to be members, for the `healthy` expectation. A machine counts if
@@ -48,9 +40,8 @@ export class IntendedMembers implements WorldSink {
     this.machines = machines
     this.wasHealthy = from?.wasHealthy ?? false
     this.mayHaveRecovered = from?.mayHaveRecovered ?? false
-    const scheduled = machines.filter((machine) => machine.bootAt !== null && installsEtcd(machine))
     this.progress = new Map(
-      from?.progress ?? scheduled.map(({ name }) => [name, { kind: 'expected' }]),
+      from?.progress ?? listInitialMachines(machines).map((name) => [name, { kind: 'expected' }]),
     )
   }
 
@@ -124,13 +115,11 @@ export class IntendedMembers implements WorldSink {
     const states = new Map(view.machines().map((machine) => [machine.name, machine]))
     const all = view.members()
     const running = all.filter(({ machine }) => states.get(machine)?.paused === false)
-    const reference = (clusterStatus(all).leader ?? findNewestMember(all))?.view
-    const machineOf = (listed: ListedMember) => this.findMachine(view, listed)
-    const listed = new Set(reference?.members.map(machineOf))
+    const { membership } = view
     const machines = [...states.keys()].filter((machine) => {
       const isLeader = running.some((own) => own.machine === machine && own.view.role === 'leader')
       const isJoining = view.pendingJoins.some((join) => join.machine === machine)
-      return isLeader || isJoining || this.isIntended(machine, listed.has(machine), reference)
+      return isLeader || isJoining || this.isIntended(machine, membership.current)
     })
     if (machines.length === 0) return null
     return findHealthProblems({
@@ -140,7 +129,7 @@ export class IntendedMembers implements WorldSink {
       hasMachine: (entry) => {
         // If the machine's etcd knows a leader, it is working as some other member, so the machine
         // does not stand for this entry of the member list.
-        const machine = machineOf(entry)
+        const machine = membership.machineOf(entry) ?? states.get(view.machineOf(entry.name))?.name
         const own = running.find((member) => member.machine === machine)?.view
         return machine !== undefined && (own === undefined || own.leader === '')
       },
@@ -152,28 +141,20 @@ export class IntendedMembers implements WorldSink {
     })
   }
 
-  private isIntended(machine: string, isListed: boolean, reference?: MemberView): boolean {
+  private isIntended(machine: string, { clusterId, members, removed }: Configuration): boolean {
     const progress = this.progress.get(machine)
+    const isListed = clusterId !== null && members.includes(machine)
     switch (progress?.kind) {
       case undefined:
         return isListed
       case 'proxy':
       case 'standby':
         return !isOutsideCluster(progress.kind, isListed)
-      // A machine that was in this cluster and is no longer listed has been removed.
+      // A removed machine counts again if it has started another cluster.
       case 'member':
-        return isListed || progress.clusterId !== reference?.clusterId
+        return progress.clusterId !== removed[machine]
       default:
-        return true
+        return !(machine in removed)
     }
-  }
-
-  /** A member that has not started has no name, so its peer URL identifies the machine. */
-  private findMachine(view: RunView, { name, peerUrl }: ListedMember): string | undefined {
-    const host = hostOf(peerUrl)
-    const named = view.machineOf(name)
-    const isOwner = ({ privateIpv4, publicIpv4, names = [] }: MachineConfig): boolean =>
-      [privateIpv4, publicIpv4, ...names].includes(host)
-    return (this.machines.find((one) => one.name === named) ?? this.machines.find(isOwner))?.name
   }
 }

@@ -8,12 +8,14 @@ import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
+import type { Membership } from '../../world/membership.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/view.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /** A read-only view of a run at the current time. Assertions are evaluated against it. */
 export interface RunView {
+  readonly membership: Membership
   readonly scenario: Scenario
   readonly now: SimTime
   readonly checks: Pick<Checker, 'results'>

@@ -36,6 +36,7 @@ import type { WorkloadProgress } from '../../world/actions/workloads.ts'
 import type { ScheduledStep } from '../../world/config.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
+import type { Membership } from '../../world/membership.ts'
 import type { ProcessObserver } from '../../world/processes/processes.ts'
 import type { RaftHistory } from '../../world/raft-history.ts'
 import type { RaftObserver } from '../../world/raft-observer.ts'
@@ -359,6 +360,15 @@ export class Simulation {
   }
 
   /**
+   * See `Joins.replacements`.
+   *
+   * @internal
+   */
+  get replacements(): readonly string[] {
+    return this.world.replacements
+  }
+
+  /**
    * The triggers that are still waiting for their events, or for the delay after them.
    *
    * @internal
@@ -466,6 +476,15 @@ export class Simulation {
    */
   members(): readonly RunningMember[] {
     return this.world.members()
+  }
+
+  /**
+   * The current members, and the earlier ones.
+   *
+   * @internal
+   */
+  get membership(): Membership {
+    return this.world.membership
   }
 
   /**

@@ -17,6 +17,7 @@ import {
   warnOfIdleAssertions,
 } from './evidence/assertions.ts'
 import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
+import type { EvidenceInput } from './evidence/finding.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
@@ -24,6 +25,7 @@ import {
   describeExpectationFailure,
   describeViolation,
   type FailureFacts,
+  failureNameOf,
   formatCheckName,
   listExpectedViolations,
   type RunWarning,
@@ -109,7 +111,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   // 2. A step was not carried out.
   const steps = [
     ...(options.otherFailures ?? []),
-    ...[...faults.failures, ...simulation.stepFailures(expectations)].sort((a, b) => a.at - b.at),
+    ...[...faults.failures, ...listStepFailures(input)].sort((a, b) => a.at - b.at),
     ...pending.failures,
   ]
   // 3. etcd broke by itself. 4. The cluster never came up.
@@ -152,6 +154,16 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       pending: pending.counts,
     },
   }
+}
+
+/** A scenario's steps cannot react to a generated fault, as a test's body can, so they may then fail. */
+function listStepFailures({ simulation, expectations, hasGeneratedFaults }: EvidenceInput) {
+  const { steps, scenario } = simulation
+  const failures = simulation.stepFailures(expectations)
+  if (!hasGeneratedFaults) return failures
+  const firstAt = Math.min(...steps.flatMap(({ at, isGenerated }) => (isGenerated ? at : [])))
+  const scripted = scenario.steps.flatMap(({ actions }) => actions.map(failureNameOf))
+  return failures.filter(({ name, at }) => at < firstAt || !scripted.includes(name))
 }
 
 function listUnmetProperties(simulation: Simulation, { deferred = [] }: VerdictOptions) {

@@ -3,9 +3,14 @@
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import { recordsOf } from '../../harness/run/run-view.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { hasProperty } from '../../world/actions/action-properties.ts'
+import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
+import type { Configuration } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import { listDisturbances } from '../exits.ts'
 import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** An event of the baseline, after which a fault can be injected. */
@@ -17,12 +22,30 @@ export interface InjectionPoint {
   readonly pattern: { readonly kind: string; readonly command?: string }
 }
 
+/** Its times count like that of an `InjectionPoint`. */
+export interface Period {
+  readonly from: Micros
+  readonly until: Micros
+}
+
+interface MachinePeriod extends Period {
+  readonly machine: string
+}
+
 export interface ClusterProfile {
   readonly points: readonly InjectionPoint[]
   readonly lengthUs: Micros
   readonly electionUs: Micros
   /** The machines on which etcd has run. */
   readonly machines: readonly string[]
+  /** The cluster's members over time. */
+  readonly configurations: readonly (Period & Pick<Configuration, 'members' | 'voters'>)[]
+  /** When each machine is not part of the cluster: before it boots to join, and after its removal. */
+  readonly absences: readonly MachinePeriod[]
+  /** When the baseline's own steps keep a member from voting. */
+  readonly outages: readonly MachinePeriod[]
+  /** True if a user's own steps remove or add a member, or take one down for good. */
+  readonly managesMembers: boolean
   /** The machines without systemd. */
   readonly bareMachines: readonly string[]
   /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
@@ -64,6 +87,7 @@ export function profileCluster(
     lengthUs: end - origin,
     electionUs: starts[0]?.event.electionUs ?? seconds(1),
     machines: names,
+    ...profileMembers(simulation, origin),
     bareMachines: used.flatMap(({ name, bare }) => (bare ? name : [])),
     stoppedMachines: names.filter(
       (name) =>
@@ -73,6 +97,51 @@ export function profileCluster(
     hasDiscovery: discovery !== null,
     takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),
   }
+}
+
+function profileMembers(simulation: Simulation, origin: SimTime) {
+  const { membership, scenario } = simulation
+  const toPeriod = (from: SimTime, until = Infinity) => ({
+    from: from - origin,
+    until: until - origin,
+  })
+  const configurations = membership.history.map((one, index, all) => ({
+    ...one,
+    ...toPeriod(one.since, all[index + 1]?.since),
+  }))
+  const removals = configurations.flatMap(({ removed, from, until }) =>
+    Object.keys(removed).map((machine) => ({ machine, from, until })),
+  )
+  const boots = recordsOf(simulation, 'machine.powered-on')
+  const spares = scenario.machines
+    .filter(({ bare, bootAt }) => !bare && bootAt === null)
+    .map(({ name }) => ({
+      machine: name,
+      ...toPeriod(0, boots.find(({ machine }) => machine === name)?.t),
+    }))
+  const outages = listDisturbances(simulation).flatMap(({ action, from, recoveredAt }) =>
+    listSilenced(action).map((machine) => ({ machine, ...toPeriod(from, recoveredAt) })),
+  )
+  const hasChanged =
+    removals.length > 0 ||
+    spares.some(({ machine }) => membership.current.members.includes(machine)) ||
+    outages.some(
+      ({ machine, until }) => until === Infinity && membership.current.members.includes(machine),
+    )
+  const managesMembers = hasChanged && scenario.fuzz === undefined
+  return { configurations, absences: [...spares, ...removals], outages, managesMembers }
+}
+
+/** Returns the machines that an action takes away from the quorum. */
+function listSilenced(action: Action): readonly string[] {
+  if (action.kind === 'partition')
+    return action.groups
+      .toSorted((a, b) => b.length - a.length)
+      .slice(1)
+      .flat()
+  const isDown =
+    hasProperty(action, 'shutdown') || ['pause', 'kill', 'upgrade'].includes(action.kind)
+  return isDown ? listHosts(action) : []
 }
 
 /** Returns the targets that a scenario's own requests offer to the faults that expire something. */

@@ -36,7 +36,7 @@ import {
   isDefaultFor,
   type SubjectKind,
 } from './catalogue.ts'
-import type { ClusterProfile } from './cluster-profile.ts'
+import type { ClusterProfile, Period } from './cluster-profile.ts'
 import { type Clients, type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** The faults that a search may inject. The commands `fuzz` and `exec` have the same options. */
@@ -145,9 +145,12 @@ export function createFaultSpace(
 ): FaultSpace {
   validateFaultOptions(options)
   const { kinds, exclude = [], etcdVersion = DEFAULT_ETCD_VERSION } = options
+  // A replacement would interfere with the subject's own changes, as a second operator would.
+  const isDefault = (spec: FaultSpec) =>
+    isDefaultFor(spec, subject) && !(spec.kind === 'replace-member' && cluster?.managesMembers)
   const specs = FAULT_SPECS.filter(
     (spec) =>
-      (kinds?.includes(spec.kind) ?? isDefaultFor(spec, subject)) &&
+      (kinds?.includes(spec.kind) ?? isDefault(spec)) &&
       !exclude.includes(spec.kind) &&
       (hasV3Api(etcdVersion) || !spec.needsV3),
   )
@@ -196,6 +199,14 @@ function listChoices(
   return hosts
     .map((host) => ({ host, spec }))
     .filter((choice) => createSteps(space, choice, 1, seconds(1)).length > 0)
+}
+
+/** Returns the host or, if it is not part of the cluster at that time of the baseline, a member. */
+export function toPresentHost({ cluster, machines }: FaultSpace, host: string, at: Micros): string {
+  const isCurrent = ({ from, until }: Period) => from <= at && at < until
+  if (!cluster?.absences.some((one) => one.machine === host && isCurrent(one))) return host
+  const members = cluster.configurations.find(isCurrent)?.members ?? []
+  return members[machines.indexOf(host) % members.length] ?? host
 }
 
 /** Returns the steps of a fault without their times; see `FaultSpec.create`. */

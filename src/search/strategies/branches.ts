@@ -24,6 +24,7 @@ import {
   type FaultSpace,
   selectPeriod,
   startSteps,
+  toPresentHost,
 } from '../faults/space.ts'
 import { keepQuorum } from './keep-quorum.ts'
 import { groupPoints } from './random.ts'
@@ -118,7 +119,8 @@ function drawBranch(
   const faults = drawFault(
     space,
     random,
-    random.chance(80) ? point.machine : random.pick(machines),
+    random.chance(80) ? point.machine : toPresentHost(space, random.pick(machines), at),
+    at,
     durationUs,
   )
   if (!hasV3Api(etcdVersion)) return startSteps({ at }, faults)
@@ -144,6 +146,7 @@ function drawFault(
   space: FaultSpace,
   random: Random,
   host: string,
+  at: Micros,
   durationUs: Micros,
 ): readonly Step[] {
   const { choices, machines, options } = space
@@ -152,7 +155,7 @@ function drawFault(
   )
   const choice = random.pick(preferred.length > 0 ? preferred : choices)
   const steps = createSteps(space, choice, random.between(1, 100) / 100, durationUs)
-  if (keepQuorum(space, [{ ...choice, steps }]).length === 0) return []
+  if (keepQuorum(space, [{ ...choice, steps: startSteps({ at }, steps) }]).length === 0) return []
   const peers = machines.filter((name) => name !== host)
   const mayHold =
     peers.length > 0 && options.max !== 1 && preferred.some(({ spec }) => spec.kind === 'hold')

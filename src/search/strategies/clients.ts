@@ -9,7 +9,13 @@ import { matchesRequest } from '../../sim/network/deliver.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
 import type { Choice, FaultSpec } from '../faults/catalogue.ts'
 import { type ClientCall, type Profile, withoutQuery } from '../faults/profile.ts'
-import { createSteps, type FaultSpace, readTimes, startSteps } from '../faults/space.ts'
+import {
+  createSteps,
+  type FaultSpace,
+  readTimes,
+  startSteps,
+  toPresentHost,
+} from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
 import {
   outlastingDurationMs,
@@ -46,7 +52,9 @@ function drawClientFaults(space: FaultSpace, random: Random): FaultList {
     afterMs: Math.ceil(afterUs / 1000),
     maxDurationMs: Math.floor(maxDurationUs / 1000),
   })
-  const drawn = limitMemberChanges(placed).map((fault) => {
+  const drawn = limitMemberChanges(placed).map((one) => {
+    const isOnMember = ['network', 'machine', 'etcd'].includes(one.spec.on)
+    const fault = isOnMember ? { ...one, host: toPresentHost(space, one.host, ms(one.atMs)) } : one
     // A fault that waits for a call could overlap any other, so `keepQuorum` would drop those.
     const needsTime = options.keepQuorum && !fault.spec.keepsQuorum
     return { ...fault, steps: toSteps(space, needsTime ? { ...fault, trigger: undefined } : fault) }

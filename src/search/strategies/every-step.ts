@@ -4,7 +4,13 @@
 import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { type Micros, seconds } from '../../base/time.ts'
-import { createSteps, type FaultSpace, selectPeriod, startSteps } from '../faults/space.ts'
+import {
+  createSteps,
+  type FaultSpace,
+  selectPeriod,
+  startSteps,
+  toPresentHost,
+} from '../faults/space.ts'
 import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 
 /** A step is a microsecond with one of these events. */
@@ -33,9 +39,11 @@ export function listEveryStep(space: FaultSpace, seed: string | number): readonl
     points.flatMap(({ at, pattern }) => (STEP_KIND.test(pattern.kind) ? at + 1 : [])),
   )
   const all = [...times].flatMap((at) =>
-    faults.flatMap((fault) =>
-      keepQuorum(space, [{ ...fault, at, steps: startSteps({ at }, fault.steps) }]),
-    ),
+    faults
+      .filter(({ host }) => toPresentHost(space, host, at) === host)
+      .flatMap((fault) =>
+        keepQuorum(space, [{ ...fault, at, steps: startSteps({ at }, fault.steps) }]),
+      ),
   )
   return new Random(`every step ${seed}`).shuffle(all)
 }

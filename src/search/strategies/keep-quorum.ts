@@ -4,6 +4,7 @@ import { type Micros, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import type { Choice, FaultSpec } from '../faults/catalogue.ts'
+import type { Period } from '../faults/cluster-profile.ts'
 import { endOfSteps, type FaultSpace, NON_MACHINE_HOSTS, toMicros } from '../faults/space.ts'
 
 /** A fault with its steps. `host` is the target that they name, which may be a role or an alias. */
@@ -18,29 +19,45 @@ const REJOIN_US = seconds(15)
 const ASSUMED_SIZE = 3
 
 /**
- * With `keepQuorum`, drops each fault that could leave no majority of the machines free of faults,
- * given the ones before it in the list.
+ * With `keepQuorum`, drops each fault that could leave no majority of the voters free of faults,
+ * given the ones before it in the list, and the members and faults of the baseline at that time.
  */
 export function keepQuorum<Fault extends DrawnFault>(
   space: FaultSpace,
   faults: readonly Fault[],
 ): readonly Fault[] {
-  const { machines, options } = space
-  if (!options.keepQuorum) return faults
-  const minority = Math.floor(((machines.length || ASSUMED_SIZE) - 1) / 2)
+  if (!space.options.keepQuorum) return faults
   const kept: Fault[] = []
   for (const fault of faults) {
     const concurrent = kept.filter(
       (other) => startOf(other) <= recoveryOf(fault) && startOf(fault) <= recoveryOf(other),
     )
     const targets = [fault, ...concurrent].flatMap((one) => listAffected(space, one))
-    // A role or an alias may stand for another machine each time that it is used.
-    const count = targets.filter(
-      (host, index) => !machines.includes(host) || targets.indexOf(host) === index,
-    ).length
-    if (listAffected(space, fault).length === 0 || count <= minority) kept.push(fault)
+    const during = { from: startOf(fault), until: recoveryOf(fault) }
+    if (listAffected(space, fault).length === 0 || leavesMajority(space, targets, during))
+      kept.push(fault)
   }
   return kept
+}
+
+function leavesMajority(
+  { cluster, machines }: FaultSpace,
+  targets: readonly string[],
+  during: Period,
+): boolean {
+  const overlaps = (a: Period, b: Period) => a.from <= b.until && b.from <= a.until
+  const { configurations = [{ ...during, voters: machines }], outages = [] } = cluster ?? {}
+  // A role or an alias may stand for another machine each time that it is used.
+  const unknown = targets.filter((host) => !machines.includes(host)).length
+  return configurations
+    .filter((one) => overlaps(one, during))
+    .every(({ voters, ...period }) => {
+      const down = outages.filter((one) => overlaps(one, during) && overlaps(one, period))
+      const lost = voters.filter(
+        (name) => targets.includes(name) || down.some(({ machine }) => machine === name),
+      )
+      return 2 * (unknown + lost.length) < (voters.length || ASSUMED_SIZE)
+    })
 }
 
 const changesMembers = ({ isPermanent, kind }: FaultSpec) =>

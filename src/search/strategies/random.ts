@@ -12,6 +12,7 @@ import {
   type Start,
   selectPeriod,
   startSteps,
+  toPresentHost,
 } from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
 import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
@@ -55,7 +56,7 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
       ? [seconds(2), LONG_FAULT_US]
       : [period.electionUs / (spec.stopsEtcd ? 8 : 2), 12 * period.electionUs]
     const durationUs = Math.min(random.duration(minUs, maxUs), period.maxDurationUs)
-    const host = drawHost(random, space, spec, start)
+    const host = toPresentHost(space, drawHost(random, space, spec, start), start.at)
     const steps = startSteps(
       start,
       createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs),

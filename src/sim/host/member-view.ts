@@ -83,13 +83,15 @@ export interface MemberView {
   /** This member's copy of the member list, sorted by name in byte order. */
   readonly members: readonly ListedMember[]
   /**
-   * Returns the ID and all peer URLs of an entry of `members`. Absent for etcd 0.4.
+   * Returns the ID, all peer URLs and the role of an entry of `members`. Absent for etcd 0.4.
    *
    * @internal
    */
   readonly detailsOf?: (
     entry: ListedMember,
-  ) => { readonly id: string; readonly peerUrls: readonly string[] } | undefined
+  ) =>
+    | { readonly id: string; readonly peerUrls: readonly string[]; readonly isLearner: boolean }
+    | undefined
   /** Highest log index known to be committed; 0 if there is none. */
   readonly commitIndex: number
   /** Index of the last entry in the Raft log. */

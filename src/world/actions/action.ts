@@ -324,7 +324,7 @@ export type InstantAction =
       readonly args: readonly string[]
       /** Standard input, or an empty string. */
       readonly input: string
-      /** Client URLs of the members to contact. */
+      /** Client URLs of the members to contact. If there are none, see `withDefaultRoute`. */
       readonly endpoints: readonly string[]
       /** Timeout of each RPC that has one. Null selects etcdctl's default. */
       readonly limitUs: Micros | null

@@ -1,4 +1,6 @@
 import { isLoopbackAddress } from '../../base/address.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { capabilitiesOf } from '../../base/version.ts'
 import {
   type RawRequestOptions,
   type RawRequestState,
@@ -12,6 +14,7 @@ import { findLeader, findNewestMember } from '../../sim/host/cluster-status.ts'
 import { writeRequestChunk } from '../../sim/network/request-stream.ts'
 import { addressOf } from '../config.ts'
 import type { Core } from '../core.ts'
+import type { Configuration } from '../membership.ts'
 import { signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
 import type { Process } from '../processes/processes.ts'
 import { findEntry, listRunningMembers } from '../view.ts'
@@ -42,6 +45,30 @@ function expandMemberId(core: Core, name: string): string {
   const newest = findNewestMember(listRunningMembers(core))
   const entry = machine && newest && findEntry(machine, newest)
   return (entry && newest?.view.detailsOf?.(entry)?.id) ?? name
+}
+
+function clientUrlOf(core: Core, machine: string): string {
+  const { config, etcdVersion } = core.machineByName(machine)
+  const address = addressOf(assertDefined(config ?? undefined, 'only a machine runs a member'))
+  return `http://${address}:${capabilitiesOf(etcdVersion).clientPort}`
+}
+
+/** Returns the client URLs of the voters or, while none is known, of all machines. */
+export function listDefaultEndpoints(core: Core, { voters }: Configuration): readonly string[] {
+  const machines = voters.length > 0 ? voters : core.worldConfig.machines.map(({ name }) => name)
+  return machines.map((machine) => clientUrlOf(core, machine))
+}
+
+/**
+ * Completes an etcdctl action without endpoints. The operator tries all voters. A machine asks its
+ * own member, and once that has been removed, the first voter takes its place.
+ */
+export function withDefaultRoute(core: Core, current: Configuration, action: Action): Action {
+  if (action.kind !== 'etcdctl' || action.endpoints.length > 0) return action
+  if (action.from === 'operator')
+    return { ...action, endpoints: listDefaultEndpoints(core, current) }
+  const from = (action.from in current.removed && current.voters[0]) || action.from
+  return { ...action, from, endpoints: [clientUrlOf(core, from)] }
 }
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {

@@ -11,6 +11,7 @@
 import { hostPortOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { formatDuration } from '../../base/text/duration.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import { curlRequest } from '../../etcd/client/v2-requests.ts'
@@ -33,7 +34,7 @@ import { crashMachine, powerOn, shutDown } from '../power.ts'
 import { isEtcd } from '../processes/is-etcd.ts'
 import { startProcess } from '../processes/process-lifecycle.ts'
 import type { Process } from '../processes/processes.ts'
-import { findEntry, listRunningMembers, type RunningMember } from '../view.ts'
+import { findEntry, listRunningMembers, membersOn, type RunningMember } from '../view.ts'
 import type { Action } from './action.ts'
 import { isRequestAction } from './action-properties.ts'
 import { withJoinSettings } from './join-settings.ts'
@@ -124,6 +125,13 @@ export class Joins {
     return this.tasks
       .filter((task) => !this.staysOut(task))
       .map(({ action, reason }) => ({ kind: action.kind, machine: action.machine, reason }))
+  }
+
+  /** The machines whose `replace-member` fault has a duration, and which have not joined again yet. */
+  get replacements(): readonly string[] {
+    return this.tasks.flatMap(({ action }) =>
+      action.kind === 'replace-member' && action.durationUs !== undefined ? action.machine : [],
+    )
   }
 
   /** Begins an action that has just been applied. */
@@ -222,10 +230,20 @@ export class Joins {
     if (task.phase === 'start' && member !== undefined && ownEntry(member)?.clientUrl) {
       this.end(task, { kind: 'join.finished' })
     } else if (action.kind === 'join' && this.core.now >= (task.deadline ?? 0)) {
-      this.fail(task, `it timed out after ${formatDuration(action.timeoutUs)}: ${task.reason}`)
+      const missing =
+        task.phase === 'add' ? status.missing.map(({ name, peerUrl }) => name || peerUrl) : []
+      const note =
+        missing.length === 0
+          ? ''
+          : `; on the member list, but not following the leader: ${formatNameList(missing)}`
+      this.fail(
+        task,
+        `it timed out after ${formatDuration(action.timeoutUs)}: ${task.reason}${note}`,
+      )
     } else if (leader === undefined) {
       if (task.phase !== 'start') task.reason = NO_LEADER
-    } else if (task.phase !== 'erase') this.addAndStart(task, machine, leader)
+    } else if (task.phase !== 'erase' && !this.hasStaleId(machine, leader))
+      this.addAndStart(task, machine, leader)
     else if (findEntry(machine, leader)?.clientUrl) {
       this.fail(task, `${machine.name} is already a member`)
     } else {
@@ -247,6 +265,16 @@ export class Joins {
   private findMemberAwaiting(machine: Machine): RunningMember | undefined {
     const newest = findNewestMember(listRunningMembers(this.core))
     return newest && findEntry(machine, newest)?.clientUrl === '' ? newest : undefined
+  }
+
+  /**
+   * A joiner reads its ID from a peer's member list. If that peer has not applied the replacement
+   * yet, the joiner stores the ID of its removed predecessor, and has to be erased again.
+   */
+  private hasStaleId(machine: Machine, leader: RunningMember): boolean {
+    const entry = findEntry(machine, leader)
+    const listed = entry?.clientUrl === '' ? leader.view.detailsOf?.(entry)?.id : undefined
+    return membersOn(this.core, machine.number).some(({ id }) => listed && id && id !== listed)
   }
 
   /** Powers a machine off and erases its disk, because etcd cannot join with an old data directory. */

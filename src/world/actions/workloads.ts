@@ -23,9 +23,11 @@ import type { DomainEvent } from '../../sim/host/event.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import type { Core } from '../core.ts'
 import { recentExits } from '../machines.ts'
+import type { Membership } from '../membership.ts'
 import { membersOn } from '../view.ts'
 import type { Action } from './action.ts'
 import { keepsPoweredOff } from './active-faults.ts'
+import { listDefaultEndpoints } from './clients.ts'
 
 /** Schedules an action. A null action schedules a call of `Workloads.wake`. */
 type Schedule = (at: SimTime, action: Action | null) => void
@@ -42,10 +44,12 @@ export class Workloads {
   private running: readonly Workload[]
   private finished: readonly Workload[]
   private readonly core: Core
+  private readonly membership: Membership
   private readonly schedule: Schedule
 
-  constructor(core: Core, schedule: Schedule, from?: Workloads) {
+  constructor(core: Core, membership: Membership, schedule: Schedule, from?: Workloads) {
     this.core = core
+    this.membership = membership
     this.schedule = schedule
     this.running = from?.running.map(cloneWorkload) ?? []
     this.finished = from?.finished ?? []
@@ -101,6 +105,7 @@ export class Workloads {
       now: core.now,
       seed: core.worldConfig.seed,
       hosts: () => listHosts(core),
+      endpoints: () => listDefaultEndpoints(core, this.membership.current),
       send: (request) => schedule(request.at, toAction(request)),
       start({ machine, args }) {
         const { power, config } = core.machineByName(machine)

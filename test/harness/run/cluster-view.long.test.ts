@@ -19,6 +19,7 @@ const FIELDS: Record<Exclude<keyof ClusterView, 'leaders'> | 'keys', Read> = {
   members: ({ members, leaders }) => [members.map(describeMember), leaders.map(describeMember)],
   keys: ({ members }) => members.map(({ keys }) => [...keys]),
   registry: ({ registry }) => registry,
+  currentMembers: ({ currentMembers }) => currentMembers,
   healthy: ({ healthy }) => healthy,
 }
 

@@ -321,10 +321,9 @@ function createSpace(base: Scenario, baseline: Execution, options: FaultOptions)
     origin,
     end: origin + ms(profile.lengthMs),
   })
-  const machines = [...new Set(baseline.simulation.members().map(({ machine }) => machine))]
   const { etcdVersion } = base
   return createFaultSpace(
-    machines,
+    cluster.machines,
     { ...options, etcdVersion },
     { profile, isRealTime: true },
     cluster,

@@ -8,7 +8,7 @@ import type { FailureFacts } from '../../../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { recoverAndDecide } from '../../../search/decide.ts'
+import { excuseClients, recoverAndDecide } from '../../../search/decide.ts'
 import type { ClientCall } from '../../../search/faults/profile.ts'
 import type { Baseline } from '../../../search/recovery.ts'
 import { Bridge } from '../../serve/bridge.ts'
@@ -88,8 +88,10 @@ export async function execute(
   simulation.decideExpectations()
   const hasGeneratedFaults = baseline !== undefined
   const decision = recoverAndDecide(simulation, baseline, { otherFailures, hasGeneratedFaults })
-  const run = evaluateRun(decision.recovered, undefined, decision)
-  return { ...end, run, excuse: decision.excuse, simulation, calls, endedAt, seconds }
+  const excused =
+    baseline && otherFailures.length > 0 ? excuseClients(simulation, baseline) : undefined
+  const run = evaluateRun(decision.recovered, undefined, excused ?? decision)
+  return { ...end, run, excuse: (excused ?? decision).excuse, simulation, calls, endedAt, seconds }
 }
 
 function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], timeoutUs: Micros) {

@@ -227,7 +227,9 @@ function memberOn(view: RunView, machine: string | null): MemberView | undefined
  */
 export function membersOf(view: RunView, on: string | null): readonly string[] | undefined {
   const member = memberOn(view, on ?? leaderOf(view))
-  return member?.members.map(({ name }) => view.machineOf(name))
+  return member?.members.map(
+    (entry) => view.membership.machineOf(entry) ?? view.machineOf(entry.name),
+  )
 }
 
 const registeredMachines = (view: RunView): readonly string[] =>

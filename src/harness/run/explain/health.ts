@@ -303,7 +303,7 @@ function probe(
       ...call,
       args,
       input: '',
-      endpoints: [],
+      endpoints: [localEndpoint(facts, start)],
       limitUs: null,
     })
   } else {

@@ -2,7 +2,6 @@
 // lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
 // recover, and unsafe.ts those for violations and panics.
 
-import { hostOf } from '../../../base/address.ts'
 import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember } from '../../../sim/host/member-view.ts'
@@ -80,8 +79,7 @@ function isStuckBecauseOf(
   const victims = bugs.flatMap((bug) => bug.victims)
   const { machines, discovery } = run.scenario
   const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
-  const machineOf = ({ name, peerUrl }: ListedMember): string =>
-    machines.find(({ privateIpv4 }) => privateIpv4 === hostOf(peerUrl))?.name ?? run.machineOf(name)
+  const machineOf = (entry: ListedMember) => run.membership.machineOf(entry) ?? entry.name
   const isVictim = (machine: string) => victims.includes(machine)
   const isAbsent = (machine: string) =>
     run.machine(machine)?.power !== 'on' || recordsOf(run, 'etcd.configured', machine).length === 0

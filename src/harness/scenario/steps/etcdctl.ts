@@ -38,12 +38,12 @@ const longForm = z.strictObject({
   from: machineNameSchema
     .optional()
     .describe(
-      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, the operator if the scenario has a `cluster`, or else the first machine.',
+      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, the operator if the scenario has a `cluster`, or else the first machine, or the first voter once that has been removed.',
     ),
   to: machineNamesSchema
     .optional()
     .describe(
-      'The members to use as endpoints. Default: the machine in `from`, or else all members of `cluster`.',
+      'The members to use as endpoints. Default: the machine in `from`, or from the operator, the current voters.',
     ),
   timeout: durationSchema.optional().describe('Same as --command-timeout. Default: 5s.'),
   input: stringSchema
@@ -135,14 +135,14 @@ export function resolveEtcdctlRoute(
     resolveRequestTarget(step, { from: route.from, to: machine }),
   )
   return {
-    from: members[0]?.from ?? 'operator',
+    from: members[0]?.from ?? route.from ?? 'operator',
     endpoints: members.map(({ endpoint }) => endpoint),
   }
 }
 
 /**
  * Applies the defaults of `from` and `to`. If the returned `from` is undefined, etcdctl runs on the
- * machine of the first endpoint.
+ * machine of the first endpoint. If `to` is empty, `withDefaultRoute` decides when the step runs.
  */
 function chooseRoute(
   context: ResolveContext,
@@ -155,10 +155,8 @@ function chooseRoute(
     return { from: from ?? (isMachineGroup(context, first) ? 'operator' : undefined), to: named }
   }
   const machines = [...context.machines.values()]
-  const services = machines.filter(({ etcd, bootAt }) => etcd !== undefined && bootAt !== null)
-  return services.length > 0
-    ? { from: 'operator', to: services.map(({ name }) => name) }
-    : { from, to: [machines[0]?.name ?? 'm1'] }
+  const hasServices = machines.some(({ etcd, bootAt }) => etcd !== undefined && bootAt !== null)
+  return { from: from ?? (hasServices ? 'operator' : machines[0]?.name), to: [] }
 }
 
 function toScenarioIssue(error: CommandLineError, at: DocumentPath): ScenarioIssue {
@@ -194,5 +192,6 @@ export function serializeEtcdctlRoute(
   context: SerializeContext,
 ): Pick<z.input<typeof longForm>, 'from' | 'to' | 'timeout'> {
   const to = endpoints.map((endpoint) => findEndpointMachine(endpoint, context) ?? from)
-  return { from, to, ...(limitUs === null ? {} : { timeout: formatDuration(limitUs) }) }
+  const route = to.length > 0 ? { from, to } : from === 'operator' && { from }
+  return { ...route, ...(limitUs === null ? {} : { timeout: formatDuration(limitUs) }) }
 }

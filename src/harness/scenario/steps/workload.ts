@@ -41,7 +41,9 @@ const workload = z
       .array(machineNameSchema)
       .min(1)
       .optional()
-      .describe('The members to call. Default: all machines but the joiners.'),
+      .describe(
+        'The members to call. Default: the current voters at the time of each request. With `membership` in the mix, all machines but the joiners.',
+      ),
     clients: z
       .int()
       .min(1)
@@ -111,9 +113,11 @@ function resolveWorkload(
   const { machines, etcdVersion } = context
   const { clientPort, peerPort, hasV2Api } = capabilitiesOf(etcdVersion)
   const { joiners = [], clients = 3, keys = 4, pause = '100ms', timeout = '1s' } = input
-  const to =
-    input.to ??
-    [...machines.keys()].filter((machine) => !joiners.some((added) => added.machine === machine))
+  const others = [...machines.keys()].filter(
+    (name) => !joiners.some(({ machine }) => machine === name),
+  )
+  // Clients that change the members also test those that they have removed.
+  const to = input.to ?? (input.mix?.membership ? others : [])
   const plain = { ...context, roles: null }
   for (const [index, machine] of to.entries())
     validateMachineName(plain, [...path, 'to', index], machine)
@@ -162,7 +166,7 @@ function serializeWorkload(
   )
   return {
     for: formatDuration(lengthUs),
-    to,
+    ...(to.length > 0 && { to }),
     clients,
     mix,
     keys,

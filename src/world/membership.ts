@@ -1,0 +1,124 @@
+// The one definition of a cluster's current members: those of its newest committed configuration,
+// whether or not it has a leader now. Until there is one, they are the machines that are meant to
+// bootstrap it.
+
+import { hostOf } from '../base/address.ts'
+import { isSameJson } from '../base/json.ts'
+import type { SimTime } from '../base/time.ts'
+import { clusterStatus, findNewestMember } from '../sim/host/cluster-status.ts'
+import type { DomainEvent } from '../sim/host/event.ts'
+import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
+import type { MachineConfig } from './config.ts'
+import type { Core } from './core.ts'
+import { isDiscoveryHost } from './host-roles.ts'
+import type { TraceRecord } from './trace-record.ts'
+import { listRunningMembers } from './view.ts'
+
+/** The lists have the names of machines, in the order of the scenario. */
+export interface Configuration {
+  readonly since: SimTime
+  /** Null until a configuration has been committed. */
+  readonly clusterId: string | null
+  /** Includes learners, and members that are down or have not started yet. */
+  readonly members: readonly string[]
+  readonly voters: readonly string[]
+  /** The machines that were removed and not added again, each with the cluster that it has left. */
+  readonly removed: Readonly<Record<string, string | null>>
+}
+
+/** Matches the `etcd` or `etcd2` section of a cloud-config, or the name of an etcd unit. */
+const ETCD_IN_USER_DATA = /^\s*etcd2?:|name: *["']?etcd[\w-]*\.service/m
+
+/** Returns the machines that boot by themselves and then start etcd. */
+export const listInitialMachines = (machines: readonly MachineConfig[]): readonly string[] =>
+  machines.flatMap(({ name, bootAt, etcd, userData }) =>
+    bootAt !== null && (etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')) ? name : [],
+  )
+
+/** The kinds of event after which the newest configuration can be another one. */
+const CHANGES: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
+  'member.added',
+  'member.removed',
+  'member.updated',
+  'member.promoted',
+  'raft.became-leader',
+  'raft.leader-changed',
+])
+
+export class Membership {
+  current: Configuration
+  /** Every configuration so far, oldest first. */
+  history: readonly Configuration[]
+  private readonly machines: readonly MachineConfig[]
+  /** An index that the cluster had applied under the current configuration. */
+  private appliedIndex = 0
+  private lastElected: string | null = null
+  private mayHaveChanged = false
+  /** The machine that last ran each member, by the member's name. */
+  private readonly names: Map<string, string>
+
+  constructor(machines: readonly MachineConfig[], from?: Membership) {
+    const members = listInitialMachines(machines)
+    this.machines = machines
+    this.current = { since: 0, clusterId: null, members, voters: members, removed: {} }
+    this.history = [this.current]
+    Object.assign(this, from)
+    this.names = new Map(from?.names)
+  }
+
+  observe({ event: { kind }, machine }: TraceRecord<DomainEvent>): void {
+    // The first member of etcd 0.4 reports no `member.added` for itself.
+    const mayBeFirst = this.current.clusterId === null && kind === 'raft.applied'
+    if (!(mayBeFirst || CHANGES.has(kind)) || isDiscoveryHost(machine)) return
+    if (kind === 'raft.became-leader') this.lastElected = machine
+    this.mayHaveChanged = true
+  }
+
+  /** Call it after each event, when the members' state is consistent. */
+  update(core: Core): void {
+    if (!this.mayHaveChanged) return
+    this.mayHaveChanged = false
+    const running = listRunningMembers(core).filter(
+      ({ view }) => view.clusterId !== null && view.members.length > 0,
+    )
+    for (const { machine, view } of running) this.names.set(view.name, machine)
+    const isSameCluster = ({ view }: { view: MemberView }) =>
+      view.clusterId === (this.current.clusterId ?? view.clusterId)
+    const source = clusterStatus(running).leader ?? findNewestMember(running.filter(isSameCluster))
+    if (source === undefined) return
+    const { machine, view } = source
+    // Raft elects no leader that lacks a committed entry, so this one leads a restored or forced cluster.
+    const isRewound =
+      machine === this.lastElected && view.role === 'leader' && view.lastIndex < this.appliedIndex
+    if (view.appliedIndex >= this.appliedIndex || isRewound || !isSameCluster(source))
+      this.adopt(view, core.now)
+  }
+
+  private adopt({ clusterId, appliedIndex, members: list, detailsOf }: MemberView, now: SimTime) {
+    const { current } = this
+    const toMachines = (entries: readonly ListedMember[]) => {
+      const found = new Set(entries.map((entry) => this.machineOf(entry)))
+      return this.machines.flatMap(({ name }) => (found.has(name) ? name : []))
+    }
+    const members = toMachines(list)
+    const voters = toMachines(list.filter((entry) => !detailsOf?.(entry)?.isLearner))
+    const removed = { ...current.removed }
+    if (clusterId === current.clusterId)
+      for (const name of current.members) removed[name] = clusterId
+    for (const name of members) delete removed[name]
+    const next = { ...current, clusterId, members, voters, removed }
+    this.appliedIndex = appliedIndex
+    if (isSameJson(next, current)) return
+    this.current = { ...next, since: now }
+    this.history = [...this.history, this.current]
+  }
+
+  /** Returns the machine of an entry of a member list. Its name decides if its address is no machine's. */
+  machineOf({ name, peerUrl }: ListedMember): string | undefined {
+    const host = hostOf(peerUrl)
+    const owner = this.machines.find(({ privateIpv4, publicIpv4, names = [] }) =>
+      [privateIpv4, publicIpv4, ...names].includes(host),
+    )
+    return owner?.name ?? this.names.get(name)
+  }
+}
