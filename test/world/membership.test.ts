@@ -6,7 +6,7 @@ import { longTest } from '../support/long-suite.ts'
 
 const MOVE = `
   - { at: 8s, join: m2 }
-  - { at: 18s, etcdctl: { run: member remove $m1, to: m2 } }`
+  - { at: 28s, etcdctl: { run: member remove $m1, to: m2 } }`
 
 /** Returns the members of each configuration, beginning with the machines that are meant to bootstrap. */
 function listConfigurations(text: string): readonly string[] {
@@ -16,7 +16,7 @@ function listConfigurations(text: string): readonly string[] {
 }
 
 test('a request without `to` goes to the current members, also in a saved scenario', () => {
-  const run = runText(`cluster: 1\nduration: 26s\nsteps:${MOVE}\n  - { at: 25s, put: { key: /a } }`)
+  const run = runText(`cluster: 1\nduration: 36s\nsteps:${MOVE}\n  - { at: 35s, put: { key: /a } }`)
 
   expect(run.failures).toEqual([])
   expect(runText(serializeScenario(run.scenario).yaml).fingerprint).toBe(run.fingerprint)
@@ -24,7 +24,7 @@ test('a request without `to` goes to the current members, also in a saved scenar
 
 test('a workload without `to` leaves out removed members and unused spares', () => {
   const { trace, failures } = runText(
-    `cluster: { size: 1, spares: 2 }\nduration: 27s\nsteps:${MOVE}\n  - { at: 25s, workload: { for: 1s } }`,
+    `cluster: { size: 1, spares: 2 }\nduration: 37s\nsteps:${MOVE}\n  - { at: 35s, workload: { for: 1s } }`,
   )
 
   expect([failures, [...trace.of(new Set(['client.failed']))]]).toEqual([[], []])
@@ -42,7 +42,7 @@ duration: 15s`)
 
 test('the members stay the same while all are down, and while a removed one restarts', () => {
   expect(
-    listConfigurations(`cluster: 1\nduration: 40s\nsteps:${MOVE}\n  - { at: 22s, crash: m2 }`),
+    listConfigurations(`cluster: 1\nduration: 50s\nsteps:${MOVE}\n  - { at: 32s, crash: m2 }`),
   ).toEqual(['m1', 'm1', 'm1 m2', 'm2'])
 })
 

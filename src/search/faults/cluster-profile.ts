@@ -28,7 +28,7 @@ export interface Period {
   readonly until: Micros
 }
 
-interface MachinePeriod extends Period {
+export interface MachinePeriod extends Period {
   readonly machine: string
 }
 
