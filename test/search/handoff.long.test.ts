@@ -95,7 +95,11 @@ describe('a generated replacement', () => {
   test('excuses no failure while the cluster still works', async () => {
     const result = check(
       3,
-      { ...options, runs: 1, faults: fc.constant([{ at: '60s', 'replace-member': 'm1', duration: '1s' }]) },
+      {
+        ...options,
+        runs: 1,
+        faults: fc.constant([{ at: '60s', 'replace-member': 'm1', duration: '1s' }]),
+      },
       async (world) => {
         await crashAndWrite(world)
         await world.advance('1m')

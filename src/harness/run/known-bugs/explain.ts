@@ -80,9 +80,13 @@ function isStuckBecauseOf(
   const { machines, discovery } = run.scenario
   const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const machineOf = (entry: ListedMember) => run.membership.machineOf(entry) ?? entry.name
+  const { leader, following, notFollowing } = clusterStatus(members)
   const isVictim = (machine: string) => victims.includes(machine)
   const isAbsent = (machine: string) =>
-    run.machine(machine)?.power !== 'on' || recordsOf(run, 'etcd.configured', machine).length === 0
+    // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
+    (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
+    run.machine(machine)?.power !== 'on' ||
+    recordsOf(run, 'etcd.configured', machine).length === 0
   const isVoter = (machine: string) =>
     !members.some((member) => member.machine === machine && member.view.isLearner)
   const lacksQuorum = (listed: readonly ListedMember[]): boolean => {
@@ -90,7 +94,6 @@ function isStuckBecauseOf(
     const lost = voters.filter((machine) => isVictim(machine) || isAbsent(machine))
     return voters.some(isVictim) && 2 * lost.length >= voters.length
   }
-  const { leader, following, notFollowing } = clusterStatus(members)
   // Member lists can differ, and one candidate with a majority of its own list is enough.
   const canWin = ({ machine: candidate, view: own }: (typeof members)[number]): boolean => {
     const voters = own.members.map(machineOf).filter(isVoter)
