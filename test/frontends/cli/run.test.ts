@@ -279,10 +279,10 @@ describe('selecting and limiting runs', () => {
     ])
   })
 
-  longTest('a job of one run installs no signal handler, which would delay Ctrl-C', async () => {
+  longTest('an interrupted job of one run exits with 1 too', async () => {
     const interrupted = () => Promise.resolve()
 
-    expect(await runCli(['run', 'new-cluster'], { interrupted })).toMatchObject({ code: 0 })
+    expect(await runCli(['run', 'new-cluster'], { interrupted })).toMatchObject({ code: 1 })
   })
 
   test('an interrupted job reports its finished runs and exits with 1', async () => {
