@@ -32,6 +32,7 @@ import {
   type FieldType,
 } from '../../src/world/trace/event-schema.ts'
 import { findErrorCodes } from './error-codes.ts'
+import { listHookSections } from './hooks.ts'
 import { code, codeBlock, createSectionTables, escapeText, type Row, table } from './markdown.ts'
 import {
   describeField,
@@ -242,11 +243,19 @@ const invariantsPage = (): string =>
       INVARIANTS.map(({ name, description }) => [code(name), escapeText(description)]),
     ),
     '## Injected bugs',
-    'Deliberate defects of the simulated etcd, enabled with `--bug NAME` or the `bugs` key of a scenario.',
+    'Deliberate defects of the simulated etcd, enabled with `--bug NAME` or the `bugs` key of a scenario. Each replaces a [hook](hooks.md), and acts only in the versions that have it.',
     table(
       ['Name', 'Defect'],
       BUGS.map(({ name, description }) => [code(name), escapeText(description)]),
     ),
+  )
+
+const hooksPage = (): string =>
+  page(
+    'Hooks',
+    'The decisions of the simulated etcd that an [injected bug](../guide/protocol.md#inject-a-bug) can replace. A hook is a constant or a synchronous function that keeps no state. The argument of `inject` has the real hooks, which a replacement may call. It also has the [`limits`](scenario.md#limits) of the scenario.',
+    'A bug applies to every etcd of a run, including the one behind the discovery service. If no etcd of the cluster has its hooks, the run gets a [warning](verdict.md#bugs-that-cannot-act).',
+    ...listHookSections(),
   )
 
 function diagnosesPage(): string {
@@ -400,6 +409,7 @@ export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
   'assertions.md': assertionsPage,
   'events.md': eventsPage,
   'invariants.md': invariantsPage,
+  'hooks.md': hooksPage,
   'diagnoses.md': diagnosesPage,
   'errors.md': errorsPage,
   'cli.md': cliPage,

@@ -136,3 +136,6 @@ export function describeArgument(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value)
   return Array.isArray(value) ? 'an array' : 'an object'
 }
+
+export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  typeof Object(value).then === 'function'

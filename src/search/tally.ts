@@ -115,6 +115,8 @@ export class SearchTally {
   /** For each of the user's properties, a result in which it checked something, if there is one. */
   private readonly checks = new Map<string, RunCheck>()
   private idleBugs: readonly string[] | undefined
+  /** The bugs that could act in none of the runs. */
+  private unusedBugs: Evidence['unusedBugs']
 
   add(run: SearchedRun): void {
     const { evidence, excuse, generatedFaults, coverage = [], customChecks = [], idleBugs } = run
@@ -127,6 +129,12 @@ export class SearchTally {
     for (const name of run.points ?? []) this.coverage[name] ??= 0
     if (excuse !== undefined) this.excused[excuse] = (this.excused[excuse] ?? 0) + 1
     this.idleBugs = this.idleBugs?.filter((name) => idleBugs?.includes(name) ?? true) ?? idleBugs
+    if (evidence !== null) {
+      const { unusedBugs = [] } = evidence
+      this.unusedBugs = (this.unusedBugs ?? unusedBugs).filter(({ name }) =>
+        unusedBugs.some((bug) => bug.name === name),
+      )
+    }
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     for (const check of customChecks)
@@ -149,10 +157,12 @@ export class SearchTally {
 
   /** Returns a sentence for each of the user's invariants and bugs that no run has used. */
   describeIdleExtensions(): readonly string[] {
-    const bugs = (this.idleBugs ?? []).map(
-      (name) =>
-        `The bug "${name}" changed no decision in any run. Check that this etcd version uses its hook, or choose runs that reach it.`,
-    )
+    const bugs = (this.idleBugs ?? [])
+      .filter((name) => !this.unusedBugs?.some((bug) => bug.name === name))
+      .map(
+        (name) =>
+          `The bug "${name}" changed no decision in any run. Choose a scenario and faults in which its hook decides differently from etcd.`,
+      )
     const invariants = [...this.checks.values()]
       .filter(({ kind, checked }) => kind === undefined && checked === 0)
       .map(
@@ -182,6 +192,10 @@ export class SearchTally {
       ...(this.hasOnlyIdleFaults ? [idle] : []),
       ...this.describeUnmetProperties(),
       ...this.describeIdleExtensions(),
+      ...(this.unusedBugs ?? []).map(
+        ({ name, explanation }) =>
+          `The bug "${name}" changed no decision of the cluster in any run. ${explanation}`,
+      ),
     ]
   }
 

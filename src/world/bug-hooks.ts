@@ -91,7 +91,7 @@ function injectBug(bug: InjectedBug, hooks: WorldHooks): WorldHooks {
   for (const name of after.keys()) {
     if (before.has(name)) continue
     const closest = findClosestName(name, [...before.keys()])
-    const hint = closest ? `Did you mean "${closest}"?` : 'The type WorldHooks lists the hooks.'
+    const hint = closest ? `Did you mean "${closest}"?` : 'See docs/reference/hooks.md.'
     reject(`sets the unknown hook "${name}"`, hint)
   }
   const copyHint =
@@ -101,6 +101,16 @@ function injectBug(bug: InjectedBug, hooks: WorldHooks): WorldHooks {
       reject(`returns no ${typeof hook} for the hook "${name}"`, copyHint)
   }
   return result.limits === undefined ? reject('returns no "limits"', copyHint) : result
+}
+
+/** Returns the names of the hooks and limits that a bug changes, whatever its `replaces` says. */
+export function listReplacedHooks(bug: InjectedBug): readonly string[] {
+  const injected = injectBugs([bug])
+  const correct = flatten(CORRECT_HOOKS)
+  return [
+    ...[...flatten(injected)].flatMap(([name, hook]) => (hook === correct.get(name) ? [] : name)),
+    ...Object.keys(injected.limits).map((name) => `limits.${name}`),
+  ]
 }
 
 type Hook = (...args: unknown[]) => unknown

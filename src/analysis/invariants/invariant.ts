@@ -1,3 +1,5 @@
+import { describeArgument, isThenable } from '../../base/arguments.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
@@ -100,8 +102,11 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
    * the invariant did not apply to the run. Default: the number of events that it received.
    */
   countChecked?(state: S): number
-  /** Returns the initial state. */
-  create(): S
+  /**
+   * Returns the initial state: an object that `onEvent` changes in place, or null if it needs none.
+   * A number, string or boolean could never change, and is rejected. So is a promise.
+   */
+  create(): S & ((object & { readonly then?: never }) | null | undefined)
   /**
    * Returns an independent copy of the state, for a forked run. Default: `structuredClone`, which
    * copies plain data, maps and sets, but not instances of your own classes.
@@ -141,8 +146,9 @@ export interface BuiltInInvariant<S, H extends TraceRecord<DomainEvent> = Checke
 }
 
 /** Invariants that share one state, because it is expensive to maintain. */
-export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds' | 'create'> {
+export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds'> {
   readonly invariants: readonly InvariantInfo[]
+  create(): S
   clone(state: S): S
   onEvent(state: S, record: CheckerEvent, isTransient: boolean): Violation | undefined
   countChecked(state: S, name: string): number
@@ -161,9 +167,11 @@ export function toGroup<S>(
     // The cast is needed because a custom invariant can also subscribe to the events of a custom
     // program.
     kinds: kinds as readonly CheckerEventKind[],
-    create: () => ({ inner: invariant.create(), events: 0 }),
+    create: () => ({ inner: requireState(name, 'create', invariant.create()), events: 0 }),
     clone: ({ inner, events }) => ({
-      inner: invariant.clone ? invariant.clone(inner) : structuredClone(inner),
+      inner: invariant.clone
+        ? requireState(name, 'clone', invariant.clone(inner))
+        : structuredClone(inner),
       events,
     }),
     countChecked: ({ inner, events }) =>
@@ -177,6 +185,29 @@ export function toGroup<S>(
   }
 }
 
+/** @throws {SimError} EXTENSION_FAILED for a state that `onEvent` could not change. */
+function requireState<S>(invariant: string, method: string, state: S): S {
+  rejectPromise(invariant, method, state)
+  if (['object', 'function', 'undefined'].includes(typeof state)) return state
+  const value = describeArgument(state)
+  return throwIssue({
+    code: 'EXTENSION_FAILED',
+    message: `"${method}" of the invariant "${invariant}" returned ${value}, a state that "onEvent" cannot change.`,
+    hint: `Return an object such as { value: ${value} } and change its fields, or null if you need no state.`,
+  })
+}
+
+function rejectPromise(invariant: string, method: string, result: unknown): void {
+  if (!isThenable(result)) return
+  // An unhandled rejection would hide the error below.
+  result.then(undefined, () => undefined)
+  throwIssue({
+    code: 'EXTENSION_FAILED',
+    message: `"${method}" of the invariant "${invariant}" returned a promise.`,
+    hint: 'An invariant cannot be async. Remove "async", and make requests in the body of a test.',
+  })
+}
+
 /**
  * Converts a result of `onEvent` other than undefined. A custom invariant in JavaScript can return
  * any value: `true` and null mean that the invariant holds, and anything else is a violation.
@@ -187,6 +218,7 @@ function toViolation(
   { t: at, seq, event }: TraceRecord<DomainEvent>,
 ): Violation | undefined {
   if (result === true || result === null) return undefined
+  rejectPromise(invariant, 'onEvent', result)
   const message =
     typeof result === 'string'
       ? result

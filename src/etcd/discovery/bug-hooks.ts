@@ -4,22 +4,32 @@ import { isClusterFull, type Registration } from './registration.ts'
 export interface BootstrapEvidence {
   /** This machine's own request created `_state` (HTTP 201). */
   readonly stateCreated: boolean
-  /** Number of other machines registered under the token. */
-  readonly peersListed: number
-  /** Number of those peers that responded; 0 if none has been contacted yet. */
-  readonly peersResponding: number
+  /**
+   * Number of other machines in the token's listing, or in `-peers` if the join used those.
+   * Undefined while the creator of `_state` has not listed them.
+   */
+  readonly peersListed: number | undefined
+  /**
+   * Number of those peers that responded in the last round of the join, even if with an error.
+   * Undefined while there may be peers that the machine has not tried.
+   */
+  readonly peersResponding: number | undefined
 }
 
 /** The safety-critical decisions of discovery. An injected bug replaces one of them. */
 export interface DiscoveryRules {
   /**
-   * Whether this machine may bootstrap a new cluster in 0.4 discovery. Called after discovery, and
-   * again if the join fails with every peer.
+   * Whether a machine without a log bootstraps a new cluster. Called each time the machine learns
+   * more, until it returns true: after it has created `_state`, after it has listed its peers, and
+   * after the join has failed with all of them. Real etcd returns `stateCreated`, so its creator of
+   * `_state` never lists the peers.
    */
   readonly mayBootstrap: (evidence: BootstrapEvidence) => boolean
   /**
    * Selects the initial members in v2 and v3 discovery from `registrations`, which are sorted
-   * oldest first. Returns null if the cluster is full without this machine.
+   * oldest first. Returns null if the cluster is full without this machine. Called for each listing,
+   * so there may be fewer than `size`, and the first call precedes the machine's own registration.
+   * v2 discovery appends later registrations without another call.
    */
   readonly selectMembers: (
     registrations: readonly Registration[],

@@ -1,23 +1,32 @@
 /** Inputs to the decision on a vote, once voter and candidate are in the same term. */
 export interface Ballot {
+  /** The candidate's name. */
   readonly candidate: string
+  /** Index of the candidate's last entry. */
   readonly candidateLastIndex: number
+  /** Term of the candidate's last entry. */
   readonly candidateLastTerm: number
   /** The voter's vote in this term; empty if it has not voted. */
   readonly votedFor: string
+  /** Index of the voter's last entry. */
   readonly ownLastIndex: number
+  /** Term of the voter's last entry. */
   readonly ownLastTerm: number
 }
 
 /** The entry that an AppendEntries request follows, and the state of the receiver's log. */
 export interface AppendPosition {
+  /** Index of the entry before the new ones. Always from `startIndex` to `lastIndex`. */
   readonly prevLogIndex: number
+  /** Term of that entry in the leader's log. */
   readonly prevLogTerm: number
+  /** The receiver's commit index. */
   readonly commitIndex: number
   /** Last compacted index; 0 if the log was never compacted. */
   readonly startIndex: number
+  /** Index of the receiver's last entry. */
   readonly lastIndex: number
-  /** Term of the receiver's entry at `prevLogIndex`; -1 if it has none. */
+  /** Term of the receiver's entry at `prevLogIndex`. */
   readonly ownTerm: number
 }
 
@@ -27,33 +36,39 @@ export interface CommitState {
   readonly matchIndexes: readonly number[]
   /** Number of members, the leader included, known to hold an entry of the current term. */
   readonly syncedCount: number
+  /** The result of the hook `quorum`. */
   readonly quorum: number
 }
 
 /** A rejected AppendEntries request, as the leader sees it. */
 export interface Rejection {
+  /** The last index that the leader assumed the peer to hold. */
   readonly prevLogIndex: number
+  /** The leader's term when it sent the request. */
   readonly requestTerm: number
+  /** The peer's term. */
   readonly replyTerm: number
+  /** Index of the peer's last entry. */
   readonly replyIndex: number
+  /** The peer's commit index. */
   readonly replyCommitIndex: number
 }
 
 /** The decisions that Raft's safety depends on. An injected bug replaces one of them. */
 export interface GoRaftRules {
-  /** `memberCount` includes this member. */
+  /** Returns the quorum size. `memberCount` includes this member. */
   quorum(memberCount: number): number
   /** Whether a follower becomes a candidate when its election timeout elapses. */
   mayCampaign(lastIndex: number): boolean
-  /** Whether a vote request is considered. If not, the reply carries `REMOVED_TERM`. */
+  /** Whether a vote request is considered. If not, the candidate is told that it was removed. */
   acceptsCandidate(isMember: boolean): boolean
   /** Whether a node votes for a candidate, given its earlier vote and both logs. */
   mayGrantVote(ballot: Ballot): boolean
-  /** `voteCount` includes the candidate's own vote. */
+  /** Whether a candidate becomes the leader. `voteCount` includes the candidate's own vote. */
   winsElection(voteCount: number, quorum: number): boolean
   /** The consistency check of AppendEntries. */
   logMatches(position: AppendPosition): boolean
-  /** Whether acknowledging an entry of `lastEntryTerm` adds a peer to `GoRaft.synced`. */
+  /** Whether acknowledging an entry of `lastEntryTerm` adds a peer to `syncedCount`. */
   countsAsSynced(lastEntryTerm: number, currentTerm: number): boolean
   /** The highest index that the leader may commit; 0 if there is none. */
   committableIndex(count: CommitState): number

@@ -3,6 +3,7 @@ import type { MessageKind } from './message.ts'
 
 /** A vote or pre-vote request, together with the state of the voter. */
 export interface VoteRequest {
+  /** The candidate's numeric Raft ID, which is not the hexadecimal member ID. */
   readonly from: number
   /** The voter's vote in its current term, or 0. */
   readonly ownVote: number
@@ -10,17 +11,21 @@ export interface VoteRequest {
   readonly leader: number
   /** True for a pre-vote request whose term is above the voter's. */
   readonly isFuturePreVote: boolean
-  /** The candidate's last entry. */
+  /** The `term` and `index` of the candidate's last entry. */
   readonly last: EntryId
+  /** The `term` and `index` of the voter's last entry. */
   readonly ownLast: EntryId
 }
 
 /** The state that decides whether a node still considers its leader alive. */
 interface LeaderLease {
+  /** Whether leaders step down without a quorum. Always true in etcd. */
   readonly checkQuorum: boolean
   /** 0 if no leader is known. */
   readonly leader: number
+  /** Ticks since the election timer was reset, as it is by a message from the leader. */
   readonly electionElapsed: number
+  /** The configured election timeout in ticks, before randomization. */
   readonly electionTicks: number
   /** True if the leader itself started this election, to transfer leadership. */
   readonly isTransfer: boolean
@@ -30,8 +35,11 @@ interface LeaderLease {
 interface ConfProposal {
   /** The index of the last configuration change that may be unapplied, or 0. */
   readonly pendingIndex: number
+  /** The leader's applied index. */
   readonly applied: number
+  /** Whether the configuration is joint. Always false in etcd. */
   readonly isJoint: boolean
+  /** Whether the change is the empty one that leaves a joint configuration. */
   readonly wantsToLeaveJoint: boolean
 }
 
@@ -55,17 +63,23 @@ export interface RaftHooks {
   mayCampaign(hasUnappliedConfChange: boolean): boolean
   /** Whether a leader may commit an entry that a quorum has acknowledged. */
   mayCommit(entryTerm: number, currentTerm: number): boolean
-  /** Decides whether a leader accepts a proposed configuration change. */
+  /** Returns `accept` for a proposed configuration change, or a refusal such as `unapplied`. */
   validateConfChange(proposal: ConfProposal): ConfVerdict
   /** Whether a leader may now propose to leave a joint configuration that has `autoLeave`. */
   mayLeaveJoint(applied: number, pendingIndex: number): boolean
   /** Whether a leader may serve reads, given the term of its last committed entry. */
   mayRead(committedTerm: number, currentTerm: number): boolean
-  /** Whether a message waits for pending writes. Needs `RaftVersion.holdsResponsesUntilDurable`. */
+  /** Whether a message waits for pending writes. One to the node itself always does. */
   waitsForDisk(kind: MessageKind): boolean
-  /** Returns the highest index that may be applied. `stable` is the highest durable index. */
+  /**
+   * Returns the highest index that may be applied. `stable` is the highest durable index.
+   * `isAsynchronous` is always false in etcd.
+   */
   applicableUpTo(committed: number, stable: number, isAsynchronous: boolean): number
-  /** The consistency check of an append. `ownTerm` is negative if the follower lacks the entry. */
+  /**
+   * The consistency check of an append. If the follower lacks the entry, `ownTerm` is 0 in etcd 3.4
+   * and 3.5, and negative in later versions.
+   */
   appendFits(ownTerm: number, claimedTerm: number): boolean
   /** Whether a leader may send a snapshot to a follower. */
   maySendSnapshot(isRecentlyActive: boolean): boolean

@@ -18,6 +18,7 @@ export interface EtcdServerRules {
 
 /** Describes a pending WAL write. */
 export interface PendingWalWrite {
+  /** False if the write has only a term, a vote or a commit index. */
   readonly hasEntries: boolean
   /** True if the write contains entries or a new term or vote (upstream's `MustSync`). */
   readonly needsSync: boolean
@@ -34,7 +35,7 @@ export interface MemberRules extends V3Rules, MembershipRules {
   /** Whether a WAL write must be fsynced before the member continues. */
   mustSync(write: PendingWalWrite): boolean
   /**
-   * Returns the HardState that a member restarts with.
+   * Returns the `term`, `vote` and `commit` that a member restarts with.
    *
    * @param lastTerm - Term of the last log entry, or 0 if the log is empty.
    */
@@ -58,7 +59,7 @@ interface V3Rules {
   /**
    * Returns the first revision that a watcher receives.
    *
-   * @param next - The revision that the watcher requested.
+   * @param next - The revision that the watcher requested, or `currentRevision + 1` if it named none.
    */
   watchStartRevision(next: number, currentRevision: number): number
   /**
@@ -67,9 +68,9 @@ interface V3Rules {
    */
   txnToPropose<T extends TxnRequest>(request: T, keys: Mvcc): T
   /**
-   * Whether a request is applied a second time.
+   * Whether a v3 request is applied a second time.
    *
-   * @param lastBefore - The last index that was committed before this process started.
+   * @param lastBefore - The commit index that this process found in its WAL when it started.
    */
   appliesAgain(index: number, lastBefore: number): boolean
   /** Whether a put with a different lease detaches the key from its previous lease. */

@@ -4,6 +4,7 @@
 export interface ExpiryClocks {
   /** The leader's time, as recorded in the entry. It is identical on all members. */
   readonly loggedUs: number
+  /** The wall clock of the member that applies the entry. */
   readonly localUs: number
 }
 

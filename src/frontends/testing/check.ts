@@ -35,9 +35,9 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from '../../search/strategies/every-step.ts'
-import type { SearchTally } from '../../search/tally.ts'
+import { type SearchTally, watchBugs } from '../../search/tally.ts'
 import type { Failure } from './failure.ts'
-import { type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
+import { blameArbitrary, type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
 import { openScenario } from './open-scenario.ts'
 import { identifyTest } from './replay.ts'
@@ -208,10 +208,16 @@ function checkBody(
   validateFaultOptions(faultOptions)
   if (arbitrary && options.everyStep) throwNoSteps()
   const test = identifyTest(options.name)
+  const { bugs, listIdleBugs } = watchBugs(options.bugs)
   const run = (one: Case, baseline?: Baseline) => {
-    const world = { echo: false, ...shared, faults: one.faults.flat(), seed: one.seed }
+    const world = { echo: false, ...shared, bugs, faults: one.faults.flat(), seed: one.seed }
     const drawn = isArbitrary(scenarios) ? one.scenario.value : undefined
-    return runWorld(one.scenario.value, world, body, { test, isSearch: true, baseline, drawn })
+    return runWorld(one.scenario.value, world, body, {
+      test,
+      isSearch: true,
+      baseline,
+      drawn,
+    }).catch((thrown) => blameArbitrary(thrown, one.drawnFaults?.value ?? drawn, seed))
   }
   const runBaseline = async (scenario: Case['scenario']) => {
     const outcome = await run({ ...initial, scenario })
@@ -253,7 +259,8 @@ function checkBody(
       started += 1
       latest = await rerun(input)
       const coverage = space && measureClientCoverage(latest.simulation, space.profile)
-      return { ...toTestRun(latest, first), ...coverage, input, outcome: latest }
+      const idleBugs = listIdleBugs()
+      return { ...toTestRun(latest, first), ...coverage, idleBugs, input, outcome: latest }
     },
     async shrink({ input, outcome, withoutFaults }, { maxTimeUs }) {
       const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
@@ -340,10 +347,10 @@ function chooseFaults(
   return { faults: drawFaults(source, new Random(`faults ${seed}`)) }
 }
 
-const toFaults = (drawnFaults: Drawn<readonly Step[]>) => ({
-  drawnFaults,
-  faults: drawnFaults.value.map((step) => [step]),
-})
+function toFaults(drawnFaults: Drawn<readonly Step[]>) {
+  requireArgument('value of the arbitrary in "faults"', drawnFaults.value, WORLD_OPTIONS.faults)
+  return { drawnFaults, faults: drawnFaults.value.map((step) => [step]) }
+}
 
 /** @param getLatest Returns the run of the last case that was yielded, or at first the baseline. */
 function* listEveryStepCases(

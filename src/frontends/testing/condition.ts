@@ -7,7 +7,7 @@
 import { inspect } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import { promiseHooks } from 'node:v8'
-import { FUNCTION, requireArgument } from '../../base/arguments.ts'
+import { FUNCTION, isThenable, requireArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { currentSandbox } from './runtime/process.ts'
 
@@ -154,6 +154,3 @@ const formatResult = (result: unknown): string =>
   result instanceof Response
     ? `a response with status ${result.status}`
     : inspect(result, { depth: 0, compact: true, breakLength: Number.POSITIVE_INFINITY })
-
-const isThenable = (value: unknown): value is PromiseLike<unknown> =>
-  typeof Object(value).then === 'function'

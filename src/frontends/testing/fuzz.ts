@@ -29,7 +29,7 @@ import { shrink } from '../../search/shrink/shrink.ts'
 import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
 import { loadScenario } from '../files/load-scenario.ts'
 import { createScenarioError, writeOutput } from './failure.ts'
-import { type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
+import { blameArbitrary, type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
 import {
   readLimits,
@@ -94,7 +94,8 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  * Runs `check` on the scenarios of `etcdsim fuzz`: each seed generates a cluster, clients and faults.
  * The search ends at the first run that fails, which is shrunk to a scenario file in `.etcdsim/`. It
  * also fails if its faults had no effect, if a `sometimes` was never true, if an `Invariant` received
- * no event, or if a custom bug that replaces only functions changed no decision.
+ * no event, if no etcd had the hook of a bug, or if a custom bug that replaces only functions changed
+ * no decision.
  *
  * Some scenarios end unhealthy on purpose, as with a surplus machine. An `eventually` that is false
  * in such a scenario even without faults is excused for that seed, but must hold for some other.
@@ -141,8 +142,14 @@ export function searchScenarios<T>(
   const cases = { ...chooseFaults(options), extensions }
   const test = identifyTest(options.name)
   const fixed = isArbitrary(scenarios) ? undefined : source.open(scenarios, cases)
-  const open = (seed: number, { value } = draw(scenarios, seed)) =>
-    (fixed ?? source.open(value, cases))(`${seed}`)
+  const open = (seed: number, { value } = draw(scenarios, seed)) => {
+    if (fixed !== undefined) return fixed(`${seed}`)
+    try {
+      return source.open(value, cases)(`${seed}`)
+    } catch (thrown) {
+      return blameArbitrary(thrown, value, firstSeed)
+    }
+  }
   let shared: Cases | undefined
   const runCase = (seed: number, index: number) => {
     try {

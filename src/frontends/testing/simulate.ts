@@ -21,6 +21,7 @@ import { explainFailure } from '../../harness/run/known-bugs/explain.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
+import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { Simulation } from '../../library.ts'
 import { findExcuse } from '../../search/decide.ts'
@@ -248,6 +249,9 @@ export async function runWorld<T>(
   requireNodeInternals()
   installShims()
   const run = startInSandbox(cluster, options)
+  // An invalid step is an error in the input, so it must be thrown before the test can fail by it.
+  const parsedFaults = parseSteps(faults, { ...run.stepScope, now: 0 })
+  run.validateSteps(parsedFaults)
   const runtime = createRuntime(run, options)
   const { scheduler, timeline, network } = runtime
   const testProcess = new TestProcess(runtime)
@@ -275,7 +279,7 @@ export async function runWorld<T>(
   try {
     if (options.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
-    parts.faults.start(faults)
+    parts.faults.start(faults, parsedFaults)
     value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
     const problem = describeBadResult(value)
     if (problem !== undefined) throw new Error(`The body of the test ${problem}`)

@@ -17,6 +17,7 @@ export interface RunView {
   readonly scenario: Scenario
   readonly now: SimTime
   readonly checks: Pick<Checker, 'results'>
+  readonly aliases: Aliases
   /** Returns the machines in scenario order. */
   machines(): readonly MachineView[]
   /** Returns the machine with this name, if there is one. */

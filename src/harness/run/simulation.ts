@@ -33,6 +33,7 @@ import type { Effects } from '../../world/actions/effects.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
 import type { ArmedTrigger } from '../../world/actions/triggers.ts'
 import type { WorkloadProgress } from '../../world/actions/workloads.ts'
+import type { UnusedBug } from '../../world/bugs/hook-users.ts'
 import type { ScheduledStep } from '../../world/config.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
@@ -303,6 +304,11 @@ export class Simulation {
    */
   get effects(): Effects {
     return this.world.effects
+  }
+
+  /** @internal */
+  get unusedBugs(): readonly UnusedBug[] {
+    return this.world.unusedBugs
   }
 
   /**
@@ -674,6 +680,15 @@ export class Simulation {
       now: timeControl.earliestTime,
       bugs: bugNames(options),
     }
+  }
+
+  /**
+   * Throws the `SimError` that `scheduleSteps` would throw for these steps, if any.
+   *
+   * @internal
+   */
+  validateSteps(steps: readonly ScenarioStep[]): void {
+    for (const action of steps.flatMap(({ actions }) => actions)) this.world.validate(action)
   }
 
   /**

@@ -10,12 +10,14 @@ import {
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { UnusedBug } from '../../world/bugs/hook-users.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import {
   type AssertionEvidence,
   countAssertions,
   warnOfIdleAssertions,
 } from './evidence/assertions.ts'
+import { examineBugs } from './evidence/bugs.ts'
 import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
@@ -58,6 +60,8 @@ export interface Evidence {
   readonly assertions: AssertionEvidence
   /** Nothing was pending at the end. */
   readonly pending: PendingEvidence
+  /** The injected bugs that could not act. Absent if there are none. */
+  readonly unusedBugs?: readonly UnusedBug[]
 }
 
 export interface VerdictOptions {
@@ -93,6 +97,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const input = { simulation, expectations, hasGeneratedFaults }
   const system = examineSystem(input)
   const faults = examineFaults(input)
+  const bugs = examineBugs(input)
   const pending = examinePending(input)
 
   // 1. A claim is false.
@@ -117,6 +122,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
 
   const warnings = [
     ...faults.warnings,
+    ...bugs.warnings,
     // A generated fault may leave an assertion with nothing to look at.
     ...(hasGeneratedFaults
       ? []
@@ -150,6 +156,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       faults: faults.counts,
       assertions: countAssertions(input),
       pending: pending.counts,
+      ...(bugs.unused.length > 0 && { unusedBugs: bugs.unused }),
     },
   }
 }

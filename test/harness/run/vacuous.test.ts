@@ -273,8 +273,8 @@ describe('the library', () => {
       name: 'mine',
       description: '',
       kinds: ['store.changed' as const],
-      create: () => 0,
-      clone: () => 0,
+      create: () => null,
+      clone: () => null,
       onEvent: () => undefined,
     }
 

@@ -100,7 +100,7 @@ test('a custom invariant sees every event of a loop', () => {
   const invariant = {
     name: 'exits',
     kinds: ['process.exited'],
-    create: () => 0,
+    create: () => null,
     onEvent: () => undefined,
   } as const
   const { checks, trace } = runScenario(parse(WRONG_FLAG), { properties: [invariant] })

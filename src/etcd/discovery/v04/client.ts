@@ -89,6 +89,7 @@ export interface DiscoveryClient {
   step: DiscoveryStep
   /** Set once the first registration succeeds. The heartbeat runs from then on. */
   isRegistered: boolean
+  hasCreatedState: boolean
   /** The in-flight request that refreshes the TTL, if any. */
   heartbeat: GoEtcdCall | null
 }
@@ -122,13 +123,20 @@ export function startDiscovery(
   if (result.kind === 'invalid') {
     system.setTimer(DISCOVERY_RETRY_TIMER, STARTUP_KEY, 0)
     const step: DiscoveryStep = { kind: 'invalid-url', error: result.error }
-    return { options, parsedUrl: null, step, isRegistered: false, heartbeat: null }
+    return {
+      options,
+      parsedUrl: null,
+      step,
+      isRegistered: false,
+      hasCreatedState: false,
+      heartbeat: null,
+    }
   }
   const parsedUrl = result.url
   log('INFO', `Discovery via ${parsedUrl.base} using prefix ${parsedUrl.prefix}.`)
   const call = startRegistration(options, parsedUrl, STARTUP_KEY, system)
   const step: DiscoveryStep = { kind: 'registering', call }
-  return { options, parsedUrl, step, isRegistered: false, heartbeat: null }
+  return { options, parsedUrl, step, isRegistered: false, hasCreatedState: false, heartbeat: null }
 }
 
 /** Returns true for the client's timers and for responses to its requests. */
@@ -175,13 +183,14 @@ export function advanceDiscovery(
 }
 
 export function cloneDiscoveryClient(client: DiscoveryClient): DiscoveryClient {
-  const { options, parsedUrl, step, isRegistered, heartbeat } = client
+  const { options, parsedUrl, step, isRegistered, hasCreatedState, heartbeat } = client
   const copy: DiscoveryStep = 'call' in step ? { ...step, call: cloneGoEtcdCall(step.call) } : step
   return {
     options,
     parsedUrl,
     step: copy,
     isRegistered,
+    hasCreatedState,
     heartbeat: heartbeat === null ? null : cloneGoEtcdCall(heartbeat),
   }
 }
@@ -236,21 +245,26 @@ function handleCreateStateResponse(
     case 'error':
       return fail(client, 'service-error', decision.error, log)
     case 'created':
+      client.hasCreatedState = true
       emitEvent(system, { kind: 'discovery.state-created', ...eventFieldsOf(client) })
       client.step = { kind: 'done' }
       log('INFO', 'Discovery _state was empty, so this machine is the initial leader.')
       log('INFO', 'Discovery fetched back peer list: []')
       return { kind: 'initial-leader' }
-    case 'exists': {
+    case 'exists':
       emitEvent(system, { kind: 'discovery.state-found', ...eventFieldsOf(client) })
-      const url = listPeersUrl(parsedUrlOf(client))
-      const call = startGoEtcdCall({ method: 'GET', url, body: '' }, STARTUP_KEY, system)
-      client.step = { kind: 'listing', call }
+      listPeers(client, system)
       return undefined
-    }
     default:
       return unreachable(decision)
   }
+}
+
+/** Requests the peer list. After the outcome `initial-leader`, this leads to a second outcome. */
+export function listPeers(client: DiscoveryClient, system: System): void {
+  const url = listPeersUrl(parsedUrlOf(client))
+  const call = startGoEtcdCall({ method: 'GET', url, body: '' }, STARTUP_KEY, system)
+  client.step = { kind: 'listing', call }
 }
 
 function handleListResponse(

@@ -7,6 +7,8 @@ export type BootKind = 'first' | 'restart'
 /** The next step of a boot. */
 export type BootPlan =
   | { readonly kind: 'discover' }
+  /** An injected bug has kept the creator of `_state` from bootstrapping at once. */
+  | { readonly kind: 'list-peers' }
   | { readonly kind: 'join'; readonly peers: readonly string[]; readonly rounds: number }
   | { readonly kind: 'bootstrap' }
   /** Start Raft from the data directory without contacting other members. */
@@ -59,14 +61,15 @@ export function planAfterDiscovery(
   if (facts.boot === 'restart') {
     return planRestart(facts, outcome.kind === 'peers' ? outcome.peers : [])
   }
+  if (mayBootstrap) return { kind: 'bootstrap' }
   switch (outcome.kind) {
     case 'peers':
       return { kind: 'join', peers: outcome.peers, rounds: facts.maxRounds }
     case 'initial-leader':
-      return mayBootstrap ? { kind: 'bootstrap' } : { kind: 'fail', reason: 'no-peer-listed' }
+      return { kind: 'list-peers' }
     case 'failed':
       if (facts.peers.length > 0) return planFirstBoot(facts)
-      return mayBootstrap ? { kind: 'bootstrap' } : { kind: 'fail', reason: outcome.reason }
+      return { kind: 'fail', reason: outcome.reason }
   }
 }
 

@@ -8,9 +8,10 @@
 // With a stale discovery token it exits in `handleJoinFailure` if the registered peers are gone, or
 // in the `fail` case of `executePlan` if none is registered.
 
+import { assertDefined } from '../../../base/assert.ts'
 import type { StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { type DiscoveryOutcome, startDiscovery } from '../../discovery/v04/client.ts'
+import { type DiscoveryOutcome, listPeers, startDiscovery } from '../../discovery/v04/client.ts'
 import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import type { EtcdConfigured } from '../../shared/event.ts'
@@ -157,27 +158,25 @@ export function handleDiscoveryOutcome(
     const message = `failed to connect discovery service[${facts.discoveryUrl}]: ${outcome.error}`
     logLine(system, 'WARNING', `${name} ${message}`)
   }
-  executePlan(
-    server,
-    planAfterDiscovery(facts, outcome, mayBootstrap(server, outcome)),
-    facts,
-    system,
-  )
+  const bootstraps = facts.boot === 'first' && mayBootstrapAfter(server, outcome)
+  executePlan(server, planAfterDiscovery(facts, outcome, bootstraps), facts, system)
 }
 
-/**
- * A failed discovery service says nothing about the cluster, so the hook is not called in that
- * case.
- */
-function mayBootstrap(server: Server, outcome: DiscoveryOutcome): boolean {
-  const isConclusive = outcome.kind === 'initial-leader' || isEmptyList(outcome)
-  if (!isConclusive) return false
-  const stateCreated = outcome.kind === 'initial-leader'
-  return server.rules.discovery.mayBootstrap({ stateCreated, peersListed: 0, peersResponding: 0 })
+function mayBootstrapAfter(server: Server, outcome: DiscoveryOutcome): boolean {
+  switch (outcome.kind) {
+    case 'initial-leader':
+      return mayBootstrap(server)
+    case 'peers':
+      return mayBootstrap(server, outcome.peers.length)
+    case 'failed':
+      // A failure of the discovery service says nothing about the cluster.
+      return outcome.reason === 'no-peer-listed' && mayBootstrap(server, 0, 0)
+  }
 }
 
-function isEmptyList(outcome: DiscoveryOutcome): boolean {
-  return outcome.kind === 'failed' && outcome.reason === 'no-peer-listed'
+function mayBootstrap(server: Server, peersListed?: number, peersResponding?: number): boolean {
+  const stateCreated = server.discovery?.hasCreatedState ?? false
+  return server.rules.discovery.mayBootstrap({ stateCreated, peersListed, peersResponding })
 }
 
 function executePlan(server: Server, plan: BootPlan, facts: BootFacts, system: System): void {
@@ -191,6 +190,9 @@ function executePlan(server: Server, plan: BootPlan, facts: BootFacts, system: S
       )
       return
     }
+    case 'list-peers':
+      listPeers(assertDefined(server.discovery, 'discovery has started'), system)
+      return
     case 'join': {
       const attempt = startJoin(server, plan.peers, plan.rounds, system)
       server.phase = { kind: 'joining', boot: facts.boot, attempt }
@@ -253,13 +255,10 @@ function handleJoinFailure(
   system: System,
 ): void {
   const { name } = server.config
-  const { peers, rounds } = joining.attempt
+  const { peers, rounds, peersResponding } = joining.attempt
   const failure = `fail joining the cluster via given peers after ${rounds} retries`
   const target = joining.boot === 'restart' ? 'previous cluster' : 'existing peers'
-  const peersListed = peers.length
-  const evidence = { stateCreated: false, peersListed, peersResponding: 0 }
-  const isUnreachable = joining.boot === 'first' && reason === 'no-peer-answers'
-  if (isUnreachable && server.rules.discovery.mayBootstrap(evidence)) {
+  if (joining.boot === 'first' && mayBootstrap(server, peers.length, peersResponding)) {
     bootstrapCluster(server, system)
     return
   }

@@ -17,6 +17,8 @@ export interface JoinAttempt {
   /** Whether the peer's member list already has this machine's name. */
   isListed: boolean
   memberCount: number
+  /** The number of peers that have responded in this round. */
+  peersResponding: number
   /** A peer in this round reported that another member uses this machine's peer URL. */
   isAddressTaken: boolean
 }

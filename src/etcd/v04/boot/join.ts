@@ -50,6 +50,7 @@ export function startJoin(
     query: null,
     isListed: false,
     memberCount: 0,
+    peersResponding: 0,
     isAddressTaken: false,
   }
   queryPeer(server, attempt, 'version', system)
@@ -76,6 +77,7 @@ export function advanceJoin(
   }
   const result = advancePeerQuery(server.config, query, input, system)
   if (result === undefined) return undefined
+  if (query.kind === 'version' && result.kind !== 'failed') attempt.peersResponding += 1
   const decision = decideResult(server, attempt, query.kind, result)
   if (decision.kind !== 'continue') return finishPeer(server, attempt, decision, system)
   queryPeer(server, attempt, nextQueryKind(query.kind), system)
@@ -198,6 +200,7 @@ function scheduleRetry(server: Server, attempt: JoinAttempt, system: System): vo
   )
   attempt.round += 1
   attempt.peerIndex = 0
+  attempt.peersResponding = 0
   attempt.query = null
   attempt.isAddressTaken = false
   const delaySeconds = retryDelaySeconds(retryIntervalSeconds, server.retryUnits)

@@ -11,6 +11,7 @@ import {
   STRING,
 } from '../../../base/arguments.ts'
 import { assertDefined } from '../../../base/assert.ts'
+import { SimError } from '../../../base/errors.ts'
 import { Random } from '../../../base/random.ts'
 import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
@@ -104,6 +105,22 @@ export const isArbitrary = (value: unknown): value is fc.Arbitrary<unknown> =>
 export interface Drawn<T> {
   readonly value: T
   readonly listSimpler: () => readonly Drawn<T>[]
+}
+
+/**
+ * Rethrows an error. One about an invalid scenario or step also gets the generated value.
+ * @param value Undefined if no arbitrary was involved.
+ */
+export function blameArbitrary(thrown: unknown, value: unknown, searchSeed: number): never {
+  if (value === undefined || !(thrown instanceof SimError)) throw thrown
+  const first = thrown.issues.find(({ code }) => /^(SCENARIO|WORLD)_/.test(code))
+  if (first === undefined) throw thrown
+  const note = `Your arbitrary generated this invalid value in check with seed ${searchSeed}: ${formatLiteral(value)}.`
+  throw new SimError(
+    thrown.issues.map((issue) =>
+      issue === first ? { ...issue, hint: `${issue.hint} ${note}` } : issue,
+    ),
+  )
 }
 
 /** Generates the value of a seed. Anything but an arbitrary stands for itself. */

@@ -36,11 +36,10 @@ export class FaultSchedule {
 
   /**
    * Schedules steps whose times count from now.
-   * @throws {SimError} The `SCENARIO_*` codes.
+   * @param parsed The result of `parseSteps` for `faults`.
    */
-  start(faults: readonly Step[]): void {
+  start(faults: readonly Step[], parsed: readonly ScenarioStep[]): void {
     const { scheduler } = this
-    const parsed = parseSteps(faults, { ...scheduler.simulation.stepScope, now: 0 })
     const ends = [
       ...parsed.map(endOf),
       ...scheduler.lagging.scenario.steps.map((step) => endOf(step) - scheduler.now),

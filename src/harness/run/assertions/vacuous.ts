@@ -1,8 +1,9 @@
 // Finds the assertions that held, but had nothing to look at. The verdict warns of them.
 
 import { hasFailed, type RequestOutcome } from '../../../analysis/requests/outcome.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { type EventPattern, matchesValue } from '../../../world/pattern.ts'
+import { type EventPattern, listMachines, matchesValue } from '../../../world/pattern.ts'
 import { EVENT_KINDS, eventDomainsOf, type Format } from '../../../world/trace/event-schema.ts'
 import type { Assertion, Timing } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
@@ -49,6 +50,9 @@ function explainAbsence(
     return wasSeen ? undefined : explainKey(assertion.key, view)
   }
   if (!isNegative(assertion, timing)) return undefined
+  const machines = listSources(assertion, view).flatMap((name) => view.aliases.get(name) ?? name)
+  if (machines.length > 0 && machines.every((machine) => wasOffThroughout(machine, timing, view)))
+    return `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were'} off throughout the window`
   if (assertion.kind === 'event') return explainPattern(assertion.pattern, view)
   if (!('id' in assertion)) return undefined
   const { id, value } = assertion
@@ -60,6 +64,33 @@ function explainAbsence(
     return undefined
   if (!hasConnected(request, deadlineOf(timing), view)) return `"${id}" never connected`
   return hasFailed(request) ? `"${id}" failed` : undefined
+}
+
+/** The events that can happen to a machine that is off. */
+const KINDS_WHILE_OFF = ['machine.powered-on', 'machine.wiped', 'action.applied']
+
+/** Returns the machines of which one must be on for the assertion to match. Empty if it names none. */
+function listSources(assertion: Assertion, view: RunView): readonly string[] {
+  if (assertion.kind === 'journal' || assertion.kind === 'exit')
+    return assertion.on === null ? [] : [assertion.on]
+  if (assertion.kind !== 'event' || KINDS_WHILE_OFF.includes(assertion.pattern.kind)) return []
+  const { machine, name } = assertion.pattern
+  return machine === undefined && typeof name === 'string'
+    ? [view.machineOf(name)]
+    : listMachines(assertion.pattern)
+}
+
+const POWER_KINDS = new Set(['machine.powered-on', 'machine.powered-off', 'machine.crashed'])
+
+function wasOffThroughout(name: string, timing: Timing, view: RunView): boolean {
+  // Bare machines and the hosts outside the scenario's list are on from the start.
+  let isOff = view.scenario.machines.some((one) => one.name === name && !one.bare)
+  for (const { t, machine, event } of view.eventsOfKind(POWER_KINDS, 'unrepeated')) {
+    if (machine !== name || t > deadlineOf(timing)) continue
+    if (event.kind === 'machine.powered-on') isOff = false
+    else if (t <= (timing.from ?? 0)) isOff = true
+  }
+  return isOff
 }
 
 const explainKey = (key: string, view: RunView): string | undefined =>
@@ -97,9 +128,7 @@ const CONNECTION_KINDS = new Set([
   'client.requested',
   'http.requested',
   'http.failed',
-  'machine.powered-on',
-  'machine.powered-off',
-  'machine.crashed',
+  ...POWER_KINDS,
 ])
 
 /**

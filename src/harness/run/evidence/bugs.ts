@@ -1,0 +1,23 @@
+import type { UnusedBug } from '../../../world/bugs/hook-users.ts'
+import type { RunWarning } from '../failure.ts'
+import type { EvidenceInput } from './finding.ts'
+
+/** Finds the injected bugs that cannot act. A search fails if one is `unused` in all of its runs. */
+export function examineBugs({ simulation: { scenario, unusedBugs } }: EvidenceInput): {
+  readonly unused: readonly UnusedBug[]
+  readonly warnings: readonly RunWarning[]
+} {
+  // Only some of the generated clusters need to suit a bug.
+  if (scenario.fuzz !== undefined) return { unused: unusedBugs, warnings: [] }
+  return {
+    // The author may mean to test a faulty discovery service, so that is only a suspicion.
+    unused: unusedBugs.filter(({ actsInService }) => !actsInService),
+    warnings: unusedBugs.map(toWarning),
+  }
+}
+
+function toWarning({ name, explanation, actsInService }: UnusedBug): RunWarning {
+  const problem = actsInService ? 'can act only in the discovery service' : 'cannot act in this run'
+  const message = `The bug "${name}" ${problem}. ${explanation}`
+  return { kind: 'idle-fault', subject: `bug ${name}`, message, location: null }
+}
