@@ -4,55 +4,24 @@ source: etcd runtime reconfiguration, "Restart cluster from majority failure"
 etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
-  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
+# m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
+cluster: { size: 3, boot-at: [0s, 4s, 8s], flags: [--enable-v2] }
 steps:
-  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
-  - at: 0s
-    start:
-      machine: m1
-      env: &cluster
-        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-        ETCD_ENABLE_V2: "true"
-      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
-  - at: 4s
-    start:
-      machine: m2
-      env: *cluster
-      flags: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
-  - at: 8s
-    start:
-      machine: m3
-      env: *cluster
-      flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   - { at: 15s, crash: { machine: m1, disk: wiped } }
   - { at: 15s, crash: { machine: m2, disk: wiped } }
   - { at: 20s, get: { key: /colour, from: m3, api: v2 }, as: stale }
   - { at: 20s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: refused }
-  - { at: 30s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 32s, start: { machine: m3, env: *cluster, flags: *m3 } }
+  - { at: 30s, reboot: m3 }
   - { at: 42s, get: { key: /colour, from: m3, api: v2 }, as: unserved }
-  - { at: 50s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 52s, start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, flags: *m3 } }
+  - { at: 50s, reboot: { machine: m3, flags: [--force-new-cluster] } }
   - { at: 55s, get: { key: /colour, from: m3, api: v2 }, as: rescued }
   - { at: 55s, curl: { url: "http://10.10.10.3:2379/v2/members", from: m3 }, as: alone }
   # Restart without the flag: every start with it would remove the other members again.
-  - { at: 56s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 57s, start: { machine: m3, env: *cluster, flags: *m3 } }
+  - { at: 56s, reboot: { machine: m3, flags: [] } }
   - { at: 65s, etcdctl: { run: member add m1 --peer-urls=http://10.10.10.1:2380, from: m3 }, as: add-m1 }
   - { at: 65.3s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: one-of-two }
-  - { at: 75s, boot: m1 }
-  - at: 76s
-    start:
-      machine: m1
-      env:
-        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380
-        ETCD_INITIAL_CLUSTER_STATE: existing
-        ETCD_ENABLE_V2: "true"
-      flags: *m1
+  - { at: 75s, boot: { machine: m1, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380", --initial-cluster-state=existing] } }
   - { at: 85s, put: { key: /colour, value: blue, from: m3, api: v2 }, as: two-of-two }
   - { at: 86s, join: m2 }
 expect:
@@ -62,13 +31,13 @@ expect:
   - { by: 34s, on: m3, journal: "restarting member 44a8986e023c60e5 in cluster" }
   - { by: 40s, on: m3, journal: "publish error: etcdserver: request timed out" }
   - { at: 48s, response: unserved, failure: total-timeout }
-  - { always: { event: { kind: raft.became-leader, machine: m3 }, count: 0 }, until: 52s }
+  - { always: { event: { kind: raft.became-leader, machine: m3 }, count: 0 }, until: 50s }
   - { by: 54s, on: m3, journal: "forcing restart of member 44a8986e023c60e5 in cluster" }
   - { by: 54s, on: m3, journal: "removed member d0415db92f05f75a from cluster" }
   - { by: 54.5s, leader: m3, members: [m3] }
   - { at: 55.5s, response: rescued, status: 200, body: { contains: green } }
   - { at: 55.5s, response: alone, status: 200, body: { contains: '{"members":[{"id":"44a8986e023c60e5","name":"m3"' } }
-  - { by: 64s, since: 57s, event: { kind: server.listening, machine: m3 } }
+  - { by: 64s, since: 56s, event: { kind: server.listening, machine: m3 } }
   - { at: 64s, leader: m3, members: [m3] }
   - { at: 65.1s, response: add-m1, output: { contains: added to cluster } }
   - { by: 68s, on: m3, journal: stepped down to follower since quorum is not active }
@@ -95,12 +64,12 @@ narration:
       - { text: writes fail, when: { kind: client.responded, id: refused, status: 500 } }
   - step: 4
     text: A restart makes it worse. m3 waits for a leader before serving clients, so now reads fail too.
-    when: { kind: action.applied, action.kind: kill }
+    when: { kind: action.applied, action.kind: reboot }
     clauses:
       - { text: reads fail too, when: { kind: client.failed, id: unserved } }
   - step: 5
     text: m3 is restarted with --force-new-cluster. It removes the two failed members from its member list, without a quorum.
-    when: { kind: action.applied, action.kind: kill }
+    when: { kind: action.applied, action.kind: reboot }
     clauses:
       - { text: removes the two failed members, when: { kind: member.removed, machine: m3 } }
   - step: 6

@@ -4,49 +4,19 @@ source: etcd runtime reconfiguration, "Add a new member"; etcd 3.4 as measured
 etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
-  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
-  - { name: m4, private-ipv4: 10.10.10.4, bare: true }
+# m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
+cluster: { size: 3, spares: 1, boot-at: [0s, 4s, 6s], flags: [--enable-v2] }
 steps:
-  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
-  - at: 0s
-    start:
-      machine: m1
-      env: &cluster
-        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-        ETCD_ENABLE_V2: "true"
-      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
-  - at: 3.5s
-    start:
-      machine: m2
-      env: *cluster
-      flags: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
-  - at: 6s
-    start:
-      machine: m3
-      env: *cluster
-      flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
-  - at: 14s
-    start:
-      machine: m4
-      env:
-        ETCD_INITIAL_CLUSTER: &four m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
-        ETCD_INITIAL_CLUSTER_STATE: new
-        ETCD_ENABLE_V2: "true"
-      flags: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+  - { at: 13s, boot: { machine: m4, flags: [--initial-cluster-state=new] } }
   - { at: 20s, get: { key: /colour, from: m4, api: v2 }, as: unserved }
   - { at: 20s, put: { key: /colour, value: blue, from: m2, api: v2 }, as: others }
   - { at: 28s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
-  - { at: 30s, kill: m4 }
-  - { at: 31s, start: { machine: m4, env: &existing { ETCD_INITIAL_CLUSTER: *four, ETCD_INITIAL_CLUSTER_STATE: existing, ETCD_ENABLE_V2: "true" }, flags: *m4 } }
+  - { at: 30s, reboot: { machine: m4, flags: [--initial-cluster-state=existing] } }
   - { at: 36s, get: { key: /colour, from: m4, api: v2 }, as: still-unserved }
   - { at: 42s, crash: { machine: m4, disk: wiped } }
   - { at: 43s, boot: m4 }
-  - { at: 44s, start: { machine: m4, env: *existing, flags: *m4 } }
   - { at: 50s, get: { key: /colour, from: m4, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
@@ -61,12 +31,12 @@ expect:
   - { at: 29s, response: list, status: 200, body: { contains: '{"id":"278a0e1b1776ea8d","name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { by: 32s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { at: 42s, response: still-unserved, failure: total-timeout }
-  - { always: { event: { kind: server.listening, machine: m4 }, count: 0 }, until: 44s }
+  - { always: { event: { kind: server.listening, machine: m4 }, count: 0 }, until: 43s }
   - { always: { leaders: [m1] }, since: 8s }
   - { by: 45s, on: m4, journal: "starting member 278a0e1b1776ea8d in cluster d723b1469a0b120" }
   - { by: 46s, followers: [m2, m3, m4] }
   - { at: 51s, response: served, status: 200, body: { contains: blue } }
-  - { never: { healthy: true }, since: 13s, until: 44s }
+  - { never: { healthy: true }, since: 13s, until: 43s }
   - { at: 54s, healthy: true, members: [m1, m2, m3, m4], on: m4 }
 narration:
   - step: 1
@@ -88,7 +58,7 @@ narration:
       - { text: it serves no clients, when: { kind: client.failed, id: unserved } }
   - step: 5
     text: The flag is corrected. But m4's data directory already holds the wrong cluster ID, and it takes precedence over the flag.
-    when: { kind: action.applied, action.kind: kill }
+    when: { kind: action.applied, action.kind: reboot }
   - step: 6
     text: So m4 still does not respond.
     when: { kind: action.applied, action.id: still-unserved }

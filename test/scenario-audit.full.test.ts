@@ -20,7 +20,6 @@ const ORDERS_TIMEOUTS = 'Not the fault: the drift only makes the order of the ti
 /** The mutants that no expectation has to notice, by scenario, with the reason. */
 const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'new-name-same-address': { 'no boot m3 at 16s': START_BOOTS },
-  'quorum-lost-force-new-cluster': { 'no boot m1 at 1m15s': START_BOOTS },
   'quorum-lost-restore': { 'no boot at 25s': START_BOOTS },
   'split-brain': {
     'no heal at 2m10s': 'The point is that healing the partition changes nothing.',
@@ -31,7 +30,6 @@ const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'no clock-skew m2 at 21s': ORDERS_TIMEOUTS,
     'no clock-skew m3 at 21s': ORDERS_TIMEOUTS,
   },
-  'wrong-cluster-id': { 'no boot m4 at 43s': START_BOOTS },
 }
 
 /** Scenarios whose fault is in the machines' configuration, by the scenario that has it right. */

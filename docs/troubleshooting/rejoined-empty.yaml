@@ -3,7 +3,7 @@ description: "Its data directory was empty at this start, and it was not removed
 cluster: 3
 steps:
   - { at: 5s, crash: { machine: m3, disk: wiped } }
-  - { at: 6s, boot: { machine: m3, etcd: { flags: [--name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --initial-cluster-state=existing] } } }
+  - { at: 6s, boot: { machine: m3, flags: [--initial-cluster-state=existing] } }
 expect:
   - { by: 15s, on: m3, journal: "is out of range" }
 duration: 15s

@@ -43,6 +43,18 @@ Membership and bootstrap:
     etcd: Served a write within 18 s of the start, in one run of each version
     simulator: Takes just over 18 s to start the member, and then holds an election
     evidence: measured
+  lookup-at-start:
+    direction: stricter
+    when: DNS fails while a new member reads SRV records, or compares peer URLs that are spelled differently
+    etcd: Waits 20 s for SRV records from a silent server, and retries the host of a peer URL for 30 s
+    simulator: Exits at once
+    evidence: measured
+  lookup-not-repeated:
+    direction: stricter
+    when: A silent DNS server recovers during a lookup
+    etcd: Repeats the query after 5 s, and gets the answer
+    simulator: The lookup times out
+    evidence: source
   discovery-keep-alive:
     direction: stricter
     releases: ["3.4", "3.5", "3.6"]

@@ -207,7 +207,7 @@ diagnoses:
   dead-cluster: A discovery URL has a `_state` key but no live members.
   discovery-ignored: A discovery setting is ignored because this etcd version does not have it.
   discovery-on-member: The discovery URL points at a machine that needs the same URL to bootstrap.
-  dns-failure: A peer URL has a host name that does not resolve, or an invalid IP address.
+  dns-failure: A peer URL has a host name that does not resolve or an invalid IP address, or a `dns` fault breaks a member's lookups.
   downgraded-member: A member runs an older etcd than the cluster version allows.
   duplicate-name: Two machines use the same member name.
   duplicate-name-in-initial-cluster: "`--initial-cluster` uses one name for two machines."

@@ -252,6 +252,14 @@ steps:
     expect:
       - { never: { event: { kind: etcdctl.output, id: w } } }
     duration: 14s
+  dns: |
+    cluster: { size: 1, bootstrap: dns }
+    steps:
+      - { at: 0s, dns: { state: silent, from: m1 }, duration: 5s }
+    expect:
+      - { by: 5s, on: m1, journal: "lookup _etcd-server._tcp.example.com: i/o timeout" }
+      - { at: 20s, healthy: true }
+    duration: 20s
   idle-drop: |
     cluster: 1
     steps:

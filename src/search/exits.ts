@@ -3,7 +3,7 @@
 // host to which it sent requests. docs/reference/search.md shows the table.
 
 import { type SimTime, seconds } from '../base/time.ts'
-import type { DiscoveryFailureReason } from '../etcd/shared/discovery-event.ts'
+import { type DiscoveryFailureReason, DNS_ERROR } from '../etcd/shared/discovery-event.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
 import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
@@ -56,6 +56,12 @@ const listOwn = ({ machine, earlier }: History): readonly Disturbance[] =>
 const hadFullDisk: Excuse = (history) =>
   listOwn(history).some(
     ({ action, until }) => action.kind === 'full-disk' && until >= history.startedAt,
+  )
+
+const hadDnsFault: Excuse = ({ machine, earlier, startedAt }) =>
+  earlier.some(
+    ({ action, until }) =>
+      action.kind === 'dns' && [machine, '*'].includes(action.from) && until >= startedAt,
   )
 
 const lostData: Excuse = (history) =>
@@ -127,6 +133,7 @@ const BY_ERROR: readonly (readonly [RegExp, Excuse])[] = [
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
   [/cannot fetch cluster info|fail joining the cluster/, missedPeers],
   [/error validating peerURLs|incompatible with current running cluster/, joinedChangedCluster],
+  [DNS_ERROR, hadDnsFault],
 ]
 
 /** Removes the IDs, addresses and numbers in which two errors with the same cause differ. */

@@ -237,3 +237,7 @@ export const DEFAULT_NETWORK: NetworkConfig = {
   links: [],
   firewall: [],
 }
+
+/** Whether systemd starts the machine's etcd, as opposed to `start` actions. */
+export const hasUnits = ({ etcd, userData, datasources }: MachineConfig): boolean =>
+  etcd !== undefined || userData !== null || datasources !== undefined

@@ -78,7 +78,9 @@ function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
     store,
   }
   const snapshot = { v3: saveBackend(backend), clusterVersion: null }
-  const { kind } = restoreDataDir(snapshot, options, disk, { lookUpAddress: (ip) => ip })
+  const { kind } = restoreDataDir(snapshot, options, disk, {
+    lookUpAddress: (ip) => ({ answer: ip }),
+  })
   assert(kind === 'restored', 'the settings of a discovery backend are valid')
 }
 

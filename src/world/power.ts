@@ -2,6 +2,7 @@ import { assert } from '../base/assert.ts'
 import { hashToHexId } from '../base/hash.ts'
 import type { Micros } from '../base/time.ts'
 import { hasV3Api } from '../base/version.ts'
+import { isBootstrapFlag } from '../etcd/shared/member-flags.ts'
 import { isButane, looksLikeIgnition } from '../machine/cloudinit/user-data.ts'
 import type { InitOptions } from '../machine/init/boot.ts'
 import type { DiskCrashMode, MachineEvent } from '../machine/init/event.ts'
@@ -25,8 +26,10 @@ import { createUserDataSources } from './user-data-sources.ts'
 export function powerOn(core: Core, machine: Machine): void {
   if (machine.power !== 'off' || machine.config === null) return
   deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
-  const settings = machine.change ?? {}
-  const hasNewSettings = settings.etcd !== undefined || settings.userData !== undefined
+  const { flags, ...settings } = machine.change ?? {}
+  machine.flags = flags ?? (settings.etcd === undefined ? machine.flags : [])
+  const hasNewSettings =
+    settings.etcd !== undefined || settings.userData !== undefined || flags?.some(isBootstrapFlag)
   if (hasNewSettings && machine.join !== 'held') machine.join = null
   const config = { ...machine.config, ...settings }
   if (machine.change !== null) {

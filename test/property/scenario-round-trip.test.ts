@@ -78,6 +78,10 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   'reset-connections': host,
   'half-open': host,
   'idle-drop': host,
+  dns: fc.record(
+    { state: fc.constantFrom('silent', 'unknown-host', 'wrong-address'), from: host, name: text },
+    { requiredKeys: ['state'] },
+  ),
   expire: fc.oneof(fc.constantFrom('history', 'auth-tokens'), fc.record({ 'lease-of': text })),
   'app-call': fc.record({
     from: host,

@@ -3,7 +3,7 @@ import { FAULT_KINDS } from '../../src/search/faults/catalogue.ts'
 import { sampleCases } from '../support/long-suite.ts'
 import { findCase } from './subjects.ts'
 
-/** Has a target for every kind: a discovery service, snapshots, a leased key, a watch and a user. */
+/** Has a target for every kind but `dns`: a discovery service, snapshots, a leased key, a watch and a user. */
 const SCENARIO = `etcd-version: "3.5"
 cluster: { size: 3, bootstrap: discovery, flags: [--snapshot-count=5] }
 steps:
@@ -20,7 +20,7 @@ duration: 15s
 
 test.each(sampleCases(FAULT_KINDS, ['delay', 'crash']))('%s takes effect in a scenario', (kind) => {
   const { faults, run } = findCase(
-    SCENARIO,
+    kind === 'dns' ? SCENARIO.replace('discovery', 'dns') : SCENARIO,
     { faults: { kinds: [kind], max: 1 } },
     (result) =>
       result.failsWithoutFaults || Boolean(result.run.evidence?.faults.generated.effective),

@@ -31,7 +31,11 @@ function scenarioFor(kind: FaultKind) {
   // A full disk is noticed only when etcd creates a file.
   const flags = kind === 'full-disk' ? ['--snapshot-count=1'] : []
   return {
-    cluster: { size: 3, bootstrap: kind === 'discovery' ? 'discovery' : 'static', flags },
+    cluster: {
+      size: 3,
+      bootstrap: kind === 'discovery' || kind === 'dns' ? kind : 'static',
+      flags,
+    },
     steps: commands.map((etcdctl, index) => ({ at: `${7 + index}s`, etcdctl })),
   } as const
 }

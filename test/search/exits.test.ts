@@ -98,3 +98,24 @@ longTest('a machine may fail to join a cluster that a known bug has left without
 
   expect(excuse).toBe('added-but-never-joined')
 })
+
+describe('a member whose SRV lookup fails', () => {
+  const ONE = 'cluster: { size: 1, bootstrap: dns }\nduration: 8s'
+
+  test.each(['silent', 'unknown-host', 'wrong-address'])(
+    'is excused by DNS that is %s',
+    (state) => {
+      expect(findReason(ONE, [`{ at: 0s, dns: { state: ${state} } }`])).toBeUndefined()
+    },
+  )
+
+  test('is not excused by a DNS fault that is over', () => {
+    const steps = [
+      '{ at: 0s, dns: { state: silent }, duration: 2s }',
+      '{ at: 15s, crash: { machine: m1, disk: wiped } }',
+      '{ at: 16s, boot: { machine: m1, flags: [--discovery-srv=other.test] } }',
+    ]
+
+    expect(findReason(ONE.replace('8s', '20s'), steps)).toContain('other.test: no such host')
+  })
+})

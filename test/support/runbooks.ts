@@ -39,6 +39,10 @@ export function toCommand(action: Action): Command {
   switch (action.kind) {
     case 'start':
       return [action.machine, ['etcd', ...action.args, '&'].join(' ')]
+    case 'boot':
+      return [action.machine, ['etcd', ...(action.change?.flags ?? []), '&'].join(' ')]
+    case 'stop':
+      return [action.machine, 'systemctl stop etcd']
     case 'etcdctl':
       return [
         action.from,

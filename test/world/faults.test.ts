@@ -112,6 +112,11 @@ const KINDS: {
     effect: fc.constant({ kind: 'lost' }),
   }),
   host: fc.record({ kind: one('host'), host, state: fc.constantFrom('silent', 'refusing', 'up') }),
+  dns: fc.record({
+    kind: one('dns'),
+    from: host,
+    state: fc.constantFrom('silent', 'unknown-host'),
+  }),
   stop: fc.record({ kind: one('stop'), machine: host }),
   crash: fc.record({ kind: one('crash'), machine: host, disk: fc.constantFrom('kept', 'wiped') }),
   pause: fc.record({ kind: one('pause'), machine: host }),

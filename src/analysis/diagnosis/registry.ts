@@ -62,7 +62,7 @@ import { memberUnavailable } from './rules/membership/member-unavailable.ts'
 import { outOfSync } from './rules/membership/out-of-sync.ts'
 import { quorumLost } from './rules/membership/quorum-lost.ts'
 import { removedMember } from './rules/membership/removed-member.ts'
-import { dnsFailure } from './rules/network/dns-failure.ts'
+import { dnsFailure, dnsFault } from './rules/network/dns-failure.ts'
 import { firewall } from './rules/network/firewall.ts'
 import { httpProxy } from './rules/network/http-proxy.ts'
 import { loopbackPeers } from './rules/network/loopback-peers.ts'
@@ -110,6 +110,7 @@ export const RULES: readonly DiagnosisRule[] = [
   memberRemoveRejected,
   forceNewCluster,
   dnsFailure,
+  dnsFault,
   peerPortMismatch,
   schemeMismatch,
   notInSrv,

@@ -140,6 +140,7 @@ const NEVER_SENT: ReadonlySet<ConnectionFailure> = new Set<ConnectionFailure>([
   'refused',
   'no-route',
   'unknown-host',
+  'lookup-timeout',
   'scheme-mismatch',
   'certificate-required',
   'dial-timeout',

@@ -50,6 +50,7 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   },
   partition: { shows: 'note', format: formatPartition },
   firewall: { shows: 'note', format: formatFirewall },
+  dns: { shows: 'note', format: formatDnsFault },
   'tamper-response': {
     shows: 'note',
     format({ from, method, path, nth, effect }) {
@@ -253,16 +254,24 @@ function formatRate({ from, to, kind, perMillion }: Of<'packet-loss' | 'duplicat
  * 10.10.10.9".
  */
 function formatBoot(action: Of<'boot' | 'reboot'>): string {
-  const { privateIpv4, publicIpv4, userData, etcd } = action.change ?? {}
+  const { privateIpv4, publicIpv4, userData, etcd, flags } = action.change ?? {}
   const changes = [
     privateIpv4 === undefined ? '' : `private address ${privateIpv4}`,
     publicIpv4 === undefined ? '' : `public address ${publicIpv4}`,
     userData === undefined ? '' : 'new user-data',
     etcd === undefined ? '' : 'new etcd configuration',
+    flags === undefined ? '' : flags.join(' ') || 'no added flags',
   ].filter((change) => change !== '')
   return changes.length === 0
     ? formatCommand(action)
     : `${formatCommand(action)}: ${changes.join(', ')}`
+}
+
+function formatDnsFault(fault: Of<'dns'>): string {
+  const { from, name } = fault
+  const lookups = `DNS lookups${name === undefined ? '' : ` of ${name}`}${from === '*' ? '' : ` on ${from}`}`
+  if (fault.state === 'wrong-address') return `${lookups} return ${fault.address}`
+  return `${lookups} ${fault.state === 'silent' ? 'time out' : 'find no record'}`
 }
 
 const FIREWALL_VERBS = {

@@ -65,6 +65,8 @@ export function formatConnectionFailure(failure: ConnectionFailure): string {
       return 'no route to host'
     case 'unknown-host':
       return 'unknown host'
+    case 'lookup-timeout':
+      return 'DNS timeout'
     case 'scheme-mismatch':
       return 'http/https mismatch'
     case 'certificate-required':

@@ -10,3 +10,6 @@ export const flagOfVariable = (variable: string): string =>
     .replace(/^ETCD_/, '')
     .toLowerCase()
     .replaceAll('_', '-')
+
+/** Returns the name in `--name`, `-name` or `--name=value`, and '' for any other argument. */
+export const flagOfArgument = (arg: string): string => /^--?([^=]+)/.exec(arg)?.[1] ?? ''

@@ -102,6 +102,7 @@ function failureToExitCode(failure: ConnectionFailure): number {
     case 'no-route':
       return CURL_EXIT.refused
     case 'unknown-host':
+    case 'lookup-timeout':
       return CURL_EXIT.unknownHost
     case 'scheme-mismatch':
     case 'certificate-required':

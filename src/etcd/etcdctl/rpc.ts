@@ -134,6 +134,7 @@ const NOT_SENT: ReadonlySet<ConnectionFailure> = new Set([
   'no-route',
   'dial-timeout',
   'unknown-host',
+  'lookup-timeout',
   'scheme-mismatch',
   'certificate-required',
 ])

@@ -1,5 +1,7 @@
 // The command-line flags with which etcdsim itself starts a member of etcd 3.x.
 
+import { flagOfArgument } from '../../base/text/flag-variable.ts'
+
 /** An entry of `--initial-cluster`. */
 export interface InitialMember {
   readonly name: string
@@ -42,9 +44,11 @@ export function staticMemberFlags(
  * cluster must not keep any of them.
  */
 const BOOTSTRAP_SETTING =
-  /^(discovery(-srv|-srv-name|-token|-endpoints)?|initial-cluster(-state)?|force-new-cluster|proxy)$/
+  /^(discovery(-srv|-srv-name|-token|-endpoints)?|initial-cluster(-state)?|force-new-cluster|proxy|peers)$/
 
 export const isBootstrapSetting = (name: string): boolean => BOOTSTRAP_SETTING.test(name)
+
+export const isBootstrapFlag = (arg: string): boolean => isBootstrapSetting(flagOfArgument(arg))
 
 /**
  * Replaces the bootstrap flags in a command line with those that `etcdctl member add` prints.
@@ -54,7 +58,6 @@ export function withJoinFlags(
   args: readonly string[],
   cluster: readonly InitialMember[],
 ): readonly string[] {
-  const isBootstrapFlag = (arg: string) => isBootstrapSetting(/^--?([^=]+)/.exec(arg)?.[1] ?? '')
   const kept = args.filter((arg, index) => {
     const previous = args[index - 1] ?? ''
     const isSeparateValue = !arg.startsWith('-') && !previous.includes('=')

@@ -14,7 +14,7 @@ export function findAddressChanges(steps: readonly ScenarioStep[]): readonly Add
   const changes = steps.flatMap(({ at, actions }) =>
     actions.flatMap((action): readonly AddressChange[] => {
       if (action.kind !== 'boot' && action.kind !== 'reboot') return []
-      const { userData: _, etcd: __, ...change } = action.change ?? {}
+      const { userData: _, etcd: __, flags: ___, ...change } = action.change ?? {}
       return Object.keys(change).length === 0 ? [] : [{ at, machine: action.machine, change }]
     }),
   )

@@ -17,6 +17,7 @@ import type { Clients } from './profile.ts'
  * - `expire history` may come with steps that keep a watcher away, and `expire auth-tokens` with a
  *   reset of a client's connections.
  * - `expire lease-of` ends a lease before its TTL, which a holder that relies on the TTL cannot survive.
+ * - `dns` comes with `reset-connections`, since only a new connection needs a lookup.
  * - `wipe` comes with a `crash`, since etcd notices an empty disk only when it starts.
  */
 export type FaultKind = (typeof CATALOGUE)[number]['kind']
@@ -43,6 +44,7 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    * etcd or an application, or the hosts of the clients that make calls, watch (`watcher`) or
    * authenticate (`user`). `leased-prefix` selects prefixes of leased keys instead of hosts.
    * `discovery` is the discovery service, and `registrant` a machine of a cluster that has one.
+   * `resolver` is a machine of a cluster whose machines have DNS names.
    */
   readonly on:
     | 'network'
@@ -54,6 +56,7 @@ export interface FaultSpec<Kind extends string = FaultKind> {
     | 'user'
     | 'discovery'
     | 'registrant'
+    | 'resolver'
     | 'leased-prefix'
   /**
    * Relative frequency. Partitions and pauses find the most bugs, because the affected process does
@@ -263,6 +266,17 @@ const CATALOGUE = defineFaults([
         discovery: byStrength(strength, ['refusing', 'silent', 'hanging', 'unknown-host']),
         duration,
       },
+    ],
+  },
+  {
+    kind: 'dns',
+    on: 'resolver',
+    weight: 0.25,
+    // `wrong-address` and single names are left out: etcd trusts DNS to tell its peers apart, so a
+    // false or partial answer can give a new member the wrong identity for good.
+    create: ({ host, strength, duration }) => [
+      { dns: { from: host, state: byStrength(strength, ['unknown-host', 'silent']) }, duration },
+      { 'reset-connections': host },
     ],
   },
   {

@@ -28,6 +28,7 @@ export interface ClusterProfile {
   /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
   readonly stoppedMachines: readonly string[]
   readonly hasDiscovery: boolean
+  readonly hasHostNames: boolean
   readonly takesSnapshots: boolean
 }
 
@@ -71,6 +72,7 @@ export function profileCluster(
         recordsOf(simulation, 'process.exited', name).some(({ event }) => isEtcd(event.program)),
     ),
     hasDiscovery: discovery !== null,
+    hasHostNames: used.some((machine) => (machine.names ?? []).length > 0),
     takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),
   }
 }

@@ -160,7 +160,7 @@ export function createFaultSpace(
   return throwIssue({
     code: 'TESTING_NO_APPLICABLE_FAULT',
     message: `None of the fault kinds [${[...new Set(kinds ?? specs.map(({ kind }) => kind))].join(', ')}] applies to the hosts [${hosts.join(', ')}].`,
-    hint: 'Add what the kind needs, such as more machines, a discovery service or a lease, or allow another kind.',
+    hint: 'Add what the kind needs, such as more machines, host names, a discovery service or a lease, or allow another kind.',
   })
 }
 
@@ -190,6 +190,7 @@ function listChoices(
     'leased-prefix': profile.leasedPrefixes,
     discovery: hasDiscovery ? [DISCOVERY_HOST] : [],
     registrant: hasDiscovery ? machines : [],
+    resolver: space.cluster?.hasHostNames ? machines : [],
   }[spec.on]
   // A single machine has no other machine to be isolated from.
   if (spec.kind === 'isolate' && hosts.length === 1 && machines.length === 1) return []

@@ -121,7 +121,8 @@ function drawHost(
   const { host } = random.pick(choices.filter((choice) => choice.spec === spec))
   // The step that restarts etcd on a bare machine has to name that machine.
   const needsName = spec.isPermanent || (spec.stopsEtcd && cluster?.bareMachines.length !== 0)
-  if (needsName || !['network', 'machine', 'etcd', 'registrant'].includes(spec.on)) return host
+  if (needsName || !['network', 'machine', 'etcd', 'registrant', 'resolver'].includes(spec.on))
+    return host
   if (when !== undefined && random.chance(80)) return EVENT_MACHINE
   return random.pick([host, host, host, 'leader', 'leader', 'follower'])
 }

@@ -1,5 +1,6 @@
 import type { Micros } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { LookupResult } from '../network/dns.ts'
 import type {
   Body,
   Endpoint,
@@ -88,10 +89,10 @@ export interface System {
    * port waits for its response. Streams stay open, but do not count.
    */
   drainPort(port: number): boolean
-  /** Returns the IP address of a host name or address, or undefined if it does not resolve. */
-  lookUpAddress(host: string): string | undefined
+  /** Looks up the IP address of a host name or address. Even a timeout is reported at once. */
+  lookUpAddress(host: string): LookupResult
   /** Returns the targets of the SRV records with this name, in the order of their declaration. */
-  lookUpSrv(name: string): readonly Endpoint[]
+  lookUpSrv(name: string): LookupResult<readonly Endpoint[]>
   /** Returns true if `ip` can be bound: it is a local or wildcard address. */
   hasAddress(ip: string): boolean
   /** Sends the status and headers of a streamed response. Follow with `write` and `end`. */

@@ -1,4 +1,6 @@
 import { isIpAddress, isIpv4, isLoopbackAddress, isWildcardHost } from '../../base/address.ts'
+import type { NetworkEnv } from './environment.ts'
+import type { LookupFailure } from './http.ts'
 import type { Network } from './state.ts'
 
 /**
@@ -46,12 +48,57 @@ export interface SrvRecord {
   readonly port: number
 }
 
-/** Returns the IP address of a name, or undefined if it has none. An address resolves to itself. */
-export function lookUpAddress(network: Network, name: string): string | undefined {
-  if (isIpAddress(name)) return name
-  if (name === 'localhost') return '127.0.0.1'
+/** Makes lookups time out (`silent`), find no record, or return `address`. */
+export type DnsFault = {
+  /** The host whose lookups are affected, or `*` for all. */
+  readonly from: string
+  /** The affected name. Default: all names. */
+  readonly name?: string
+} & (
+  | { readonly state: 'silent' | 'unknown-host' }
+  | { readonly state: 'wrong-address'; readonly address: string }
+)
+
+/** The outcome of a lookup. The answer is an IP address by default. */
+export type LookupResult<Answer = string> =
+  | { readonly answer: Answer; readonly failure?: never }
+  | { readonly answer?: never; readonly failure: LookupFailure }
+
+/** Two attempts of 5 s, the defaults of resolv.conf. Measured with etcd 3.4.23. */
+export const LOOKUP_TIMEOUT_US = 10_000_000
+
+/**
+ * Returns the result that a `dns` fault forces on a lookup by host `from`, and counts that as the
+ * fault's effect. Addresses and `localhost` need no name server.
+ */
+export function applyDnsFaults(
+  { dnsFaults, hosts }: Network,
+  env: Pick<NetworkEnv, 'countMatch'>,
+  from: number,
+  name: string,
+): LookupResult | undefined {
+  if (dnsFaults.length === 0 || isIpAddress(name) || isLocalHost(name)) return undefined
+  const fault = dnsFaults.findLast(
+    (one) =>
+      (one.from === '*' || one.from === hosts[from]?.name) &&
+      (one.name === undefined || toCanonicalName(one.name) === toCanonicalName(name)),
+  )
+  if (fault === undefined) return undefined
+  env.countMatch(fault.number)
+  if (fault.state === 'wrong-address') return { answer: fault.address }
+  return { failure: fault.state === 'silent' ? 'lookup-timeout' : 'unknown-host' }
+}
+
+export const toCanonicalName = (name: string): string => name.toLowerCase().replace(/\.$/, '')
+
+/** Looks up the IP address of a name, regardless of faults. An address resolves to itself. */
+export function lookUpAddress(network: Network, name: string): LookupResult {
+  if (isIpAddress(name)) return { answer: name }
+  if (name === 'localhost') return { answer: '127.0.0.1' }
   const host = network.names.get(name)
-  return host === undefined ? undefined : destinationAddress(network, host, name)
+  return host === undefined
+    ? { failure: 'unknown-host' }
+    : { answer: destinationAddress(network, host, name) }
 }
 
 /** Dialing a wildcard address connects to the local system. Source: Go 1.19, net/dial.go, Dial. */

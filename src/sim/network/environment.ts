@@ -80,7 +80,7 @@ export interface NetworkEnv {
   /** Records a trace event. `host` is null for an event that belongs to no single host. */
   emit(host: number | null, event: NetworkEvent): void
   emitTransient(host: number, event: NetworkEvent): void
-  /** Reports that a request has matched the `ResponseFault` with this ID. */
+  /** Reports that a request or lookup has matched the fault with this ID. */
   countMatch(fault: number): void
   recordPacket(packet: Packet, fate: 'delivered' | DropReason): void
 }

@@ -2,7 +2,13 @@ import { isIpAddress } from '../../base/address.ts'
 import { assert } from '../../base/assert.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
 import { reportBlockedDial } from './blocked-dial.ts'
-import { destinationAddress, resolveHost, sourceAddress } from './dns.ts'
+import {
+  applyDnsFaults,
+  destinationAddress,
+  LOOKUP_TIMEOUT_US,
+  resolveHost,
+  sourceAddress,
+} from './dns.ts'
 import type { NetworkEnv } from './environment.ts'
 import { withGrpcPreview } from './grpc-preview.ts'
 import {
@@ -54,15 +60,19 @@ export function openExchange(
   timeouts: Timeouts,
 ): ExchangeId {
   const resolved = resolveHost(network, client.host, target.host)
-  const serverHost = resolved.kind === 'host' ? resolved.number : -1
-  const id = network.nextExchange
-  network.nextExchange += 1
+  const owner = resolved.kind === 'host' ? resolved.number : -1
   // The connection of a streaming request is never reused.
   const isSingleUse = hasConnectionClose(request) || request.isOpen === true
-  const mayReuse = serverHost >= 0 && !isSingleUse
+  const mayReuse = owner >= 0 && !isSingleUse
   const clientAndScheme = (timeouts.client ?? 0) + (target.tls === 'off' ? 0 : 2)
-  const pool = (clientAndScheme * MAX_HOSTS + serverHost) * 65536 + target.port
+  const pool = (clientAndScheme * MAX_HOSTS + owner) * 65536 + target.port
   const pooled = mayReuse ? takeIdle(network, env, client, pool) : undefined
+  const lookup = pooled ? undefined : applyDnsFaults(network, env, client.host, target.host)
+  if (lookup?.answer !== undefined)
+    return openExchange(network, env, client, { ...target, host: lookup.answer }, request, timeouts)
+  const serverHost = lookup === undefined ? owner : -1
+  const id = network.nextExchange
+  network.nextExchange += 1
   const connection =
     pooled ?? createConnection(network, client, { serverHost, target, pool, now: env.now })
   connection.exchange = id
@@ -76,6 +86,7 @@ export function openExchange(
     startedAt: env.now,
     traffic: classifyTraffic(client.host, serverHost, request),
     target: network.hosts[serverHost]?.name ?? target.host,
+    lookupFailure: lookup?.failure,
     phase: 'dialing',
     armedTimeout: 'phase',
     unansweredProbes: 0,
@@ -87,6 +98,9 @@ export function openExchange(
   network.exchanges.set(id, exchange)
   if (pooled !== undefined) {
     transmitRequest(network, env, connection, exchange)
+  } else if (lookup !== undefined) {
+    const lookupUs = lookup.failure === 'lookup-timeout' ? LOOKUP_TIMEOUT_US : 0
+    armNextTimeout(env, connection, exchange, env.now + Math.min(timeouts.dial, lookupUs))
   } else {
     reportBlockedDial(network, env, client.host, target)
     // An unknown name fails with a zero timeout, so the failure arrives after this call returns.
@@ -211,6 +225,7 @@ function classifyTimeout(
   connection: Connection,
   exchange: Exchange,
 ): ConnectionFailure {
+  if (exchange.lookupFailure !== undefined) return exchange.lookupFailure
   if (exchange.phase === 'dialing') {
     const isTooEarly =
       exchange.armedTimeout === 'total' || exchange.timeouts.dial < NO_ROUTE_TIMEOUT_US

@@ -1,4 +1,4 @@
-import type { ConnectionFailure, Endpoint } from './http.ts'
+import type { ConnectionFailure, Endpoint, LookupFailure } from './http.ts'
 
 /** The error that the TLS side of a connection reports when the other side sends plain text. */
 export const NOT_A_HANDSHAKE = 'tls: first record does not look like a TLS handshake'
@@ -21,7 +21,8 @@ export function formatGoDialError(
     case 'no-route':
       return `${dial} connect: no route to host`
     case 'unknown-host':
-      return `dial tcp: lookup ${host}: no such host`
+    case 'lookup-timeout':
+      return `dial tcp: ${formatGoLookupError(host, failure)}`
     case 'scheme-mismatch':
       return tls === 'off' ? 'EOF' : NOT_A_HANDSHAKE
     case 'certificate-required':
@@ -30,3 +31,11 @@ export function formatGoDialError(
       return undefined
   }
 }
+
+/**
+ * Returns Go's error message for a failed lookup, in the form that names no DNS server.
+ *
+ * Source: Go 1.19, net, DNSError; measured with etcd 3.4.23.
+ */
+export const formatGoLookupError = (name: string, failure: LookupFailure): string =>
+  `lookup ${name}: ${failure === 'unknown-host' ? 'no such host' : 'i/o timeout'}`

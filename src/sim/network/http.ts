@@ -143,6 +143,7 @@ export type ExchangeId = number
  * - `dial-timeout`: the connection was not established in time.
  * - `no-route`: no host has the address (EHOSTUNREACH).
  * - `unknown-host`: the name does not resolve.
+ * - `lookup-timeout`: the name server did not answer.
  * - `scheme-mismatch`, `certificate-required`: the TLS handshake failed.
  *
  * The request may have been executed:
@@ -153,11 +154,14 @@ export type ConnectionFailure =
   | 'refused'
   | 'dial-timeout'
   | 'no-route'
-  | 'unknown-host'
+  | LookupFailure
   | HandshakeFailure
   | 'header-timeout'
   | 'total-timeout'
   | 'reset'
+
+/** The reason that a DNS lookup failed. */
+export type LookupFailure = 'unknown-host' | 'lookup-timeout'
 
 /** Returns the first value of a header, matching its name case-insensitively. */
 export function getHeader(headers: Headers, name: string): string | undefined {

@@ -11,8 +11,16 @@ import { assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
 import { eventRank, PACKET_EVENT } from '../kernel/event-priority.ts'
 import type { Prng } from '../kernel/prng.ts'
+import type { DnsFault } from './dns.ts'
 import type { FirewallRule } from './firewall.ts'
-import type { ExchangeId, HttpRequest, Method, ResponseHead, Timeouts } from './http.ts'
+import type {
+  ExchangeId,
+  HttpRequest,
+  LookupFailure,
+  Method,
+  ResponseHead,
+  Timeouts,
+} from './http.ts'
 import { InFlightMap } from './in-flight.ts'
 import { createLink, hasRandomFaults, type Link } from './link.ts'
 import type { Packet } from './packet.ts'
@@ -108,6 +116,8 @@ export interface Exchange {
   readonly traffic: 'recorded' | 'loopback' | 'peer-call'
   /** The server's machine name, or the dialled address if no machine has it. */
   readonly target: string
+  /** Set if a `dns` fault keeps the client from dialing. */
+  readonly lookupFailure: LookupFailure | undefined
   phase: 'dialing' | 'sent' | 'responding'
   /** The timeout that is armed: that of the current phase, the total, or the next probe. */
   armedTimeout: 'phase' | 'total' | 'keep-alive'
@@ -146,6 +156,8 @@ export interface Network {
   /** The IDs of each process's idle connections, oldest first. */
   readonly pools: InFlightMap<number[]>
   responseFaults: readonly ResponseFault[]
+  /** The active `dns` faults with their IDs, oldest first. */
+  dnsFaults: readonly (DnsFault & { readonly number: number })[]
   /** The connections whose packets an `idle-drop` fault drops, each with the ID of that fault. */
   forgotten: readonly { readonly fault: number; readonly connection: number }[]
   /** The last matching rule wins. */
@@ -220,6 +232,7 @@ export function createNetwork(
     exchanges: new InFlightMap(),
     pools: new InFlightMap(),
     responseFaults: [],
+    dnsFaults: [],
     forgotten: [],
     firewall,
     blocked: new Set(),
@@ -248,6 +261,7 @@ export function cloneNetwork(network: Network): Network {
     exchanges,
     pools: network.pools.clone((idle) => [...idle]),
     responseFaults: network.responseFaults.map((fault) => ({ ...fault })),
+    dnsFaults: network.dnsFaults,
     forgotten: network.forgotten,
     firewall: network.firewall,
     blocked: new Set(network.blocked),

@@ -43,6 +43,7 @@ const PROPERTIES = {
   duplicate: ['fault', 'link', 'disruptive'],
   reorder: ['fault', 'link', 'disruptive'],
   firewall: ['fault', 'disruptive'],
+  dns: ['fault', 'disruptive'],
   host: ['fault', 'disruptive'],
   discovery: ['fault', 'disruptive'],
   'tamper-response': ['fault', 'disruptive'],

@@ -6,6 +6,7 @@ import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
 import type { Expirable } from '../../sim/host/member-view.ts'
 import type { Signal } from '../../sim/host/program.ts'
+import type { DnsFault } from '../../sim/network/dns.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Endpoint, FlowControl, GrpcBody, Headers, Method } from '../../sim/network/http.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
@@ -36,6 +37,8 @@ export type Fault = (
   | { readonly kind: 'partition'; readonly groups: readonly (readonly string[])[] }
   /** Adds a firewall rule. Rules affect only new connections, and the last matching rule wins. */
   | ({ readonly kind: 'firewall' } & FirewallRule)
+  /** Breaks DNS lookups. Established connections need none. The latest matching fault applies. */
+  | ({ readonly kind: 'dns' } & DnsFault)
   /**
    * Drops or delays the response to the nth matching request from now (1-based). The server still
    * executes the request.
@@ -155,6 +158,8 @@ export interface MachineChange {
   readonly userData?: string
   /** The configuration of the machine's etcd service from this boot on. */
   readonly etcd?: EtcdService
+  /** Appended to the command line of the machine's etcd, until the next `flags` or `etcd`. */
+  readonly flags?: readonly string[]
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   halfOpenConnectionsOf,
   idleConnectionsOf,
 } from '../../sim/network/connection-faults.ts'
+import { hasUnits } from '../config.ts'
 import type { Core } from '../core.ts'
 import { isEtcd } from '../processes/is-etcd.ts'
 import type { Process } from '../processes/processes.ts'
@@ -51,6 +52,10 @@ const RULES: {
   duplicate: onLink,
   reorder: onLink,
   firewall: onFirewall,
+  dns: (_, { from, name = 'a host name' }) =>
+    later(
+      `${from === '*' ? 'no host' : `nothing on ${from}`} looked up ${name} while the fault was active, and established connections need no lookup`,
+    ),
   host: (core, { host, state }) =>
     state === 'up'
       ? always()
@@ -91,9 +96,8 @@ const RULES: {
     const reason = `no process ran on ${machine} while its clock was skewed`
     return later(reason, processesOn(core, machine).length)
   },
-  boot: (core, { machine }) => now(isOff(core, machine), `${machine} was already powered on`),
-  reboot: (core, { machine }) =>
-    now(isOff(core, machine) || !isUnused(core, machine), `no process had run on ${machine}`),
+  boot: onBoot,
+  reboot: onBoot,
   resume: ({ faults }, { machine }) =>
     now(
       faults.some((fault) => isPauseOn(fault, machine)),
@@ -287,4 +291,14 @@ function onDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): InitialEf
   const [example] = files.filter((file) => file.includes('/'))
   const hint = example === undefined ? '' : ` (it has files such as ${example})`
   return impossible(`${machine} had no directory ${from}${hint}`)
+}
+
+function onBoot(core: Core, { kind, machine, change }: Of<'boot' | 'reboot'>): InitialEffect {
+  const { config } = core.machineByName(machine)
+  if (change?.flags !== undefined && config !== null && !hasUnits({ ...config, ...change }))
+    return impossible(`${machine} has no etcd service that could take the flags`)
+  if (isOff(core, machine)) return always()
+  return kind === 'boot'
+    ? impossible(`${machine} was already powered on`)
+    : now(!isUnused(core, machine), `no process had run on ${machine}`)
 }

@@ -59,6 +59,12 @@ export function updateFirewall(core: Core): void {
   core.network.blocked.clear()
 }
 
+export function updateDns({ network, faults }: Core): void {
+  network.dnsFaults = faults.flatMap(({ action, number }) =>
+    action.kind === 'dns' ? { ...action, number } : [],
+  )
+}
+
 /** Arranges for the response to a future request to be dropped or delayed. */
 export function addResponseFault(core: Core, action: Of<'tamper-response'>, fault: number): void {
   const { from, method, path, effect, nth: remaining } = action

@@ -24,7 +24,7 @@ import {
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ListedMember } from '../../sim/host/member-view.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
-import { addressOf, type MachineConfig } from '../config.ts'
+import { addressOf, hasUnits, type MachineConfig } from '../config.ts'
 import type { Core } from '../core.ts'
 import type { JoinEvent, WorldEvent } from '../event.ts'
 import type { Machine } from '../machines.ts'
@@ -387,10 +387,6 @@ const NO_LEADER = 'the cluster has no leader'
 
 const configOf = ({ config }: Machine): MachineConfig =>
   assertDefined(config, 'only a configured machine can join')
-
-/** Whether systemd starts the machine's etcd, as opposed to `start` actions. */
-const hasUnits = ({ etcd, userData, datasources }: MachineConfig): boolean =>
-  etcd !== undefined || userData !== null || datasources !== undefined
 
 const ownEntry = ({ view }: RunningMember): ListedMember | undefined =>
   view.members.find(({ name }) => name === view.name)

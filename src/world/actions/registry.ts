@@ -39,6 +39,7 @@ import {
   addResponseFault,
   removeResponseFault,
   startHostFault,
+  updateDns,
   updateFirewall,
   updateHostState,
 } from './hosts.ts'
@@ -133,6 +134,7 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
     },
   },
   firewall: { hosts: onBoth, start: updateFirewall, heal: updateFirewall },
+  dns: { hosts: onVia, start: updateDns, heal: updateDns },
   'tamper-response': {
     hosts: ({ from }) => [from],
     start: addResponseFault,

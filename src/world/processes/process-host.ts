@@ -13,7 +13,14 @@ import type {
 } from '../../sim/host/system.ts'
 import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
-import { destinationAddress, findHost, lookUpAddress, resolveHost } from '../../sim/network/dns.ts'
+import {
+  applyDnsFaults,
+  destinationAddress,
+  findHost,
+  type LookupResult,
+  lookUpAddress,
+  resolveHost,
+} from '../../sim/network/dns.ts'
 import { abortExchange, openExchange } from '../../sim/network/exchange.ts'
 import type {
   Body,
@@ -166,13 +173,19 @@ export class ProcessHost implements InitSystem, ToolSystem {
     return drainAcceptedConnections(core.network, core, process, port)
   }
 
-  lookUpAddress(host: string): string | undefined {
-    return lookUpAddress(this.core.network, host)
+  lookUpAddress(host: string): LookupResult {
+    const { network } = this.core
+    return (
+      applyDnsFaults(network, this.core, this.host.number, host) ?? lookUpAddress(network, host)
+    )
   }
 
-  lookUpSrv(name: string): readonly Endpoint[] {
+  lookUpSrv(name: string): LookupResult<readonly Endpoint[]> {
+    const forced = applyDnsFaults(this.core.network, this.core, this.host.number, name)
+    if (forced?.failure !== undefined) return forced
     const { srv = [] } = this.core.worldConfig.network
-    return srv.filter((record) => record.name === name).map(({ host, port }) => ({ host, port }))
+    const answer = srv.filter((record) => record.name === name)
+    return answer.length === 0 ? { failure: 'unknown-host' } : { answer }
   }
 
   hasAddress(ip: string): boolean {

@@ -1,3 +1,4 @@
+import { flagOfArgument, variableOf } from '../../base/text/flag-variable.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
@@ -34,7 +35,9 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
       spawn.program === 'etcd2' ? ETCD2_VERSION : (spawn.etcdVersion ?? machine.etcdVersion),
     source: spawn.source,
     pid: spawn.program === 'init' ? INIT_PID : machine.nextPid,
-    options: spawn.options,
+    options: isEtcdOfUnit(spawn)
+      ? withFlags(spawn.options as StartOptions, machine.flags)
+      : spawn.options,
     restartsOnExit: false,
     status: 'starting',
     isReady: false,
@@ -49,6 +52,17 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
   return id
 }
 
+const isEtcdOfUnit = ({ parent, program }: Pick<Process, 'parent' | 'program'>): boolean =>
+  parent !== 0 && isEtcd(program)
+
+/** Appends flags and unsets their variables, because etcd 3.x refuses to start with both. */
+function withFlags(options: StartOptions, flags: readonly string[]): StartOptions {
+  if (flags.length === 0) return options
+  const env = new Map(options.env)
+  for (const flag of flags) env.delete(variableOf(flagOfArgument(flag)))
+  return { ...options, args: [...options.args, ...flags], env }
+}
+
 function drawStartTime(core: Core, machine: Machine, { program, etcdVersion }: Process): number {
   const { from, to } = core.worldConfig.network.startTime
   const key = core.programs.find(program, etcdVersion)?.key ?? program
@@ -59,8 +73,7 @@ function drawStartTime(core: Core, machine: Machine, { program, etcdVersion }: P
 export function startProcess(core: Core, id: ProcessId): void {
   const process = core.processes.get(id)
   if (process === undefined || process.status !== 'starting') return
-  const join =
-    process.parent !== 0 && isEtcd(process.program) ? core.machine(process.machine).join : null
+  const join = isEtcdOfUnit(process) ? core.machine(process.machine).join : null
   if (join === 'held') return
   const options =
     join === null

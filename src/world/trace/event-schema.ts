@@ -187,6 +187,7 @@ export const CONNECTION_FAILURES = allOf<ConnectionFailure>()(
   'dial-timeout',
   'no-route',
   'unknown-host',
+  'lookup-timeout',
   'scheme-mismatch',
   'certificate-required',
   'header-timeout',

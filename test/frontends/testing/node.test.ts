@@ -531,3 +531,26 @@ describe('every process has its own', () => {
     expect(await run()).toBe(await run())
   })
 })
+
+test.each([
+  ['silent', 'EAI_AGAIN after 10s'],
+  ['unknown-host', 'ENOTFOUND after 0s'],
+  ['wrong-address', '192.0.2.254 after 0s'],
+] as const)('a lookup under the DNS fault %s gives %s', (state, expected) =>
+  inWorld(
+    async (world) => {
+      await world.advance('1s')
+      const result = await runOnA(world, async () => {
+        const start = Date.now()
+        const outcome = await dns.lookup('b').then(
+          ({ address }) => address,
+          ({ code }) => code,
+        )
+        return `${outcome} after ${Math.round((Date.now() - start) / 1000)}s`
+      })
+
+      expect(result).toBe(expected)
+    },
+    { faults: [{ at: '0s', dns: { state, from: 'a' } }] },
+  ),
+)

@@ -197,6 +197,10 @@ export const FUTILE_FAULTS: Readonly<Record<string, readonly unknown[]>> = {
     { from: 'm1', path: '/nothing', by: '1s' },
   ],
   discovery: [],
+  dns: [
+    { state: 'silent', from: 'idle' },
+    { state: 'silent', name: 'nothing.test' },
+  ],
   'drop-message': [
     { from: 'idle', to: 'm1' },
     { from: 'm1', to: 'idle' },

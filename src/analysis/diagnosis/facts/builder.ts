@@ -56,6 +56,8 @@ type List<T> = T extends readonly (infer E)[] ? E[] : never
 export interface FactsBuilder {
   readonly etcdVersion: EtcdVersion
   readonly services: Map<string, EtcdService>
+  /** The `flags` of each machine's last boot that had any. */
+  readonly addedFlags: Map<string, readonly string[]>
   readonly starts: EtcdStart[]
   readonly startupFailures: List<RunFacts['startupFailures']>
   readonly memberLists: Map<string, Map<string, MemberEntry>>
@@ -124,6 +126,7 @@ export function createFactsBuilder({
   return {
     etcdVersion,
     services: new Map(services),
+    addedFlags: new Map(),
     starts: [],
     startupFailures: [],
     memberLists: new Map(),

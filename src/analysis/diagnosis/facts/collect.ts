@@ -113,8 +113,9 @@ function recordMachineChange(
   builder: FactsBuilder,
   { machine, change = {} }: Extract<Action, { readonly kind: 'boot' | 'reboot' }>,
 ): void {
-  const { etcd, userData, privateIpv4, publicIpv4 } = change
+  const { etcd, flags, userData, privateIpv4, publicIpv4 } = change
   if (etcd !== undefined) builder.services.set(machine, etcd)
+  if (etcd !== undefined || flags !== undefined) builder.addedFlags.set(machine, flags ?? [])
   if (userData !== undefined) builder.changedUserData.set(machine, userData)
   if (privateIpv4 !== undefined)
     builder.moved.set(machine, [privateIpv4, ...(publicIpv4 === undefined ? [] : [publicIpv4])])
@@ -165,6 +166,7 @@ function handleConfigured(
     startAction: process?.startAction ?? null,
     id: !hasV3Api(builder.etcdVersion) ? config.name : config.storedMemberId,
     clusterId: '',
+    faults: builder.faults,
     bootstrapped: false,
     servingSince: null,
     exit: null,
@@ -261,10 +263,11 @@ function handleProcessStarted(
     return
   }
   const service = builder.services.get(machine)
+  const args = [...(service?.args ?? []), ...(builder.addedFlags.get(machine) ?? [])]
   const installed =
     service === undefined
       ? null
-      : { kind: 'start' as const, machine, program, ...commandOfService(service) }
+      : { kind: 'start' as const, machine, program, ...commandOfService({ ...service, args }) }
   // A `start` step without settings repeats the last command line.
   const repeated = builder.units.has(process) ? null : (builder.lastLaunch.get(machine) ?? null)
   const [startAction = installed ?? repeated, ...others] = builder.startAction.get(machine) ?? []

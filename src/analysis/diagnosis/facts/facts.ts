@@ -81,6 +81,8 @@ export type StartAction = Extract<Action, { readonly kind: 'start' }>
 
 /** One etcd process, from loading its configuration to its exit. */
 export interface EtcdStart extends Fact {
+  /** The faults that were active when the process started. */
+  readonly faults: RunFacts['faults']
   readonly machine: string
   readonly config: EtcdConfigured
   /** Sequence number of the event that started the process or its unit. */

@@ -1,4 +1,4 @@
-import { variableOf } from '../../../base/text/flag-variable.ts'
+import { flagOfArgument, variableOf } from '../../../base/text/flag-variable.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { StartAction } from './facts.ts'
 
@@ -9,7 +9,7 @@ type CommandLine = Pick<StartAction, 'env' | 'args'>
 
 /** Returns the value of `--flag=value`, `--flag value` or `--flag`, ignoring the environment. */
 export function argumentValue({ args }: CommandLine, flag: string): string | undefined {
-  const index = args.findLastIndex((arg) => /^--?([^=]+)/.exec(arg)?.[1] === flag)
+  const index = args.findLastIndex((arg) => flagOfArgument(arg) === flag)
   const [arg, next] = [args[index], args[index + 1]]
   if (arg === undefined) return undefined
   if (arg.includes('=')) return arg.slice(arg.indexOf('=') + 1)

@@ -143,8 +143,9 @@ function handleFailure(call: RegistryCall, failure: ConnectionFailure): CallResu
   if (failure === 'reset') return clusterError(call.head === null ? 'EOF' : 'unexpected EOF')
   const proxy = parseRequestTarget(call.address.proxy)
   const dialed = (proxy ?? parseRequestTarget(call.url))?.endpoint ?? { host: '', port: 0 }
-  // A watch has no deadline, so the only timeout that it can reach is the dial timeout.
-  const message = formatGoDialError(dialed, isTimeout ? 'dial-timeout' : failure) ?? ''
+  // A watch has no deadline, so it can time out only in the lookup or the dial.
+  const cause = isTimeout && failure !== 'lookup-timeout' ? 'dial-timeout' : failure
+  const message = formatGoDialError(dialed, cause) ?? ''
   return clusterError(proxy === undefined ? message : `proxyconnect tcp: ${message}`)
 }
 

@@ -1,6 +1,7 @@
 import { joinHostPort } from '../../../base/address.ts'
 import { compareStrings } from '../../../base/sorted.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { formatGoLookupError } from '../../../sim/network/go-errors.ts'
 import { MEMBER_CHANGE_ERRORS } from '../apply/membership.ts'
 import { computeClusterId, computeMemberId, type HexId } from '../ids.ts'
 import { formatMember, type Member, sortedMembers } from '../member.ts'
@@ -165,6 +166,8 @@ const formatGoList = (urls: readonly string[]): string =>
 /**
  * Compares two sets of URLs after resolving their host names. Returns etcd's description of the
  * difference, or undefined if they are equal.
+ *
+ * Departure: a failed lookup is final; etcd retries it for 30 s.
  */
 function urlDifference(
   a: readonly string[],
@@ -173,6 +176,13 @@ function urlDifference(
 ): string | undefined {
   const [first, second] = [[...a].sort(compareStrings), [...b].sort(compareStrings)]
   if (a.length !== b.length) return `len(${formatGoList(first)}) != len(${formatGoList(second)})`
+  if (first.every((url, position) => url === second[position])) return undefined
+  for (const url of [...first, ...second]) {
+    const { host = '' } = parseUrlAddress(url) ?? {}
+    const { failure } = dns.lookUpAddress(host)
+    if (host !== '' && failure !== undefined)
+      return `failed to resolve ${JSON.stringify(url)} (${formatGoLookupError(host, failure)})`
+  }
   const resolve = (urls: readonly string[]) =>
     urls.map((url) => resolveUrl(url, dns)).sort(compareStrings)
   const [left, right] = [resolve(a), resolve(b)]
@@ -184,12 +194,11 @@ function urlDifference(
 /**
  * Replaces a host name other than `localhost` with its address.
  *
- * Departure: a name that does not resolve is kept; etcd retries it for 30 s and then fails.
  * Source: etcd v3.4.23, pkg/netutil, resolveURL.
  */
 function resolveUrl(url: string, dns: Resolver): string {
   const { host = '', port = 0 } = parseUrlAddress(url) ?? {}
-  const ip = host === 'localhost' ? undefined : dns.lookUpAddress(host)
+  const ip = host === 'localhost' ? undefined : dns.lookUpAddress(host).answer
   return ip === undefined ? url : url.replace(joinHostPort(host, port), joinHostPort(ip, port))
 }
 
@@ -218,7 +227,8 @@ export function matchExistingCluster(
   if (existing.members.length !== listed.length) {
     return { kind: 'mismatch', reason: `${prefix}member count is unequal` }
   }
-  let local: HexId | undefined
+  // If several names resolve to one address, the local member may keep the ID that it computed.
+  let local = listed.find((member) => member.name === name)?.id
   for (const { id, peerUrls } of sortedMembers(existing.members)) {
     const match = listed.find(
       (member) => urlDifference(peerUrls, member.peerUrls, dns) === undefined,

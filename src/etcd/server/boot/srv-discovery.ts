@@ -6,6 +6,7 @@
 
 import { joinHostPort } from '../../../base/address.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { formatGoLookupError } from '../../../sim/network/go-errors.ts'
 import type { DiscoveryEvent } from '../../shared/discovery-event.ts'
 import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
@@ -83,21 +84,22 @@ function lookUpService(config: Config, scheme: 'http' | 'https', system: System)
   const advertised = new Map<string, string>()
   for (const url of config.advertisePeerUrls) {
     const { host = '', port = 0 } = parseUrlAddress(url) ?? {}
-    const ip = system.lookUpAddress(host)
-    if (ip === undefined) return { members: [], error: noSuchHost(host) }
+    const { answer: ip, failure } = system.lookUpAddress(host)
+    if (failure !== undefined) return { members: [], error: formatGoLookupError(host, failure) }
     advertised.set(joinHostPort(ip, port), url)
   }
   const suffix = discoverySrvName === '' ? '' : `-${discoverySrvName}`
   const service = `etcd-server${scheme === 'https' ? '-ssl' : ''}${suffix}`
   const query = `_${service}._tcp.${discoverySrv}`
   const members: SrvMember[] = []
-  let reason = noSuchHost(query)
+  const records = system.lookUpSrv(query.replace(/\.$/, ''))
+  let reason = records.failure === undefined ? '' : formatGoLookupError(query, records.failure)
   let others = 0
-  for (const { host, port } of system.lookUpSrv(query.replace(/\.$/, ''))) {
-    const ip = system.lookUpAddress(host)
+  for (const { host, port } of records.answer ?? []) {
+    const { answer: ip, failure } = system.lookUpAddress(host)
     const own = advertised.get(joinHostPort(ip ?? '', port))
     const url = `${scheme}://${joinHostPort(host, port)}`
-    if (ip === undefined) reason = noSuchHost(`${host}.`)
+    if (failure !== undefined) reason = formatGoLookupError(`${host}.`, failure)
     else if (own === undefined) {
       members.push({ name: String(others), url })
       others += 1
@@ -108,5 +110,3 @@ function lookUpService(config: Config, scheme: 'http' | 'https', system: System)
   if (members.length > 0) return { members }
   return { members, error: `error querying DNS SRV records for _${service} ${reason}` }
 }
-
-const noSuchHost = (name: string): string => `lookup ${name}: no such host`

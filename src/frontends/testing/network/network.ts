@@ -10,7 +10,14 @@ import seedrandom from 'seedrandom'
 import { isLoopbackAddress, isWildcardHost } from '../../../base/address.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
-import { destinationAddress, resolveHost, sourceAddress } from '../../../sim/network/dns.ts'
+import {
+  applyDnsFaults,
+  destinationAddress,
+  type LookupResult,
+  resolveHost,
+  sourceAddress,
+  toCanonicalName,
+} from '../../../sim/network/dns.ts'
 import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
@@ -69,7 +76,7 @@ export class AppNetwork {
    * addresses. Any other name has none.
    */
   lookup(name: string, contacts?: Contacts): readonly string[] {
-    const bare = name.toLowerCase().replace(/\.$/, '')
+    const bare = toCanonicalName(name)
     if (bare === 'localhost') return ['127.0.0.1']
     const { hosts, names } = this.state
     const owner = hosts[names.get(bare) ?? -1]?.name ?? name.replace(/\.$/, '')
@@ -78,6 +85,12 @@ export class AppNetwork {
     )
     if (addresses.length === 0 && contacts !== undefined) contacts.firstTarget ??= name
     return addresses
+  }
+
+  /** Returns the result that a `dns` fault forces on a host's lookup, if there is such a fault. */
+  applyDnsFaults(host: string, name: string): LookupResult | undefined {
+    const countMatch = (fault: number) => this.scheduler.lagging.effects.count(fault)
+    return applyDnsFaults(this.state, { countMatch }, this.numberOf(host), name)
   }
 
   /** Returns the TLS mode of a simulated program's port, if the port is open and requires TLS. */

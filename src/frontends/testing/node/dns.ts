@@ -1,5 +1,6 @@
 import dns from 'node:dns'
 import { isIP } from 'node:net'
+import { LOOKUP_TIMEOUT_US } from '../../../sim/network/dns.ts'
 import type { AppProcess } from '../runtime/process.ts'
 import { captureContext } from './async-hook.ts'
 import { type Callback, createSystemError, shim } from './shim.ts'
@@ -12,8 +13,23 @@ const has = (options: unknown, key: string): boolean =>
 
 const TTL_SECONDS = 30
 
-const lookup: Query = ({ runtime, options: { contacts } }, name, options) => {
-  const addresses = isIP(name) === 0 ? runtime.network.lookup(name, contacts) : [name]
+/** The error codes of `getaddrinfo` and of c-ares for a name server that does not answer. */
+const TIMEOUT_CODES: readonly unknown[] = ['EAI_AGAIN', 'ETIMEOUT']
+
+function findAddresses(
+  { runtime: { network }, host, options }: AppProcess,
+  name: string,
+): readonly string[] | 'timeout' {
+  const forced = network.applyDnsFaults(host, name)
+  if (forced === undefined) return network.lookup(name, options.contacts)
+  if (forced.failure === 'lookup-timeout') return 'timeout'
+  return forced.answer === undefined ? [] : [forced.answer]
+}
+
+const lookup: Query = (process, name, options) => {
+  const addresses = isIP(name) === 0 ? findAddresses(process, name) : [name]
+  if (addresses === 'timeout')
+    throw createSystemError('EAI_AGAIN', 'getaddrinfo', name, { hostname: name })
   const all = addresses.map((address) => ({ address, family: isIP(address) }))
   const [first] = all
   if (first === undefined)
@@ -23,9 +39,11 @@ const lookup: Query = ({ runtime, options: { contacts } }, name, options) => {
 
 /** Creates the query for one record type. A simulated host has an A record and no other records. */
 function resolve(type: string): Query {
-  return ({ runtime, options: { contacts } }, name, options) => {
-    const addresses = runtime.network.lookup(name, contacts)
+  return (process, name, options) => {
+    const addresses = findAddresses(process, name)
     const wanted = type || (typeof options === 'string' ? options : '4')
+    if (addresses === 'timeout')
+      throw createSystemError('ETIMEOUT', `query${wanted}`, name, { hostname: name })
     if (addresses.length > 0 && (wanted === '4' || wanted === 'A')) {
       return [
         has(options, 'ttl')
@@ -80,10 +98,12 @@ export function shimDns(): void {
 function answer(process: AppProcess, query: () => readonly unknown[], callback: Callback): void {
   const context = captureContext()
   let results: readonly unknown[]
+  let delayUs = 0
   try {
     results = [null, ...query()]
   } catch (error) {
     results = [error]
+    if (TIMEOUT_CODES.includes((error as NodeJS.ErrnoException).code)) delayUs = LOOKUP_TIMEOUT_US
   }
-  process.schedule(0, () => context.runInAsyncScope(callback, undefined, ...results))
+  process.schedule(delayUs, () => context.runInAsyncScope(callback, undefined, ...results))
 }

@@ -133,6 +133,8 @@ function toOutcome({
     case 'reset':
     case 'unknown-host':
       return failure
+    case 'lookup-timeout':
+      return 'unknown-host'
     default:
       return 'timeout'
   }

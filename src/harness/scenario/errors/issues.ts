@@ -65,6 +65,7 @@ const ISSUES = {
   >({
     message: (d) => `Unknown machine "${d.name}".`,
     hint(d) {
+      if (d.name === 'dns') return 'To break lookups, use a step such as `dns: { state: silent }`.'
       if (d.serviceIp !== null)
         return `The discovery service is not a machine. Send a request to its address, as in \`etcdctl: get KEY --endpoints=${d.serviceIp}:2379\` for v3 discovery, or with \`curl\`.`
       const declare = d.isReserved ? '' : `, or declare "${d.name}" under "machines"`

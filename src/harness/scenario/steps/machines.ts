@@ -75,7 +75,7 @@ const directoryStep = <K extends 'move-dir' | 'copy-dir'>(kind: K, verb: string)
   }),
 })
 
-/** A step type that boots machines, optionally with new addresses or user-data. */
+/** A step type that boots machines, optionally with new addresses or settings. */
 const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => ({
   schema: z
     .union([
@@ -88,9 +88,15 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => 
           'user-data': stringSchema
             .optional()
             .describe('A path relative to the scenario file, or inline multi-line user-data.'),
+          flags: z
+            .array(stringSchema)
+            .optional()
+            .describe(
+              'Flags to append to those of etcd. They last until the next `flags` or `etcd`, so `[]` removes them.',
+            ),
           etcd: etcdServiceSchema
             .optional()
-            .describe('Replaces the configuration of the etcd service.'),
+            .describe('Replaces the whole configuration of the etcd service.'),
         })
         .describe('Boots the machine with different addresses, user-data or etcd flags.'),
     ])
@@ -109,13 +115,14 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => 
   },
   serialize({ machine, change }: BootAction<K>, { companionFiles }: SerializeContext) {
     if (change === undefined) return machine
-    const { privateIpv4, publicIpv4, userData, etcd } = change
+    const { privateIpv4, publicIpv4, userData, etcd, flags } = change
     return {
       machine,
       ...(privateIpv4 === undefined ? {} : { 'private-ipv4': privateIpv4 }),
       ...(publicIpv4 === undefined ? {} : { 'public-ipv4': publicIpv4 }),
       ...(userData === undefined ? {} : { 'user-data': companionFiles.addUserData(userData) }),
       ...(etcd === undefined ? {} : { etcd: serializeEtcdService(etcd) }),
+      ...(flags === undefined ? {} : { flags: [...flags] }),
     }
   },
 })
@@ -133,6 +140,7 @@ export interface BootShape {
   readonly 'public-ipv4'?: string | undefined
   readonly 'user-data'?: string | undefined
   readonly etcd?: EtcdServiceShape | undefined
+  readonly flags?: readonly string[] | undefined
 }
 
 const isBootShape = (input: string | readonly string[] | BootShape): input is BootShape =>
@@ -153,12 +161,18 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   const privateIpv4 = address('private-ipv4')
   const publicIpv4 = address('public-ipv4')
   const { userData } = resolveUserData(context, [...path, 'user-data'], input['user-data'])
-  const { etcd } = input
+  const { etcd, flags } = input
   const declared = [input.machine].flat().flatMap((name) => context.machines.get(name) ?? [])
   const machine = declared.find((config) => config.etcd === undefined)?.name
   if (etcd !== undefined && machine !== undefined) {
     context.errors.push(
       createIssue('SCENARIO_NO_SERVICE_TO_CHANGE', [...path, 'etcd'], { machine }, 'key'),
+    )
+  }
+  const bare = declared.find((config) => config.bare)?.name
+  if (flags !== undefined && bare !== undefined) {
+    context.errors.push(
+      createIssue('SCENARIO_NO_SERVICE_TO_CHANGE', [...path, 'flags'], { machine: bare }, 'key'),
     )
   }
   if (userData !== null && declared.some((config) => config.etcd !== undefined)) {
@@ -170,6 +184,7 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
     ...(publicIpv4 === undefined ? {} : { publicIpv4 }),
     ...(userData === null ? {} : { userData }),
     ...(etcd === undefined ? {} : { etcd: resolveEtcdService(etcd) }),
+    ...(flags === undefined ? {} : { flags }),
   }
 }
 

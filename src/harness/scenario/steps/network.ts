@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import { createIssue } from '../errors/issues.ts'
@@ -19,6 +20,7 @@ import {
 } from '../schema-primitives.ts'
 import {
   type ActionOfKind,
+  atKey,
   defineFaultStep,
   defineInstantStep,
   defineShorthandStep,
@@ -73,6 +75,54 @@ function resolveIsolate(
   return { kind: 'partition', groups: [isolated, others] }
 }
 
+/** Reserved for documentation by RFC 5737. */
+const UNUSED_ADDRESS = '192.0.2.254'
+
+const dnsSchema = z
+  .strictObject({
+    state: z
+      .enum(['silent', 'unknown-host', 'wrong-address'])
+      .describe(
+        '`silent` makes lookups time out, `unknown-host` fails them at once, and `wrong-address` answers them with `address`.',
+      ),
+    from: oneOrMoreNamesSchema
+      .optional()
+      .describe('The hosts whose lookups are affected. Default: all hosts.'),
+    name: oneOrMoreNamesSchema
+      .optional()
+      .describe('The DNS names, such as m1.example.com. Default: all names.'),
+    address: stringSchema
+      .optional()
+      .describe(`The wrong IPv4 address. Default: ${UNUSED_ADDRESS}, at which nothing answers.`),
+  })
+  .describe(
+    'Breaks DNS lookups. Established connections need none, so they are not affected. The latest matching fault applies.',
+  )
+
+function resolveDns(
+  step: StepContext,
+  input: z.output<typeof dnsSchema>,
+): readonly ActionOfKind<'dns'>[] {
+  const { state, address = UNUSED_ADDRESS } = input
+  const { context, path } = atKey(step, 'address')
+  if (!isIpv4(address))
+    context.errors.push(createIssue('SCENARIO_BAD_ADDRESS', path, { text: address }))
+  if (input.address !== undefined && state !== 'wrong-address') {
+    const feature = `An address with the state "${state}"`
+    const instead = 'Write `state: wrong-address`, or remove "address".'
+    context.errors.push(createIssue('SCENARIO_UNSUPPORTED', path, { feature, instead }))
+  }
+  const result = state === 'wrong-address' ? { state, address } : { state }
+  return resolveHosts(step, 'from', input.from ?? '*', ['*']).flatMap((from) =>
+    [input.name].flat().map((name) => ({
+      kind: 'dns' as const,
+      from,
+      ...(name !== undefined && { name }),
+      ...result,
+    })),
+  )
+}
+
 /** Network faults, and `heal`. */
 export const NETWORK_STEPS = {
   partition: defineFaultStep({
@@ -119,6 +169,16 @@ export const NETWORK_STEPS = {
         ...toFirewallRule({ ...rule, ...link }),
       })),
     serialize: (action: ActionOfKind<'firewall'>) => serializeFirewallRule(action),
+  }),
+  dns: defineFaultStep({
+    schema: dnsSchema,
+    resolve: resolveDns,
+    serialize: (action: ActionOfKind<'dns'>) => ({
+      state: action.state,
+      from: action.from,
+      ...(action.name !== undefined && { name: action.name }),
+      ...(action.state === 'wrong-address' && { address: action.address }),
+    }),
   }),
   heal: defineInstantStep({
     schema: z

@@ -6,7 +6,7 @@ import {
 } from '../../../../src/etcd/server/boot/bootstrap-mode.ts'
 import type { Member } from '../../../../src/etcd/server/member.ts'
 
-const NO_NAMES = { lookUpAddress: () => undefined }
+const NO_NAMES = { lookUpAddress: (answer: string) => ({ answer }) }
 
 const url = (host: number, port = 2380) => [`http://10.0.0.${host}:${port}`]
 const listOf = (urls: UrlsMap) => createInitialMembers(urls, 'etcd-cluster')

@@ -78,6 +78,7 @@ function formatFailure({ failure }: Failure): string {
     case 'no-route':
       return ': there is no route to the host'
     case 'unknown-host':
+    case 'lookup-timeout':
       return ': its host name does not resolve'
     case 'dial-timeout':
     case 'header-timeout':

@@ -1,11 +1,14 @@
 import { hostOf, isIpAddress, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
+import { DNS_ERROR } from '../../../../etcd/shared/discovery-event.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { addressOf, findMachineByUrl, mainClusterId } from '../../facts/members.ts'
+import { addressOf, findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
 import { advice } from '../../fixes/fix.ts'
+import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { symptomsOn } from '../../symptom.ts'
+import { type Symptom, symptomsOn } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
 
 const isUnresolvedUrl = (facts: RunFacts, url: string): boolean =>
   !isIpAddress(hostOf(url)) && !isLocalAddress(url) && findMachineByUrl(facts, url) === undefined
@@ -44,6 +47,41 @@ const findUnresolvedMembers: DiagnosisRule['detect'] = (facts, symptoms) =>
       },
     ]
   })
+
+/** A `dns` fault has made etcd exit, or is active on a member that has to look up its peers. */
+export const dnsFault: DiagnosisRule = {
+  names: ['dns-failure'],
+  detect: (facts, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      const { machine } = symptom
+      const fault = listSuspectedFaults(facts, symptom).findLast(
+        ({ action }) => action.kind === 'dns' && isOneOf(action.from, '*', machine),
+      )
+      if (fault === undefined) return []
+      return [
+        {
+          name: 'dns-failure',
+          machine,
+          at: fault.at,
+          seq: fault.seq,
+          causeText: `${machine} needs DNS to find its peers, but a fault broke its lookups at ${formatTime(fault.at)}.`,
+          fix: advice('Repair DNS. If etcd has exited, restart it unless systemd does.'),
+          explains: symptomsOn(symptoms, machine),
+          isProven: symptom.kind === 'exited',
+        },
+      ]
+    }),
+}
+
+/** Returns the faults at the time of a symptom, or none if the symptom does not depend on DNS. */
+function listSuspectedFaults(facts: RunFacts, symptom: Symptom): RunFacts['faults'] {
+  if (symptom.kind === 'exited')
+    return DNS_ERROR.test(symptom.start.errorMessage) ? symptom.start.faults : []
+  const hasNames = membersOf(facts, mainClusterId(facts)).some(
+    ({ url }) => !isIpAddress(hostOf(url)),
+  )
+  return hasNames && isOneOf(symptom.kind, 'no-quorum', 'waiting', 'unhealthy') ? facts.faults : []
+}
 
 /** A peer URL has a host name that does not resolve. */
 export const dnsFailure: DiagnosisRule = {
