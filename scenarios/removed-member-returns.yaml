@@ -20,6 +20,7 @@ expect:
   - { by: 16s, response: remove, output: { contains: removed from cluster } }
   - { by: 17s, exit-code: 0, on: m3 }
   - { at: 24s, members: [m1, m2], on: m1 }
+  - { at: 24s, event: { kind: process.exited, machine: m3, program: etcd }, count: 2 }
   - { by: 26s, response: add, output: { contains: added to cluster } }
   - { at: 29s, event: { kind: process.exited, machine: m3, program: etcd }, count: 3 }
   - { by: 35s, since: 31s, event: { kind: server.listening, machine: m3 } }

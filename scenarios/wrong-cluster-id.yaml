@@ -8,8 +8,8 @@ start: 2024-08-10T14:00:00Z
 cluster: { size: 3, spares: 1, boot-at: [0s, 4s, 6s], flags: [--enable-v2] }
 steps:
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
-  - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
-  - { at: 13s, boot: { machine: m4, flags: [--initial-cluster-state=new] } }
+  - { at: 14s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
+  - { at: 15s, boot: { machine: m4, flags: [--initial-cluster-state=new] } }
   - { at: 20s, get: { key: /colour, from: m4, api: v2 }, as: unserved }
   - { at: 20s, put: { key: /colour, value: blue, from: m2, api: v2 }, as: others }
   - { at: 28s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
@@ -20,23 +20,23 @@ steps:
   - { at: 50s, get: { key: /colour, from: m4, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
-  - { at: 13s, response: add, output: { contains: Member 278a0e1b1776ea8d added to cluster } }
-  - { by: 15s, on: m4, journal: "starting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
-  - { by: 15s, on: m1, journal: "request sent was ignored (cluster ID mismatch: peer[278a0e1b1776ea8d]=e1ad2debecb1a405, local=d723b1469a0b120)" }
-  - { by: 15s, on: m1, journal: "request cluster ID mismatch (got e1ad2debecb1a405 want d723b1469a0b120)" }
-  - { by: 15s, on: m4, journal: "request sent was ignored (cluster ID mismatch: peer[311939a275fe5430]=d723b1469a0b120, local=e1ad2debecb1a405)" }
-  - { by: 15s, on: m4, journal: "request cluster ID mismatch (got d723b1469a0b120 want e1ad2debecb1a405)" }
+  - { at: 15s, response: add, output: { contains: Member 5d0052c2276e8cc1 added to cluster } }
+  - { by: 18s, on: m4, journal: "starting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
+  - { by: 18s, on: m1, journal: "request sent was ignored (cluster ID mismatch: peer[5d0052c2276e8cc1]=e1ad2debecb1a405, local=d723b1469a0b120)" }
+  - { by: 18s, on: m1, journal: "request cluster ID mismatch (got e1ad2debecb1a405 want d723b1469a0b120)" }
+  - { by: 18s, on: m4, journal: "request sent was ignored (cluster ID mismatch: peer[311939a275fe5430]=d723b1469a0b120, local=e1ad2debecb1a405)" }
+  - { by: 18s, on: m4, journal: "request cluster ID mismatch (got d723b1469a0b120 want e1ad2debecb1a405)" }
   - { at: 21s, response: others, status: 200, body: { contains: blue } }
   - { at: 26s, response: unserved, failure: total-timeout }
-  - { at: 29s, response: list, status: 200, body: { contains: '{"id":"278a0e1b1776ea8d","name":"","peerURLs":["http://10.10.10.4:2380"]' } }
-  - { by: 32s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
+  - { at: 29s, response: list, status: 200, body: { contains: '{"id":"5d0052c2276e8cc1","name":"","peerURLs":["http://10.10.10.4:2380"]' } }
+  - { by: 34s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { at: 42s, response: still-unserved, failure: total-timeout }
   - { always: { event: { kind: server.listening, machine: m4 }, count: 0 }, until: 43s }
   - { always: { leaders: [m1] }, since: 8s }
-  - { by: 45s, on: m4, journal: "starting member 278a0e1b1776ea8d in cluster d723b1469a0b120" }
-  - { by: 46s, followers: [m2, m3, m4] }
+  - { by: 46s, on: m4, journal: "starting member 5d0052c2276e8cc1 in cluster d723b1469a0b120" }
+  - { by: 47s, followers: [m2, m3, m4] }
   - { at: 51s, response: served, status: 200, body: { contains: blue } }
-  - { never: { healthy: true }, since: 13s, until: 43s }
+  - { never: { healthy: true }, since: 15s, until: 43s }
   - { at: 54s, healthy: true, members: [m1, m2, m3, m4], on: m4 }
 narration:
   - step: 1

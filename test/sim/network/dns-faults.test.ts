@@ -30,17 +30,29 @@ duration: 16s`)
   expect(verdict).toEqual(PASSED)
 })
 
-test('a cluster works without DNS until its members have to reconnect', () => {
+test('a joiner logs the failed lookup of its peer, and joins once DNS is back', () => {
+  const { verdict } = runText(`${ONE}
+steps:
+  - { at: 4s, dns: { state: silent, from: m2 }, duration: 6s }
+  - { at: 4s, join: m2 }
+expect:
+  - { by: 15s, on: m2, journal: "dial tcp: lookup m1.example.com: i/o timeout" }
+  - { at: 28s, healthy: true, members: [m1, m2] }
+duration: 28s`)
+
+  expect(verdict).toEqual(PASSED)
+})
+
+longTest('a cluster works without DNS until its members have to reconnect', () => {
   const { verdict } = runText(`${THREE}
 steps:
-  - { at: 5s, dns: { state: silent }, duration: 15s }
+  - { at: 5s, dns: { state: silent }, duration: 35s }
   - { at: 9s, reboot: [m1, m2, m3] }
 expect:
   - { always: { leader: any }, since: 5s, until: 8s }
-  - { at: 19s, leader: none, diagnosis: dns-failure }
-  - { by: 19s, on: m1, journal: "dial tcp: lookup m2.example.com: i/o timeout" }
-  - { at: 28s, healthy: true }
-duration: 28s`)
+  - { at: 39s, leader: none, diagnosis: dns-failure }
+  - { at: 48s, healthy: true }
+duration: 48s`)
 
   expect(verdict).toEqual(PASSED)
 })
