@@ -18,14 +18,11 @@ export type {
   Violation,
   ViolationData,
 } from './analysis/invariants/invariant.ts'
-export {
-  always,
-  type ClusterView,
-  eventually,
-  type MemberState,
-  type Property,
-  type StateProperty,
-  sometimes,
+export type {
+  ClusterView,
+  MemberState,
+  Property,
+  StateProperty,
 } from './analysis/invariants/property.ts'
 export type { RequestResult } from './analysis/requests/result.ts'
 export { type Issue, SimError } from './base/errors.ts'
@@ -39,6 +36,7 @@ export type { PendingEvidence } from './harness/run/evidence/pending.ts'
 export type { SystemEvidence } from './harness/run/evidence/system.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure, RunWarning } from './harness/run/failure.ts'
+export { always, eventually, sometimes } from './harness/run/properties.ts'
 export type { Run, RunOptions } from './harness/run/run.ts'
 export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
 export type { Evidence, Verdict } from './harness/run/verdict.ts'

@@ -87,7 +87,7 @@ function scenarioPage(): string {
     'Scenario files',
     'The keys of a [scenario](../guide/scenarios.md). [Steps](steps.md) and [assertions](assertions.md) have pages of their own.',
     'A duration has a unit: `us`, `ms`, `s`, `m`, `h` or `d`, as in `1m30s`. A time is the duration since the start of the run. A duration range is written `1ms..5ms`. `dist/scenario.schema.json` in the package is the JSON Schema, for completion in an editor.',
-    fieldTable(fieldsOf(SCHEMA), [...sections, 'steps', 'expect']),
+    fieldTable(fieldsOf(SCHEMA), [...sections, 'steps', 'expect', 'properties']),
     ...sections.flatMap((name) => [
       `## ${code(name)}`,
       fieldTable(fieldsOf(fieldOf(SCHEMA, name).schema), ['when']),
@@ -161,7 +161,7 @@ function assertionsPage(): string {
     'Assertions and time operators',
     'Each item of `expect` has one time operator and one or more assertions. [The verdict of a run](verdict.md#time-windows) explains which combinations are allowed, and how text is matched. Every example on this page is a complete scenario that passes.',
     '## Time operators',
-    fieldTable(fieldsNamed(['since', 'until'])),
+    fieldTable(fieldsNamed(['since', 'until', 'tolerance'])),
     ...fieldsNamed(TIMING_KEYS).flatMap((field) => [
       `### ${code(field.name)}`,
       describeField(field),

@@ -2,6 +2,7 @@
 // is held to the rules of a run with faults.
 
 import type { Violation } from '../analysis/invariants/invariant.ts'
+import { isStateProperty } from '../analysis/invariants/property.ts'
 import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
 import type { SimTime } from '../base/time.ts'
@@ -37,7 +38,11 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
   )
   const after = formatDuration(Math.min(faultsFrom ?? 0, readTimes(faults).withinUs)) as Duration
   const extensions = { ...options.extensions, strict: false }
-  const document = edit(toDocument(fuzz, input), [set(['seed'], seed)])
+  const checksBoot = faultsFrom === 0 && extensions.properties?.some(isStateProperty)
+  const document = edit(toDocument(fuzz, input), [
+    set(['seed'], seed),
+    ...(checksBoot ? [set(['from'], 'power-on')] : []),
+  ])
   const first = runGeneratedBaseline(document, extensions, faultsFrom === undefined)
   if (faultsFrom === undefined) return onlyBaseline(first)
   const create = (): Cases =>

@@ -2,6 +2,7 @@
 // steps: the faults, and the audit that checks recovery.
 
 import { Random } from '../base/random.ts'
+import { type Duration, formatDuration } from '../base/text/duration.ts'
 import { minutes, ms, type SimTime } from '../base/time.ts'
 import { formatCheckName } from '../harness/run/failure.ts'
 import {
@@ -38,6 +39,7 @@ import {
   endOfSteps,
   type FaultOptions,
   type FaultSpace,
+  readTimes,
   toMicros,
 } from './faults/space.ts'
 import { appendRecovery, type Baseline, observeBaseline } from './recovery.ts'
@@ -187,7 +189,15 @@ export class FaultCases implements Cases {
 
   private createSpace(simulation: Simulation, end: SimTime): FaultSpace {
     const cluster = profileCluster(simulation, { origin: 0, end })
-    const options = { ...this.options.faults, etcdVersion: simulation.scenario.etcdVersion }
+    const { faults = {} } = this.options
+    // An earlier fault could keep the cluster from coming up, and so the properties from applying.
+    const upAt = ms(100) * Math.ceil((simulation.properties.startedAt ?? 0) / ms(100))
+    const after = formatDuration(Math.min(upAt, readTimes(faults).withinUs)) as Duration
+    const options = {
+      ...faults,
+      ...(upAt > 0 && { after: faults.after ?? after }),
+      etcdVersion: simulation.scenario.etcdVersion,
+    }
     const clients = { profile: profileScenario(simulation), isRealTime: false }
     return createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
   }

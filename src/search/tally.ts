@@ -129,8 +129,10 @@ export class SearchTally {
     this.idleBugs = this.idleBugs?.filter((name) => idleBugs?.includes(name) ?? true) ?? idleBugs
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
-    for (const check of customChecks)
-      if (!this.checks.get(check.name)?.checked) this.checks.set(check.name, check)
+    for (const check of customChecks) {
+      const key = `${check.file} ${check.name}`
+      if (!this.checks.get(key)?.checked) this.checks.set(key, check)
+    }
   }
 
   /** True if the search fails because no fault has had an effect. A single run may have no fault. */
@@ -164,10 +166,10 @@ export class SearchTally {
 
   /** Returns a sentence for each `sometimes` that was never true, or `eventually` that was always excused. */
   describeUnmetProperties(): readonly string[] {
-    return [...this.checks.values()].flatMap(({ kind, name, checked }) =>
+    return [...this.checks.values()].flatMap(({ kind, name, checked, file }) =>
       kind === undefined || checked > 0
         ? []
-        : `The property ${formatProperty({ kind, name })} was never true in ${formatCount(this.runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
+        : `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''} was never true in ${formatCount(this.runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
     )
   }
 

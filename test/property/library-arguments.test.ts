@@ -197,7 +197,6 @@ const WORLD_METHODS: Calls = {
   eventually: [holds, { within: '1s' }],
   always: [holds],
   assert: [holds],
-  linearizability: [{ staleReads: true }],
 }
 
 const CLIENT_METHODS: Calls = {

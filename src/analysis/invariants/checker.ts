@@ -9,7 +9,7 @@ import type {
   RunningCheck,
   Violation,
 } from './invariant.ts'
-import { type ClusterView, evaluateProperty, type StateProperty } from './property.ts'
+import type { StateProperty } from './property.ts'
 import { INVARIANT_NAMES, startChecks } from './registry.ts'
 
 /** Violations beyond this number are counted but not retained. */
@@ -32,14 +32,6 @@ export interface CheckResult extends InvariantInfo {
   readonly violations: readonly Violation[]
 }
 
-interface WatchedProperty {
-  readonly property: StateProperty
-  /** The number of states in which the predicate was true. */
-  checked: number
-  /** True until a state has decided the property. */
-  isOpen: boolean
-}
-
 /**
  * Checks all invariants against the events of one run, including transient events.
  *
@@ -50,7 +42,8 @@ export class Checker implements WorldSink {
   private readonly checks: readonly RunningCheck[]
   /** The checks that subscribe to each event kind. */
   private readonly subscribers: ReadonlyMap<string, readonly RunningCheck[]>
-  private readonly watched: WatchedProperty[]
+  /** For each property by name, the number of states in which it was true. */
+  private readonly properties = new Map<string, { kind: StateProperty['kind']; checked: number }>()
   private readonly retained: Violation[] = []
   private readonly exempted: Violation[] = []
   private readonly failOnKnownBugs: boolean
@@ -61,18 +54,8 @@ export class Checker implements WorldSink {
   /**
    * @param checks Default: all built-in invariants.
    * @param failOnKnownBugs Whether to count `exemptions` as violations. Default: false.
-   * @param properties The properties for `checkState`. Default: none.
    */
-  constructor(
-    checks: readonly RunningCheck[] = startChecks(),
-    failOnKnownBugs = false,
-    properties: readonly StateProperty[] = [],
-  ) {
-    this.watched = properties.map((property) => ({
-      property,
-      checked: 0,
-      isOpen: property.kind !== 'eventually',
-    }))
+  constructor(checks: readonly RunningCheck[] = startChecks(), failOnKnownBugs = false) {
     this.failOnKnownBugs = failOnKnownBugs
     this.checks = checks
     this.subscribers = indexByKind(checks)
@@ -106,32 +89,22 @@ export class Checker implements WorldSink {
     this.add(event, true)
   }
 
-  /** True if `checkState` has anything left to decide. */
-  get needsState(): boolean {
-    return this.watched.some(({ isOpen }) => isOpen)
+  /** Adds a property of the state to `results`. The caller evaluates it. */
+  addProperty({ kind, name }: Pick<StateProperty, 'kind' | 'name'>): void {
+    this.properties.set(name, { kind, checked: 0 })
   }
 
-  /** Evaluates each `always` until it is false, and each `sometimes` until it is true. */
-  checkState(
-    cluster: ClusterView,
-    describe: (property: StateProperty, result: false | string) => Violation,
-  ): void {
-    for (const watched of this.watched) {
-      if (!watched.isOpen) continue
-      const result = evaluateProperty(watched.property, cluster)
-      watched.isOpen = result === (watched.property.kind === 'always')
-      if (result === true) watched.checked += 1
-      else if (!watched.isOpen) {
-        this.flush()
-        this.retained.push(describe(watched.property, result))
-      }
-    }
+  /** Counts a state in which a property is true. */
+  countState(name: string): void {
+    assertDefined(this.properties.get(name), 'the property has been added').checked += 1
   }
 
-  /** Like `checkState`, for a state in which every predicate would repeat its last answer. */
-  countSameState(): void {
-    for (const watched of this.watched)
-      if (watched.isOpen && watched.property.kind === 'always') watched.checked += 1
+  /** Records the violation of a property, in place of any earlier one. */
+  reportProperty(violation: Violation): void {
+    this.flush()
+    const index = this.retained.findIndex(({ invariant }) => invariant === violation.invariant)
+    if (index < 0) this.retained.push(violation)
+    else this.retained[index] = violation
   }
 
   /** The first 1000 violations, in order of detection. */
@@ -158,7 +131,7 @@ export class Checker implements WorldSink {
         checked: group.countChecked(state, info.name),
       })),
     )
-    const ofState = this.watched.map(({ property: { kind, name }, checked }) => ({
+    const ofState = [...this.properties].map(([name, { kind, checked }]) => ({
       kind,
       name,
       description: name,
@@ -185,7 +158,7 @@ export class Checker implements WorldSink {
       this.checks.map(({ group, state }) => ({ group, state: group.clone(state) })),
       this.failOnKnownBugs,
     )
-    copy.watched.push(...this.watched.map((watched) => ({ ...watched })))
+    for (const [name, counts] of this.properties) copy.properties.set(name, { ...counts })
     copy.exempted.push(...this.exempted)
     copy.retained.push(...this.retained)
     return copy

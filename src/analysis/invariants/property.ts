@@ -1,9 +1,9 @@
-// Properties of a cluster's state: a name and a predicate, as in Stateright. The `Checker` evaluates
-// `always` and `sometimes` between events. In harness/run/, cluster-view.ts provides the view, and
-// properties.ts decides what remains open until a run ends.
+// Properties of a cluster's state: a name and a predicate, as in Stateright. In harness/run/,
+// properties.ts creates them, property-monitor.ts evaluates them, and cluster-view.ts provides the view.
 
-import { describeArgument, FUNCTION, requireArgument, STRING } from '../../base/arguments.ts'
+import { describeArgument } from '../../base/arguments.ts'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
+import type { Micros } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
@@ -36,6 +36,10 @@ export interface ClusterView {
   readonly healthy: boolean
 }
 
+export const PROPERTY_KINDS = ['always', 'eventually', 'sometimes'] as const
+
+export type Predicate = (cluster: ClusterView) => boolean
+
 /** The result of `always`, `eventually` or `sometimes`. */
 export interface StateProperty {
   /** When the predicate must be true. */
@@ -44,9 +48,11 @@ export interface StateProperty {
   readonly name: string
   /**
    * Must depend only on its argument. An exception fails the property with its message, and a result
-   * other than a boolean is the error EXTENSION_FAILED.
+   * other than a boolean is the error EXTENSION_FAILED. An object holds a scenario's assertions.
    */
-  readonly predicate: (cluster: ClusterView) => boolean
+  readonly predicate: ((cluster: ClusterView) => boolean) | Readonly<Record<string, unknown>>
+  /** For `always`, how long the predicate may be false at a time, in microseconds. */
+  readonly toleranceUs?: Micros
 }
 
 /** An item of the option `properties`: a property of the state, or an `Invariant` of the history. */
@@ -55,61 +61,26 @@ export type Property = StateProperty | Invariant<unknown, TraceRecord<DomainEven
 export const isStateProperty = (property: Property): property is StateProperty =>
   'predicate' in property
 
-/**
- * States that a predicate is true after every change of the state, in every run, from power-on.
- * @example
- * ```ts
- * import { always, check } from 'etcdsim/testing'
- *
- * const small = always('no list exceeds 3', ({ members }) => members.every((one) => one.members.length <= 3))
- * await check(3, { seed: 1, runs: 5, properties: [small] })
- * ```
- */
-export function always(name: string, predicate: (cluster: ClusterView) => boolean): StateProperty {
-  return validate({ kind: 'always', name, predicate })
-}
-
-/**
- * States that a predicate is true at the end of every run, or becomes true in the time that the
- * cluster then gets to recover: at least 60 s after the last fault has ended. A search excuses a run
- * in which a known upstream bug, or a step of the scenario's own, keeps a member from working.
- */
-export function eventually(
-  name: string,
-  predicate: (cluster: ClusterView) => boolean,
-): StateProperty {
-  return validate({ kind: 'eventually', name, predicate })
-}
-
-/**
- * States that a predicate is true at least once in a whole search, which shows that the search
- * reaches that situation. In `simulate` and `runScenario`, it must be true in that one run.
- */
-export function sometimes(
-  name: string,
-  predicate: (cluster: ClusterView) => boolean,
-): StateProperty {
-  return validate({ kind: 'sometimes', name, predicate })
-}
-
-function validate(property: StateProperty): StateProperty {
-  requireArgument(`name of ${property.kind}`, property.name, STRING)
-  requireArgument(`predicate of ${property.kind}`, property.predicate, FUNCTION)
-  return property
-}
+/** The name of a scenario's property is its text, such as `always: { leader: any }`. */
+export const isScenarioPropertyName = (name: string): boolean =>
+  PROPERTY_KINDS.some((kind) => name.startsWith(`${kind}: {`))
 
 /** Names a property as the user wrote it: `always("a token has one cluster")`. */
 export const formatProperty = ({ kind, name }: Omit<StateProperty, 'predicate'>): string =>
-  `${kind}("${name}")`
+  isScenarioPropertyName(name) ? `{ ${name} }` : `${kind}("${name}")`
 
 /**
  * Returns the result of the predicate, or the message of its exception.
  * @throws {SimError} EXTENSION_FAILED if the result is not a boolean.
  */
-export function evaluateProperty(property: StateProperty, cluster: ClusterView): boolean | string {
+export function evaluatePredicate(
+  property: Omit<StateProperty, 'predicate'>,
+  predicate: Predicate,
+  cluster: ClusterView,
+): boolean | string {
   let result: unknown
   try {
-    result = property.predicate(cluster)
+    result = predicate(cluster)
   } catch (thrown) {
     return errorMessage(thrown)
   }

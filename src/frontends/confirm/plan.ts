@@ -4,6 +4,7 @@
 // systemd's restarts are already resolved. What remains are starts of etcd, signals, changes of the
 // network and of disks, and requests. The plan also has probes of the members' state (probes.ts).
 
+import { formatProperty } from '../../analysis/invariants/property.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import {
   getLifetime,
@@ -263,7 +264,10 @@ class Planner {
       scenario,
       options,
       endsAt,
-      skipped: [...this.skipped],
+      skipped: [
+        ...this.skipped,
+        ...(this.simulation.scenario.properties ?? []).map(formatProperty),
+      ],
       hosts,
       names,
       operations,

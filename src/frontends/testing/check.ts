@@ -77,7 +77,7 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, Sea
 
 /** Options of a `check` without a body. */
 export interface ScenarioCheckOptions extends ScenarioSearchOptions {
-  /** When faults may start, and their times count from: once the cluster is up, or at power-on. Default: `up`. */
+  /** When properties apply and faults may start, and their times count from. Default: the scenario's, or `up`. */
   readonly from?: 'up' | 'power-on'
 }
 
@@ -155,7 +155,7 @@ export function check(
  *
  * await check(3, { runs: 3 }, async (world) => {
  *   await world.runApp((machine) => world.v3(machine).put(machine, 'up').catch(() => undefined))
- *   if (world.linearizability().kind === 'violated') throw new Error('Not linearizable.')
+ *   world.assert({ linearizable: true })
  * })
  * ```
  */
@@ -181,7 +181,7 @@ export async function check(
       hint: 'Call check once for each scenario.',
     })
   const defaults = fc.readConfigureGlobal()
-  const { seed = defaults.seed ?? randomInt(2 ** 31), from = 'up' } = options
+  const { seed = defaults.seed ?? randomInt(2 ** 31), from } = options
   const { runs } = readLimits(options, defaults.numRuns)
   if (body !== undefined) return checkBody(scenarios, { ...options, seed, runs }, body)
   return searchScenarios<ScenarioArgument>(

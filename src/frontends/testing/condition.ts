@@ -12,7 +12,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { currentSandbox } from './runtime/process.ts'
 
 /**
- * A function that returns whether something holds. It does not hold if the function throws. A string,
+ * The function that `World.eventually` waits for. It does not hold if the function throws. A string,
  * a number, null or undefined holds if it is truthy, and a `Response` or the result of `World.apply`
  * if it is `ok`. Any other object is an error, because it would hold even if it were empty. Wrap an
  * assertion in `passes`.
@@ -36,12 +36,15 @@ export type Condition = () => NonNullable<unknown> | null | undefined
  * })
  * ```
  */
+export function passes(assertion: () => PromiseLike<unknown>): Condition
+/** Converts a synchronous assertion, also for `always` and `assert`. */
+export function passes(assertion: () => unknown): () => boolean
 export function passes(assertion: () => unknown): Condition {
   requireArgument('assertion of passes', assertion, FUNCTION)
   const convert = (result: unknown) => {
     if (isNativeError(result)) throw result
     const isNeutral = typeof result === 'object' && readTruth(result) === undefined
-    return result === undefined || isNeutral ? !isFalse(result) : result
+    return result === undefined || isNeutral ? !isFalse(result) : readTruth(result) || result
   }
   return () => {
     const result = callWithoutLoosePromise(assertion)
@@ -121,7 +124,9 @@ export function requireHolds(method: string, result: unknown, error: Error): voi
       hint: 'Await the values first, or use world.eventually().',
     })
   }
-  const truth = readTruth(result)
+  // Only `eventually` can make requests, so only it accepts their results.
+  const truth =
+    method === 'eventually' || typeof result === 'boolean' ? readTruth(result) : undefined
   if (truth === true) return
   const summary = `The condition of ${method}() returned ${formatResult(result)}`
   const advice = `If it is an assertion, write ${method}(passes(() => ...)).`

@@ -5,12 +5,15 @@ import { type Duration, formatDuration, MAX_DURATION_US } from '../../base/text/
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import {
   documentFromScenario,
+  edit,
   resolveDocument,
   type ScenarioDocument,
+  set,
 } from '../../search/document.ts'
 import { type FaultOptions, readTimes } from '../../search/faults/space.ts'
 import {
@@ -34,14 +37,15 @@ const SEEDS_PER_BOOT = 4
  * duration may have nothing to do after its boot. Once a whole baseline has shown that, those of
  * other seeds end as soon as they are idle. Several seeds of such a cluster share a baseline.
  *
- * @param from The moment from which the times in `options.faults` count.
+ * @param given Replaces the scenario's `from`, from which the times in `options.faults` count.
  */
 export function openScenario(
   argument: ScenarioArgument,
   options: CaseOptions,
-  from: 'up' | 'power-on',
+  given: Scenario['from'],
 ): (seed: string) => Cases {
-  const document = toDocument(argument)
+  const document = edit(toDocument(argument), given ? [set(['from'], given)] : [])
+  const { from = 'up' } = document.input
   const { steps = [], expect = [], duration } = Object(argument)
   const mayEndEarly = !isScenario(argument) && !duration && steps.length + expect.length === 0
   let staysIdle = false

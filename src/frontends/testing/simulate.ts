@@ -85,8 +85,8 @@ export interface WorldOptions {
    */
   readonly faults?: readonly Step[]
   /**
-   * When the test body starts and fault times are measured from: once the cluster is up, or at
-   * power-on. Default: `up`.
+   * When the test body starts, properties apply and fault times are measured from: once the cluster
+   * is up, or at power-on. Default: the scenario's `from`, or `up`.
    */
   readonly from?: 'up' | 'power-on'
   /** Bugs to inject: built-in ones by name, or custom ones. */
@@ -273,7 +273,7 @@ export async function runWorld<T>(
   let excuse: string | undefined
   let bodyEndedAt = 0
   try {
-    if (options.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
+    if (run.scenario.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
     parts.faults.start(faults)
     value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
@@ -366,7 +366,8 @@ function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simul
 
 function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
   const { seed, hosts = [], bugs, programs, properties, failOnKnownBugs = false } = options
-  return Simulation.start(loadWithAppHosts(cluster, hosts), {
+  const scenario = loadWithAppHosts(cluster, hosts)
+  return Simulation.start(options.from ? { ...scenario, from: options.from } : scenario, {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
     ...(programs === undefined ? {} : { programs }),
@@ -386,7 +387,8 @@ function createInvariantObserver(
   const seen = new Set<Violation>()
   return () => {
     for (const violation of run.violations()) {
-      if (seen.has(violation)) continue
+      // The report gives the length of an interval, so the test continues until that has ended.
+      if (seen.has(violation) || violation.isOngoing) continue
       seen.add(violation)
       if (excused.has(violation.invariant)) continue
       if (

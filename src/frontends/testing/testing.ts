@@ -12,9 +12,9 @@
  * @module etcdsim/testing
  */
 
-export { always, eventually, sometimes } from '../../analysis/invariants/property.ts'
 export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 export type { Message, MessageInit } from '../../etcd/api/schema.ts'
+export { always, eventually, sometimes } from '../../harness/run/properties.ts'
 export type { RequestStep } from '../../harness/run/step-runner.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
 export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'

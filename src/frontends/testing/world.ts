@@ -1,13 +1,7 @@
 import type { ClusterView } from '../../analysis/invariants/property.ts'
-import {
-  checkV2Linearizability,
-  type LinearizabilityResult,
-} from '../../analysis/linearizability/v2-checker.ts'
-import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
 import { requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
-  BOOLEAN,
   CHECKED_LATER,
   either,
   FUNCTION,
@@ -36,6 +30,7 @@ import {
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
+import { rejectOptions } from '../../harness/run/properties.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {
@@ -458,7 +453,8 @@ export class World {
    * world.always(() => lockHolders.size <= 1)
    * ```
    */
-  always(condition: ((cluster: ClusterView) => ReturnType<Condition>) | Assertions): void {
+  always(condition: ((cluster: ClusterView) => boolean) | Assertions, ...extra: never[]): void {
+    rejectOptions('world.always', extra)
     const { scheduler } = this
     const error = new Error()
     const holds =
@@ -558,13 +554,13 @@ export class World {
   /**
    * Checks a synchronous condition inside application code. If it does not hold, the test fails even
    * if the application catches the error, as retry loops do.
-   * @param condition A function, or a scenario's assertions. Events count from power-on.
+   * @param condition A function that returns a boolean, or a scenario's assertions. Events count from power-on.
    * @example
    * ```ts
    * world.assert(() => ticket > previous)
    * ```
    */
-  assert(condition: Condition | Assertions): void {
+  assert(condition: (() => boolean) | Assertions): void {
     const error = new Error()
     this.failOnError(() => {
       requireHolds('assert', this.toCondition('assert', condition, error)(), error)
@@ -578,43 +574,6 @@ export class World {
       this.scheduler.fail(value)
       throw value
     }
-  }
-
-  /**
-   * Checks whether the v2 and v3 client histories so far are linearizable. Warns if they are empty.
-   *
-   * An `etcdctl` command sent to the member on its own machine is not recorded in the history. Send
-   * writes from another host: `{ etcdctl: { run, from: 'operator', to: 'm1' } }`.
-   *
-   * @param options `staleReads` allows v2 reads without `quorum=true` to return old values, since a
-   *   member serves them locally. Default: false. A v3 read may be stale only if it is
-   *   serializable.
-   * @example
-   * ```ts
-   * expect(world.linearizability().kind).toBe('linearizable')
-   * ```
-   */
-  linearizability(options: { readonly staleReads?: boolean } = {}): LinearizabilityResult {
-    validateOptions('linearizability', options, { staleReads: BOOLEAN })
-    const v3 = this.simulation.v3Linearizability()
-    if (v3.kind !== 'linearizable') return v3
-    const v2 = this.v2Linearizability(options)
-    if (v2.kind !== 'linearizable') return v2
-    const operations = v2.operations + v3.operations
-    if (operations === 0)
-      this.warnOfIdleCall('world.linearizability()', 'no client operation had completed')
-    return { ...v2, operations }
-  }
-
-  private v2Linearizability({ staleReads = false }): LinearizabilityResult {
-    const history = clientHistory(this.simulation.trace)
-    if (staleReads) return checkV2Linearizability(history)
-    const operations = history.operations.map((operation) => {
-      const { method, url } = operation
-      if (method !== 'GET' || /[?&](quorum|wait)=/.test(url)) return operation
-      return { ...operation, url: `${url}${url.includes('?') ? '&' : '?'}quorum=true` }
-    })
-    return checkV2Linearizability({ ...history, operations })
   }
 
   private createSpec(

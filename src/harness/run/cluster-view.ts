@@ -12,8 +12,7 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { RunningMember } from '../../world/view.ts'
-import { formatTimeMs } from './assertions/actual.ts'
-import { describeHealth, isHealthy } from './assertions/state.ts'
+import { isHealthy } from './assertions/state.ts'
 import { endSentence } from './failure.ts'
 import { type RunView, recordsOf } from './run-view.ts'
 
@@ -114,17 +113,13 @@ const listV2Keys = (view: MemberView, directory: string): readonly [string, stri
     return value === undefined ? listV2Keys(view, key) : [[decodeUtf8(key), decodeUtf8(value)]]
   })
 
-/** @param result The result of `evaluateProperty` for the current state. */
+/** @param outcome Completes a sentence that begins with the property. */
 export function describePropertyFailure(
   run: RunView & { readonly trace: Trace },
-  property: StateProperty,
-  result: false | string,
+  property: Omit<StateProperty, 'predicate'>,
+  outcome: string,
 ): Violation {
   const { members, leaders } = new LazyClusterView(run)
-  const when = `at ${formatTimeMs(run.now)}`
-  const health =
-    property.kind === 'eventually' ? `, after the time to recover (${describeHealth(run)})` : ''
-  const outcome = result === false ? `is false ${when}${health}` : `threw ${when}: ${result}`
   // A predicate does not say what it depends on. These events explain the clusters and their leaders.
   const bootstraps = [
     ...recordsOf(run, 'cluster.created'),

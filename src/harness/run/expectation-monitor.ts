@@ -1,4 +1,5 @@
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
+import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -7,10 +8,15 @@ import type { Action } from '../../world/actions/action.ts'
 import { isHarmful } from '../../world/actions/action-properties.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
-import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
+import type { Assertion, Expectation } from '../scenario/scenario.ts'
 import { formatFields, serializeAssertions } from '../scenario/serialize/assertions.ts'
-import { deadlineOf, isHistoryAssertion } from '../scenario/timing.ts'
-import { describeEmptyJournal, formatTimeMs, type Observation } from './assertions/actual.ts'
+import { deadlineOf, isHistoryAssertion, isStateAssertion } from '../scenario/timing.ts'
+import {
+  describeEmptyJournal,
+  formatOverrun,
+  formatTimeMs,
+  type Observation,
+} from './assertions/actual.ts'
 import { bindAlias } from './assertions/bind-machines.ts'
 import {
   assertionHolds,
@@ -24,7 +30,6 @@ import {
 } from './assertions/evaluate.ts'
 import { advanceHistory, canMatchKind, EMPTY_HISTORY, type History } from './assertions/history.ts'
 import { checkRunLinearizability } from './assertions/linearizable.ts'
-import { isStateAssertion } from './assertions/state.ts'
 import { findVacuity } from './assertions/vacuous.ts'
 import type { Aliases, RunView } from './run-view.ts'
 
@@ -76,11 +81,15 @@ interface TrackedExpectation {
   wasFalse: boolean
   /** The pass at the first change from false to true. A later fault in the window discards it. */
   change: ExpectationResult | null
+  /** Present if the expectation has a tolerance. */
+  readonly timer: ToleranceTimer | undefined
+  /** The failure at the moment at which the tolerance ran out. */
+  exceeded?: ExpectationResult
   result: ExpectationResult | null
 }
 
 /** Event kinds that cannot change the result of a state assertion. */
-const STATELESS_KINDS = new Set<string>([
+export const STATELESS_KINDS = new Set<string>([
   'journal.line',
   'http.requested',
   'http.failed',
@@ -88,7 +97,7 @@ const STATELESS_KINDS = new Set<string>([
 ])
 
 /** Transient event kinds that can change the result of a `store` assertion. */
-const STORE_KINDS = new Set<string>(['api.applied', 'raft.restored'])
+export const STORE_KINDS = new Set<string>(['api.applied', 'raft.restored'])
 
 /**
  * Evaluates a scenario's expectations during a run.
@@ -100,6 +109,8 @@ export class ExpectationMonitor implements WorldSink {
   /** True if an event since the last evaluation may affect a pending expectation. */
   isDue = false
   private readonly tracked: readonly TrackedExpectation[]
+  /** The expectations that have a tolerance. */
+  private readonly timed: readonly TrackedExpectation[]
   private pendingCount: number
   /** The programs and units that have written to each host's journal. */
   private readonly sources = new Map<string | null, Set<string>>()
@@ -108,7 +119,11 @@ export class ExpectationMonitor implements WorldSink {
   constructor(expectations: readonly Expectation[], from?: ExpectationMonitor) {
     this.aliases = new Map(from?.aliases)
     this.tracked =
-      from?.tracked.map((tracked) => ({ ...tracked, histories: [...tracked.histories] })) ??
+      from?.tracked.map((tracked) => ({
+        ...tracked,
+        histories: [...tracked.histories],
+        timer: tracked.timer?.fork(),
+      })) ??
       expectations.map((expectation) => ({
         expectation,
         histories: expectation.assertions.map(() => EMPTY_HISTORY),
@@ -118,8 +133,13 @@ export class ExpectationMonitor implements WorldSink {
           expectation.timing.kind === 'by' && expectation.assertions.some(isStateAssertion),
         wasFalse: false,
         change: null,
+        timer:
+          expectation.toleranceUs === undefined
+            ? undefined
+            : new ToleranceTimer(expectation.toleranceUs),
         result: null,
       }))
+    this.timed = this.tracked.filter(({ timer }) => timer !== undefined)
     this.pendingCount = from?.pendingCount ?? expectations.length
     this.isDue = from?.isDue ?? false
     for (const [host, names] of from?.sources ?? []) this.sources.set(host, new Set(names))
@@ -183,6 +203,11 @@ export class ExpectationMonitor implements WorldSink {
     return next
   }
 
+  /** The timers of the pending expectations. */
+  get timers(): readonly ToleranceTimer[] {
+    return this.timed.flatMap(({ timer, result }) => (result === null && timer) || [])
+  }
+
   /** True if a pending expectation must be evaluated after every relevant event. */
   get needsEveryEvent(): boolean {
     return this.tracked.some(
@@ -207,7 +232,7 @@ export class ExpectationMonitor implements WorldSink {
       if (!(tracked.isOpen || isAboutToOpen) || (timing.kind === 'at' && !isDeadline)) continue
       tracked.result = this.decide(
         tracked,
-        createEvaluation(view, timing, this.aliases),
+        createEvaluation(view, tracked.expectation, this.aliases),
         now,
         isDeadline,
       )
@@ -219,11 +244,11 @@ export class ExpectationMonitor implements WorldSink {
   results(view: RunView): readonly ExpectationResult[] {
     return this.tracked.map((tracked) => {
       const { expectation } = tracked
-      const result = tracked.result ?? tracked.change
+      const result = tracked.result ?? tracked.exceeded ?? tracked.change
       if (result !== null) return markIfIdle(this.explainEmptyJournal(result), view, tracked)
       const failure = describeFailure(
         tracked,
-        createEvaluation(view, expectation.timing, this.aliases),
+        createEvaluation(view, expectation, this.aliases),
         null,
       )
       return { ...failure, actual: `the run ended first; ${failure.actual}` }
@@ -269,13 +294,10 @@ export class ExpectationMonitor implements WorldSink {
         if (!holdsAll) return isDeadline ? describeFailure(tracked, evaluation, now) : null
         return createPass(expectation, evaluation, now)
       case 'always':
-        if (!holdsAll) return describeFailure(tracked, evaluation, now)
-        return isDeadline ? createPass(expectation, evaluation, now) : null
+        return decideInterval(tracked, evaluation, { now, isWrong: !holdsAll, isDeadline })
       case 'never':
-        if (holdsAll) return describeFailure(tracked, evaluation, now)
         tracked.wasObservable ||= assertions.every((assertion) => canObserve(assertion, evaluation))
-        if (!isDeadline) return null
-        return createPass(expectation, evaluation, now)
+        return decideInterval(tracked, evaluation, { now, isWrong: holdsAll, isDeadline })
     }
   }
 
@@ -304,13 +326,36 @@ export class ExpectationMonitor implements WorldSink {
   }
 }
 
+/** Decides `always` or `never`. An interval that is too long is reported when it or the window ends. */
+function decideInterval(
+  tracked: TrackedExpectation,
+  evaluation: Evaluation,
+  { now, isWrong, isDeadline }: { now: SimTime; isWrong: boolean; isDeadline: boolean },
+): ExpectationResult | null {
+  const { expectation, timer } = tracked
+  if (timer === undefined && isWrong) return describeFailure(tracked, evaluation, now)
+  // If a run ends early, `now` is the end of the scenario, which its clock has not reached.
+  const at = evaluation.view.now
+  const overrun = timer?.observe(at, isWrong)
+  if (overrun === undefined) return isDeadline ? createPass(expectation, evaluation, now) : null
+  tracked.exceeded ??= { ...describeFailure(tracked, evaluation, null), at }
+  if (overrun.isOngoing && !isDeadline) return null
+  const { actual, received } = tracked.exceeded
+  return {
+    ...tracked.exceeded,
+    ...(!overrun.isOngoing && { at }),
+    actual: `it did not hold ${formatOverrun(overrun)}: ${actual}`,
+    received: `${received} ${formatOverrun(overrun)}`,
+  }
+}
+
 /** Evaluates an expectation once, against the current state and the recorded events of its window. */
 export function evaluateNow(
   expectation: Expectation,
   view: RunView,
   aliases: Aliases,
 ): ExpectationResult {
-  const { assertions, timing } = expectation
+  const { assertions } = expectation
   const progress = { expectation, histories: assertions.map(() => EMPTY_HISTORY) }
   const kinds = assertions
     .filter(isHistoryAssertion)
@@ -318,10 +363,19 @@ export function evaluateNow(
   if (kinds.length > 0)
     for (const record of view.eventsOfKind(new Set(kinds)))
       advanceHistories(progress, record, aliases)
-  const evaluation = createEvaluation(view, timing, aliases)
-  return assertions.every((one, position) =>
+  return evaluateProgress(progress, createEvaluation(view, expectation, aliases))
+}
+
+export const allHold = (progress: Progress, evaluation: Evaluation): boolean =>
+  progress.expectation.assertions.every((one, position) =>
     assertionHolds(one, historyAt(progress, position), evaluation),
   )
+
+/** Evaluates assertions against the current state and the events that they have counted. */
+export function evaluateProgress(progress: Progress, evaluation: Evaluation): ExpectationResult {
+  const { expectation } = progress
+  const { view } = evaluation
+  return allHold(progress, evaluation)
     ? createPass(expectation, evaluation, view.now)
     : describeFailure(progress, evaluation, view.now)
 }
@@ -346,13 +400,17 @@ export function markIfIdle(
   return result
 }
 
-type Progress = Pick<TrackedExpectation, 'expectation' | 'histories'>
+export type Progress = Pick<TrackedExpectation, 'expectation' | 'histories'>
 
 const historyAt = ({ histories }: Progress, position: number): History =>
   histories[position] ?? EMPTY_HISTORY
 
 /** Returns true if the event changed the history of any assertion. */
-function advanceHistories(tracked: Progress, recorded: TraceRecord, aliases: Aliases): boolean {
+export function advanceHistories(
+  tracked: Progress,
+  recorded: TraceRecord,
+  aliases: Aliases,
+): boolean {
   const { assertions, timing } = tracked.expectation
   let hasChanged = false
   for (const [position, assertion] of assertions.entries()) {
@@ -370,10 +428,15 @@ function advanceHistories(tracked: Progress, recorded: TraceRecord, aliases: Ali
   return hasChanged
 }
 
-function createEvaluation(view: RunView, timing: Timing, aliases: Aliases): Evaluation {
+export function createEvaluation(
+  view: RunView,
+  { timing, assertions }: Expectation,
+  aliases: Aliases,
+): Evaluation {
   let result: LinearizabilityResult | undefined
   const linearizability = (): LinearizabilityResult => {
-    result ??= checkRunLinearizability(view)
+    const options = assertions.find((assertion) => assertion.kind === 'linearizable')
+    result ??= checkRunLinearizability(view, options?.allowsStaleReads)
     return result
   }
   return { view, timing, aliases, linearizability }

@@ -91,6 +91,10 @@ export const withoutChecks = (scenario: Scenario): Scenario => ({
   ...scenario,
   steps: scenario.steps.map(withoutCheck),
   expect: [],
+  // The other properties must hold in every run.
+  ...(scenario.properties && {
+    properties: scenario.properties.filter(({ kind }) => kind !== 'sometimes'),
+  }),
   // The expectations may have asserted a failure of etcd.
   ...(scenario.expect.length > 0 ? { allowsEtcdFailure: true } : {}),
 })

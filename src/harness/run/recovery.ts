@@ -1,13 +1,7 @@
 // The wait for a cluster to recover from its faults, which `eventually` and the search share.
 
-import {
-  evaluateProperty,
-  isStateProperty,
-  type StateProperty,
-} from '../../analysis/invariants/property.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import { describePropertyFailure, LazyClusterView } from './cluster-view.ts'
 import { describeViolation, type FailureFacts } from './failure.ts'
 import { explainStuckCluster } from './known-bugs/explain.ts'
 import type { Simulation } from './simulation.ts'
@@ -43,24 +37,13 @@ export function awaitRecovery(
 
 /** Returns the failures of the `eventually` properties of a run that ends now. It continues in a fork. */
 export function checkEventually(simulation: Simulation): readonly FailureFacts[] {
-  const { now, options } = simulation
-  const properties = options.properties?.filter(isStateProperty) ?? []
-  let pending = properties.filter(({ kind }) => kind === 'eventually')
-  if (pending.length === 0 || simulation.isFlooded) return []
+  if (!simulation.properties.hasEventually || simulation.isFlooded) return []
   const fork = simulation.fork()
-  const evaluate = (property: StateProperty) =>
-    evaluateProperty(property, new LazyClusterView(fork))
-  const haveAllHeld = () => {
-    pending = pending.filter((property) => evaluate(property) !== true)
-    return pending.length === 0
-  }
   outlastFaults(fork)
-  if (awaitRecovery(fork, haveAllHeld)) return []
+  if (awaitRecovery(fork, () => fork.properties.checkEventually())) return []
   const knownBug = explainStuckCluster(fork)
-  return pending.flatMap((property) => {
-    const result = evaluate(property)
-    if (result === true) return []
-    const failure = describeViolation(describePropertyFailure(fork, property, result))
-    return { ...failure, at: now, isEventual: true, ...(knownBug && { knownBug }) }
+  return fork.properties.describeUnmet().map((violation) => {
+    const failure = describeViolation(violation)
+    return { ...failure, at: simulation.now, isEventual: true, ...(knownBug && { knownBug }) }
   })
 }

@@ -138,6 +138,8 @@ export interface RunCheck {
   readonly name: string
   /** Present for a property of the state. `checked` then counts the states in which it was true. */
   readonly kind?: StateProperty['kind']
+  /** Present for a property that is written in a scenario file. */
+  readonly file?: string
   /** True if the run never violated the invariant. */
   readonly holds: boolean
   /**
@@ -231,11 +233,13 @@ export function summarizeChecks(
   failures: readonly Pick<RunFailure, 'name'>[] = [],
 ): readonly RunCheck[] {
   const expected = new Set(listExpectedViolations(simulation.scenario))
+  const { file, properties } = simulation.scenario
   return simulation.checks.results.map(({ kind, name, checked, unit, violations }) => {
     const holds = violations.length === 0 && !(kind && failures.some((one) => one.name === name))
     return {
       name,
       ...(kind && { kind }),
+      ...(file !== null && properties?.some((one) => one.name === name) && { file }),
       checked: kind === 'eventually' ? Number(holds) : checked,
       unit,
       holds,

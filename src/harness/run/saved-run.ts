@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
+import { isScenarioPropertyName } from '../../analysis/invariants/property.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
 import { bindNarration, type NarrationStep } from '../../analysis/render/narration.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
@@ -100,7 +101,12 @@ export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser)
   const builtInBugs = bugs.filter((name) => BUG_NAMES.includes(name))
   const needsModule =
     builtInBugs.length < bugs.length ||
-    failures.some((one) => one.kind === 'invariant' && !INVARIANT_NAMES.includes(one.name))
+    failures.some(
+      (one) =>
+        one.kind === 'invariant' &&
+        !INVARIANT_NAMES.includes(one.name) &&
+        !isScenarioPropertyName(one.name),
+    )
   let diagnoses: readonly Diagnosis[] | undefined
   const diagnoseOnce = ({ diagnose } = requireDiagnoser({ diagnoser })): readonly Diagnosis[] => {
     diagnoses ??= diagnose({

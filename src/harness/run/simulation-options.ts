@@ -1,10 +1,11 @@
-import type { Property } from '../../analysis/invariants/property.ts'
+import { PROPERTY_KINDS, type Property } from '../../analysis/invariants/property.ts'
 import {
   BOOLEAN,
   either,
   FUNCTION,
   integer,
   listOf,
+  OBJECT,
   type OptionRules,
   objectWith,
   oneOf,
@@ -95,9 +96,9 @@ const INVARIANT = objectWith({
 })
 const STATE_PROPERTY = {
   ...objectWith({
-    kind: oneOf('always', 'eventually', 'sometimes'),
+    kind: oneOf(...PROPERTY_KINDS),
     name: STRING,
-    predicate: FUNCTION,
+    predicate: either(FUNCTION, OBJECT),
   }),
   expected: 'the result of always(), eventually() or sometimes()',
 }

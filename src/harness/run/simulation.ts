@@ -53,7 +53,7 @@ import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
-import { describePropertyFailure, isSameMemberState, LazyClusterView } from './cluster-view.ts'
+import { isSameMemberState, LazyClusterView } from './cluster-view.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
 import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
@@ -61,6 +61,7 @@ import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { NotSimulatedSettings } from './not-simulated.ts'
+import { PropertyMonitor } from './property-monitor.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
 import type { Aliases } from './run-view.ts'
@@ -126,6 +127,8 @@ export class Simulation {
    * @internal
    */
   readonly stateObservers: ((cluster: ClusterView) => void)[] = []
+  /** @internal */
+  readonly properties: PropertyMonitor
   private readonly timeControl: TimeControl
   private readonly stepMonitor: StepMonitor
   /** True if the last evaluation of the properties read a field whose changes are not tracked. */
@@ -139,6 +142,7 @@ export class Simulation {
     this.scenario = scenario
     this.options = options
     this.stepMonitor = new StepMonitor(scenario, this, from?.stepMonitor)
+    this.properties = new PropertyMonitor(this, options.properties, from?.properties)
     const sink = new FanOut(
       [
         trace,
@@ -147,6 +151,7 @@ export class Simulation {
         parts.intended,
         parts.notSimulated,
         monitor,
+        this.properties,
         this.stepMonitor,
         this.listeners,
       ],
@@ -166,7 +171,8 @@ export class Simulation {
       listeners,
       recording,
       view: this,
-      needsState: () => checker.needsState || this.stateObservers.length > 0,
+      properties: this.properties,
+      needsState: () => this.properties.needsState || this.stateObservers.length > 0,
       checkState: () => this.checkState(),
       isComplete,
     }
@@ -192,11 +198,7 @@ export class Simulation {
       options,
       trace: new TraceStore(options.retainEvents),
       packets: new PacketLog(options.packets),
-      checker: new Checker(
-        startChecks(properties, hasCustomPrograms),
-        options.failOnKnownBugs,
-        properties.filter(isStateProperty),
-      ),
+      checker: new Checker(startChecks(properties, hasCustomPrograms), options.failOnKnownBugs),
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),
@@ -206,21 +208,17 @@ export class Simulation {
   }
 
   /** A predicate depends only on its view, so its answer stands until something that it read changes. */
-  private checkState(): void {
+  private checkState(): boolean {
     const { memberWatch } = this.world
     const hasChanged = memberWatch.update(isSameMemberState)
-    if (!hasChanged && !this.hasReadUntracked && this.stateObservers.length === 0) {
-      this.checks.countSameState()
-      return
-    }
+    if (!hasChanged && !this.hasReadUntracked && this.stateObservers.length === 0)
+      return this.properties.check(undefined)
     this.hasReadUntracked = false
     const cluster = new LazyClusterView(this, memberWatch.list, () => {
       this.hasReadUntracked = true
     })
-    this.checks.checkState(cluster, (property, result) =>
-      describePropertyFailure(this, property, result),
-    )
     for (const observe of this.stateObservers) observe(cluster)
+    return this.properties.check(cluster)
   }
 
   /** Microseconds since the start of the run. */

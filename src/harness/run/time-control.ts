@@ -1,3 +1,4 @@
+import type { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -8,6 +9,7 @@ import type { World } from '../../world/world.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { ExpectationMonitor } from './expectation-monitor.ts'
 import type { IntendedMembers } from './intended-members.ts'
+import type { PropertyMonitor } from './property-monitor.ts'
 import type { Recording } from './recording.ts'
 import type { RunView } from './run-view.ts'
 import type { StepMonitor } from './step-monitor.ts'
@@ -16,6 +18,7 @@ export interface TimeControlParts {
   readonly world: World
   readonly intended: IntendedMembers
   readonly monitor: ExpectationMonitor
+  readonly properties: PropertyMonitor
   readonly stepMonitor: StepMonitor
   readonly listeners: RunEvents
   readonly recording: Recording
@@ -23,7 +26,8 @@ export interface TimeControlParts {
   readonly view: RunView
   /** Returns true if `checkState` must be called after each event that is not fast-forwarded. */
   readonly needsState: () => boolean
-  readonly checkState: () => void
+  /** Returns true if the timer of a property has started or stopped. */
+  readonly checkState: () => boolean
   /**
    * If true, idle periods are simulated instead of fast-forwarded, because every packet is
    * retained.
@@ -153,10 +157,16 @@ export class TimeControl {
     this.isRunning = true
     try {
       for (;;) {
-        const checkAt = monitor.nextCheckAt(world.now)
-        const next = checkAt === undefined ? last : Math.min(checkAt, last)
+        const checkAt = monitor.nextCheckAt(world.now) ?? last
+        const next = Math.min(
+          checkAt,
+          last,
+          ...this.timers.map(({ dueAt }) => Math.max(dueAt, world.now)),
+        )
         this.isInRunLoop = true
         const end = this.runSegment(next, maxExecuted - world.executedEventCount, predicate)
+        if (this.parts.properties.timers.some(({ since }) => since !== undefined))
+          this.parts.checkState()
         this.isInRunLoop = false
         listeners.rethrow()
         predicate?.rethrow()
@@ -175,14 +185,20 @@ export class TimeControl {
     }
   }
 
+  private get timers(): readonly ToleranceTimer[] {
+    return [...this.parts.monitor.timers, ...this.parts.properties.timers]
+  }
+
   /**
    * Runs until `by`, or until an expectation needs evaluating, the predicate holds or a listener
    * throws.
    */
   private runSegment(by: SimTime, maxEvents: number, predicate: Predicate | undefined): StopReason {
-    const { world, monitor, listeners, isComplete, intended, view } = this.parts
+    const { world, monitor, listeners, isComplete, intended, properties, view } = this.parts
     // The verdict needs to know whether the cluster was ever healthy.
-    const awaitsHealth = !view.scenario.allowsEtcdFailure && !intended.observeHealth(view)
+    const needsHealth = !view.scenario.allowsEtcdFailure || properties.awaitsCluster
+    const awaitsHealth = needsHealth && !intended.observeHealth(view)
+    if (properties.awaitsCluster && intended.wasHealthy) properties.startedAt = world.now
     const needsState = this.parts.needsState()
     if (!needsState) world.memberWatch.suspend()
     const isWatched = awaitsHealth || needsState || monitor.needsEveryEvent
@@ -190,7 +206,7 @@ export class TimeControl {
       return world.runUntil(by, { maxEvents, isComplete })
     }
     const stops = () => {
-      if (needsState) this.parts.checkState()
+      if (needsState && this.parts.checkState()) return true
       return (
         (awaitsHealth && intended.observeHealth(view)) ||
         monitor.isDue ||
@@ -202,8 +218,10 @@ export class TimeControl {
       return world.runUntil(stops, { maxEvents, isComplete, by })
     // Idle periods are fast-forwarded unless they contain events that an expectation or a listener
     // needs.
-    const mayEnd = (kind: string) => monitor.countsKind(kind) || listeners.hasListener(kind)
-    return world.runUntil(stops, { maxEvents, isComplete, by, mayEnd })
+    const mayEnd = (kind: string) =>
+      monitor.countsKind(kind) || properties.countsKind(kind) || listeners.hasListener(kind)
+    const unchangedSince = Math.max(0, ...this.timers.map(({ since = 0 }) => since))
+    return world.runUntil(stops, { maxEvents, isComplete, by, mayEnd, unchangedSince })
   }
 }
 

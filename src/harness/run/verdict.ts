@@ -2,6 +2,7 @@
 // and the playground all call `decideVerdict`. Facts fail a run, and suspicions only warn: the
 // rules are those of docs/reference/verdict.md, in the same order.
 
+import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { formatProperty } from '../../analysis/invariants/property.ts'
 import {
@@ -11,6 +12,7 @@ import {
 } from '../../analysis/render/narration.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { formatFields } from '../scenario/serialize/assertions.ts'
 import {
   type AssertionEvidence,
   countAssertions,
@@ -30,7 +32,7 @@ import {
   withTypeScriptHint,
 } from './failure.ts'
 import { formatReason } from './format-failures.ts'
-import { explainFailure } from './known-bugs/explain.ts'
+import { explainFailure, explainStuckCluster } from './known-bugs/explain.ts'
 import { checkEventually } from './recovery.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -105,7 +107,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       ({ name }) => !allowViolations.includes(name),
     ),
     ...listNarrationFailures(simulation),
-  ]
+  ].map((failure) => withPropertyLocation(scenario, failure))
   // 2. A step was not carried out.
   const steps = [
     ...(options.otherFailures ?? []),
@@ -120,7 +122,11 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
     // A generated fault may leave an assertion with nothing to look at.
     ...(hasGeneratedFaults
       ? []
-      : [...warnOfIdleAssertions(input), ...(options.bodyWarnings ?? [])]),
+      : [
+          ...warnOfIdleAssertions(input),
+          ...simulation.properties.listWarnings(),
+          ...(options.bodyWarnings ?? []),
+        ]),
     ...system.warnings,
     ...simulation.warnings.map(
       (message): RunWarning => ({
@@ -169,6 +175,13 @@ const checkSometimes = ({ checks, now }: Simulation): readonly FailureFacts[] =>
     const message = `The property ${formatProperty({ kind, name })} was never true.`
     return { kind: 'invariant', name, message, at: now, location: null }
   })
+
+function withPropertyLocation({ properties }: Scenario, failure: FailureFacts): FailureFacts {
+  const property = properties?.find(({ name }) => name === failure.name)
+  return property && failure.kind === 'invariant'
+    ? { ...failure, location: property.location }
+    : failure
+}
 
 /** Adds a hint if a `fixed-seed` scenario may have failed only because it ran with another seed. */
 function withSeedHint({ scenario, seed }: Simulation, failure: FailureFacts): FailureFacts {
@@ -230,7 +243,7 @@ function findMismatch(
   const names = expected.join(', ')
   return failures.length === 0
     ? `The scenario passed, but is marked as an expected failure (${names}). Remove the "expected-failure" key.`
-    : `The scenario is meant to fail in ${names}, but failed in another way. If that is intended, write \`expected-failure: [${checks.join(', ')}]\`.`
+    : `The scenario is meant to fail in ${names}, but failed in another way. If that is intended, write \`${formatFields({ 'expected-failure': checks })}\`.`
 }
 
 const STRICT_HINT = 'This is a warning, which `strict` makes a failure.'
@@ -280,9 +293,14 @@ function listViolationFailures(
   const expected = [...listExpectedViolations(simulation.scenario), ...allowed]
   const isUnexplained = (failure: FailureFacts) =>
     explainFailure(simulation, failure).knownBug === undefined
+  // An outage that never ends has the same excuses as an unmet `eventually`.
+  const describe = (violation: Violation) => {
+    const knownBug = violation.isOngoing && explainStuckCluster(simulation)
+    return describeViolation(knownBug ? { ...violation, knownBug } : violation)
+  }
   return simulation.checks.results
     .filter(({ name }) => !expected.includes(name))
-    .map(({ violations }) => violations.map(describeViolation))
+    .map(({ violations }) => violations.map(describe))
     .flatMap((failures) => failures.find(isUnexplained) ?? failures.slice(0, 1))
 }
 

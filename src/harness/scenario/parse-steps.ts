@@ -1,6 +1,7 @@
 // Parses steps that are added to a run in progress, from JavaScript values or from text. They have
 // the schema of a scenario's steps, except that `at` is optional.
 
+import type { StateProperty } from '../../analysis/invariants/property.ts'
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { LayeredSet } from '../../base/layered-set.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
@@ -23,7 +24,8 @@ import {
   type ResolveContext,
   resolveDuration,
 } from './resolve/context.ts'
-import { resolveExpectations, TIMING_KEYS } from './resolve/expectations.ts'
+import { type ExpectationScope, resolveExpectations, TIMING_KEYS } from './resolve/expectations.ts'
+import { resolveProperties } from './resolve/properties.ts'
 import {
   collectFaultNames,
   resolveStepActions,
@@ -31,7 +33,7 @@ import {
   validateIdVariables,
 } from './resolve/steps.ts'
 import { resolveTrigger } from './resolve/triggers.ts'
-import type { Expectation, Scenario, ScenarioStep } from './scenario.ts'
+import type { Assertion, Expectation, Scenario, ScenarioStep } from './scenario.ts'
 import { type Step, type StepShape, scenarioSchema } from './schema.ts'
 import { Vocabulary } from './vocabulary.ts'
 
@@ -103,7 +105,7 @@ const expectSchema = scenarioSchema.pick({ expect: true })
  * @throws {SimError} BAD_ARGUMENT for a time, or `SCENARIO_*` issues.
  */
 export function parseAssertions(assertions: object, scope: StepScope): readonly Expectation[] {
-  const timeKey = [...TIMING_KEYS, 'since', 'until'].find((key) => key in assertions)
+  const timeKey = [...TIMING_KEYS, 'since', 'until', 'tolerance'].find((key) => key in assertions)
   if (timeKey !== undefined)
     throwIssue({
       code: 'BAD_ARGUMENT',
@@ -117,25 +119,55 @@ export function parseAssertions(assertions: object, scope: StepScope): readonly 
   }
   const shape = expectSchema.safeParse(value)
   if (!shape.success) context.errors.push(...convertZodIssues(value, shape.error.issues))
-  const expectations = resolveExpectations(context, shape.data?.expect ?? [], {
-    endsAt: MAX_DURATION_US,
-    steps: earlier.steps.map((step) => ({
-      step,
-      response: responseNameOf(step) ?? null,
-      name: undefined,
-      isTriggered: false,
-    })),
-    programs: findStartablePrograms(
-      scenario.machines,
-      earlier.steps.flatMap(({ actions }) => actions),
-    ),
-    vocabulary: new Vocabulary({ ...scenario, steps: earlier.steps }, 'open'),
-  })
+  const expectations = resolveExpectations(
+    context,
+    shape.data?.expect ?? [],
+    createAssertionScope(scenario, earlier),
+  )
   if (context.errors.length === 0) return expectations
   throw toSimError(
     context.errors.map((issue) => ({ ...issue, path: ['assertions', ...issue.path.slice(2)] })),
   )
 }
+
+const propertiesSchema = scenarioSchema.pick({ properties: true })
+
+/**
+ * Parses the assertions of a property of the library, as if the scenario had that property.
+ *
+ * @throws {SimError} `SCENARIO_*` issues.
+ */
+export function parsePropertyAssertions(
+  { kind, name, toleranceUs }: Omit<StateProperty, 'predicate'>,
+  assertions: object,
+  scenario: Scenario,
+): readonly Assertion[] {
+  const earlier = new StepIndex(scenario.steps)
+  const context = createContext({ scenario }, earlier)
+  const tolerance = toleranceUs === undefined ? undefined : formatDuration(toleranceUs)
+  const value = { properties: [toPlainData({ [kind]: assertions, tolerance }, name)] }
+  const shape = propertiesSchema.safeParse(value)
+  if (!shape.success) context.errors.push(...convertZodIssues(value, shape.error.issues))
+  const scope = createAssertionScope(scenario, earlier)
+  const [property] = resolveProperties(context, shape.data?.properties ?? [], scope)
+  if (property !== undefined && context.errors.length === 0) return property.assertions
+  throw toSimError(context.errors.map((issue) => ({ ...issue, path: issue.path.with(1, name) })))
+}
+
+const createAssertionScope = (scenario: Scenario, earlier: StepIndex): ExpectationScope => ({
+  endsAt: MAX_DURATION_US,
+  steps: earlier.steps.map((step) => ({
+    step,
+    response: responseNameOf(step) ?? null,
+    name: undefined,
+    isTriggered: false,
+  })),
+  programs: findStartablePrograms(
+    scenario.machines,
+    earlier.steps.flatMap(({ actions }) => actions),
+  ),
+  vocabulary: new Vocabulary({ ...scenario, steps: earlier.steps }, 'open'),
+})
 
 /**
  * Rejects the arguments that follow the first one of an `apply` method. A second step or a duration

@@ -6,8 +6,9 @@
 // the `Scenario` declared here. `serialize.ts` converts it back to YAML, and `issues.ts` holds the
 // error messages.
 
+import type { StateProperty } from '../../analysis/invariants/property.ts'
 import type { Narration } from '../../analysis/render/narration.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { Action } from '../../world/actions/action.ts'
@@ -15,7 +16,7 @@ import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/
 import type { EventPattern } from '../../world/pattern.ts'
 import type { SourceLocation } from './errors/issues.ts'
 import type { FuzzOptions } from './fuzz-options.ts'
-import type { Step } from './schema.ts'
+import type { PropertyShape, Step } from './schema.ts'
 
 /** A validated scenario. It is plain data, and all times are in whole microseconds. */
 export interface Scenario {
@@ -64,6 +65,10 @@ export interface Scenario {
   readonly bugs: readonly string[]
   /** The expectations, in file order. */
   readonly expect: readonly Expectation[]
+  /** What must hold in every run, also under generated faults. */
+  readonly properties?: readonly ScenarioProperty[]
+  /** When properties begin to apply, and generated faults may start. Default: `up`. */
+  readonly from?: 'up' | 'power-on'
   /** The text shown in walkthroughs. */
   readonly narration: Narration
   /** Virtual time at which the run ends, in microseconds. */
@@ -125,8 +130,20 @@ export interface Expectation {
   readonly timing: Timing
   /** The conditions to check. */
   readonly assertions: readonly Assertion[]
+  /** For `always` and `never`, how long the state may be wrong at a time. */
+  readonly toleranceUs?: Micros
   /** The expectation as one line of YAML, for reports. */
   readonly text: string
+  /** Null if the scenario was built in TypeScript. */
+  readonly location: SourceLocation | null
+}
+
+/** One item of `properties`. Its name is its text, as one line of YAML. */
+export interface ScenarioProperty extends Omit<StateProperty, 'predicate'> {
+  /** The conditions, which must hold at the same time. */
+  readonly assertions: readonly Assertion[]
+  /** The item as it is written. */
+  readonly written: PropertyShape
   /** Null if the scenario was built in TypeScript. */
   readonly location: SourceLocation | null
 }
@@ -184,7 +201,11 @@ export type Assertion =
   | { readonly kind: 'holds'; readonly invariant: string }
   | { readonly kind: 'diagnosed'; readonly name: string; readonly on: string | null }
   /** Whether the client history so far is linearizable. */
-  | { readonly kind: 'linearizable'; readonly expected: boolean }
+  | {
+      readonly kind: 'linearizable'
+      readonly expected: boolean
+      readonly allowsStaleReads?: boolean
+    }
   /** A matching event occurred exactly `count` times, or at least once if `count` is null. */
   | { readonly kind: 'event'; readonly pattern: EventPattern; readonly count: number | null }
 

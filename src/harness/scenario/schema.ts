@@ -352,6 +352,12 @@ const assertionFields = {
     .optional()
     .describe('etcdsim diagnoses this problem, optionally `on` a machine.'),
   linearizable: z.boolean().optional().describe('Whether the client history is linearizable.'),
+  'stale-reads': z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether `linearizable` lets a v2 read without quorum=true return an old value. A v3 read may do so only if it is serializable. Default: true.',
+    ),
   event: pattern
     .optional()
     .describe(
@@ -391,7 +397,23 @@ const expectation = z.strictObject({
     .describe(
       'End of the window for always and never: a time, or the name of a step. Default: the end of the scenario.',
     ),
+  tolerance: durationSchema
+    .optional()
+    .describe('For always and never: the state may be wrong for at most this long at a time.'),
   ...assertionFields,
+})
+
+const propertyAssertions = z.strictObject(assertionFields).optional()
+
+const property = z.strictObject({
+  always: propertyAssertions.describe('The assertions hold throughout every run.'),
+  eventually: propertyAssertions.describe(
+    'The assertions hold at the end of every run, or in the time that the cluster then gets to recover.',
+  ),
+  sometimes: propertyAssertions.describe('The assertions hold at least once in a whole search.'),
+  tolerance: durationSchema
+    .optional()
+    .describe('For always: the state may be wrong for at most this long at a time.'),
 })
 
 /** One item of `steps`: its time, exactly one step type with its value, and options. */
@@ -522,6 +544,18 @@ export const scenarioSchema = z.strictObject({
     .array(expectation)
     .optional()
     .describe('What must hold. Each item has one time operator and one or more assertions.'),
+  properties: z
+    .array(property)
+    .optional()
+    .describe(
+      'What must hold in every run, also under generated faults. Each item has `always`, `eventually` or `sometimes` with assertions, and `always` may have a `tolerance`.',
+    ),
+  from: z
+    .enum(['up', 'power-on'])
+    .optional()
+    .describe(
+      'When properties begin to apply, and the faults of a search with properties may start: once the cluster is up, or at power-on. Default: up.',
+    ),
   narration: z.array(narrationStep).optional().describe('The text of the walkthrough.'),
   takeaway: stringSchema
     .optional()
@@ -550,6 +584,7 @@ export type Step = Partial<z.input<typeof stepSchema>>
 /** A scenario that passed schema validation but has not been resolved yet. */
 export type ScenarioShape = z.output<typeof scenarioSchema>
 
+export type PropertyShape = z.output<typeof property>
 export type ExpectationShape = z.output<typeof expectation>
 /** The assertions of an expectation. `on` may list several machines. */
 export type WrittenAssertions = z.output<z.ZodObject<typeof assertionFields>>

@@ -51,6 +51,23 @@ export function mapExpectationTimes(
   }
 }
 
+const STATE_KINDS = [
+  'healthy',
+  'leader',
+  'leaders',
+  'followers',
+  'members',
+  'registry',
+  'state',
+  'store',
+] as const
+
+/** An assertion about the current state of the world. */
+export type StateAssertion = Extract<Assertion, { kind: (typeof STATE_KINDS)[number] }>
+
+export const isStateAssertion = ({ kind }: Assertion): boolean =>
+  STATE_KINDS.some((one) => one === kind)
+
 /** An assertion about the events in an expectation's window, as opposed to the current state. */
 export type HistoryAssertion = Extract<
   Assertion,

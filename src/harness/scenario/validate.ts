@@ -77,7 +77,13 @@ const PLACEHOLDERS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ['duration', '36500d'],
 ])
 /** Lists whose invalid items can be removed individually. */
-const PRUNABLE_LISTS: ReadonlySet<string> = new Set(['machines', 'steps', 'expect', 'narration'])
+const PRUNABLE_LISTS: ReadonlySet<string> = new Set([
+  'machines',
+  'steps',
+  'expect',
+  'properties',
+  'narration',
+])
 
 /**
  * Removes the parts that failed schema validation, so that the rest can be resolved and the user

@@ -53,7 +53,7 @@ const shortenRun: Pass = function* ({ steps = [], duration }, failedAt) {
 }
 
 const removeFromLists: Pass = function* (input) {
-  for (const key of ['expect', 'steps', 'machines']) yield* removeItems(input, [key])
+  for (const key of ['expect', 'properties', 'steps', 'machines']) yield* removeItems(input, [key])
 }
 
 /** A request that is meant to fail cannot lose its expectation, nor the expectation its request. */
@@ -73,6 +73,7 @@ const KEPT_KEYS = [
   'duration',
   'steps',
   'expect',
+  'properties',
   'allow-etcd-failure',
 ]
 

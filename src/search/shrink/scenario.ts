@@ -71,8 +71,12 @@ export async function shrinkScenario(
   const statements = new WeakMap<Candidate, Edit>()
   const first = runCandidate(original, extensions, baseline)
   // Prefer the violation of a custom invariant, since the user is searching for it.
+  const properties = [
+    ...(extensions.properties ?? []),
+    ...(first.simulation.scenario.properties ?? []),
+  ]
   const main =
-    first.failures.find(({ name }) => extensions.properties?.some((own) => own.name === name)) ??
+    first.failures.find(({ name }) => properties.some((own) => own.name === name)) ??
     findMainFailure(first.failures)
   if (main === undefined)
     return throwIssue({

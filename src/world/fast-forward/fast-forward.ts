@@ -21,6 +21,11 @@ export interface FastForwardBounds {
    * loop, so the caller must have seen a whole cycle before one is skipped.
    */
   readonly watchedSince: SimTime
+  /**
+   * The start of a state whose length the caller is measuring. Only a state that has lasted for a
+   * whole cycle is known to last through the skipped ones.
+   */
+  readonly unchangedSince: SimTime
   /** The latest time to skip to. */
   readonly until: SimTime
   /** Returns whether an event of this kind could stop the run. Such events are never skipped. */
@@ -141,6 +146,7 @@ function timesWithin(cycle: Cycle, bounds: FastForwardBounds, templates: EventTe
   const { before, now, lengthUs, times } = cycle
   const { watchedSince, until, mayEnd } = bounds
   if (now.isLooping && before.at < watchedSince) return 0
+  if (before.at < bounds.unchangedSince) return 0
   const cycleEvents = templates.slice(
     templates.next - (now.counts.recorded - before.counts.recorded),
     templates.next,

@@ -116,7 +116,8 @@ longTest(
 
     const received = await simulate(3, { seed: 7, faults }, async (world) => {
       const received = await watchCounter(world, {})
-      expect(world.linearizability()).toMatchObject({ kind: 'linearizable', operations: 25 })
+      world.assert({ linearizable: true })
+      expect(world.simulation.v3Linearizability()).toMatchObject({ operations: 25 })
       return received
     })
 

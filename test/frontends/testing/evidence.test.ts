@@ -59,17 +59,24 @@ describe('a condition', () => {
   longTest.each([false, null, undefined, 0, '', { ok: false }])(
     'does not hold if it returns %o',
     async (result) => {
-      const cause = `() returned ${inspect(result)}.`
+      const cause = `() returned ${inspect(result)}`
       const wait: Body = (world) => world.eventually(async () => result, { within: '1s' })
       expect(await run(wait)).toContain(`timed out after 1s: The condition of eventually${cause}`)
-      expect(await run((world) => world.always(() => result))).toContain(cause)
-      expect(await run((world) => world.assert(() => result))).toContain(cause)
+      expect(await run((world) => world.always(() => result as never))).toContain(cause)
+      expect(await run((world) => world.assert(() => result as never))).toContain(cause)
     },
   )
 
   test.each([true, 'blue', 1, { ok: true }])('holds if it returns %o', async (result) =>
     expect(await run((world) => world.eventually(() => result))).toBe('passed'),
   )
+
+  test.each(['always', 'assert'] as const)('must be a boolean in %s', async (method) => {
+    expect(await run((world) => world[method](() => 1 as never))).toContain(
+      'neither true nor false',
+    )
+    expect(await run((world) => world[method](passes(() => 1)))).toBe('passed')
+  })
 
   const objects = [[], [false], {}, { count: 0 }, { succeeded: false }, new Set(), Buffer.alloc(0)]
 
@@ -121,7 +128,7 @@ describe('a condition', () => {
       ],
       [
         'a thenable in always',
-        (world) => world.always(() => new Etcd3().get('a')),
+        (world) => world.always(() => new Etcd3().get('a') as never),
         /synchronous|outside an app/,
       ],
       [
@@ -279,7 +286,7 @@ test.each([
 
 test.each<readonly [string, Body]>([
   ['always at the end', (world) => world.always(() => true)],
-  ['an empty history', (world) => world.linearizability()],
+  ['an empty history', (world) => world.assert({ linearizable: true })],
   ['an unwritten key', (world) => world.assert({ store: { a: null }, on: 'm1' })],
 ])('%s fails only a strict test', async (_, body) => {
   expect(await run(body)).toMatch(PASSED)

@@ -191,9 +191,15 @@ describe('no vacuous pass:', () => {
       ],
       ['"for" does not exist here', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
       ['"explode" is neither a step type', (world) => world.apply(untyped({ explode: 'a' }))],
-      ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
+      [
+        'always() must be synchronous',
+        (world) => world.always((async () => expect.fail()) as never),
+      ],
       ['The condition of assert() returned false', (world) => world.assert(() => false)],
-      ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
+      [
+        'assert() must be synchronous',
+        (world) => world.assert((async () => expect.fail()) as never),
+      ],
       [
         'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
         async (world) => {
@@ -476,7 +482,7 @@ describe('every process has its own', () => {
     const exports = await inWorld(async (world) => {
       const seen: unknown[] = []
       const service = world.start('a', entry('cycle/main.mjs'), { allow: ['exit', 'no-etcd'] })
-      world.always(() => !service.exports || seen.push({ ...service.exports }))
+      world.always(() => !service.exports || seen.push({ ...service.exports }) > 0)
       await world.advance('1s')
       return seen[0]
     })

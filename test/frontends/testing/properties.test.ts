@@ -360,3 +360,124 @@ test('the command decides `sometimes` from all shards, and from resumed runs', a
   for (const _ of ['partly resumed', 'wholly resumed'])
     expect(listUnmet(await search('--resume 1.ndjson'))).toEqual([1, 'term 9'])
 })
+
+describe('the boot', () => {
+  const leaderless = sometimes('no leader', ({ leaders }) => leaders.length === 0)
+
+  test('satisfies `sometimes` only from power-on', async () => {
+    const options = {
+      seed: 1,
+      runs: 2,
+      faults: { kinds: ['clock-skew'] },
+      properties: [leaderless],
+    } as const
+
+    await expect(check(SINGLE, options)).rejects.toThrow('was never true')
+    await check(SINGLE, { ...options, from: 'power-on' })
+    await expect(simulate(1, { properties: [leaderless] }, wait)).rejects.toThrow('was never true')
+    await simulate(1, { properties: [leaderless], from: 'power-on' }, wait)
+  })
+
+  test('is judged in the replay of a search from power-on', async () => {
+    const properties = [always('led', { leader: 'any' })]
+    const search = () => check(SINGLE, { seed: 1, from: 'power-on', properties })
+
+    expect(await failAndReplay(search)).toContain('always("led") is false at 0s')
+  })
+})
+
+describe('the properties of a scenario', () => {
+  const steps = [{ at: '4s', etcdctl: 'put a 1' }]
+  const build = (property: object, more = {}) =>
+    scenario({ ...SINGLE, steps, properties: [property], ...more })
+  const elected = { kind: 'raft.became-leader' }
+  const changed = { kind: 'kv.changed' }
+
+  test.each([
+    ['always', { healthy: true }, 'passed'],
+    ['always', { store: { a: null }, on: ['m1'] }, 'failed'],
+    ['always', { event: elected, count: 0 }, 'passed'],
+    ['always', { event: changed, count: 0 }, 'failed'],
+    ['eventually', { store: { a: '1' }, on: 'leader', event: changed }, 'passed'],
+    ['eventually', { leader: 'none' }, 'failed'],
+    ['sometimes', { event: changed }, 'passed'],
+    ['sometimes', { leader: 'none' }, 'failed'],
+  ] as const)('%s %j has %s, as in the library', (kind, assertions, verdict) => {
+    const properties = [{ always, eventually, sometimes }[kind]('p', assertions as never)]
+
+    expect(runScenario(build({ [kind]: assertions })).verdict.kind).toBe(verdict)
+    expect(runScenario(scenario({ ...SINGLE, steps }), { properties }).verdict.kind).toBe(verdict)
+  })
+
+  test.each([
+    [{}, 'exactly one of'],
+    [{ never: { leader: 'none' } }, 'Use "always"'],
+    [{ always: { leader: 'm9' } }, 'Unknown machine'],
+    [{ always: { event: elected } }, 'count: 0'],
+    [{ sometimes: { event: elected, count: 0 } }, 'Every count is 0'],
+    [{ always: { linearizable: true } }, 'Move it to "expect"'],
+    [{ eventually: { healthy: true }, tolerance: '1s' }, 'only applies'],
+  ])('cannot be %j', (property, message) => {
+    expect(() => build(property)).toThrow(message)
+  })
+
+  test('the library rejects the same mistakes', () => {
+    const properties = [always('p', { leader: 'm9' })]
+
+    expect(() => runScenario(scenario(SINGLE), { properties })).toThrow(
+      'properties.p.always.leader',
+    )
+    expect(() => always('p', () => true, { for: '1s' } as never)).toThrow('tolerance')
+    expect(() => eventually('p', () => true, { within: '1s' } as never)).toThrow('no options')
+  })
+
+  test.each([
+    [{ always: { store: { b: null }, on: 'm1' } }, steps, 'nothing wrote'],
+    [{ always: { leader: 'any' } }, [{ at: '1ms', crash: 'm1' }], 'never came up'],
+    [{ always: { leader: 'none' }, tolerance: '1m' }, steps, 'too short'],
+  ])('%j gets a warning if it cannot fail', (property, steps, reason) => {
+    expect(JSON.stringify(runScenario(build(property, { steps })).warnings)).toContain(reason)
+  })
+
+  test('are serialized', () => {
+    const claim = { always: { leader: 'any' }, tolerance: '1s' }
+    const more = {
+      from: 'power-on',
+      expect: [claim, { at: '5s', linearizable: true, 'stale-reads': false }],
+    }
+
+    expect(documentFromScenario(build(claim, more)).input).toMatchObject({
+      properties: [claim],
+      ...more,
+    })
+  })
+
+  longTest('are searched, and shrunk to a file that fails under run', async () => {
+    const items = '[{ sometimes: { leader: none } }, { always: { leader: any }, tolerance: 1s }]'
+    writeFileSync('led.yaml', `cluster: 1\nproperties: ${items}\nduration: 10s\n`)
+    const search = await etcdsim('fuzz', 'led.yaml', '--kind', 'crash', '--runs', '3')
+    const [shrunk = ''] = /\.etcdsim\S+\.yaml/.exec(search.out + search.err) ?? []
+    const replay = await etcdsim('run', shrunk)
+
+    expect([search.code, replay.code]).toEqual([1, 1])
+    expect(replay.out).toContain('{ always: { leader: any }, tolerance: 1s } is false for')
+    expect(await etcdsim('run', 'led.yaml')).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('never true'),
+    })
+    expect((await etcdsim('run', 'led.yaml', '--strict')).code).toBe(1)
+  })
+})
+
+longTest('`linearizable` allows a stale v2 read unless `stale-reads` is false', () =>
+  simulate({ cluster: 3, 'etcd-version': '0.4' }, {}, async (world) => {
+    await world.apply({ put: { key: '/a', value: '1', to: 'm1' } })
+    await world.advance('1s')
+    await world.apply({ partition: [['m1', 'm2'], ['m3']] })
+    await world.apply({ put: { key: '/a', value: '2', to: 'm1' } })
+    await world.apply({ get: { key: '/a', to: 'm3' } })
+
+    world.assert({ linearizable: true })
+    world.assert({ linearizable: false, 'stale-reads': false })
+  }),
+)

@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest'
-import {
-  always,
-  type ClusterView,
-  type MemberState,
-} from '../../../src/analysis/invariants/property.ts'
+import type { ClusterView, MemberState } from '../../../src/analysis/invariants/property.ts'
 import { isSameMemberState, LazyClusterView } from '../../../src/harness/run/cluster-view.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
-import { scenario } from '../../../src/index.ts'
+import { always, scenario } from '../../../src/index.ts'
 import { generateFuzzScenario } from '../../../src/search/generated.ts'
 import { NO_MEMBER } from '../../../src/sim/host/member-view.ts'
 
@@ -30,7 +26,7 @@ function follow(subject: Simulation['scenario'], read: Read, maxEvents: number):
     calls += 1
     return true
   })
-  const run = Simulation.start(subject, { properties: [property] })
+  const run = Simulation.start({ ...subject, from: 'power-on' }, { properties: [property] })
   const compare = () => {
     const actual = JSON.stringify(read(new LazyClusterView(run)))
     if (seen !== actual) expect(seen, `at ${run.now} µs`).toBe(actual)

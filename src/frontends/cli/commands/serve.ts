@@ -78,7 +78,8 @@ export async function serveCommand(
     onError: (error) => void handleCommandError(error, terminal),
   }
   // If a session is not a test, its user may leave the cluster in any state.
-  const isTest = scenario.expect.length > 0 || scenario.isStrict === true
+  const isTest =
+    scenario.expect.length > 0 || scenario.properties !== undefined || scenario.isStrict === true
   const cluster = await startServer(scenario, serveOptions, isTest, (message) =>
     terminal.err(`warning: ${message}\n`),
   )

@@ -1,3 +1,4 @@
+import type { Overrun } from '../../../analysis/invariants/tolerance.ts'
 import { formatAction } from '../../../analysis/render/format-action.ts'
 import {
   hasFailed,
@@ -199,3 +200,7 @@ export function describeEmptyJournal(
   if (source === null || available.includes(source)) return undefined
   return `no journal line has the source "${source}"; the sources are ${available.join(', ')}`
 }
+
+/** Returns a phrase such as "for 1.204s from 20.000s, longer than the tolerance of 1s". */
+export const formatOverrun = ({ since, lengthUs, toleranceUs, isOngoing }: Overrun): string =>
+  `for ${isOngoing ? 'at least ' : ''}${formatTimeMs(lengthUs)} from ${formatTimeMs(since)}, longer than the tolerance of ${formatDuration(toleranceUs)}`

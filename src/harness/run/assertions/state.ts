@@ -11,27 +11,11 @@ import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
+import type { StateAssertion } from '../../scenario/timing.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { RunView } from '../run-view.ts'
 import type { Observation } from './actual.ts'
 import { matchesText } from './text.ts'
-
-const STATE_KINDS = [
-  'healthy',
-  'leader',
-  'leaders',
-  'followers',
-  'members',
-  'registry',
-  'state',
-  'store',
-] as const
-
-/** An assertion about the current state of the world. */
-export type StateAssertion = Extract<Assertion, { kind: (typeof STATE_KINDS)[number] }>
-
-export const isStateAssertion = ({ kind }: Assertion): boolean =>
-  STATE_KINDS.some((one) => one === kind)
 
 export function evaluateStateAssertion(assertion: StateAssertion, view: RunView): boolean {
   switch (assertion.kind) {

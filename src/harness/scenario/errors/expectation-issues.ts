@@ -81,9 +81,9 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `"${d.key}" does not apply to "${d.name}", which is ${d.subject}.`,
     hint: (d) => `Use ${formatList(d.known)}.`,
   }),
-  SCENARIO_CONFLICTING_KEYS: defineIssue<{ key: string; other: string }>({
+  SCENARIO_CONFLICTING_KEYS: defineIssue<{ key: string; other: string; hint?: string }>({
     message: (d) => `"${d.key}" cannot be combined with "${d.other}".`,
-    hint: (d) => `Remove "${d.key}", or move it to an expectation of its own.`,
+    hint: (d) => d.hint ?? `Remove "${d.key}", or move it to an expectation of its own.`,
   }),
   SCENARIO_FIELD_NEVER_MATCHES: defineIssue<{ kind: string; key: string; type: string }>({
     message: (d) => `This value can never match: "${d.key}" of ${d.kind} events is ${d.type}.`,

@@ -20,6 +20,9 @@ export interface UnknownKey {
 /** Returns true for the location of an item of `steps`. */
 export const isStepPath = (path: DocumentPath): boolean => path.length === 2 && path[0] === 'steps'
 
+const TOLERANCE_HINT =
+  'Use "tolerance" for how long a state may be wrong at a time, as in `{ always: { leader: any }, tolerance: 2s }`.'
+
 /**
  * Common wrong keys that are too different from the right one for a spelling suggestion. An entry
  * applies only to mappings that allow the key `beside`.
@@ -40,6 +43,11 @@ const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: 
   ['discovery', 'bootstrap', 'Write `bootstrap: discovery`.'],
   ['kind', 'crash', 'The type of a step is its key, as in `kill: m1`.'],
   ['for', 'crash', 'Use "duration".'],
+  ['for', 'tolerance', TOLERANCE_HINT],
+  ['for', 'healthy', TOLERANCE_HINT],
+  ['never', 'sometimes', 'Use "always" with the opposite state, or with `count: 0` for an event.'],
+  ['eventually', 'since', 'Use "by" with a time, or move the item to "properties".'],
+  ['sometimes', 'since', 'Use "by" with a time, or move the item to "properties".'],
   ['from', 'since', 'Use "since" for the start of the window, or "on" for a machine.'],
 ]
 

@@ -198,6 +198,8 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['at', '30s'],
   ['by', '10s'],
   ['expect', '[{ by: 10s, leader: m1 }]'],
+  ['properties', '[{ eventually: { healthy: true } }]'],
+  ['tolerance', '2s'],
   ['leader', 'm1'],
   ['followers', '[m2, m3]'],
   ['narration', '[{ step: 1, text: The machines boot., when: { kind: machine.powered-on } }]'],

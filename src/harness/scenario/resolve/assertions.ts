@@ -52,6 +52,7 @@ export const QUALIFIER_KEYS: readonly (readonly [
   ['value', ['response']],
   ['failure', ['response']],
   ['count', ['event']],
+  ['stale-reads', ['linearizable']],
 ]
 
 /** The names, other than machines, that assertions may refer to. */
@@ -382,7 +383,8 @@ function resolveAnalysisAssertions(input: AssertionSource): readonly Assertion[]
     assertions.push({ kind: 'diagnosed', name: shape.diagnosis, on: shape.on ?? null })
   }
   if (shape.linearizable !== undefined) {
-    assertions.push({ kind: 'linearizable', expected: shape.linearizable })
+    const reads = shape['stale-reads'] === false && { allowsStaleReads: false }
+    assertions.push({ kind: 'linearizable', expected: shape.linearizable, ...reads })
   }
   return assertions
 }

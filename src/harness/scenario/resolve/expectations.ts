@@ -10,6 +10,7 @@ import type {
   WrittenAssertions,
 } from '../schema.ts'
 import { formatFields } from '../serialize/assertions.ts'
+import { isStateAssertion } from '../timing.ts'
 import { type AssertionScope, resolveAssertions } from './assertions.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'
 import { validateSoundness } from './soundness.ts'
@@ -34,24 +35,61 @@ export function resolveExpectations(
     if (timing === undefined) return []
     return splitByMachine(shape).map((single) => {
       const assertions = resolveNestedAssertions(context, path, single, scope)
+      const tolerance = resolveTolerance(context, path, shape, assertions)
       // Skip the soundness check after an error, because the timing and the assertions then contain
       // placeholders.
       if (context.errors.length === errorCount) {
-        validateSoundness(context, path, { shape: single, timing, assertions, steps: scope.steps })
+        validateSoundness(context, path, {
+          shape: single,
+          timing,
+          assertions,
+          ...tolerance,
+          steps: scope.steps,
+        })
       }
-      return { timing, assertions, text: formatFields(single), location: context.locate(path) }
+      return {
+        timing,
+        assertions,
+        ...tolerance,
+        text: formatFields(single),
+        location: context.locate(path),
+      }
     })
   })
 }
 
+/** Resolves the `tolerance` of an expectation or a property, which only a lasting state can have. */
+export function resolveTolerance(
+  context: ResolveContext,
+  path: DocumentPath,
+  { always, never, tolerance }: Pick<ExpectationShape, 'always' | 'never' | 'tolerance'>,
+  assertions: readonly Assertion[],
+): Pick<Expectation, 'toleranceUs'> {
+  if (tolerance === undefined) return {}
+  const at = [...path, 'tolerance']
+  if ((always ?? never) === undefined || !assertions.every(isStateAssertion)) {
+    const data = {
+      key: 'tolerance',
+      owner: 'a claim that a state lasts, such as `always: { leader: any }`',
+    }
+    context.errors.push(createIssue('SCENARIO_UNUSED_KEY', at, data, 'key'))
+  }
+  return { toleranceUs: resolveDuration(context, at, tolerance) }
+}
+
+/** Returns a copy of the assertions for each machine in `on`. */
+export function splitAssertions(fields: WrittenAssertions): readonly AssertionsShape[] {
+  return [fields.on].flat().map((on) => ({ ...fields, on }))
+}
+
 /** Returns one expectation for each machine in `on`. */
 function splitByMachine(shape: ExpectationShape): readonly SingleExpectation[] {
-  const split = <A extends WrittenAssertions>(fields: A) =>
-    Array.isArray(fields.on) ? fields.on.map((on) => ({ ...fields, on })) : [fields]
   const key = shape.always === undefined ? 'never' : 'always'
   const inner = shape[key]
   const shapes =
-    typeof inner === 'object' ? split(inner).map((one) => ({ ...shape, [key]: one })) : split(shape)
+    typeof inner === 'object'
+      ? splitAssertions(inner).map((one) => ({ ...shape, [key]: one }))
+      : splitAssertions(shape)
   // The cast is safe: `on` stays unsplit only if it is next to `always` or `never`, where it is
   // reported as an error and not otherwise used.
   return shapes as readonly SingleExpectation[]
@@ -152,6 +190,15 @@ function resolveNestedAssertions(
 }
 
 function omitTimingKeys(shape: SingleExpectation): AssertionsShape {
-  const { by: _by, at: _at, always: _a, never: _n, since: _s, until: _u, ...assertions } = shape
+  const {
+    by: _by,
+    at: _at,
+    always: _a,
+    never: _n,
+    since: _s,
+    until: _u,
+    tolerance: _t,
+    ...assertions
+  } = shape
   return assertions
 }

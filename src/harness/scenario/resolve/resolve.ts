@@ -58,6 +58,7 @@ import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './dis
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveEventPattern } from './patterns.ts'
+import { resolveProperties } from './properties.ts'
 import { resolveSteps } from './steps.ts'
 import { resolveTrigger } from './triggers.ts'
 
@@ -180,6 +181,14 @@ export function resolveScenario(
       programs,
       vocabulary,
     }),
+    ...(shape.properties && {
+      properties: resolveProperties({ ...context, roles }, shape.properties, {
+        steps,
+        programs,
+        vocabulary,
+      }),
+    }),
+    ...(shape.from && { from: shape.from }),
     narration: resolveNarration({ ...context, roles, vocabulary }, shape, title),
     endsAt,
     ...(shape['end-with-workload'] === true ? { endsWithWorkload: true } : {}),

@@ -2,7 +2,9 @@
 // run, or that do not mean what they appear to. Problems that can only be detected during a run are
 // checked by the `ExpectationMonitor`.
 
+import type { StateProperty } from '../../../analysis/invariants/property.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import type { Micros } from '../../../base/time.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { Assertion, Timing } from '../scenario.ts'
 import type { AssertionsShape, SingleExpectation } from '../schema.ts'
@@ -14,6 +16,7 @@ interface ResolvedExpectation {
   readonly shape: SingleExpectation
   readonly timing: Timing
   readonly assertions: readonly Assertion[]
+  readonly toleranceUs?: Micros
   readonly steps: readonly ResolvedStep[]
 }
 
@@ -37,7 +40,7 @@ export function validateSoundness(
 function validateWindow(
   context: ResolveContext,
   path: DocumentPath,
-  { timing, assertions, steps }: ResolvedExpectation,
+  { timing, assertions, toleranceUs, steps }: ResolvedExpectation,
 ): void {
   const deadline = deadlineOf(timing)
   for (const assertion of assertions) {
@@ -50,6 +53,14 @@ function validateWindow(
   if ((timing.from ?? 0) === deadline && assertions.some((one) => isNegative(one, timing))) {
     const data = { from: formatDuration(deadline), until: formatDuration(deadline) }
     context.errors.push(createIssue('SCENARIO_EMPTY_INTERVAL', path, data))
+  }
+  const lengthUs = deadline - (timing.from ?? 0)
+  if (toleranceUs !== undefined && toleranceUs >= lengthUs) {
+    const data = {
+      key: 'tolerance',
+      instead: `tolerance: ${formatDuration(Math.floor(lengthUs / 10))}`,
+    }
+    context.errors.push(createIssue('SCENARIO_EMPTY_ASSERTION', [...path, 'tolerance'], data))
   }
   if ((timing.from ?? 0) === 0) return
   const ignoresStart = (assertion: Assertion): boolean =>
@@ -66,15 +77,48 @@ function validateWindow(
  */
 const ONE_OFF_KEYS = ['response', 'journal', 'exit-code', 'event', 'violated', 'diagnosis'] as const
 
+const findOneOffKey = (fields: AssertionsShape) =>
+  ONE_OFF_KEYS.find(
+    (name) => fields[name] !== undefined && (name !== 'event' || fields.count !== 0),
+  )
+
+/** The assertion keys that describe the outcome of one run, and not a state or an event. */
+const OUTCOME_KEYS = ['response', 'violated', 'holds', 'diagnosis', 'linearizable'] as const
+
+/** Reports the assertions at `path` that a property of this kind cannot have. */
+export function validatePropertySoundness(
+  context: ResolveContext,
+  path: DocumentPath,
+  kind: StateProperty['kind'],
+  fields: AssertionsShape,
+): void {
+  const reject = (key: string, other: string, hint: string): void => {
+    context.errors.push(
+      createIssue('SCENARIO_CONFLICTING_KEYS', [...path, key], { key, other, hint }, 'key'),
+    )
+  }
+  const outcome = OUTCOME_KEYS.find((key) => fields[key] !== undefined)
+  const oneOff = findOneOffKey(fields)
+  if (outcome !== undefined)
+    reject(
+      outcome,
+      'properties',
+      'Move it to "expect". A search checks the invariants and linearizability in every run.',
+    )
+  else if (kind === 'always' && oneOff !== undefined)
+    reject(oneOff, kind, 'Use "eventually" or "sometimes", or forbid an event with `count: 0`.')
+  else if (kind === 'sometimes' && fields.count === 0)
+    reject('count', kind, 'Every count is 0 at first. To forbid the event, use "always".')
+  if (fields.count === 0) validateFreeText(context, path, fields)
+}
+
 function validateAlways(
   context: ResolveContext,
   path: DocumentPath,
   fields: AssertionsShape,
   timing: Timing,
 ): void {
-  const key = ONE_OFF_KEYS.find(
-    (name) => fields[name] !== undefined && (name !== 'event' || fields.count !== 0),
-  )
+  const key = findOneOffKey(fields)
   const at = formatDuration(deadlineOf(timing))
   if (key !== undefined) {
     const data = { key, at }

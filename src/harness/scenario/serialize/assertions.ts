@@ -6,8 +6,15 @@ type ExpectationInput = NonNullable<ScenarioInput['expect']>[number]
 type AssertionsInput = Exclude<NonNullable<ExpectationInput['always']>, string | number>
 
 /** Converts an expectation back to an item of `expect`. The inverse of `resolveExpectations`. */
-export function serializeExpectation({ timing, assertions }: Expectation): ExpectationInput {
-  return withTiming(timing, serializeAssertions(assertions, timing))
+export function serializeExpectation({
+  timing,
+  assertions,
+  toleranceUs,
+}: Expectation): ExpectationInput {
+  return {
+    ...withTiming(timing, serializeAssertions(assertions, timing)),
+    ...(toleranceUs !== undefined && { tolerance: formatDuration(toleranceUs) }),
+  }
 }
 
 /** Returns the keys that express the assertions under the given time operator. */
@@ -96,7 +103,10 @@ function serializeAssertion(assertion: Assertion, fields: AssertionsInput): Asse
     case 'diagnosed':
       return { diagnosis: assertion.name, ...onField(assertion) }
     case 'linearizable':
-      return { linearizable: assertion.expected }
+      return {
+        linearizable: assertion.expected,
+        ...(assertion.allowsStaleReads === false && { 'stale-reads': false }),
+      }
     case 'event':
       return {
         event: { ...assertion.pattern },

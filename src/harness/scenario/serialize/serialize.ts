@@ -107,6 +107,8 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...inlineOrStoreSteps(companionFiles, toStepInputs(scenario, companionFiles)),
     ...unlessEmptyList('bugs', [...bugs]),
     ...unlessEmptyList('expect', expect.map(serializeExpectation)),
+    ...unlessEmptyList('properties', scenario.properties?.map(({ written }) => written) ?? []),
+    ...(scenario.from && { from: scenario.from }),
     ...unlessEmptyList(
       'narration',
       narration.steps.map(

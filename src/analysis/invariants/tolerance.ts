@@ -1,0 +1,47 @@
+// Measures how long a state has been wrong without interruption.
+//
+// The owner of a timer calls `observe` whenever the state may have changed, and also at `dueAt`,
+// because a stuck system may have no event then. `TimeControl` stops the world at that time. It also
+// skips only cycles that began after `since`, so a state that is wrong for part of each cycle is not
+// taken for one that stays wrong.
+
+import type { Micros, SimTime } from '../../base/time.ts'
+
+/** An interval in which a state was wrong for longer than its tolerance. */
+export interface Overrun {
+  readonly since: SimTime
+  readonly lengthUs: Micros
+  readonly toleranceUs: Micros
+  /** True if the state is still wrong, so that the length is a lower bound. */
+  readonly isOngoing: boolean
+}
+
+export class ToleranceTimer {
+  /** When the state became wrong. Undefined while it is right. */
+  since: SimTime | undefined
+  private isExceeded = false
+  private readonly toleranceUs: Micros
+
+  constructor(toleranceUs: Micros) {
+    this.toleranceUs = toleranceUs
+  }
+
+  /** The first time at which the current interval is too long. Infinity if that is not ahead. */
+  get dueAt(): SimTime {
+    if (this.since === undefined || this.isExceeded) return Number.POSITIVE_INFINITY
+    return this.since + this.toleranceUs + 1
+  }
+
+  /** Returns the current interval from when it is too long, up to and including the call that ends it. */
+  observe(now: SimTime, isWrong: boolean): Overrun | undefined {
+    const { since = now, toleranceUs } = this
+    const isTooLong = this.isExceeded || (isWrong && now >= this.dueAt)
+    this.since = isWrong ? since : undefined
+    this.isExceeded = isWrong && isTooLong
+    return isTooLong ? { since, lengthUs: now - since, toleranceUs, isOngoing: isWrong } : undefined
+  }
+
+  fork(): ToleranceTimer {
+    return Object.assign(new ToleranceTimer(this.toleranceUs), this)
+  }
+}

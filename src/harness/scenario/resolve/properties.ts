@@ -1,0 +1,51 @@
+import { PROPERTY_KINDS } from '../../../analysis/invariants/property.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
+import type { ScenarioProperty } from '../scenario.ts'
+import type { PropertyShape } from '../schema.ts'
+import { formatFields } from '../serialize/assertions.ts'
+import { type AssertionScope, resolveAssertions } from './assertions.ts'
+import type { ResolveContext } from './context.ts'
+import { resolveTolerance, splitAssertions } from './expectations.ts'
+import { validatePropertySoundness } from './soundness.ts'
+
+/** Resolves the items of `properties`. One that is written twice counts once. */
+export function resolveProperties(
+  context: ResolveContext,
+  shapes: readonly PropertyShape[],
+  scope: AssertionScope,
+): readonly ScenarioProperty[] {
+  const properties = shapes.flatMap(
+    (shape, index) => resolveProperty(context, ['properties', index], shape, scope) ?? [],
+  )
+  return [...new Map(properties.map((property) => [property.name, property])).values()]
+}
+
+function resolveProperty(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: PropertyShape,
+  scope: AssertionScope,
+): ScenarioProperty | undefined {
+  const [kind, other] = PROPERTY_KINDS.filter((key) => shape[key] !== undefined)
+  if (kind === undefined || other !== undefined) {
+    const data = {
+      expected: 'exactly one of "always", "eventually" and "sometimes"',
+      found: kind === undefined ? 'none' : `"${kind}" and "${other}"`,
+      example: 'one item for each property, such as `{ eventually: { healthy: true } }`',
+    }
+    context.errors.push(createIssue('SCENARIO_WRONG_TYPE', path, data))
+    return undefined
+  }
+  const assertions = splitAssertions(shape[kind] ?? {}).flatMap((fields) => {
+    validatePropertySoundness(context, [...path, kind], kind, fields)
+    return resolveAssertions(context, [...path, kind], fields, scope)
+  })
+  return {
+    kind,
+    name: formatFields(shape),
+    assertions,
+    ...resolveTolerance(context, path, shape, assertions),
+    written: shape,
+    location: context.locate(path),
+  }
+}
