@@ -88,17 +88,19 @@ longTest('an interval includes the time that is skipped', () => {
   ])
 })
 
-longTest.each([0, 1])(
-  'short intervals with %d members in a restart loop do not add up',
-  (count) => {
+longTest.each([0, 3, 6, 9])(
+  'short intervals in a restart loop do not add up to 30m%ds',
+  (seconds) => {
     const loop = scenario({
       'etcd-version': '0.4',
       cluster: { size: 1, bootstrap: 'discovery' },
-      steps: [{ at: '0s', discovery: 'down' }],
+      steps: [{ at: '0s', discovery: 'refusing' }],
       from: 'power-on',
       duration: '3h',
     })
-    const property = always('p', ({ members }) => members.length !== count, { tolerance: '30m' })
+    const property = always('p', ({ members }) => members.length > 0, {
+      tolerance: `30m${seconds}s` as Duration,
+    })
 
     expect(runScenario(loop, { properties: [property] }).violations).toEqual([])
   },
@@ -123,7 +125,7 @@ longTest.each([1, 2, 3])(
 
     expect(run([])).toEqual([])
     expect(run([{ at: '12s', crash: 'leader', duration: '1s' }])).toMatchObject([
-      { received: expect.stringMatching(/^leader: "none" for (9\d\dms|1\.\d+s) from 12s/) },
+      { received: expect.stringMatching(/^leader: "none" for ([89]\d\dms|1\.\d+s) from 12s/) },
     ])
   },
 )

@@ -129,7 +129,10 @@ async function runOnce(
           options.output,
         )
       : null
-  const isPartial = (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1)
+  // A single run only warns of an unmet `sometimes`, and `strict` makes that warning a failure.
+  const isStrictRun = !isSearch && (options.strict || settings.scenarios[0]?.isStrict)
+  const isPartial =
+    (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1 && !isStrictRun)
   const subject = createPlanSubject(plan, { pool, settings, resumeFile, shrinker, isPartial })
   const { tally, hasPassed } = await reportSearch(subject, {
     count: plan.count,

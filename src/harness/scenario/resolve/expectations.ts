@@ -79,7 +79,9 @@ export function resolveTolerance(
 
 /** Returns a copy of the assertions for each machine in `on`. */
 export function splitAssertions(fields: WrittenAssertions): readonly AssertionsShape[] {
-  return [fields.on].flat().map((on) => ({ ...fields, on }))
+  const { on: machines, ...others } = fields
+  if (machines === undefined) return [others]
+  return [machines].flat().map((on) => ({ ...fields, on }))
 }
 
 /** Returns one expectation for each machine in `on`. */
