@@ -101,7 +101,7 @@ describe('a generated replacement', () => {
         faults: fc.constant([{ at: '60s', 'replace-member': 'm1', duration: '1s' }]),
       },
       async (world) => {
-        await crashAndWrite(world)
+        await world.apply({ stop: 'm3' })
         await world.advance('1m')
         if (world.simulation.replacements.length > 0) throw new Error('my own mistake')
       },

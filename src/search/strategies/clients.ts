@@ -53,7 +53,7 @@ function drawClientFaults(space: FaultSpace, random: Random): FaultList {
     maxDurationMs: Math.floor(maxDurationUs / 1000),
   })
   const drawn = limitMemberChanges(placed).map((one) => {
-    const isOnMember = ['network', 'machine', 'etcd'].includes(one.spec.on)
+    const isOnMember = ['network', 'machine', 'etcd', 'resolver'].includes(one.spec.on)
     const fault = isOnMember ? { ...one, host: toPresentHost(space, one.host, ms(one.atMs)) } : one
     // A fault that waits for a call could overlap any other, so `keepQuorum` would drop those.
     const needsTime = options.keepQuorum && !fault.spec.keepsQuorum
