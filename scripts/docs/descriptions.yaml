@@ -274,7 +274,7 @@ diagnoses:
   renewal-failed: A lease or key expired although its holder tried to renew it.
   request-too-large: A request exceeds the size limit.
   required-unit-failed: The etcd unit requires a unit that is missing or has failed.
-  second-cluster: A machine assumed that the registered peers were dead, and bootstrapped a second cluster.
+  second-cluster: A machine assumed that the registered peers were dead, and bootstrapped a second cluster. An assertion of `split-brain` matches it too.
   service-unreachable: A new member cannot reach the discovery service.
   shared-address: Several machines have, or advertise, the same address.
   shared-data-dir: Two etcd processes use the same data directory.

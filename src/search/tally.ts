@@ -112,8 +112,8 @@ export class SearchTally {
   readonly knownBugs: Record<string, number[]> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number> = {}
-  /** For each of the user's properties, a result in which it checked something, if there is one. */
-  private readonly checks = new Map<string, RunCheck>()
+  /** For each of the user's properties, the sums over the runs that had it. */
+  private readonly checks = new Map<string, RunCheck & { runs: number; hasFailedRun: boolean }>()
   private idleBugs: readonly string[] | undefined
   /** The bugs that could act in none of the runs. */
   private unusedBugs: Evidence['unusedBugs']
@@ -121,7 +121,8 @@ export class SearchTally {
   add(run: SearchedRun): void {
     const { evidence, excuse, generatedFaults, coverage = [], customChecks = [], idleBugs } = run
     this.runs += 1
-    if (run.verdict === 'failed' || run.verdict === 'crashed') this.failures += 1
+    const hasFailed = run.verdict === 'failed' || run.verdict === 'crashed'
+    if (hasFailed) this.failures += 1
     for (const name of run.knownBugs ?? []) {
       this.knownBugs[name] ??= []
       this.knownBugs[name].push(Number(run.seed))
@@ -139,7 +140,13 @@ export class SearchTally {
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     for (const check of customChecks) {
       const key = `${check.file} ${check.name}`
-      if (!this.checks.get(key)?.checked) this.checks.set(key, check)
+      const { checked = 0, runs = 0, hasFailedRun = false } = this.checks.get(key) ?? {}
+      this.checks.set(key, {
+        ...check,
+        checked: checked + check.checked,
+        runs: runs + 1,
+        hasFailedRun: hasFailedRun || hasFailed,
+      })
     }
   }
 
@@ -174,12 +181,15 @@ export class SearchTally {
     return [...invariants, ...bugs]
   }
 
-  /** Returns a sentence for each `sometimes` that was never true, or `eventually` that was always excused. */
+  /**
+   * Returns a sentence for each `sometimes` that was never true, or `eventually` that was always
+   * excused, unless one of its runs has failed.
+   */
   describeUnmetProperties(): readonly string[] {
-    return [...this.checks.values()].flatMap(({ kind, name, checked, file }) =>
-      kind === undefined || checked > 0
+    return [...this.checks.values()].flatMap(({ kind, name, checked, file, runs, hasFailedRun }) =>
+      kind === undefined || checked > 0 || hasFailedRun
         ? []
-        : `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''} was never true in ${formatCount(this.runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
+        : `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''} was never true in ${formatCount(runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
     )
   }
 

@@ -115,3 +115,10 @@ export const DIAGNOSIS_NAMES = [
 ] as const
 
 export type DiagnosisName = (typeof DIAGNOSIS_NAMES)[number]
+
+/** For a diagnosis that is a special case of another, the name of that other one. */
+const GENERAL_NAMES: Readonly<Record<string, DiagnosisName>> = { 'second-cluster': 'split-brain' }
+
+/** Returns true if the diagnosis `found` is the `asserted` one, or a special case of it. */
+export const matchesDiagnosis = (found: string, asserted: string): boolean =>
+  found === asserted || GENERAL_NAMES[found] === asserted

@@ -467,6 +467,19 @@ describe('the properties of a scenario', () => {
     })
     expect((await etcdsim('run', 'led.yaml', '--strict')).code).toBe(1)
   })
+
+  test.each([
+    ['passes', 'any', 'FAILED  2 scenarios'],
+    ['fails', 'none', 'FAILED  other'],
+  ])('an unmet `sometimes` names its file if another file %s', async (_, leader, verdict) => {
+    const withProperty = (item: string) => `cluster: 1\nproperties: [${item}]\nduration: 9s\n`
+    writeFileSync('unmet.yaml', withProperty('{ sometimes: { leader: none } }'))
+    writeFileSync('other.yaml', withProperty(`{ always: { leader: ${leader} } }`))
+    const { code, out, err } = await etcdsim('run', 'unmet.yaml', 'other.yaml')
+
+    expect([code, out]).toEqual([1, expect.stringContaining(verdict)])
+    expect(err).toContain('unmet.yaml was never true in 1 run.')
+  })
 })
 
 longTest('`linearizable` allows a stale v2 read unless `stale-reads` is false', () =>

@@ -66,3 +66,18 @@ test('peersResponding counts a peer that responds but cannot accept the join', (
 
   expect(inputs).toContainEqual({ stateCreated: false, peersListed: 2, peersResponding: 1 })
 })
+
+test('a second cluster satisfies an assertion of a split-brain', () => {
+  const split = scenario({
+    'etcd-version': '0.4',
+    cluster: { size: 2, bootstrap: 'discovery' },
+    bugs: ['assume-dead-means-new'],
+    steps: [{ at: '0s', partition: [['m1'], ['m2']] }],
+    expect: [{ at: '40s', diagnosis: 'split-brain' }],
+    duration: '40s',
+  })
+  const run = runScenario(split)
+
+  expect(run.explain().map(({ name }) => name)).not.toContain('split-brain')
+  expect(run.failures.filter(({ kind }) => kind === 'expectation')).toEqual([])
+})

@@ -108,7 +108,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (note !== null) outVerdict(`  With ${note}.\n`)
     },
     end(end) {
-      if (end.problems?.length) out(`${formatInconclusive(group?.name ?? '', end.completed)}\n`)
+      const subject = groupCount > 1 ? `${groupCount} scenarios` : (group?.name ?? '')
+      if (end.problems?.length) out(`${formatInconclusive(subject, end.completed)}\n`)
       else if (withheld !== '') out(withheld)
       for (const warning of checks.warnings) out(`warning: ${warning}\n`)
       for (const line of checks.formatCustomInvariants()) out(`${line}\n`)

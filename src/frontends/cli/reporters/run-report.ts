@@ -223,7 +223,7 @@ export class CheckTally {
     warnings,
     customChecks = [],
   }: RunReport): void {
-    for (const check of customChecks) {
+    for (const check of customChecks.filter((one) => one.file === undefined)) {
       const { checked = 0, holds = true } = this.custom.get(check.name) ?? {}
       const sum = { checked: checked + check.checked, holds: holds && check.holds }
       this.custom.set(check.name, { ...check, ...sum })

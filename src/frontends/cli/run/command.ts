@@ -146,11 +146,11 @@ async function runOnce(
     reporter,
     formatCoverage: search && ((all) => (all.runs > 1 ? all.formatCoverage() : [])),
   }).finally(pool.close)
-  if (!isSearch && tally.failures === 0) {
-    const unmet = isPartial ? tally.describeUnmetProperties() : []
-    for (const text of [...tally.describeIdleExtensions(), ...unmet])
-      terminal.err(`warning: ${text}\n`)
-  }
+  const idle = !isSearch && tally.failures === 0 ? tally.describeIdleExtensions() : []
+  // In every other job, an unmet property has been reported as the reason why it fails.
+  const warnsOfUnmet = isPartial ? !isSearch : tally.failures > 0
+  for (const text of [...idle, ...(warnsOfUnmet ? tally.describeUnmetProperties() : [])])
+    terminal.err(`warning: ${text}\n`)
   if (loaded.invalidFiles.length > 0) return 2
   return hasPassed ? 0 : 1
 }

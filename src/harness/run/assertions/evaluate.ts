@@ -1,3 +1,4 @@
+import { matchesDiagnosis } from '../../../analysis/diagnosis/names.ts'
 import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../../analysis/linearizability/v2-checker.ts'
 import type { Assertion, Timing } from '../../scenario/scenario.ts'
@@ -65,7 +66,8 @@ function holdsNow(assertion: CurrentAssertion, evaluation: Evaluation): boolean 
     case 'diagnosed':
       return (view.diagnoses() ?? []).some(
         ({ name, machines }) =>
-          name === assertion.name && (assertion.on === null || machines.includes(assertion.on)),
+          matchesDiagnosis(name, assertion.name) &&
+          (assertion.on === null || machines.includes(assertion.on)),
       )
     case 'linearizable':
       // An inconclusive check satisfies neither `linearizable: true` nor `linearizable: false`.
@@ -146,7 +148,9 @@ export function observeAssertion(
       const diagnoses = view.diagnoses()
       if (diagnoses === null) return { actual: NOT_RETAINED }
       if (diagnoses.length === 0) return { actual: 'there was no diagnosis' }
-      const found = diagnoses.map(({ name, machines }) => `${name} on ${machines.join(', ')}`)
+      const found = diagnoses.map(({ name, machines }) =>
+        machines.length === 0 ? name : `${name} on ${machines.join(', ')}`,
+      )
       const values = { diagnosis: [...new Set(diagnoses.map(({ name }) => name))] }
       return { actual: `etcdsim diagnosed ${found.join('; ')}`, values }
     }
