@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { parseSync, Visitor } from 'oxc-parser'
 import { CORRECT_HOOKS, listReplacedHooks } from '../../src/world/bug-hooks.ts'
-import { userOfHook } from '../../src/world/bugs/hook-users.ts'
 import { BUGS } from '../../src/world/bugs/registry.ts'
+import { userOfHook } from '../../src/world/hook-users.ts'
 import { code, escapeText, table } from './markdown.ts'
 
 const FILES = [

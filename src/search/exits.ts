@@ -2,8 +2,9 @@
 // repairs it. A fault explains an exit only if it has touched the cause: the process, its disk, or a
 // host to which it sent requests. docs/reference/search.md shows the table.
 
+import { DNS_ERROR } from '../base/text/dns-error.ts'
 import { type SimTime, seconds } from '../base/time.ts'
-import { type DiscoveryFailureReason, DNS_ERROR } from '../etcd/shared/discovery-event.ts'
+import type { DiscoveryFailureReason } from '../etcd/shared/discovery-event.ts'
 import { listErrorExits } from '../harness/run/evidence/system.ts'
 import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
 import { recordsOf } from '../harness/run/run-view.ts'

@@ -103,11 +103,11 @@ describe('a generated replacement', () => {
       async (world) => {
         await world.apply({ stop: 'm3' })
         await world.advance('1m')
-        if (world.simulation.replacements.length > 0) throw new Error('my own mistake')
+        if (world.simulation.replacements.length > 0) throw new Error('my own error')
       },
     )
 
-    await expect(result).rejects.toThrow('my own mistake')
+    await expect(result).rejects.toThrow('my own error')
   })
 
   test('is no default for a test that takes a member down for good', async () => {

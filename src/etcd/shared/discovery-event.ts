@@ -75,6 +75,3 @@ export type DiscoveryFailureReason =
   | 'no-size'
   /** A registration has an invalid peer URL in v3 discovery. See `v3/client.ts`. */
   | 'bad-registration'
-
-/** Matches the errors with which etcd exits after a lookup that failed or gave a wrong address. */
-export const DNS_ERROR = /lookup \S+: |in SRV records|resolved urls: /

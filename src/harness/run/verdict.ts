@@ -11,7 +11,7 @@ import {
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import type { UnusedBug } from '../../world/bugs/hook-users.ts'
+import type { UnusedBug } from '../../world/hook-users.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'
 import {

@@ -11,7 +11,7 @@ import { assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
 import { eventRank, PACKET_EVENT } from '../kernel/event-priority.ts'
 import type { Prng } from '../kernel/prng.ts'
-import type { DnsFault } from './dns.ts'
+import type { DnsFault } from './dns-fault.ts'
 import type { FirewallRule } from './firewall.ts'
 import type {
   ExchangeId,

@@ -421,7 +421,7 @@ describe('the properties of a scenario', () => {
     expect(() => build(property)).toThrow(message)
   })
 
-  test('the library rejects the same mistakes', () => {
+  test('the library rejects the same input', () => {
     const properties = [always('p', { leader: 'm9' })]
 
     expect(() => runScenario(scenario(SINGLE), { properties })).toThrow(

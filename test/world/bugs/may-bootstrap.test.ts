@@ -23,10 +23,10 @@ function runWith(rule: typeof mayBootstrap, changes: Partial<ScenarioInput> = {}
     ...changes,
   })
   const { verdict, trace } = runScenario(together, { bugs: [bug] })
-  const founders = [...trace.of(new Set(['cluster.created']))].filter(({ machine }) =>
+  const bootstraps = [...trace.of(new Set(['cluster.created']))].filter(({ machine }) =>
     machine?.startsWith('m'),
   )
-  return { verdict: verdict.kind, clusters: founders.length, inputs }
+  return { verdict: verdict.kind, clusters: bootstraps.length, inputs }
 }
 
 describe('is _state needed?', () => {

@@ -1,4 +1,4 @@
-import type { UnusedBug } from '../../../world/bugs/hook-users.ts'
+import type { UnusedBug } from '../../../world/hook-users.ts'
 import type { RunWarning } from '../failure.ts'
 import type { EvidenceInput } from './finding.ts'
 

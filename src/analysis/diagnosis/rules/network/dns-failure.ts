@@ -1,6 +1,6 @@
 import { hostOf, isIpAddress, isLocalAddress } from '../../../../base/address.ts'
+import { DNS_ERROR } from '../../../../base/text/dns-error.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { DNS_ERROR } from '../../../../etcd/shared/discovery-event.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { addressOf, findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'

@@ -2,15 +2,15 @@
 // decided from the processes that have started, because user-data and later steps can change their
 // versions and flags.
 
-import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
-import { profileOf } from '../../etcd/server/profile.ts'
-import type { EtcdConfigured } from '../../etcd/shared/event.ts'
-import type { DomainEvent } from '../../sim/host/event.ts'
-import { type InjectedBug, listReplacedHooks, type WorldHooks } from '../bug-hooks.ts'
-import type { Core } from '../core.ts'
-import { isDiscoveryHost } from '../host-roles.ts'
-import { isEtcd } from '../processes/is-etcd.ts'
-import type { TraceRecord } from '../trace-record.ts'
+import { type EtcdVersion, hasV3Api } from '../base/version.ts'
+import { profileOf } from '../etcd/server/profile.ts'
+import type { EtcdConfigured } from '../etcd/shared/event.ts'
+import type { DomainEvent } from '../sim/host/event.ts'
+import { type InjectedBug, listReplacedHooks, type WorldHooks } from './bug-hooks.ts'
+import type { Core } from './core.ts'
+import { isDiscoveryHost } from './host-roles.ts'
+import { isEtcd } from './processes/is-etcd.ts'
+import type { TraceRecord } from './trace-record.ts'
 
 /** A class of etcd processes. */
 interface HookUser {
