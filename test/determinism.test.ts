@@ -25,7 +25,7 @@ const ASYNCHRONY = /\b(async|await) /
 /** The step runner awaits a front end, which advances the time. It is not part of simulated state. */
 const MAY_AWAIT = 'step-runner.ts'
 /** The default `clone` of a user's invariant copies only that invariant's state, which no program reads. */
-const DEFAULT_CLONE = 'invariant.clone(inner) : structuredClone(inner)'
+const DEFAULT_CLONE = ': structuredClone(inner)'
 const COMMENT = /^\s*(\*|\/\/|\/\*)/
 
 test.each(DETERMINISTIC_FOLDERS)('%s uses no real clock, randomness or environment', (folder) => {

@@ -62,7 +62,9 @@ test.concurrent.each(FAULT_KINDS.filter((kind) => !NOT_FOR_COMMANDS.includes(kin
       'cluster.yaml',
       JSON.stringify({ ...scenarioFor(kind), duration: '15s' }),
     )
-    const options = ['--scenario', file, '--kind', kind, '--max-faults', '8', '--runs', '2']
+    // A run removes at most one member, and the command may have ended by then.
+    const runs = kind === 'etcdctl member remove' ? '6' : '2'
+    const options = ['--scenario', file, '--kind', kind, '--max-faults', '8', '--runs', runs]
     const script = `(${client})(process.env.ETCD_ENDPOINTS.split(',')[0], 150)`
 
     const { code, out, err } = await etcdsim(
