@@ -138,13 +138,15 @@ export class SearchTally {
     }
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
+    // A run lists a property twice if it includes the results of its baseline.
+    const before = new Map(this.checks)
     for (const check of customChecks) {
       const key = `${check.file} ${check.name}`
-      const { checked = 0, runs = 0, hasFailedRun = false } = this.checks.get(key) ?? {}
+      const { checked = 0, hasFailedRun = false } = this.checks.get(key) ?? {}
       this.checks.set(key, {
         ...check,
         checked: checked + check.checked,
-        runs: runs + 1,
+        runs: (before.get(key)?.runs ?? 0) + 1,
         hasFailedRun: hasFailedRun || hasFailed,
       })
     }
