@@ -70,7 +70,7 @@ steps:
   - { at: 41s, etcdctl: { run: get colour --rev=3, from: m1 }, as: old-revision }
 expect:
   - { at: 21s, response: refused, exit-code: 1 }
-  - { at: 40s, members: [m1, m2, m3], on: m3 }
+  - { at: 40s, healthy: true, members: [m1, m2, m3], on: m3 }
   - { at: 40s, store: { colour: green }, on: m3 }
   - { at: 41s, response: read, output: green }
   - { at: 42s, response: old-revision, exit-code: 1, output: { contains: has been compacted } }
