@@ -12,7 +12,7 @@ import { isDiscoveryHost } from './host-roles.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceRecord } from './trace-record.ts'
 
-/** A class of etcd processes. */
+/** Selects the etcd processes that call a hook, by version and configuration. */
 interface HookUser {
   readonly description: string
   readonly matches: (etcdVersion: EtcdVersion, config: EtcdConfigured) => boolean

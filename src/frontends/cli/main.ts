@@ -10,7 +10,7 @@ import type { ProcessIo } from './terminal.ts'
 import { tuneV8 } from './v8-flags.ts'
 import { createTtyKeyboard } from './walk/keyboard.ts'
 
-/** These have something to report after a signal (signals.ts). Any other command just ends. */
+/** The commands that report their results after a signal (signals.ts). The others just exit. */
 const THREADED_COMMANDS = ['run', 'fuzz', 'exec', 'serve']
 
 const args = process.argv.slice(2)

@@ -2,7 +2,7 @@ import { type Micros, minutes, ms, type SimTime, seconds } from '../../base/time
 
 /** Retries that continue for this long are a loop. Shorter runs are not affected by this file. */
 const SETTLING_US = minutes(10)
-/** A loop has ended if nothing is retried for this long. */
+/** A retry loop counts as ended if it has made no attempt for this long. */
 const MAX_GAP_US = minutes(5)
 /** After an action, its consequences get fresh random values and exact delays for this long. */
 const AFTER_ACTION_US = minutes(1)
