@@ -44,7 +44,7 @@ export interface Subject<Case, Result extends SearchedRun, Counterexample = void
   classify?(result: Result): string | undefined
   /** Shrinks and saves a failure. With no time left, saves it as it is. */
   shrink(failed: Result, budget: ShrinkBudget): Promise<Counterexample>
-  /** Returns the reasons why a search without a failed run fails. Default: `tally.listProblems()`. */
+  /** Returns the reasons for failing that belong to no single run. Default: `tally.listProblems()`. */
   listProblems?(tally: SearchTally): readonly string[]
 }
 
@@ -67,7 +67,7 @@ export interface DriverOptions<Result> extends PoolLimits {
 
 export interface SearchOutcome {
   readonly tally: SearchTally
-  /** Why the search fails although no run has, as full sentences. */
+  /** The reasons for failing the search that belong to no single run, as full sentences. */
   readonly problems: readonly string[]
   readonly hasPassed: boolean
 }
@@ -83,9 +83,10 @@ export async function search<Case, Result extends SearchedRun, Counterexample>(
   const remainingMs = () => Math.max(0, deadline - Date.now())
   const tally = new SearchTally()
   const conclude = (): SearchOutcome => {
-    if (tally.failures > 0 || signal?.aborted) return { tally, problems: [], hasPassed: false }
+    if (signal?.aborted) return { tally, problems: [], hasPassed: false }
     const problems = subject.listProblems?.(tally) ?? tally.listProblems()
-    return { tally, problems, hasPassed: problems.length === 0 && (tally.runs > 0 || count === 0) }
+    const hasFailed = tally.failures > 0 || problems.length > 0
+    return { tally, problems, hasPassed: !hasFailed && (tally.runs > 0 || count === 0) }
   }
 
   const cases = await subject.listCases(tally)

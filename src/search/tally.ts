@@ -112,7 +112,9 @@ export class SearchTally {
   readonly knownBugs: Record<string, number[]> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number> = {}
-  /** For each of the user's properties, the sums over the runs that had it. */
+  /** True once a fault has had an effect in a run that was not excused. */
+  private hasTestedFault = false
+  /** The totals of each of the user's properties and invariants, over the runs that checked it. */
   private readonly checks = new Map<string, RunCheck & { runs: number; hasFailedRun: boolean }>()
   private idleBugs: readonly string[] | undefined
   /** The bugs that could act in none of the runs. */
@@ -136,7 +138,9 @@ export class SearchTally {
         unusedBugs.some((bug) => bug.name === name),
       )
     }
-    this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
+    const faults = generatedFaults ?? evidence?.faults.generated
+    this.faults = addFaultCounts(this.faults, faults)
+    if (excuse === undefined && faults?.effective) this.hasTestedFault = true
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     // A run lists a property twice if it includes the results of its baseline.
     const before = new Map(this.checks)
@@ -155,6 +159,11 @@ export class SearchTally {
   /** True if the search fails because no fault has had an effect. A single run may have no fault. */
   private get hasOnlyIdleFaults(): boolean {
     return this.faults.effective === 0 && (this.faults.applied > 0 || this.runs !== 1)
+  }
+
+  /** True if the search fails because it has excused every run in which a fault had an effect. */
+  get hasOnlyExcusedFaults(): boolean {
+    return this.faults.effective > 0 && !this.hasTestedFault && this.runs > 1
   }
 
   /** Returns a phrase such as "12 of 14 faults took effect, 1 run excused by own-step". */
@@ -184,26 +193,42 @@ export class SearchTally {
   }
 
   /**
-   * Returns a sentence for each `sometimes` that was never true, or `eventually` that was always
-   * excused, unless one of its runs has failed.
+   * The `sometimes` properties that were never true, and the `eventually` properties that were
+   * excused in every run. Omits a property if a run that checks it has failed, and may have ended early.
    */
-  describeUnmetProperties(): readonly string[] {
-    return [...this.checks.values()].flatMap(({ kind, name, checked, file, runs, hasFailedRun }) =>
-      kind === undefined || checked > 0 || hasFailedRun
-        ? []
-        : `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''} was never true in ${formatCount(runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
+  private get unmet() {
+    return [...this.checks.values()].flatMap(({ kind, checked, hasFailedRun, ...check }) =>
+      kind === undefined || checked > 0 || hasFailedRun ? [] : { ...check, kind },
     )
   }
 
+  /** The scenario file of each unmet property that is written in one. */
+  get unmetFiles(): readonly string[] {
+    return this.unmet.flatMap(({ file }) => file ?? [])
+  }
+
+  describeUnmetProperties(): readonly string[] {
+    return this.unmet
+      .filter(({ file }) => file !== undefined || this.failures === 0)
+      .map(
+        ({ kind, name, file, runs }) =>
+          `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''} was never true in ${formatCount(runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
+      )
+  }
+
   /**
-   * Returns the reasons why the search fails although no run has failed, as full sentences. They
-   * apply only to a whole search, and not to a shard or to one run that is repeated.
+   * Returns the reasons for failing the search that belong to no single run, as full sentences. They
+   * apply only to a whole search, and not to a shard or to one run that is repeated. Once a run has
+   * failed, only the unmet properties of other files remain.
    * @param advice What to do if no fault had an effect.
    */
   listProblems(advice = 'Allow more runs, or other faults.'): readonly string[] {
+    if (this.failures > 0) return this.describeUnmetProperties()
     const idle = `The search failed, because none of its faults had an effect. ${advice}`
+    const excused = `The search failed, because every run in which a fault had an effect was excused (${this.formatOutcome()}). Allow more runs, or choose faults from which the cluster can recover.`
     return [
       ...(this.hasOnlyIdleFaults ? [idle] : []),
+      ...(this.hasOnlyExcusedFaults ? [excused] : []),
       ...this.describeUnmetProperties(),
       ...this.describeIdleExtensions(),
       ...(this.unusedBugs ?? []).map(

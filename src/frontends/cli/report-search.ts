@@ -43,6 +43,7 @@ export function reportSearch<Case, Result extends ReportedRun>(
         completed,
         stoppedEarly: count === Infinity ? signal?.aborted || completed === 0 : completed < count,
         problems,
+        unmetFiles: problems.length === 0 ? [] : tally.unmetFiles,
         generatedFaults: formatCoverage && tally.faults,
         coverage: formatCoverage?.(tally) ?? [],
       })

@@ -77,7 +77,10 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, Sea
 
 /** Options of a `check` without a body. */
 export interface ScenarioCheckOptions extends ScenarioSearchOptions {
-  /** When properties apply and faults may start, and their times count from. Default: the scenario's, or `up`. */
+  /**
+   * When properties begin to apply and faults may start: once the cluster is up, or at power-on.
+   * The times of faults are relative to it. Default: the scenario's `from`, or `up`.
+   */
   readonly from?: 'up' | 'power-on'
 }
 
@@ -112,7 +115,7 @@ interface Case {
   readonly seed: number
 }
 
-/** A shorter search is extended to this many runs before it fails because no fault had an effect. */
+/** A shorter search is extended to this many runs before it fails for having tested no fault. */
 const MIN_RUNS_WITHOUT_EFFECT = 30
 
 /**
@@ -140,7 +143,7 @@ export function check(
  * and shortest faults that fail in the same way. A run also fails if its history is not
  * linearizable, if etcd exits with an error that no fault explains, or if the cluster does not
  * recover once the faults have ended. Prints the number of runs and of effective
- * faults to standard error. A search in which no fault had an effect fails.
+ * faults to standard error. A search fails if no fault had an effect, or only in excused runs.
  *
  * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
  * `steps` of a scenario that is passed to `simulate`.
@@ -302,7 +305,8 @@ const toTestRun = (
 function* limitCases(cases: Iterable<PlannedCase>, runs: number, tally: SearchTally) {
   for (const one of cases) {
     yield one
-    const isUndecided = tally.faults.effective === 0 && tally.runs < MIN_RUNS_WITHOUT_EFFECT
+    const isUntested = tally.faults.effective === 0 || tally.hasOnlyExcusedFaults
+    const isUndecided = isUntested && tally.runs < MIN_RUNS_WITHOUT_EFFECT
     if (tally.runs >= runs && !isUndecided) return
   }
 }

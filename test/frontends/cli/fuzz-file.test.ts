@@ -115,6 +115,16 @@ longTest('counts the excused runs, and shows the faults of one', async () => {
   expect(code).toBe(0)
 })
 
+longTest('fails if every run with a fault is excused, but not when one is repeated', async () => {
+  const search = `fuzz ${three} --kind wipe --max-faults 1 --after 3s`
+
+  expect(await run(`${search} --runs 2`)).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/was excused .* 2 runs excused by own-step/),
+  })
+  expect(await run(`${search} --seed 1 --shrink-time 0s`)).toMatchObject({ code: 0 })
+})
+
 longTest('merged shards of generated scenarios equal one sweep', async () => {
   const search = 'fuzz --generate bootstrap --runs 6 --shrink-time 0s'
   const sweep = await run(`${search} --resume ${folder}/sweep.ndjson`)

@@ -138,6 +138,13 @@ describe('check', () => {
     expect(excused).toEqual({ 'own-step': 1 })
   })
 
+  longTest('makes more runs while all are excused, and then fails', async () => {
+    const faults = fc.constant([{ at: '0s', stop: 'm1' }])
+    const result = check(1, { ...OPTIONS, runs: 2, faults }, (world) => world.advance('1s'))
+
+    expect(await messageOf(result)).toMatch(/was excused .* 30 runs excused by own-step/)
+  })
+
   longTest('removes a fault that is needed only with the seed of the first failure', async () => {
     const slow = { at: '0s', delay: { from: 'app', to: 'm1', by: '1us' } }
     const faults = fc.array(fc.constant(slow), { maxLength: 2 })

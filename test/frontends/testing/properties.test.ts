@@ -469,16 +469,20 @@ describe('the properties of a scenario', () => {
   })
 
   test.each([
-    ['passes', 'any', 'FAILED  2 scenarios'],
-    ['fails', 'none', 'FAILED  other'],
-  ])('an unmet `sometimes` names its file if another file %s', async (_, leader, verdict) => {
+    ['passes', 'any', 'ok     '],
+    ['fails', 'none', 'FAILED '],
+  ])('an unmet `sometimes` fails its own file if another file %s', async (_, leader, verdict) => {
     const withProperty = (item: string) => `cluster: 1\nproperties: [${item}]\nduration: 9s\n`
     writeFileSync('unmet.yaml', withProperty('{ sometimes: { leader: none } }'))
     writeFileSync('other.yaml', withProperty(`{ always: { leader: ${leader} } }`))
-    const { code, out, err } = await etcdsim('run', 'unmet.yaml', 'other.yaml')
+    const part = `${leader}.ndjson`
+    const result = await etcdsim('run', 'unmet.yaml', 'other.yaml', '--resume', part)
 
-    expect([code, out]).toEqual([1, expect.stringContaining(verdict)])
-    expect(err).toContain('unmet.yaml was never true in 1 run.')
+    for (const { code, out, err } of [result, await etcdsim('merge-reports', part)]) {
+      expect([code, out]).toEqual([1, expect.stringContaining(`${verdict} other`)])
+      expect(out).toMatch(/^FAILED {2}unmet\S* +1 run, inconclusive$/m)
+      expect(out + err).toMatch(/^The property .* of unmet.yaml was never true in 1 run\./m)
+    }
   })
 })
 

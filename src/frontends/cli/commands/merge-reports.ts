@@ -65,10 +65,12 @@ export function mergeReportsCommand(
   const tally = new SearchTally()
   for (const run of all) tally.add(run)
   const isSearch = tally.faults.applied > 0 || all.some(({ injected }) => injected !== undefined)
-  const unmet = isSearch ? tally.listProblems() : tally.describeUnmetProperties()
-  const searchProblems = failed.length === 0 ? unmet : []
+  const searchProblems = isSearch ? tally.listProblems() : tally.describeUnmetProperties()
+  const { unmetFiles } = tally
+  const isInconclusive = (file: string) =>
+    searchProblems.length > unmetFiles.length || unmetFiles.includes(file)
   const lines = [
-    ...formatSummaries(all, searchProblems.length > 0),
+    ...formatSummaries(all, isInconclusive),
     ...formatKnownCauses(all),
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
@@ -180,7 +182,10 @@ function byFileAndSeed(a: RunReport, b: RunReport): number {
   return compareStrings(a.reproCommand, b.reproCommand)
 }
 
-function formatSummaries(all: readonly RunReport[], isInconclusive: boolean): readonly string[] {
+function formatSummaries(
+  all: readonly RunReport[],
+  isInconclusive: (file: string) => boolean,
+): readonly string[] {
   const files = new Map<string, RunReport[]>()
   for (const run of all) {
     const runs = files.get(run.file) ?? []
@@ -189,7 +194,8 @@ function formatSummaries(all: readonly RunReport[], isInconclusive: boolean): re
   }
   return [...files].map(([file, runs]) => {
     const okCount = runs.filter(hasExpectedOutcome).length
-    if (isInconclusive && okCount === runs.length) return formatInconclusive(file, runs.length)
+    if (isInconclusive(file) && okCount === runs.length)
+      return formatInconclusive(file, runs.length)
     return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExcused(runs)}`
   })
 }

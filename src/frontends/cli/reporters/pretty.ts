@@ -42,13 +42,14 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   let groupChecks = new CheckTally()
   let groupCount = 0
   /** Verdicts are withheld while a search is inconclusive, because it may still fail. */
-  let withheld = ''
+  const withheld: { text: string; file: string; inconclusive: string }[] = []
   let isInconclusive = false
+  let file = ''
   const outVerdict = (text: string): void => {
-    withheld += text
-    if (isInconclusive) return
-    out(withheld)
-    withheld = ''
+    const inconclusive =
+      failed.length > 0 ? text : `${formatInconclusive(group?.name ?? '', done)}\n`
+    withheld.push({ text, file, inconclusive })
+    if (!isInconclusive) for (const verdict of withheld.splice(0)) out(verdict.text)
   }
   return {
     begin(next) {
@@ -63,6 +64,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     },
     add(report, isInconclusiveSoFar = false) {
       isInconclusive = isInconclusiveSoFar
+      file = report.file
       done += 1
       checks.add(report)
       groupChecks.add(report)
@@ -104,13 +106,16 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const skipped = done < planned && !range.isOpen ? `, ${planned - done} not run` : ''
       const result = `${done - failed.length} of ${done} as expected${formatExcused(known)}${skipped}`
       const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
-      outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n`)
-      if (note !== null) outVerdict(`  With ${note}.\n`)
+      const remark = note === null ? '' : `  With ${note}.\n`
+      outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n${remark}`)
     },
     end(end) {
       const subject = groupCount > 1 ? `${groupCount} scenarios` : (group?.name ?? '')
-      if (end.problems?.length) out(`${formatInconclusive(subject, end.completed)}\n`)
-      else if (withheld !== '') out(withheld)
+      const { problems = [], unmetFiles = [] } = end
+      if (problems.length > unmetFiles.length)
+        out(`${formatInconclusive(subject, end.completed)}\n`)
+      else
+        for (const one of withheld) out(unmetFiles.includes(one.file) ? one.inconclusive : one.text)
       for (const warning of checks.warnings) out(`warning: ${warning}\n`)
       for (const line of checks.formatCustomInvariants()) out(`${line}\n`)
       const idle = job.isVerbose === true ? (checks.totals?.idleInvariants ?? []) : []

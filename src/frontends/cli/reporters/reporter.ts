@@ -52,6 +52,8 @@ export interface JobResult {
    * runs `merge-reports` is missing.
    */
   readonly problems?: readonly string[]
+  /** The file of each of the `problems` that concerns only one scenario. */
+  readonly unmetFiles?: readonly string[]
   /** For `fuzz`, the lines of `SearchTally.formatCoverage`. */
   readonly coverage?: readonly string[]
   /** The faults that `fuzz` generated in all runs. Absent for other commands. */
@@ -61,7 +63,7 @@ export interface JobResult {
 /** Receives the results of runs, ordered by scenario and then by seed. */
 export interface Reporter {
   readonly begin?: (group: RunGroup) => void
-  /** @param isInconclusive True if no run has failed, but the search would fail if it ended now. */
+  /** @param isInconclusive True if the job would have `problems` if it ended now. */
   readonly add: (report: RunReport, isInconclusive?: boolean) => void
   /** Called after the last run of a group. */
   readonly close?: (group: RunGroup) => void

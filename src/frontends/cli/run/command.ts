@@ -147,10 +147,9 @@ async function runOnce(
     formatCoverage: search && ((all) => (all.runs > 1 ? all.formatCoverage() : [])),
   }).finally(pool.close)
   const idle = !isSearch && tally.failures === 0 ? tally.describeIdleExtensions() : []
-  // In every other job, an unmet property has been reported as the reason why it fails.
-  const warnsOfUnmet = isPartial ? !isSearch : tally.failures > 0
-  for (const text of [...idle, ...(warnsOfUnmet ? tally.describeUnmetProperties() : [])])
-    terminal.err(`warning: ${text}\n`)
+  // A shard or a single run cannot decide `sometimes`. Any other job has already failed for it.
+  const unmet = isPartial && !isSearch ? tally.describeUnmetProperties() : []
+  for (const text of [...idle, ...unmet]) terminal.err(`warning: ${text}\n`)
   if (loaded.invalidFiles.length > 0) return 2
   return hasPassed ? 0 : 1
 }
