@@ -1,6 +1,6 @@
 import { hostOf, isLocalAddress, isLoopbackAddress } from '../../../base/address.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { DiagnosisContext, EtcdStart, MemberEntry, RunFacts } from './facts.ts'
+import type { DiagnosisContext, EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
 import { parseInitialCluster } from './flags.ts'
 
 /** Returns the newest etcd process that is running on a machine. */
@@ -14,6 +14,12 @@ export const lastEtcdOn = ({ starts }: RunFacts, machine: string): EtcdStart | u
 /** Returns a cluster's current member list, or an empty array if the cluster is unknown. */
 export const membersOf = ({ memberLists }: RunFacts, clusterId: string): readonly MemberEntry[] =>
   [...(memberLists.get(clusterId)?.values() ?? [])].filter(({ removed }) => removed === null)
+
+/** Returns a cluster's member list as it was at an earlier event. */
+export const membersAt = ({ memberLists }: RunFacts, clusterId: string, { seq }: Fact) =>
+  [...(memberLists.get(clusterId)?.values() ?? [])].filter(
+    (member) => member.seq < seq && seq < (member.removed?.seq ?? Infinity),
+  )
 
 /**
  * Returns the ID of the cluster in which the most machines have served clients. In a tie, the

@@ -334,6 +334,22 @@ describe('publicly reported problems', () => {
     expect(summarize(world)).toEqual(['member-remove-rejected m3+m2', 'lost-disk m3'])
   })
 
+  longTest.each<[string, readonly TimedStep[]]>([
+    [
+      'removed',
+      [
+        [17, etcdctl('member remove $m3', 'm2')],
+        [25, etcdctl('member remove $m1', 'm2')],
+      ],
+    ],
+    ['lost', [[20, wiped('m3')]]],
+  ])('a rejected removal is not blamed on members that are %s later', (_, later) => {
+    // The members have not yet been connected for 5 s.
+    const world = bareWorld(3, [...THREE, [3, etcdctl('member remove $m2')], ...later])
+
+    expect(JSON.stringify(runScenario(world).explain())).toContain('too few active members')
+  })
+
   test('diagnoses invalid flag values', () => {
     const wrong: readonly TimedStep[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' })],

@@ -1,4 +1,4 @@
-import { mainClusterId } from '../../facts/members.ts'
+import { mainClusterId, membersAt } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
 import { parseRemovedMember } from '../../facts/rejected-requests.ts'
 import { advice } from '../../fixes/fix.ts'
@@ -18,8 +18,10 @@ export const memberRemoveRejected: DiagnosisRule = {
       const { machine, at, seq, request } = symptom
       const clusterId = mainClusterId(facts)
       const { missing, members } = computeQuorum(facts, clusterId)
+      // The cause describes the cluster at the time of the request, and the fix its present state.
       const dead = missing.find(
-        (member) => member.machine !== undefined && member.machine !== machine,
+        (member) =>
+          member.machine !== undefined && member.machine !== machine && member.seq < request.seq,
       )
       const common = {
         name: 'member-remove-rejected',
@@ -31,16 +33,18 @@ export const memberRemoveRejected: DiagnosisRule = {
       }
       if (dead?.machine === undefined) {
         const isLast = members.length === 1
+        const listed = membersAt(facts, clusterId, request)
+        const wasLast = listed.filter(({ id }) => !facts.learners.has(id)).length === 1
         return [
           {
             ...common,
             machine,
-            causeText: `The cluster rejected removing ${machine} at ${formatTime(request.at)}, because ${isLast ? 'it is the only member' : 'too few active members would have remained for quorum'}.`,
+            causeText: `The cluster rejected removing ${machine} at ${formatTime(request.at)}, because ${wasLast ? 'it was the only member' : 'too few active members would have remained for quorum'}.`,
             fixParams: [isLast],
             fix: advice(
               isLast
                 ? 'Stop etcd instead, or "member add" another machine first.'
-                : 'Retry now that all members are active.',
+                : 'Retry when all members are active.',
             ),
           },
         ]
