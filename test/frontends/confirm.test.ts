@@ -225,6 +225,26 @@ test('an assertion is probed at its time, or named as skipped', () => {
   expect(plan.skipped).toEqual(['leader at 9.0s'])
 })
 
+test('a snapshot is restored on a machine that is off, as in the simulation', () => {
+  const steps = [
+    { at: '4s', etcdctl: 'snapshot save a.db' },
+    { at: '5s', stop: 'm1' },
+    { at: '7s', etcdutl: { run: 'snapshot restore a.db --data-dir=new', from: 'm1' } },
+  ]
+  const plan = createPlan(scenario({ cluster: 1, steps, duration: '8s' }))
+  if ('reason' in plan) throw new Error(plan.reason)
+
+  expect(plan.subjects.map(({ label }) => label).join()).toContain('snapshot restore')
+})
+
+test('a property is named as skipped', () => {
+  const properties = [{ always: { leader: 'any' } }]
+
+  expect(createPlan(scenario({ cluster: 1, properties, duration: '6s' }))).toMatchObject({
+    skipped: ['{ always: { leader: any } }'],
+  })
+})
+
 longTest('another seed explains the outcomes of a race, and no other', () => {
   const plan = planSteps(
     { at: '6s', etcdctl: { run: 'put a 1', to: 'm1' } },

@@ -569,8 +569,9 @@ class Planner {
     const target = action.kind === 'request' ? simulation.network.names.get(hostOf(action.url)) : -1
     if (isPublic && isDiscoveryHost(simulation.network.hosts[target ?? -1]?.name ?? null))
       this.cannotRunReason ??= `${label}: the front end of the public discovery service is not run`
-    // A machine that is off runs no client.
-    if (simulation.machine(action.from)?.power === 'off') return
+    // A machine that is off runs no client, but etcdutl needs only its disk.
+    const isOffline = action.kind === 'etcdctl' && action.tool === 'etcdutl'
+    if (simulation.machine(action.from)?.power === 'off' && !isOffline) return
     const outcome = assertDefined(this.outcomes.get(action.id), 'an applied request has an outcome')
     const racesWithHealth =
       MEMBER_CHANGE.test(label) && this.healthyAt.some((at) => Math.abs(at - now) < RESOLUTION_US)
