@@ -8,24 +8,25 @@ start: 2024-08-10T14:00:00Z
 cluster: { size: 3, boot-at: [0s, 4s, 6s], flags: [--enable-v2] }
 steps:
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
-  - { at: 15s, etcdctl: { run: member remove $m3, from: m1 }, as: remove }
-  - { at: 20s, reboot: m3 }
-  - { at: 25s, etcdctl: { run: member add m3 --peer-urls=http://10.10.10.3:2380, from: m1 }, as: add }
-  - { at: 26s, reboot: { machine: m3, flags: [--initial-cluster-state=existing] } }
-  - { at: 30s, wipe: m3 }
-  - { at: 31s, reboot: m3 }
-  - { at: 40s, get: { key: /colour, from: m3, api: v2 }, as: served }
+  # etcd rejects the removal until the members have been connected for 5 s, so leave a wide margin.
+  - { at: 20s, etcdctl: { run: member remove $m3, from: m1 }, as: remove }
+  - { at: 25s, reboot: m3 }
+  - { at: 30s, etcdctl: { run: member add m3 --peer-urls=http://10.10.10.3:2380, from: m1 }, as: add }
+  - { at: 31s, reboot: { machine: m3, flags: [--initial-cluster-state=existing] } }
+  - { at: 35s, wipe: m3 }
+  - { at: 36s, reboot: m3 }
+  - { at: 45s, get: { key: /colour, from: m3, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
-  - { by: 16s, response: remove, output: { contains: removed from cluster } }
-  - { by: 17s, exit-code: 0, on: m3 }
-  - { at: 24s, members: [m1, m2], on: m1 }
-  - { at: 24s, event: { kind: process.exited, machine: m3, program: etcd }, count: 2 }
-  - { by: 26s, response: add, output: { contains: added to cluster } }
-  - { at: 29s, event: { kind: process.exited, machine: m3, program: etcd }, count: 3 }
-  - { by: 35s, since: 31s, event: { kind: server.listening, machine: m3 } }
-  - { at: 41s, response: served, status: 200, body: { contains: green } }
-  - { at: 44s, healthy: true, members: [m1, m2, m3], on: m1 }
+  - { by: 21s, response: remove, output: { contains: removed from cluster } }
+  - { by: 22s, exit-code: 0, on: m3 }
+  - { at: 29s, members: [m1, m2], on: m1 }
+  - { at: 29s, event: { kind: process.exited, machine: m3, program: etcd }, count: 2 }
+  - { by: 31s, response: add, output: { contains: added to cluster } }
+  - { at: 34s, event: { kind: process.exited, machine: m3, program: etcd }, count: 3 }
+  - { by: 40s, since: 36s, event: { kind: server.listening, machine: m3 } }
+  - { at: 46s, response: served, status: 200, body: { contains: green } }
+  - { at: 49s, healthy: true, members: [m1, m2, m3], on: m1 }
 narration:
   - step: 1
     text: m1 is the leader, and m2 and m3 are followers. All three store the colour green.
@@ -55,4 +56,4 @@ narration:
     clauses:
       - { text: catches up, when: { kind: client.responded, id: served, body: { contains: green } } }
 takeaway: Removal is permanent. The machine can return only as a new member, with an empty data directory.
-duration: 45s
+duration: 50s
