@@ -71,9 +71,9 @@ export function recoverAndDecide(
 }
 
 /**
- * Returns an excused decision for a run whose clients have failed, if a fault that was meant to end
- * has left the cluster broken for good: through a known upstream bug, or because a generated
- * replacement met the subject's own steps. No client could have coped with that.
+ * Excuses the failure of a test body or command if a temporary fault has left the cluster permanently
+ * broken, because no client could cope with that. The cause must be a known upstream bug, or a
+ * generated `replace-member` that the test's own steps have kept from adding the member again.
  */
 export function excuseClients(
   simulation: Simulation,
@@ -99,7 +99,7 @@ export function excuseClients(
     hasGeneratedFaults: true,
     deferred: ['eventually', 'sometimes'],
   })
-  // The excuse covers whatever needs a working cluster, but not a lack of safety.
+  // A broken cluster explains a loss of availability, but not a violation of safety.
   const unsafe = decision.failures.filter(({ kind }) => kind === 'invariant' || kind === 'system')
   if (unsafe.length > 0 && findExcuse(recovered, unsafe, baseline) === undefined) return undefined
   const reasons = [excuse === OWN_STEP ? OWN_STEP_REMARK : describeKnownBug(excuse)]
@@ -110,7 +110,7 @@ export function excuseClients(
   }
 }
 
-/** A replacement whose removal etcd keeps refusing has done no harm. */
+/** Whether `replace-member` got as far as removing the member. Until then the cluster is intact. */
 const isTakenOut = (run: Simulation, machine: string): boolean =>
   run.membership.history.some(({ removed }) => machine in removed)
 

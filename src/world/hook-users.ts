@@ -29,7 +29,7 @@ const ETCD_3_WITH_V2: HookUser = {
   matches: (version, { traits }) => hasV3Api(version) && !traits.includes('v2-off'),
 }
 
-/** The user of each component's hooks, followed by the hooks that differ from their component. */
+/** The processes that call each component's hooks, followed by the exceptions for single hooks. */
 const USERS: Record<keyof WorldHooks, HookUser> & Partial<Record<HookName, HookUser>> = {
   goraft: { description: 'etcd 0.4', matches: (version) => !hasV3Api(version) },
   raft: ETCD_3,
@@ -78,7 +78,7 @@ export interface UnusedBug {
   readonly actsInService: boolean
 }
 
-/** The classes of the etcd processes that a world has started. */
+/** Records which kinds of etcd process a world has started, and so which hooks can have been called. */
 export class HookUsers {
   private readonly cluster: Set<HookUser>
   private readonly service: Set<HookUser>

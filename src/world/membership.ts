@@ -14,7 +14,7 @@ import { isDiscoveryHost } from './host-roles.ts'
 import type { TraceRecord } from './trace-record.ts'
 import { listRunningMembers } from './view.ts'
 
-/** The lists have the names of machines, in the order of the scenario. */
+/** A committed cluster configuration. Members are named by machine, in the order of the scenario. */
 export interface Configuration {
   readonly since: SimTime
   /** Null until a configuration has been committed. */
@@ -35,7 +35,7 @@ export const listInitialMachines = (machines: readonly MachineConfig[]): readonl
     bootAt !== null && (etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')) ? name : [],
   )
 
-/** The kinds of event after which the newest configuration can be another one. */
+/** The kinds of event after which the newest committed configuration may have changed. */
 const CHANGES: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
   'member.added',
   'member.removed',
@@ -50,7 +50,7 @@ export class Membership {
   /** Every configuration so far, oldest first. */
   history: readonly Configuration[]
   private readonly machines: readonly MachineConfig[]
-  /** An index that the cluster had applied under the current configuration. */
+  /** The applied index of the member that `current` was read from. A member behind it is outdated. */
   private appliedIndex = 0
   private lastElected: string | null = null
   private mayHaveChanged = false
@@ -87,7 +87,8 @@ export class Membership {
     const source = clusterStatus(running).leader ?? findNewestMember(running.filter(isSameCluster))
     if (source === undefined) return
     const { machine, view } = source
-    // Raft elects no leader that lacks a committed entry, so this one leads a restored or forced cluster.
+    // Raft never elects a leader that lacks a committed entry. A new leader with a shorter log must
+    // therefore come from a snapshot restore or from --force-new-cluster.
     const isRewound =
       machine === this.lastElected && view.role === 'leader' && view.lastIndex < this.appliedIndex
     if (view.appliedIndex >= this.appliedIndex || isRewound || !isSameCluster(source))
@@ -113,7 +114,7 @@ export class Membership {
     this.history = [...this.history, this.current]
   }
 
-  /** Returns the machine of an entry of a member list. Its name decides if its address is no machine's. */
+  /** Finds a member's machine by its peer URL or, if no machine has that address, by its name. */
   machineOf({ name, peerUrl }: ListedMember): string | undefined {
     const host = hostOf(peerUrl)
     const owner = this.machines.find(({ privateIpv4, publicIpv4, names = [] }) =>

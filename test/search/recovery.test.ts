@@ -54,6 +54,20 @@ longTest('a known bug excuses a case and its saved file, unless known bugs must 
   expect(strict.run().run.verdict).toMatchObject({ kind: 'failed', knownBugs: [name] })
 })
 
+longTest('an outage that never ends is excused by the known bug that has caused it', () => {
+  const name = 'registered-but-never-started'
+  const text = `etcd-version: "3.5"
+cluster: { size: 3, bootstrap: discovery }
+from: power-on
+properties: [{ always: { healthy: true }, tolerance: 7s }]
+duration: 8s`
+  const { run } = findCase(text, { faults: { kinds: ['crash'] } }, ({ excuse }) => excuse === name)
+
+  expect(run.failures).toContainEqual(
+    expect.objectContaining({ kind: 'invariant', knownBug: name }),
+  )
+})
+
 const decide = (simulation: Simulation, baseline: Baseline) =>
   recoverAndDecide(simulation, baseline, { hasGeneratedFaults: true })
 

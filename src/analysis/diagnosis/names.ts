@@ -116,7 +116,7 @@ export const DIAGNOSIS_NAMES = [
 
 export type DiagnosisName = (typeof DIAGNOSIS_NAMES)[number]
 
-/** For a diagnosis that is a special case of another, the name of that other one. */
+/** Maps the name of a specific diagnosis to that of the more general one which it refines. */
 const GENERAL_NAMES: Readonly<Record<string, DiagnosisName>> = { 'second-cluster': 'split-brain' }
 
 /** Returns true if the diagnosis `found` is the `asserted` one, or a special case of it. */

@@ -37,7 +37,7 @@ const SEEDS_PER_BOOT = 4
  * duration may have nothing to do after its boot. Once a whole baseline has shown that, those of
  * other seeds end as soon as they are idle. Several seeds of such a cluster share a baseline.
  *
- * @param given Replaces the scenario's `from`, from which the times in `options.faults` count.
+ * @param given Overrides the scenario's `from`. The times in `options.faults` are relative to it.
  */
 export function openScenario(
   argument: ScenarioArgument,

@@ -86,8 +86,8 @@ export interface WorldOptions {
    */
   readonly faults?: readonly Step[]
   /**
-   * When the test body starts, properties apply and fault times are measured from: once the cluster
-   * is up, or at power-on. Default: the scenario's `from`, or `up`.
+   * When the test body starts and properties begin to apply: once the cluster is up, or at power-on.
+   * The times of faults are relative to it. Default: the scenario's `from`, or `up`.
    */
   readonly from?: 'up' | 'power-on'
   /** Bugs to inject: built-in ones by name, or custom ones. */
@@ -249,7 +249,7 @@ export async function runWorld<T>(
   requireNodeInternals()
   installShims()
   const run = startInSandbox(cluster, options)
-  // An invalid step is an error in the input, so it must be thrown before the test can fail by it.
+  // An invalid step is an error in the input, so report it before it can look like a failed test.
   const parsedFaults = parseSteps(faults, { ...run.stepScope, now: 0 })
   run.validateSteps(parsedFaults)
   const runtime = createRuntime(run, options)
@@ -397,7 +397,7 @@ function createInvariantObserver(
   const seen = new Set<Violation>()
   return () => {
     for (const violation of run.violations()) {
-      // The report gives the length of an interval, so the test continues until that has ended.
+      // The test continues until an outage has ended, so that the report can give its full length.
       if (seen.has(violation) || violation.isOngoing) continue
       seen.add(violation)
       if (excused.has(violation.invariant)) continue

@@ -338,7 +338,7 @@ export class World {
     return this.calls.track('runApp', () => this.runToCompletion(app, options, error))
   }
 
-  /** Returns `machines` and the members that have joined, without those that have left for good. */
+  /** Returns `machines` and the members that joined later, except those that were removed and not added again. */
   private listDefaultHosts(): readonly string[] {
     const { membership, replacements } = this.scheduler.lagging
     const stays = (name: string) =>

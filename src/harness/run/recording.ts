@@ -91,7 +91,7 @@ export const withoutChecks = (scenario: Scenario): Scenario => ({
   ...scenario,
   steps: scenario.steps.map(withoutCheck),
   expect: [],
-  // The other properties must hold in every run.
+  // Changed steps may no longer reach a `sometimes`, but `always` and `eventually` must still hold.
   ...(scenario.properties && {
     properties: scenario.properties.filter(({ kind }) => kind !== 'sometimes'),
   }),

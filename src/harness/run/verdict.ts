@@ -169,7 +169,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   }
 }
 
-/** A scenario's steps cannot react to a generated fault, as a test's body can, so they may then fail. */
+/** Under generated faults a scenario's requests may fail, because unlike a test body they cannot retry. */
 function listStepFailures({ simulation, expectations, hasGeneratedFaults }: EvidenceInput) {
   const { steps, scenario } = simulation
   const failures = simulation.stepFailures(expectations)
@@ -312,7 +312,7 @@ function listViolationFailures(
   const expected = [...listExpectedViolations(simulation.scenario), ...allowed]
   const isUnexplained = (failure: FailureFacts) =>
     explainFailure(simulation, failure).knownBug === undefined
-  // An outage that never ends has the same excuses as an unmet `eventually`.
+  // A known bug that leaves the cluster stuck explains an outage that lasts to the end of the run.
   const describe = (violation: Violation) => {
     const knownBug = violation.isOngoing && explainStuckCluster(simulation)
     return describeViolation(knownBug ? { ...violation, knownBug } : violation)

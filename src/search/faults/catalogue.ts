@@ -273,7 +273,7 @@ const CATALOGUE = defineFaults([
     on: 'resolver',
     weight: 0.25,
     // `wrong-address` and single names are left out: etcd trusts DNS to tell its peers apart, so a
-    // false or partial answer can give a new member the wrong identity for good.
+    // false or partial answer can give a new member the wrong member ID permanently.
     create: ({ host, strength, duration }) => [
       { dns: { from: host, state: byStrength(strength, ['unknown-host', 'silent']) }, duration },
       { 'reset-connections': host },

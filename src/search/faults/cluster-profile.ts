@@ -22,7 +22,7 @@ export interface InjectionPoint {
   readonly pattern: { readonly kind: string; readonly command?: string }
 }
 
-/** Its times count like that of an `InjectionPoint`. */
+/** An interval of the baseline, with the same time origin as `InjectionPoint.at`. */
 export interface Period {
   readonly from: Micros
   readonly until: Micros
@@ -44,7 +44,7 @@ export interface ClusterProfile {
   readonly absences: readonly MachinePeriod[]
   /** When the baseline's own steps keep a member from voting. */
   readonly outages: readonly MachinePeriod[]
-  /** True if a user's own steps remove or add a member, or take one down for good. */
+  /** True if a user's own steps remove or add a member, or take one down permanently. */
   readonly managesMembers: boolean
   /** The machines without systemd. */
   readonly bareMachines: readonly string[]
@@ -134,7 +134,7 @@ function profileMembers(simulation: Simulation, origin: SimTime) {
   return { configurations, absences: [...spares, ...removals], outages, managesMembers }
 }
 
-/** Returns the machines that an action takes away from the quorum. */
+/** Returns the machines that cannot vote because of an action. */
 function listSilenced(action: Action): readonly string[] {
   if (action.kind === 'partition')
     return action.groups

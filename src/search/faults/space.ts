@@ -202,7 +202,7 @@ function listChoices(
     .filter((choice) => createSteps(space, choice, 1, seconds(1)).length > 0)
 }
 
-/** Returns the host or, if it is not part of the cluster at that time of the baseline, a member. */
+/** Returns `host`, or a current member instead if `host` is outside the cluster at that time of the baseline. */
 export function toPresentHost({ cluster, machines }: FaultSpace, host: string, at: Micros): string {
   const isCurrent = ({ from, until }: Period) => from <= at && at < until
   if (!cluster?.absences.some((one) => one.machine === host && isCurrent(one))) return host

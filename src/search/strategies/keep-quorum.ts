@@ -19,8 +19,8 @@ const REJOIN_US = seconds(15)
 const ASSUMED_SIZE = 3
 
 /**
- * With `keepQuorum`, drops each fault that could leave no majority of the voters free of faults,
- * given the ones before it in the list, and the members and faults of the baseline at that time.
+ * With `keepQuorum`, drops each fault that could cost the cluster its quorum. Takes into account the
+ * earlier faults in the list, and the baseline's voters and outages at the time of the fault.
  */
 export function keepQuorum<Fault extends DrawnFault>(
   space: FaultSpace,

@@ -60,8 +60,9 @@ export function listDefaultEndpoints(core: Core, { voters }: Configuration): rea
 }
 
 /**
- * Completes an etcdctl action without endpoints. The operator tries all voters. A machine asks its
- * own member, and once that has been removed, the first voter takes its place.
+ * Chooses the endpoints of an etcdctl action that has none. From the operator's host, they are all
+ * voters. On a machine, etcdctl uses the local member; if that has been removed from the cluster,
+ * the command runs on the first voter instead.
  */
 export function withDefaultRoute(core: Core, current: Configuration, action: Action): Action {
   if (action.kind !== 'etcdctl' || action.endpoints.length > 0) return action

@@ -22,8 +22,8 @@ export interface FastForwardBounds {
    */
   readonly watchedSince: SimTime
   /**
-   * The start of a state whose length the caller is measuring. Only a state that has lasted for a
-   * whole cycle is known to last through the skipped ones.
+   * When the last state began whose duration the caller is measuring, such as an outage with a
+   * `tolerance`. It must have lasted for a whole cycle before it is known to last through skipped ones.
    */
   readonly unchangedSince: SimTime
   /** The latest time to skip to. */

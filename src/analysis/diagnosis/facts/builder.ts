@@ -56,7 +56,7 @@ type List<T> = T extends readonly (infer E)[] ? E[] : never
 export interface FactsBuilder {
   readonly etcdVersion: EtcdVersion
   readonly services: Map<string, EtcdService>
-  /** The `flags` of each machine's last boot that had any. */
+  /** The flags that a `boot` or `reboot` step has appended to each machine's command line. */
   readonly addedFlags: Map<string, readonly string[]>
   readonly starts: EtcdStart[]
   readonly startupFailures: List<RunFacts['startupFailures']>

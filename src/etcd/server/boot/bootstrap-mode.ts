@@ -227,7 +227,8 @@ export function matchExistingCluster(
   if (existing.members.length !== listed.length) {
     return { kind: 'mismatch', reason: `${prefix}member count is unequal` }
   }
-  // If several names resolve to one address, the local member may keep the ID that it computed.
+  // If several names resolve to one address, no existing member may match the local one, which
+  // then keeps the ID that it computed from its own flags.
   let local = listed.find((member) => member.name === name)?.id
   for (const { id, peerUrls } of sortedMembers(existing.members)) {
     const match = listed.find(

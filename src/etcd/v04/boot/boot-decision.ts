@@ -7,7 +7,7 @@ export type BootKind = 'first' | 'restart'
 /** The next step of a boot. */
 export type BootPlan =
   | { readonly kind: 'discover' }
-  /** An injected bug has kept the creator of `_state` from bootstrapping at once. */
+  /** Only with an injected bug: the machine that created `_state` lists its peers instead of bootstrapping. */
   | { readonly kind: 'list-peers' }
   | { readonly kind: 'join'; readonly peers: readonly string[]; readonly rounds: number }
   | { readonly kind: 'bootstrap' }

@@ -108,7 +108,8 @@ export interface Drawn<T> {
 }
 
 /**
- * Rethrows an error. One about an invalid scenario or step also gets the generated value.
+ * Rethrows an error. If it reports an invalid scenario or step, adds the value that the user's
+ * arbitrary generated to its hint.
  * @param value Undefined if no arbitrary was involved.
  */
 export function blameArbitrary(thrown: unknown, value: unknown, searchSeed: number): never {

@@ -69,7 +69,7 @@ function explainAbsence(
 /** The events that can happen to a machine that is off. */
 const KINDS_WHILE_OFF = ['machine.powered-on', 'machine.wiped', 'action.applied']
 
-/** Returns the machines of which one must be on for the assertion to match. Empty if it names none. */
+/** Returns the machines that an assertion names. It can match only while one of them is powered on. */
 function listSources(assertion: Assertion, view: RunView): readonly string[] {
   if (assertion.kind === 'journal' || assertion.kind === 'exit')
     return assertion.on === null ? [] : [assertion.on]

@@ -7,10 +7,10 @@ export function examineBugs({ simulation: { scenario, unusedBugs } }: EvidenceIn
   readonly unused: readonly UnusedBug[]
   readonly warnings: readonly RunWarning[]
 } {
-  // Only some of the generated clusters need to suit a bug.
+  // A generated scenario gets no warning: it is enough that the bug can act in some run of the search.
   if (scenario.fuzz !== undefined) return { unused: unusedBugs, warnings: [] }
   return {
-    // The author may mean to test a faulty discovery service, so that is only a suspicion.
+    // The author may mean to test a faulty discovery service, so a bug that acts there only warns.
     unused: unusedBugs.filter(({ actsInService }) => !actsInService),
     warnings: unusedBugs.map(toWarning),
   }

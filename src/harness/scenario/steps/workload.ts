@@ -116,7 +116,7 @@ function resolveWorkload(
   const others = [...machines.keys()].filter(
     (name) => !joiners.some(({ machine }) => machine === name),
   )
-  // Clients that change the members also test those that they have removed.
+  // A workload that changes the membership keeps fixed endpoints, so that it also tests removed members.
   const to = input.to ?? (input.mix?.membership ? others : [])
   const plain = { ...context, roles: null }
   for (const [index, machine] of to.entries())
