@@ -5,7 +5,10 @@
 // skips only cycles that began after `since`, so a state that is wrong for part of each cycle is not
 // taken for one that stays wrong.
 
-import type { Micros, SimTime } from '../../base/time.ts'
+import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+
+/** The least time that a cluster gets to recover once its faults have ended. */
+export const MIN_RECOVERY_US = seconds(60)
 
 /** An interval in which a state was wrong for longer than its tolerance. */
 export interface Overrun {

@@ -13,7 +13,7 @@ import {
   type Property,
   type StateProperty,
 } from '../../analysis/invariants/property.ts'
-import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
+import { MIN_RECOVERY_US, ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
@@ -236,6 +236,9 @@ export class PropertyMonitor implements WorldSink {
     if (kind === 'sometimes') return undefined
     if (kind === 'always' && startedAt === undefined)
       return 'the cluster never came up. To check its boot too, set "from" to power-on'
+    // A search prolongs a run by the time to recover, in which the tolerance can still run out.
+    if (toleranceUs >= run.now - (startedAt ?? 0) + MIN_RECOVERY_US)
+      return 'its tolerance is longer than the run and the time to recover'
     if (watched.timer?.since !== undefined && run.now - (startedAt ?? 0) <= toleranceUs)
       return 'it is false at the end of a run that is too short to exceed the tolerance'
     return markIfIdle(evaluateProgress(watched, this.toEvaluation(watched)), run).idleReason

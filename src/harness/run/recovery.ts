@@ -1,6 +1,7 @@
 // The wait for a cluster to recover from its faults, which `eventually` and the search share.
 
-import { type Micros, ms, seconds } from '../../base/time.ts'
+import { MIN_RECOVERY_US } from '../../analysis/invariants/tolerance.ts'
+import { type Micros, ms } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { describeViolation, type FailureFacts } from './failure.ts'
 import { explainStuckCluster } from './known-bugs/explain.ts'
@@ -10,7 +11,8 @@ import type { Simulation } from './simulation.ts'
  * Returns the time that a cluster gets to recover after an outage. It allows for TCP's backoff, a
  * restart by systemd, the backoff of discovery, a slow join and several split votes.
  */
-export const recoveryTimeAfter = (outageUs: Micros): Micros => maxStallAfter(outageUs) + seconds(60)
+export const recoveryTimeAfter = (outageUs: Micros): Micros =>
+  maxStallAfter(outageUs) + MIN_RECOVERY_US
 
 /** The name of the audit that a search adds after a test's body or a command. */
 export const RECOVERY_AUDIT = 'recovery-audit'

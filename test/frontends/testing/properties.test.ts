@@ -435,6 +435,7 @@ describe('the properties of a scenario', () => {
     [{ always: { store: { b: null }, on: 'm1' } }, steps, 'nothing wrote'],
     [{ always: { leader: 'any' } }, [{ at: '1ms', crash: 'm1' }], 'never came up'],
     [{ always: { leader: 'none' }, tolerance: '1m' }, steps, 'too short'],
+    [{ always: { leader: 'any' }, tolerance: '5m' }, steps, 'longer than the run'],
   ])('%j gets a warning if it cannot fail', (property, steps, reason) => {
     expect(JSON.stringify(runScenario(build(property, { steps })).warnings)).toContain(reason)
   })

@@ -71,6 +71,21 @@ duration: 10s
   expect(lintDocument('a.yaml', text).map((issue) => issue.code)).toEqual(codes)
 })
 
+test.each([
+  ['[]', ['SCENARIO_V2_OFF']],
+  ['[--enable-v2]', []],
+])('warns about a v2 write unless the flags of a reboot enable the v2 API: %s', (flags, codes) => {
+  const text = `etcd-version: "3.4"
+cluster: 1
+steps:
+  - { at: 5s, reboot: { machine: m1, flags: ${flags} } }
+  - { at: 9s, put: { key: /a, value: "1", from: m1, api: v2 } }
+duration: 10s
+`
+
+  expect(lintDocument('a.yaml', text).map((issue) => issue.code)).toEqual(codes)
+})
+
 test('reports unknown etcd flags and loopback peer URLs on their lines', () => {
   const unit = (flags: string) => `${DROP_IN}            [Service]
             ExecStart=

@@ -181,12 +181,17 @@ function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly I
   }))
 }
 
-/** Only checks etcd processes from `start` steps, not those configured by user-data. */
+/** Does not check the etcd processes that user-data configures. */
 function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issue[] {
   const { etcdVersion, steps, machines } = scenario
   if (!hasV3Api(etcdVersion)) return []
   const all = steps.flatMap(({ actions }) => actions)
   const starts = all.filter((action): action is StartAction => action.kind === 'start')
+  // A boot may name a role or an alias, so its settings count for every machine.
+  const bootSettings = all.flatMap((action) => {
+    const { etcd, flags = [] } = ('change' in action && action.change) || {}
+    return { env: etcd?.env ?? {}, args: [...(etcd?.args ?? []), ...flags] }
+  })
   const hasV2Api = ({ etcdVersion: own = etcdVersion }: MachineConfig) =>
     capabilitiesOf(own).hasV2Api
   const withoutV2 = machines.filter((config) => {
@@ -197,7 +202,7 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
     const launches = etcd === undefined ? etcdStarts : [etcd, ...etcdStarts]
     if (!hasV2Api(config) && etcdStarts.every((start) => start.etcdVersion === undefined))
       return launches.length > 0
-    return launches.length > 0 && !launches.some(enablesV2)
+    return launches.length > 0 && ![...launches, ...bootSettings].some(enablesV2)
   })
   const targets = withoutV2.filter(({ name, privateIpv4, publicIpv4 }) =>
     all.some((action) => {
@@ -213,7 +218,7 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
     file,
     message: `Steps use the v2 API of ${machine.name}, which etcd ${machine.etcdVersion ?? etcdVersion} ${hasV2Api(machine) ? 'disables by default' : 'does not have'}, so every request returns 404.`,
     hint: hasV2Api(machine)
-      ? 'Add ETCD_ENABLE_V2: "true" to the env of its start step.'
+      ? 'Add --enable-v2 to its flags.'
       : 'Use etcdctl steps, or etcd-version "3.5" with --enable-v2.',
   }))
 }
