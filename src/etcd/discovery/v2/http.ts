@@ -195,8 +195,10 @@ function requestHeaders({ base }: RegistryAddress, body: string): Headers {
   ]
 }
 
+/** Source: etcd v3.4.23, v2discovery/discovery.go, newDiscovery; pkg/transport, NewTransport. */
 function requestTimeouts({ deadline }: RegistryCall, system: System): Timeouts {
-  if (deadline === null) return { dial: DIAL_TIMEOUT_US, header: NEVER, total: NEVER }
+  if (deadline === null)
+    return { dial: DIAL_TIMEOUT_US, header: NEVER, total: NEVER, hasKeepAlive: true }
   const total = Math.max(1, deadline - system.monotonic())
   return { dial: total, header: NEVER, total }
 }

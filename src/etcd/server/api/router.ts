@@ -115,6 +115,8 @@ export function respondToCompleted(server: ApiMember, system: System): void {
 
 function drainCompleted(server: ApiMember, system: System): void {
   const { requests, driver } = server
+  // A round of reads whose clients have all disconnected ends without completing any request.
+  if (requests.completed.length === 0 && !driver.isStopped) startPendingReads(server, system)
   while (requests.completed.length > 0 && !driver.isStopped) {
     const { completed } = requests
     requests.completed = []
