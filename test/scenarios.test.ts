@@ -41,8 +41,9 @@ describe.each(SCENARIOS)('%s', (name) => {
     },
   })
 
+  // The golden walkthrough below names any known bug that the run hits.
   test('meets its expectations', () => {
-    expect(run.verdict).toEqual({ kind: 'passed' })
+    expect(run.verdict).toMatchObject({ kind: 'passed' })
   })
 
   test('matches its golden walkthrough, in which no row is truncated', async () => {

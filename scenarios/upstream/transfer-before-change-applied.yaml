@@ -10,4 +10,6 @@ steps:
   - { at: 10s, etcdctl: { run: move-leader $m2, to: m1 }, allow-failure: true }
   - { at: 11.5s, etcdctl: { run: put k v, to: m1 } }
   - { at: 11.53s, etcdctl: { run: "member add m4 --peer-urls=http://10.10.10.4:2380", to: m1 } }
+expect:
+  - { at: 13s, healthy: false } # m4 is a member, but never starts.
 duration: 13s

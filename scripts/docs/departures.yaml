@@ -55,13 +55,6 @@ Membership and bootstrap:
     etcd: Repeats the query after 5 s, and gets the answer
     simulator: The lookup times out
     evidence: source
-  discovery-keep-alive:
-    direction: stricter
-    releases: ["3.4", "3.5", "3.6"]
-    when: The connection on which a member watches its discovery URL is dropped silently
-    etcd: Sends TCP keep-alive probes after 30 s, and so notices the loss
-    simulator: Keeps waiting. With a discovery service, `fuzz` therefore injects `half-open` and `idle-drop` only if you name them
-    evidence: source
   publish-before-panic:
     direction: safer
     releases: ["3.6"]

@@ -13,6 +13,7 @@ import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
 import { type Decision, decideVerdict, type VerdictOptions } from '../harness/run/verdict.ts'
 import type { Assertion, Expectation, Timing } from '../harness/scenario/scenario.ts'
+import type { Action } from '../world/actions/action.ts'
 import { hasProperty } from '../world/actions/action-properties.ts'
 import { withoutTrigger } from '../world/actions/triggers.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
@@ -20,7 +21,10 @@ import { findUnexplainedExit, toExitKey } from './exits.ts'
 import { type Baseline, listLastingChanges, recover } from './recovery.ts'
 
 /** The excuse for a run in which a step, and not etcd, has left a member unable to run. */
-const OWN_STEP = 'own-step'
+export const OWN_STEP = 'own-step'
+
+/** The excuse instead of `OWN_STEP` if the user has asked for a fault that takes a member out permanently. */
+export const IRREVERSIBLE_FAULT = 'irreversible-fault'
 
 export interface CaseDecision extends Decision {
   /** The failures that only a search looks for. They are among `failures` too. */
@@ -52,8 +56,23 @@ export function decideCase(
   const excuse = isAllowed ? OWN_STEP : findExcuse(simulation, decision.failures, baseline)
   if (excuse === undefined) return { ...decision, verdict, found, excuse }
   const reasons = [...verdict.reasons, ...(excuse === OWN_STEP ? [OWN_STEP_REMARK] : [])]
-  return { ...decision, verdict: { ...verdict, kind: 'expected-failure', reasons }, found, excuse }
+  return {
+    ...decision,
+    verdict: { ...verdict, kind: 'expected-failure', reasons },
+    found,
+    excuse: excuse === OWN_STEP && hasIrreversibleFault(simulation) ? IRREVERSIBLE_FAULT : excuse,
+  }
 }
+
+const listGenerated = ({ steps }: Simulation): readonly Action[] =>
+  steps.flatMap(({ isGenerated, actions }) => (isGenerated ? actions.map(withoutTrigger) : []))
+
+const hasIrreversibleFault = (simulation: Simulation): boolean =>
+  listGenerated(simulation).some(
+    (action) =>
+      action.kind === 'wipe' ||
+      (action.kind === 'etcdctl' && action.args.join(' ').startsWith('member remove')),
+  )
 
 /** Decides a run whose test body or command has ended. `recovered` has the events of its failures. */
 export function recoverAndDecide(
@@ -79,12 +98,9 @@ export function excuseClients(
   simulation: Simulation,
   baseline: Baseline,
 ): CaseDecision | undefined {
-  const generated = simulation.steps.flatMap(({ isGenerated, actions }) =>
-    isGenerated ? actions : [],
-  )
   const mayCollide =
     baseline.changes.length > 0 &&
-    generated.map(withoutTrigger).some(({ kind }) => kind === 'replace-member')
+    listGenerated(simulation).some(({ kind }) => kind === 'replace-member')
   const findCause = (run: Simulation) =>
     mayCollide && run.replacements.some((machine) => isTakenOut(run, machine))
       ? OWN_STEP
@@ -164,7 +180,39 @@ function listSearchFailures(simulation: Simulation, baseline: Baseline): readonl
       at: now,
     })
   }
+  if (baseline.members !== undefined && !reachesMembers(simulation, baseline)) {
+    const [expected, actual] = [baseline.members, simulation.membership.current.members]
+    failures.push({
+      ...describe(
+        `members: [${expected.join(', ')}]`,
+        { kind: 'at', at: now },
+        { kind: 'members', machines: expected, on: null },
+      ),
+      signature: 'expectation members',
+      message: `the members are [${actual.join(', ')}] after the time to recover, although the same steps led to [${expected.join(', ')}] without faults.`,
+      at: now,
+    })
+  }
   return failures
+}
+
+/** Returns false if the cluster works and its steps have gone as predicted, but it ends with other members. */
+function reachesMembers(simulation: Simulation, baseline: Baseline): boolean {
+  const isAsPredicted = ({ membership }: Simulation) =>
+    membership.current.members.join() === baseline.members?.join()
+  if (
+    isAsPredicted(simulation) ||
+    simulation.workloads.some(({ isFinished }) => !isFinished) ||
+    hasPermanentFault(simulation) ||
+    // Each election restarts the delay after which etcd 0.4 removes a member. `active-size-restored` checks that.
+    simulation.membership.current.members.some(
+      (name) => simulation.machine(name)?.power === 'off',
+    ) ||
+    hasDiverged(simulation, baseline)
+  )
+    return true
+  const fork = simulation.fork()
+  return awaitRecovery(fork, () => isAsPredicted(fork))
 }
 
 /** Returns a known upstream bug or `OWN_STEP` if such causes explain all the failures of a run. */
@@ -188,6 +236,9 @@ export function findExcuse(
   })
   return excuses.includes(undefined) ? undefined : excuses[0]
 }
+
+export const hasPermanentFault = (simulation: Simulation): boolean =>
+  simulation.activeFaults.some(({ action }) => action.lastsForever)
 
 /** Replacing a member also counts, because it changes the member list on which those steps rely. */
 const hasDiverged = (simulation: Simulation, { changes }: Baseline): boolean =>
@@ -214,10 +265,15 @@ function isStuckByOwnStep(simulation: Simulation, baseline: Baseline): boolean {
         !isDiscoveryHost(machine) && !view.isLearner && view.members.length > 0,
     )
   if (absent.length > 0 && absent.length >= voters.length) return true
+  // `leader-elected` decides whether the faults that never end leave a majority that owes a leader.
+  if (hasPermanentFault(simulation) && !simulation.sample().hasAnyWorkingLeader) return true
   const isBlocked =
     problems.some(
       ({ kind }) => kind === 'not-running' || kind === 'separate-cluster' || kind === 'proxy',
-    ) || simulation.activeFaults.some(({ action }) => !hasProperty(action, 'shutdown'))
+    ) ||
+    simulation.activeFaults.some(
+      ({ action }) => !hasProperty(action, 'shutdown') && !action.lastsForever,
+    )
   const isTooSmall = voters.some(({ view }) => view.members.length < baseline.serving.length)
   return (isBlocked || isTooSmall) && hasDiverged(simulation, baseline)
 }

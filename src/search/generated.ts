@@ -7,18 +7,17 @@ import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
 import type { SimTime } from '../base/time.ts'
 import { isHealthy } from '../harness/run/assertions/state.ts'
-import { checkEventually } from '../harness/run/recovery.ts'
 import { Simulation } from '../harness/run/simulation.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
 import type { Extensions } from './attempt.ts'
-import { generateScenario } from './clusters/generate.ts'
+import { type Generated, generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
 import { decideCase } from './decide.ts'
 import { edit, endAt, resolveDocument, type ScenarioDocument, set } from './document.ts'
-import { readTimes, validateFaultOptions } from './faults/space.ts'
-import { observeBaseline } from './recovery.ts'
+import { allowsLastingKind, readTimes, validateFaultOptions } from './faults/space.ts'
+import { type Baseline, observeBaseline } from './recovery.ts'
 import {
   type BaselineRun,
   type CaseOptions,
@@ -32,23 +31,26 @@ import {
 export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOptions = {}): Cases {
   const { faults = {}, strategy = 'random' } = options
   validateFaultOptions(faults)
-  const { input, faultsFrom, underFaults, isForBranches } = generateScenario(
+  const { input, faultsFrom, modelled, underFaults, isForBranches } = generateScenario(
     { ...fuzz, branches: fuzz.branches || strategy === 'branches' },
     seed,
   )
-  const after = formatDuration(Math.min(faultsFrom ?? 0, readTimes(faults).withinUs)) as Duration
+  const after = formatDuration(Math.min(faultsFrom, readTimes(faults).withinUs)) as Duration
   const extensions = { ...options.extensions, strict: false }
-  const checksBoot = faultsFrom === 0 && extensions.properties?.some(isStateProperty)
+  const hasProperties = extensions.properties?.some(isStateProperty) ?? false
   const document = edit(toDocument(fuzz, input), [
     set(['seed'], seed),
-    ...(checksBoot ? [set(['from'], 'power-on')] : []),
+    ...(faultsFrom === 0 && hasProperties ? [set(['from'], 'power-on')] : []),
   ])
-  const first = runGeneratedBaseline(document, extensions, faultsFrom === undefined)
-  if (faultsFrom === undefined) return onlyBaseline(first)
+  const { prefix, ...first } = runGeneratedBaseline(document, extensions, modelled)
   const create = (): Cases =>
-    new FaultCases(first, seed, {
+    new FaultCases(prefix ?? first, seed, {
       extensions,
-      faults: { ...faults, after: faults.after ?? after },
+      faults: {
+        permanent: !hasProperties && allowsLastingKind(faults),
+        ...faults,
+        after: faults.after ?? after,
+      },
       underFaults: strategy === 'random' && !isForBranches ? underFaults : undefined,
       strategy: isForBranches && strategy === 'random' ? 'branches' : strategy,
     })
@@ -59,40 +61,55 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
   return strategy === 'every-step' ? create() : (unlessInvalid(create) ?? onlyBaseline(first))
 }
 
-/** @param endsAtFailure If true, the scenario ends at the first expectation that fails. */
+/**
+ * @param modelled If given, the scenario ends at the first expectation that fails, and `prefix` is the
+ *   part of the run that gets faults.
+ */
 export function runGeneratedBaseline(
   document: ScenarioDocument,
   extensions: Extensions,
-  endsAtFailure = false,
-): BaselineRun {
+  modelled?: Generated['modelled'],
+): BaselineRun & { readonly prefix?: BaselineRun } {
   const simulation = Simulation.start(resolveDocument(document), extensions)
-  const failedAt = endsAtFailure ? findEarlyFailure(simulation) : undefined
+  if (modelled === undefined) return finishBaseline(document, simulation)
+  const { faultsUntil, members } = modelled
+  const earlyFailure = findEarlyFailure(simulation, faultsUntil)
+  const fork = simulation.fork()
+  const failedAt =
+    earlyFailure ?? findEarlyFailure(simulation, simulation.scenario.steps.at(-1)?.at ?? 0)
   if (failedAt !== undefined) {
     const end = Math.max(failedAt, lastBootOf(simulation.scenario))
     return runGeneratedBaseline(edit(document, endAt(document.input, end)), extensions)
   }
-  simulation.runToEnd()
-  // The scenario may end with a retired machine off, or a surplus one that cannot start.
-  const unreachable = isHealthy(simulation)
-    ? []
-    : checkEventually(simulation).map(({ name }) => name)
-  const baseline = {
-    ...observeBaseline(simulation, true),
-    violated: [],
-    isLinearizable: true,
-    unreachable,
+  const whole = finishBaseline(document, simulation)
+  const prefix = {
+    document: edit(document, endAt(document.input, faultsUntil)),
+    simulation: fork,
+    baseline: { ...observeGenerated(fork), members },
+    decision: whole.decision,
   }
+  return { ...whole, prefix }
+}
+
+function finishBaseline(document: ScenarioDocument, simulation: Simulation): BaselineRun {
+  simulation.runToEnd()
+  const baseline = observeGenerated(simulation)
   // Warnings are for the author of a scenario.
   const decision = { ...decideCase(simulation, baseline), warnings: [] }
   return { document, simulation, baseline, decision }
 }
 
+function observeGenerated(simulation: Simulation): Baseline {
+  // The scenario may end with a retired machine off, or a surplus one that cannot start.
+  const unreachable = isHealthy(simulation) ? [] : simulation.properties.listFalseEventually()
+  return { ...observeBaseline(simulation, true), violated: [], isLinearizable: true, unreachable }
+}
+
 /**
- * Runs a scenario up to its last step, and returns the time of the first expectation that fails. The
- * later ones say nothing once the cluster has left its model, and a broken cluster idles slowly.
+ * Runs a scenario up to a time, and returns the time of the first expectation that fails. The later
+ * ones say nothing once the cluster has left its model, and a broken cluster idles slowly.
  */
-function findEarlyFailure(simulation: Simulation): SimTime | undefined {
-  const until = simulation.scenario.steps.at(-1)?.at ?? 0
+function findEarlyFailure(simulation: Simulation, until: SimTime): SimTime | undefined {
   while (simulation.now < until && !simulation.isFlooded) {
     simulation.runUntil(until, { maxEvents: 100_000 })
     const times = simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))

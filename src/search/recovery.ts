@@ -37,6 +37,8 @@ export interface Baseline {
   readonly violated: readonly string[]
   /** The `eventually` properties that fail because a generated scenario leaves a machine out of order. */
   readonly unreachable?: readonly string[]
+  /** The members that the model of a generated scenario predicts for its end. */
+  readonly members?: readonly string[]
   readonly isLinearizable: boolean
   /** See `listLastingChanges`. */
   readonly changes: readonly string[]
@@ -130,7 +132,7 @@ export function recover(simulation: Simulation, baseline: Baseline): Simulation 
   if (fork.activeFaults.some(({ action }) => action.durationUs === undefined)) outlastFaults(fork)
   else schedule([{ heal: true, 'allow-failure': true }])
   schedule(listRestarts(fork.scenario, baseline))
-  runAudit(fork, baseline.audit)
+  if (runAudit(fork, baseline.audit)) awaitRecovery(fork, () => !fork.awaitsProgress)
   return fork
 }
 
@@ -138,18 +140,20 @@ export function recover(simulation: Simulation, baseline: Baseline): Simulation 
 const RECONFIGURATION =
   /^(member (add|remove|update|promote)|snapshot|downgrade)|\/(members?|admin)\b/
 
-/** Describes the outcome of each step whose effect does not end by itself, with its real target. */
+/** Describes the outcome of each step whose effect does not end by itself, with its real target and the voters at that time. */
 export function listLastingChanges(simulation: Simulation): readonly string[] {
-  const applied = recordsOf(simulation, 'action.applied').flatMap(({ event: { action } }) => {
+  const applied = recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) => {
     if (action.kind === 'etcdctl' || action.kind === 'request') {
       const request = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
       const outcome = RECONFIGURATION.test(request) && simulation.outcomeOf(action.id)
       return outcome ? `${request} ${hasSucceeded(outcome)}` : []
     }
     const isLasting = isFault(action)
-      ? action.durationUs === undefined
+      ? action.durationUs === undefined && !action.lastsForever
       : action.kind === 'wipe' || action.kind === 'join' || hasProperty(action, 'edits-disk')
-    return isLasting ? JSON.stringify(action) : []
+    if (!isLasting) return []
+    const { voters = [] } = simulation.membership.history.findLast(({ since }) => since <= t) ?? {}
+    return `${JSON.stringify(action)} ${voters}`
   })
   return [
     ...applied,

@@ -22,7 +22,13 @@ import { mapExpectationTimes } from '../harness/scenario/timing.ts'
 import { isAudit } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
-import { type CaseDecision, decideCase, type SearchFailure } from './decide.ts'
+import {
+  type CaseDecision,
+  decideCase,
+  hasPermanentFault,
+  OWN_STEP,
+  type SearchFailure,
+} from './decide.ts'
 import {
   append,
   type Edit,
@@ -39,6 +45,7 @@ import {
   endOfSteps,
   type FaultOptions,
   type FaultSpace,
+  lastsForever,
   readTimes,
   toMicros,
 } from './faults/space.ts'
@@ -50,8 +57,8 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from './strategies/every-step.ts'
-import { drawClusterFaults } from './strategies/random.ts'
-import { drawSequences } from './strategies/sequences.ts'
+import { drawClusterFaults, drawPermanentFaults } from './strategies/random.ts'
+import { drawPatientRequests, drawSequences } from './strategies/sequences.ts'
 
 export interface CaseOptions {
   readonly faults?: FaultOptions | undefined
@@ -210,13 +217,18 @@ export class FaultCases implements Cases {
       return searchBranches(space, random, Simulation.start(scenario, options.extensions))
     // Under a workload, there is something for a fault to disturb at any time.
     const isBusy = workloads.some(({ config }) => !isAudit(config))
-    const sequences = random.chance(isBusy ? 60 : 15) ? drawSequences(space, random) : []
+    const permanent = drawPermanentFaults(space, random)
+    const hasSequences = random.chance(isBusy ? 60 : 15) && permanent.length === 0
+    const sequences = hasSequences ? drawSequences(space, random) : []
     if (sequences.length > 0 && (space.options.max || random.chance(60))) return sequences
     const max = space.options.max ?? (isBusy ? 8 : 3)
-    return [
-      ...sequences,
-      ...drawClusterFaults({ ...space, options: { ...space.options, max } }, random).flat(),
-    ]
+    const faults = drawClusterFaults(
+      { ...space, options: { ...space.options, max } },
+      random,
+      permanent,
+    )
+    const requests = scenario.fuzz ? drawPatientRequests(space, random, faults) : []
+    return [...sequences, ...faults.flat(), ...requests]
   }
 
   /** @param cutAt If given, the scenario ends at this time, without its later steps. */
@@ -255,6 +267,11 @@ export class FaultCases implements Cases {
       return this.runWith(faults, Math.max(simulation.now, lastBootOf(scenario)))
     simulation.runToEnd()
     const decision = decideCase(simulation, baseline)
+    // Whether the faults that never end leave a majority depends on how the scenario's steps have gone.
+    if (decision.excuse === OWN_STEP && faults.some(lastsForever)) {
+      const end = (step: Step) => (lastsForever(step) ? { ...step, duration: '20s' } : step)
+      return this.runWith(faults.map(end), cutAt)
+    }
     // A healthy baseline is audited only now, before the faults get the blame.
     const isStuck = baseline.audit && decision.failures.some((one) => one.isUnfinishedAudit)
     if (isStuck && observeBaseline(first.simulation).audit === null) {
@@ -306,9 +323,11 @@ function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
   const until = endsAt - minutes(10)
   for (let failed = 0; simulation.now < until && !simulation.isFlooded; ) {
     const { kind } = simulation.runUntil(until, { maxEvents: 50_000 })
-    const isStuck = simulation
-      .healthProblems()
-      ?.some((one) => one.kind === 'no-leader' || one.kind === 'not-running')
+    const isStuck =
+      hasPermanentFault(simulation) ||
+      simulation
+        .healthProblems()
+        ?.some((one) => one.kind === 'no-leader' || one.kind === 'not-running')
     failed = kind === 'max-events' && isStuck ? failed + 1 : 0
     if (failed === 4) return true
   }

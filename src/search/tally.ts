@@ -10,6 +10,7 @@ import type { Run, RunCheck } from '../harness/run/run.ts'
 import type { Evidence, Verdict } from '../harness/run/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
+import { IRREVERSIBLE_FAULT } from './decide.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
 export interface SearchedRun {
@@ -23,7 +24,7 @@ export interface SearchedRun {
   readonly customChecks?: readonly RunCheck[]
   /** The custom bugs that changed no decision in the run. */
   readonly idleBugs?: readonly string[]
-  /** Why a failure of the run does not count: the name of a known upstream bug, or `own-step`. */
+  /** Why a failure of the run does not count: the name of a known upstream bug, `own-step` or `irreversible-fault`. */
   readonly excuse?: string | undefined
   /** The coverage points that the run could have reached. */
   readonly points?: readonly string[]
@@ -140,7 +141,9 @@ export class SearchTally {
     }
     const faults = generatedFaults ?? evidence?.faults.generated
     this.faults = addFaultCounts(this.faults, faults)
-    if (excuse === undefined && faults?.effective) this.hasTestedFault = true
+    // No recovery is expected of an irreversible fault, so such a run has tested all that it could.
+    const isTested = excuse === undefined || excuse === IRREVERSIBLE_FAULT
+    if (isTested && faults?.effective) this.hasTestedFault = true
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     // A run lists a property twice if it includes the results of its baseline.
     const before = new Map(this.checks)

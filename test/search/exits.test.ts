@@ -2,9 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { listErrorExits } from '../../src/harness/run/evidence/system.ts'
 import { Simulation } from '../../src/index.ts'
 import { findUnexplainedExit } from '../../src/search/exits.ts'
-import { generateCases } from '../../src/search/generated.ts'
 import { longTest } from '../support/long-suite.ts'
-import { parseText } from './subjects.ts'
+import { createSubject, parseText } from './subjects.ts'
 
 function finish(scenario: string, steps: readonly string[]): Simulation {
   const simulation = Simulation.start(parseText(`${scenario}\nsteps: [${steps.join()}]`))
@@ -94,7 +93,18 @@ longTest(
 )
 
 longTest('a machine may fail to join a cluster that a known bug has left without a quorum', () => {
-  const { excuse } = generateCases({ etcdVersion: '0.4', kinds: ['bootstrap'] }, '682151').run()
+  const text = `etcd-version: "0.4"
+allow-etcd-failure: true
+cluster: { size: 3, bootstrap: static, boot-at: 0s..4s }
+duration: 6s`
+  const when = { kind: 'http.responded', machine: ['m1', 'm2', 'm3'] }
+  const cut = (from: string) => ({ 'partition-oneway': { from, to: '*' } })
+
+  const { excuse } = createSubject(text, {}, '682151').run(0, [
+    { at: '790ms', crash: 'leader', duration: '1.433s' },
+    { at: '1.8s', when, nth: 3, ...cut('event-machine'), duration: '923ms' },
+    { at: '2.011s', ...cut('leader'), duration: '209ms' },
+  ])
 
   expect(excuse).toBe('added-but-never-joined')
 })

@@ -35,12 +35,12 @@ const fromLibrary = (result: Promise<SearchResult>) =>
 async function fromCommand(args: string, ...rest: string[]): Promise<string> {
   const { code, out, err } = await etcdsim(...args.split(' '), ...rest)
   if (code !== 0) return nameFailure(out + err)
-  return out.includes('a step with a lasting effect') ? 'own-step' : 'passed'
+  return out.includes('a step with a lasting effect') ? 'irreversible-fault' : 'passed'
 }
 
 test.each([
   { kind: 'kill', bugs: [], verdict: 'passed' },
-  { kind: 'wipe', bugs: [], verdict: 'own-step' },
+  { kind: 'wipe', bugs: [], verdict: 'irreversible-fault' },
   // systemd restarts etcd only after the body or the command has ended.
   { kind: 'kill', bugs: ['term-reset-on-restart'], verdict: 'raft-promises-kept' },
 ] as const)(

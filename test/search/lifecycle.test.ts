@@ -1,27 +1,33 @@
 import { expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
-import { edit, set } from '../../src/search/document.ts'
+import { documentFromText, edit, endAt, set } from '../../src/search/document.ts'
 import { runGeneratedBaseline } from '../../src/search/generated.ts'
-import { onlyBaseline } from '../../src/search/scenario-cases.ts'
+import { observeBaseline } from '../../src/search/recovery.ts'
+import { FaultCases, onlyBaseline, runBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import { listSeeds, runText } from './subjects.ts'
 
-/** Runs the first life without generated faults that mentions `text`, with a flag that its model does not know. */
-function runLife(etcdVersion: EtcdVersion, text: string, flags: readonly string[]) {
+/** Returns the first life that mentions `text` in the episodes that get faults. */
+function findLife(etcdVersion: EtcdVersion, text: string) {
   const fuzz = { etcdVersion, kinds: ['lifecycle'] } as const
-  for (const seed of listSeeds(200)) {
-    const { input, faultsFrom } = generateScenario(fuzz, seed)
-    if (faultsFrom !== undefined || !JSON.stringify(input).includes(text)) continue
+  for (const seed of listSeeds(1000)) {
+    const { input, modelled } = generateScenario(fuzz, seed)
     const identity = { name: 'life', file: 'life', fuzz }
-    const document = edit({ input, identity, edits: [], files: new Map() }, [
-      set(['seed'], seed),
-      set(['cluster', 'flags'], [...Object(input.cluster).flags, ...flags]),
-    ])
-    return onlyBaseline(runGeneratedBaseline(document, {}, true)).run()
+    const document = edit({ input, identity, edits: [], files: new Map() }, [set(['seed'], seed)])
+    const prefix = edit(document, endAt(input, modelled?.faultsUntil ?? 0))
+    if (JSON.stringify(prefix.input).includes(text)) return { document, modelled }
   }
   throw new Error(`No life mentions "${text}".`)
+}
+
+/** Runs the baseline of that life, with a flag that its model does not know. */
+function runLife(etcdVersion: EtcdVersion, text: string, flags: readonly string[]) {
+  const { document, modelled } = findLife(etcdVersion, text)
+  const all = [...Object(document.input.cluster).flags, ...flags]
+  const changed = edit(document, [set(['cluster', 'flags'], all)])
+  return onlyBaseline(runGeneratedBaseline(changed, {}, modelled)).run()
 }
 
 longTest.each<[EtcdVersion, string, string]>([
@@ -29,9 +35,9 @@ longTest.each<[EtcdVersion, string, string]>([
   ['3.7', 'too many learner members', '--max-learners=3'],
   ['3.5', 'cluster.bootstrapped', '--no-such-flag'],
   ['3.5', '/v2/members', '--enable-v2=false'],
-  ['0.4', 'standby.started', '-cluster-active-size=9'],
-  ['0.4', 'standby.started', '-cluster-remove-delay=40'],
-  ['0.4', 'standby.started', '-cluster-sync-interval=600'],
+  ['0.4', '"status":307', '-cluster-active-size=9'],
+  ['0.4', '"status":307', '-cluster-remove-delay=40'],
+  ['0.4', '"status":307', '-cluster-sync-interval=600'],
 ])('a life of etcd %s with "%s" passes, but not with %s', (version, text, flag) => {
   expect(runLife(version, text, []).run.verdict.kind).toBe('passed')
   expect(runLife(version, text, [flag]).run.verdict.kind).toBe('failed')
@@ -46,6 +52,27 @@ longTest('a shrunk life fails only because etcd differs from the model', async (
 
   expect(expectations.at(-1)).toMatchObject({ holds: false, at: end.at })
   expect(repaired.expectations.filter(({ holds }) => !holds)).toEqual([])
+})
+
+longTest.each<[EtcdVersion, string]>([
+  ['0.4', 'no-peer-listed'],
+  ['0.4', 'Peer address has existed'],
+  ['3.5', '--force-new-cluster'],
+  ['3.6', 'cluster is full'],
+  ['3.6', 'has already been bootstrapped'],
+])('on etcd %s, the episode with "%s" is among those that get faults', (etcdVersion, text) => {
+  expect(() => findLife(etcdVersion, text)).not.toThrow()
+})
+
+longTest('a life fails if it ends with other members than the model predicts', () => {
+  const text = 'etcd-version: "0.4"\ncluster: { size: 4 }\nduration: 30s'
+  const first = runBaseline(documentFromText(text, { file: 'c.yaml', read: () => undefined }), '1')
+  const baseline = observeBaseline(first.simulation)
+  const run = (members: readonly string[]) =>
+    new FaultCases({ ...first, baseline: { ...baseline, members } }, '1', {}).run(0, []).run
+
+  expect(run(['m1', 'm2', 'm3', 'm4']).failures).toEqual([])
+  expect(run(['m1', 'm2', 'm3']).failures).toMatchObject([{ signature: 'expectation members' }])
 })
 
 // The defects that these scenarios have shown in the simulator.
@@ -99,6 +126,29 @@ steps:
       method: PUT
 expect: [{ at: 30s, healthy: true }]
 duration: 30s`)
+
+  expect(verdict.kind).toBe('passed')
+})
+
+longTest('a read is answered although the clients of the round before it have left', () => {
+  const { verdict } = runText(`
+cluster: 3
+steps:
+  - { at: 10s, isolate: m1 }
+  - { at: 10s, get: { key: /a, to: m1, timeout: 1s }, allow-failure: true }
+  - { at: 13s, get: { key: /a, to: m1, timeout: 5m }, allow-failure: true }
+duration: 70s`)
+
+  expect(verdict.kind).toBe('passed')
+})
+
+longTest('a member in v2 discovery notices that its connection has been dropped silently', () => {
+  const { verdict } = runText(`
+etcd-version: "3.5"
+cluster: { size: 2, bootstrap: discovery, boot-at: [3s, 15s] }
+steps: [{ at: 10s, half-open: m1 }]
+expect: [{ at: 55s, healthy: true }]
+duration: 55s`)
 
   expect(verdict.kind).toBe('passed')
 })

@@ -20,6 +20,7 @@ longTest(
       signature: 'step audit unfinished',
       message: expect.stringMatching(/m\d is a \w+ in term \d+ and follows no leader/),
     }
+    const behind = { signature: 'invariant member-catches-up' }
     const failing = findCase(
       `${HEALTHY}bugs: [stale-term-ignored]\n`,
       { faults: { kinds: ['isolate'], max: 1 } },
@@ -28,8 +29,8 @@ longTest(
     const shrunk = parseText((await shrinkScenario(failing, { maxTimeUs: seconds(3) })).yaml)
 
     expect(failing).toMatchObject({ failsWithoutFaults: false, excuse: undefined })
-    expect(failing.run.failures).toMatchObject([stuck])
-    expect(runScenario(shrunk).failures).toMatchObject([stuck])
+    expect(failing.run.failures).toMatchObject([stuck, behind])
+    expect(runScenario(shrunk).failures).toMatchObject([behind])
     expect(runScenario({ ...shrunk, bugs: [] }).verdict).toEqual({ kind: 'passed' })
   },
 )
@@ -113,4 +114,15 @@ duration: 45s
 `)
 
   expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
+longTest('a join that a fault has delayed beyond a crash of the scenario is not a failure', () => {
+  const text = `etcd-version: "0.4"
+cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 8s, 13s], flags: [-cluster-remove-delay=60] }
+steps: [{ at: 17s, crash: m3 }, { at: 85s, boot: m3 }]
+duration: 103s`
+
+  const result = createSubject(text).run(0, [{ at: '7s', discovery: 'refusing', duration: '5s' }])
+
+  expect(result.excuse).toBe('own-step')
 })

@@ -32,13 +32,13 @@ const WIPE = { faults: { kinds: ['wipe'], after: '10s', within: '11s' } } as con
 test('a member that a fault has left unable to run is excused', () => {
   const { run, excuse } = runCase({ cluster: 3, duration: '12s' }, 1, WIPE)
 
-  expect([run.verdict.kind, excuse]).toEqual(['expected-failure', 'own-step'])
+  expect([run.verdict.kind, excuse]).toEqual(['expected-failure', 'irreversible-fault'])
 })
 
 test('a week in which a member keeps failing to start is cut short', () => {
   const { run, excuse } = runCase({ cluster: 3, duration: '7d' }, 1, WIPE)
 
-  expect(excuse).toBe('own-step')
+  expect(excuse).toBe('irreversible-fault')
   expect(run.end.at).toBeLessThan(minutes(120))
 })
 
@@ -78,7 +78,7 @@ describe('a check without a duration', () => {
 
   test('gives a seed the same case after a short baseline as after a whole one', () => {
     const open = () => openScenario(3, {}, 'up')
-    const [shared, seeds] = [open(), ['1', '2', '5', '6']]
+    const [shared, seeds] = [open(), ['1', '2', '5', '6', '7', '8']]
     const runs = seeds.map((seed) => shared(seed).run())
 
     expect(seeds.map((seed) => open()(seed).run().run.fingerprint)).toEqual(

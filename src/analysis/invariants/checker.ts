@@ -9,8 +9,11 @@ import type {
   RunningCheck,
   Violation,
 } from './invariant.ts'
+import { checkLiveness, hasOpenObligation, liveness } from './liveness/liveness.ts'
+import { Sample, type SampledRun } from './liveness/sample.ts'
 import type { StateProperty } from './property.ts'
 import { INVARIANT_NAMES, startChecks } from './registry.ts'
+import { v3Api } from './v3/v3-api.ts'
 
 /** Violations beyond this number are counted but not retained. */
 const MAX_VIOLATIONS = 1000
@@ -105,6 +108,37 @@ export class Checker implements WorldSink {
     const index = this.retained.findIndex(({ invariant }) => invariant === violation.invariant)
     if (index < 0) this.retained.push(violation)
     else this.retained[index] = violation
+  }
+
+  /** Returns the present state of a run, as the liveness invariants see it. */
+  sample(run: SampledRun): Sample {
+    return new Sample(run, this.stateOf(liveness).history, this.stateOf(v3Api))
+  }
+
+  /**
+   * Checks the liveness invariants. After any other violation they no longer apply.
+   * @param findKnownBug Returns the known upstream bug that explains a violation, if there is one.
+   */
+  checkLiveness(
+    sample: Sample,
+    seq: number,
+    findKnownBug: (violation: Omit<Violation, 'seq'>) => string | undefined,
+  ): void {
+    const violations = checkLiveness(this.stateOf(liveness), sample)
+    for (const violation of this.retained.length === 0 ? violations : []) {
+      const knownBug = findKnownBug(violation)
+      this.recordViolation({ ...violation, seq, ...(knownBug && { knownBug }) })
+    }
+  }
+
+  /** True while a liveness invariant times a state that lasts. */
+  get isWaiting(): boolean {
+    return this.stateOf(liveness).isWaiting && this.retained.length === 0
+  }
+
+  /** Returns true if a liveness invariant could still be violated by what is unfinished now. */
+  awaitsProgress(sample: Sample): boolean {
+    return this.retained.length === 0 && hasOpenObligation(this.stateOf(liveness), sample)
   }
 
   /** The first 1000 violations, in order of detection. */

@@ -15,6 +15,10 @@ export const KNOWN_BUGS = {
     'a member that fails between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
   'joiners-wait-for-each-other':
     'members that join at the same moment ask each other for their version without a timeout, and none answers before it has an answer itself',
+  'shutdown-waits-for-frozen-peer':
+    'a leader asks its peers for their version without a timeout, and if one stays silent, it can no longer exit after a signal or its removal',
+  'proxy-cannot-restart':
+    'a surplus machine that falls back to a proxy keeps its member directory, and refuses to start again with both directories (etcd issue 3827)',
   'removed-before-commit-spread':
     'a removed member stops before the others learn that its removal is committed, and they still need its vote',
   'read-from-removed-leader':
@@ -50,6 +54,8 @@ export const KNOWN_BUGS = {
     'a transaction with a compacted, future or forbidden read fails on the member that answers it, while the others apply its writes (etcd issue 18667)',
   'told-it-was-removed':
     'an etcd 0.4 member that has not yet learned of a candidate replies that the candidate has been removed',
+  'removed-member-hangs':
+    'an etcd 0.4 member that has registered for discovery hangs after its removal, instead of becoming a standby that could join again',
   'token-state-without-cluster':
     'the etcd 0.4 machine that creates _state fails before it has bootstrapped, and no machine can do so after it',
   'added-but-never-joined':

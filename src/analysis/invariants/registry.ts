@@ -1,10 +1,11 @@
-// Safety invariants that are checked on every run.
+// The invariants that are checked on every run.
 //
 // An `Invariant` (invariant.ts) is a state machine over events that returns a `Violation` when its
 // property fails. The `Checker` (checker.ts) dispatches events to all of them. Each built-in
 // invariant has a file of the same name and is listed here. They cover the Raft safety properties
 // (figure 3 of the Raft paper), discovery, and the TTLs and watches of the v2 API. The invariants of
-// the v3 API share a model, and are in v3/. docs/internals/guarantees.md lists what each one checks.
+// the v3 API share a model, and are in v3/. Those in liveness/ require progress.
+// docs/internals/guarantees.md lists what each one checks.
 //
 // agreement.ts builds invariants of a common shape. The remaining files track shared state, such as
 // running members and Raft logs, in bounded memory.
@@ -29,6 +30,7 @@ import {
   startGroup,
   toGroup,
 } from './invariant.ts'
+import { liveness } from './liveness/liveness.ts'
 import { logMatching } from './log-matching.ts'
 import { membershipAgrees } from './membership-agrees.ts'
 import { oneBootstrapPerToken } from './one-bootstrap-per-token.ts'
@@ -58,7 +60,11 @@ const SINGLE_INVARIANTS: readonly BuiltInInvariant<unknown, TraceRecord<DomainEv
   v2WatchReliable,
 ]
 
-const GROUPS: readonly InvariantGroup<unknown>[] = [...SINGLE_INVARIANTS.map(toGroup), v3Api]
+const GROUPS: readonly InvariantGroup<unknown>[] = [
+  ...SINGLE_INVARIANTS.map(toGroup),
+  v3Api,
+  liveness,
+]
 
 /**
  * The built-in invariants, in report order. Every run is checked against all of them, and a

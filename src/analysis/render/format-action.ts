@@ -214,8 +214,9 @@ export function formatAction(action: Action): string {
   const { format, formatOnset }: ActionFormat<never> = FORMATS[action.kind]
   const text = format(action as never)
   if (!isFault(action)) return text
-  const { durationUs } = action
-  const duration = durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
+  const { durationUs, lastsForever } = action
+  const length = lastsForever ? ' for ever' : ''
+  const duration = durationUs === undefined ? length : ` for ${formatElapsed(durationUs)}`
   return `${text}${duration}${formatOnset?.(action as never) ?? ''}${formatId(action)}`
 }
 

@@ -8,6 +8,7 @@ import { storeIndex } from '../v2store/store.ts'
 import { canExpire } from './api/v3/expire.ts'
 import { toMemberId } from './apply/membership.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
+import { toRaftId } from './ids.ts'
 import { sortedMembers } from './member.ts'
 import { maxMessageBytes } from './options/v3-config.ts'
 import { digestState } from './raft/apply-entry.ts'
@@ -47,6 +48,15 @@ function inspectServer(server: Server): MemberView {
     role: raft.role,
     isLearner: membership.members.get(server.id)?.isLearner === true,
     hasAlarm: backend.checks.guards.length > 0,
+    isVoter: (id) => raft.members.voters.some((voter) => voter.id === toRaftId(id)),
+    isTransferring: raft.transferTarget !== 0,
+    shutdown:
+      server.leaving?.kind === 'lingering'
+        ? 'awaits-version'
+        : server.leaving
+          ? 'started'
+          : undefined,
+    nextExpiry: store.expiries.entries[0],
     term: raft.term,
     leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
     clusterId: membership.clusterId,

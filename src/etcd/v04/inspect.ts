@@ -2,18 +2,32 @@ import { type MemberRole, type MemberView, NO_MEMBER } from '../../sim/host/memb
 import { isHidden } from '../v2store/path.ts'
 import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { digestStore, storeIndex } from '../v2store/store.ts'
-import { peekMembers } from './registry.ts'
+import { parseClusterConfig } from './apply/cluster-config.ts'
+import { CLUSTER_CONFIG_KEY, peekMembers } from './registry.ts'
 import type { Etcd04, Server } from './state.ts'
 
 /** Returns a read-only view of a running etcd 0.4. */
 export function inspectEtcd04(etcd: Etcd04): MemberView {
   const { server } = etcd
   if (server === null) return NO_MEMBER
-  const { raft, store, clusterId } = server
+  const { raft, store, clusterId, standby } = server
+  const peekValue = (key: string) => {
+    const node = peekNode(store, key)
+    return node?.kind === 'file' ? node.value : undefined
+  }
   return {
     name: server.config.name,
     role: roleOf(server),
     isLearner: false,
+    nextExpiry: store.expiries.entries[0],
+    clusterConfig: () => parseClusterConfig(peekValue(CLUSTER_CONFIG_KEY) ?? ''),
+    standby:
+      server.phase.kind === 'standby'
+        ? {
+            peerUrls: standby.info.cluster.map(({ peerUrl }) => peerUrl),
+            syncIntervalUs: standby.intervalUs,
+          }
+        : undefined,
     term: raft.term,
     leader: raft.leader,
     clusterId: clusterId === '' ? null : clusterId,
@@ -28,10 +42,7 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
     // goraft applies entries as it commits them. Source: goraft, log.go, setCommitIndex.
     appliedIndex: raft.commitIndex,
     storeIndex: storeIndex(store),
-    getV2: (key) => {
-      const node = peekNode(store, key)
-      return node?.kind === 'file' ? node.value : undefined
-    },
+    getV2: peekValue,
     childrenOf: (key) =>
       listChildren(store, key)
         .map((node) => node.path)

@@ -21,6 +21,8 @@ export interface Host {
   readonly isOn: boolean
   /** True while a fault keeps the machine off or paused. */
   readonly isHeld: boolean
+  /** Returns true if a fault that lasts for ever keeps the machine from its clients, or from that leader. */
+  readonly isLostTo: (leader: string) => boolean
   /** True if the machine is up, and its etcd has exited since it booted. */
   readonly hasExited: boolean
   /** The arguments of its etcd service, if it has one. */
@@ -99,9 +101,13 @@ export function listSettledMembers(
   config: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly SettledMember[] | AuditObstacle {
-  const covered = hosts.filter(({ name }) => config.auditedMachines?.includes(name) ?? true)
   const status = clusterStatus(listMembers(hosts))
   const leader = status.leader?.view
+  const leaderHost = hosts.find(({ member }) => leader && member === leader)
+  const named = hosts.filter(({ name }) => config.auditedMachines?.includes(name) ?? true)
+  const spared = named.filter(({ name, isLostTo }) => !isLostTo(leaderHost?.name ?? name))
+  // If the faults affect every member, as a slow leader does, then all have to work in spite of them.
+  const covered = spared.some(({ member }) => member) ? spared : named
   const listed = (leader ?? findNewestMember(listMembers(hosts))?.view)?.members ?? []
   const awaited = listed.flatMap((entry) => {
     const host = findHost(hosts, entry)
@@ -113,7 +119,7 @@ export function listSettledMembers(
     const host = candidates.find(({ member }) => member === undefined) ?? candidates[0]
     return host === undefined ? { text: 'no member is running' } : describeState(host)
   }
-  if (listed.length < config.minMembers)
+  if (listed.length < config.minMembers - (named.length - covered.length))
     return { text: `the cluster has ${listed.length} of ${config.minMembers} members` }
   const settled: SettledMember[] = []
   for (const { host, clientUrl } of awaited) {
@@ -158,19 +164,28 @@ function describeState({ name, member }: Host): AuditObstacle {
  */
 const MAX_LAG = 1
 
-/** Returns the calls that a voting member must serve at the end: a write, then reads of all state. */
+/**
+ * Returns the calls that a voting member must serve at the end: a write, then reads of all state.
+ * @param isFirst If true, they include a TTL of 1 s, so that `ttl-expires` has something to check.
+ */
 export function auditCalls(
   { config, serial }: CallContext,
   { clientUrl, hasV3Api }: SettledMember,
   revision: number,
+  isFirst: boolean,
 ): readonly Call[] {
   const options: CallOptions = { endpoint: clientUrl, timeoutUs: seconds(1), isImmediate: true }
   const usesV2 = Object.keys(config.mix).some((feature) => feature.startsWith('v2'))
-  const v2 = [keysCall('PUT', '/k/audit', `value=v${serial}`, options), readTree(options)]
+  const write = `value=v${serial}${isFirst ? '&ttl=1' : ''}`
+  const v2 = [
+    keysCall('PUT', isFirst ? '/k/audit-ttl' : '/k/audit', write, options),
+    readTree(options),
+  ]
   if (!hasV3Api) return v2
   return [
     ...(usesV2 ? v2 : []),
     rpc('etcdserverpb.KV/Put', { key: 'k/audit', value: `v${serial}` }, options),
+    ...(isFirst ? [rpc('etcdserverpb.Lease/LeaseGrant', { ttl: 1 }, options)] : []),
     rpc('etcdserverpb.KV/Range', ALL_KEYS, options),
     rpc('etcdserverpb.Maintenance/HashKV', { revision }, options),
     rpc('etcdserverpb.Lease/LeaseLeases', {}, options),

@@ -356,7 +356,8 @@ function continueAudit(workload: Workload, env: WorkloadEnv): void {
     )
     if (audited.length === 0) workload.auditRevision = workload.known.revision
     workload.auditing = member?.machine
-    if (member !== undefined) calls = auditCalls(context, member, workload.auditRevision)
+    if (member !== undefined)
+      calls = auditCalls(context, member, workload.auditRevision, audited.length === 0)
     else workload.isFinished = pending.size === 0
   }
   const [call, ...plan] = calls

@@ -121,11 +121,17 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
         FUZZ_KINDS,
       ),
     )
-    .option('--every-step', 'try every fault at every step of one seed, in shuffled order')
     .addOption(
-      new Option('--branches', 'place faults by searching branches of each run').conflicts(
+      new Option(
+        '--every-step',
+        'try every fault at every step of one seed, in shuffled order',
+      ).conflicts('permanent'),
+    )
+    .addOption(
+      new Option('--branches', 'place faults by searching branches of each run').conflicts([
         'everyStep',
-      ),
+        'permanent',
+      ]),
     )
   addSearchOptions(command, `${DEFAULT_RUNS}`)
   addShrinkOptions(addJobOptions(command)).action(async (file: string | undefined, options) => {
@@ -144,6 +150,8 @@ function addSearchOptions(command: Command, defaultRuns: string): Command {
     .option('--within <TIME>', 'latest start of a fault', parseTime)
     .option('--max-duration <TIME>', 'maximum duration of a fault', parsePositiveTime)
     .option('--keep-quorum', 'keep a majority of the machines free of faults')
+    .option('--permanent', 'in some runs, leave faults on a minority in place for ever')
+    .option('--no-permanent', 'end every fault, also in a generated scenario')
     .addOption(
       new Option('--runs <N>', `number of runs (default: ${defaultRuns}, or until --max-time)`)
         .argParser(parsePositiveInteger)
@@ -498,7 +506,8 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
         'repeat a saved failure ten times, without new faults',
       ).conflicts([
         ...['scenario', 'runs', 'seed', 'seeds', 'bail', 'maxTime', 'shrinkTime', 'output'],
-        ...['kind', 'exclude', 'maxFaults', 'after', 'within', 'maxDuration', 'keepQuorum'],
+        ...['kind', 'exclude', 'maxFaults', 'after', 'within', 'maxDuration'],
+        ...['keepQuorum', 'permanent'],
       ]),
     )
     .addOption(reporterOption())

@@ -19,6 +19,7 @@ export interface SearchCommandOptions {
   readonly within?: Micros
   readonly maxDuration?: Micros
   readonly keepQuorum?: boolean
+  readonly permanent?: boolean
   readonly runs?: number
   readonly seed?: string
   readonly seeds?: SeedRange
@@ -42,7 +43,7 @@ function rejectFileInList(option: string, kinds: readonly FaultKind[] = []): voi
 
 /** @throws {SimError} CLI_BAD_COMMAND, and the codes of `validateFaultOptions`. */
 export function toFaultOptions(options: SearchCommandOptions): FaultOptions {
-  const { kind, exclude, maxFaults, after, within, maxDuration, keepQuorum } = options
+  const { kind, exclude, maxFaults, after, within, maxDuration, keepQuorum, permanent } = options
   rejectFileInList('--kind', kind)
   rejectFileInList('--exclude', exclude)
   const faults = {
@@ -53,6 +54,7 @@ export function toFaultOptions(options: SearchCommandOptions): FaultOptions {
     ...(within !== undefined && { within: formatTime(within) }),
     ...(maxDuration !== undefined && { maxDuration: formatTime(maxDuration) }),
     ...(keepQuorum && { keepQuorum }),
+    ...(permanent !== undefined && { permanent }),
   }
   validateFaultOptions(faults)
   return faults
@@ -72,6 +74,8 @@ export function formatFaultArgs(options: SearchCommandOptions): string[] {
   const args = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, ...[value].flat().map((one) => shellQuote(`${one}`))],
   )
+  if (options.permanent !== undefined)
+    args.push(options.permanent ? '--permanent' : '--no-permanent')
   return keepQuorum ? [...args, '--keep-quorum'] : args
 }
 

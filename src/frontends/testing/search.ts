@@ -2,6 +2,7 @@
 
 import { BOOLEAN, CHECKED_LATER, integer, type OptionRules } from '../../base/arguments.ts'
 import { assertDefined } from '../../base/assert.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
@@ -36,9 +37,16 @@ export const SEARCH_OPTIONS: OptionRules<SearchOptions> = {
   everyStep: BOOLEAN,
 }
 
-/** @throws {SimError} BAD_DURATION. */
+/** @throws {SimError} BAD_DURATION; BAD_ARGUMENT for permanent faults with a strategy that has none. */
 export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
   const { runs, maxTime, shrinkTime, everyStep } = options
+  const { faults, branches } = Object(options)
+  if (faults?.permanent && (everyStep || branches))
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: `The options "permanent" and "${everyStep ? 'everyStep' : 'branches'}" exclude each other.`,
+      hint: 'Remove one of them.',
+    })
   return {
     runs: runs ?? (maxTime !== undefined || everyStep ? Infinity : defaultRuns),
     maxTimeUs: maxTime === undefined ? undefined : requireDuration(maxTime, 'maxTime'),
@@ -61,7 +69,7 @@ export interface SearchResult {
    * `check` without a body, and for a replay.
    */
   readonly coverage: Readonly<Record<string, number>>
-  /** The number of runs whose failure was excused, by the name of a known upstream bug or `own-step`. */
+  /** The number of runs whose failure was excused, by the name of a known upstream bug, `own-step` or `irreversible-fault`. */
   readonly excused: Readonly<Record<string, number>>
   /** The seeds of the runs that hit a known upstream bug, by its name. */
   readonly knownBugs: Readonly<Record<string, readonly number[]>>

@@ -210,6 +210,11 @@ export class PropertyMonitor implements WorldSink {
     return this.unmet.map((watched) => this.describe(watched))
   }
 
+  /** Returns the names of the `eventually` properties that are false now. Decides nothing. */
+  listFalseEventually(): readonly string[] {
+    return this.unmet.filter((one) => this.evaluate(one) !== true).map((one) => one.property.name)
+  }
+
   /** True if `checkEventually` has anything to decide. */
   get hasEventually(): boolean {
     return this.unmet.length > 0

@@ -7,6 +7,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
+import type { ActiveFault } from '../../world/actions/action.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
 import type { Membership } from '../../world/membership.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
@@ -40,6 +41,8 @@ export interface RunView {
    * it has no members.
    */
   healthProblems(): readonly HealthProblem[] | null
+  /** The faults that have started and have not been healed, oldest first. */
+  readonly activeFaults: readonly ActiveFault[]
   /** The `join` and `replace-member` steps that are in progress. */
   readonly pendingJoins: readonly PendingJoin[]
   /** Returns the invariant violations so far, oldest first. */

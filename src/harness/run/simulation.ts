@@ -3,6 +3,7 @@ import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import type { Sample } from '../../analysis/invariants/liveness/sample.ts'
 import { type ClusterView, isStateProperty } from '../../analysis/invariants/property.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
@@ -61,6 +62,7 @@ import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
+import { explainMissingProgress } from './known-bugs/explain.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { NotSimulatedSettings } from './not-simulated.ts'
 import { PropertyMonitor } from './property-monitor.ts'
@@ -163,6 +165,13 @@ export class Simulation {
       from?.world.fork(sink, String(options.seed)) ??
       World.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
+    world.sampler = {
+      sample: (at) =>
+        checker.checkLiveness(this.sample(at), trace.length, (violation) =>
+          explainMissingProgress(this, violation.data?.machines ?? []),
+        ),
+      isWaiting: () => checker.isWaiting,
+    }
     const { listeners, stepMonitor } = this
     const isComplete = options.packets === 'all'
     const controlParts = {
@@ -221,6 +230,24 @@ export class Simulation {
     })
     for (const observe of this.stateObservers) observe(cluster)
     return this.properties.check(cluster)
+  }
+
+  /**
+   * Returns the present state, as the liveness invariants see it.
+   *
+   * @internal
+   */
+  sample(now = this.now): Sample {
+    return this.checks.sample({ world: this.world, now, registry: (token) => this.registry(token) })
+  }
+
+  /**
+   * True if something that a liveness invariant requires has yet to happen.
+   *
+   * @internal
+   */
+  get awaitsProgress(): boolean {
+    return this.checks.awaitsProgress(this.sample())
   }
 
   /** Microseconds since the start of the run. */
@@ -843,8 +870,8 @@ export class Simulation {
 
   /**
    * Runs to the end of the scenario. A scenario with `endsWithWorkload` ends before `endsAt` if its
-   * workloads have finished, all steps have run, and no expectation with an earlier deadline is
-   * pending. A run that has violated an invariant stops with `max-events` if its members flood each
+   * workloads have finished, all steps have run, and neither a liveness invariant nor an expectation
+   * with an earlier deadline is pending. A run that has violated an invariant stops with `max-events` if its members flood each
    * other with messages.
    * @throws {SimError} The codes of `runUntil`.
    */
@@ -870,7 +897,8 @@ export class Simulation {
       )
       events += stop.events
       const finished = this.workloads.filter((workload) => workload.isFinished)
-      const isFinished = finished.length >= workloads.length && this.now >= earliestEnd
+      const isFinished =
+        finished.length >= workloads.length && this.now >= earliestEnd && !this.awaitsProgress
       if (isFinished) this.decideExpectations()
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
         return { ...stop, events: first.events + events }

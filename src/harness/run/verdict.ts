@@ -5,12 +5,14 @@
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { formatProperty } from '../../analysis/invariants/property.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
 import {
   bindNarration,
   type NarrationBindings,
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { ActiveFault } from '../../world/actions/action.ts'
 import type { UnusedBug } from '../../world/hook-users.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'
@@ -36,7 +38,7 @@ import {
   withTypeScriptHint,
 } from './failure.ts'
 import { formatReason } from './format-failures.ts'
-import { explainFailure, explainStuckCluster } from './known-bugs/explain.ts'
+import { explainFailure, explainStuckCluster, listKnownExits } from './known-bugs/explain.ts'
 import { checkEventually } from './recovery.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -150,6 +152,8 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.
   const found = [...listLimitFailures(end, simulation), ...exits, ...steps, ...claims]
   if (found.length === 0) found.push(...neverUp)
+  if (found.length === 0 && simulation.options.failOnKnownBugs)
+    found.push(...listKnownExits(simulation))
   if (found.length === 0 && isStrict)
     found.push(...warnings.map((one) => describeWarning(one, now)))
   const failures = found
@@ -213,16 +217,22 @@ function withSeedHint({ scenario, seed }: Simulation, failure: FailureFacts): Fa
 
 /**
  * Returns the verdict on a run whose failures are already known, such as a saved run.
- * @param simulation Provides the known bugs that invariants exempted.
+ * @param simulation Provides the known bugs that have caused no failure.
  */
 export function toVerdict(
   scenario: Scenario,
   failures: readonly FailureFacts[],
   simulation?: Simulation | null,
 ): Verdict {
-  const exemptions = simulation?.checks.exemptions ?? []
+  const exemptions = simulation
+    ? [...simulation.checks.exemptions, ...listKnownExits(simulation)]
+    : []
   const knownBugs = [...new Set([...failures, ...exemptions].flatMap((one) => one.knownBug ?? []))]
-  const reasons = [...failures.map(formatReason), ...describeKnownBugs(knownBugs, failures)]
+  const reasons = [
+    ...failures.map(formatReason),
+    ...describeKnownBugs(knownBugs, failures),
+    ...describePermanentFaults(simulation?.activeFaults ?? []),
+  ]
   const known = knownBugs.length === 0 ? {} : { knownBugs }
   if (scenario.expectedFailure !== null) {
     const mismatch = findMismatch(scenario.expectedFailure, failures, knownBugs)
@@ -232,6 +242,13 @@ export function toVerdict(
   }
   if (failures.length === 0) return { kind: 'passed', ...known }
   return { kind: 'failed', reasons, ...known }
+}
+
+function describePermanentFaults(active: readonly ActiveFault[]): readonly string[] {
+  const faults = active.flatMap(({ action: { lastsForever, ...fault } }) =>
+    lastsForever ? formatAction(fault) : [],
+  )
+  return faults.length === 0 ? [] : [`These faults never ended: ${faults.join('; ')}.`]
 }
 
 /**

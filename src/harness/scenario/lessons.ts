@@ -20,6 +20,7 @@ export const LESSONS: readonly Lesson[] = [
       'two-members',
       'quorum-lost',
       'partition-without-pre-vote',
+      'majority-but-unavailable',
       'add-a-member',
     ],
   },

@@ -26,6 +26,13 @@ const stringWithHints = (hints: {
 /** A duration with a unit: `50ms`, `4s`, `7d`. */
 export const durationSchema = stringWithHints({ pattern: `^(never|-?${DURATION_PATTERN})$` })
 
+/** The `duration` of a fault that is not meant to end. */
+export const FOREVER = 'forever'
+
+export const faultDurationSchema = stringWithHints({
+  pattern: `^(${FOREVER}|${DURATION_PATTERN})$`,
+})
+
 /** A range of durations such as `0.2ms..1.5ms`, or a single duration. */
 export const durationRangeSchema = stringWithHints({
   pattern: `^${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?$`,

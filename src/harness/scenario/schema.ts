@@ -12,6 +12,7 @@ import {
   enumHintSchema,
   etcdServiceSchema,
   etcdVersionSchema,
+  faultDurationSchema,
   firewallRuleFields,
   ipv4Schema,
   machineNameSchema,
@@ -433,9 +434,11 @@ export const stepSchema = z.strictObject({
       'The step fails if the event does not occur this soon. Default: by the end of the run.',
     ),
   ...STEP_FIELDS,
-  duration: durationSchema
+  duration: faultDurationSchema
     .optional()
-    .describe('How long a fault lasts. Default: until it is healed.'),
+    .describe(
+      'How long a fault lasts. Default: until it is healed. `forever` is the same, except that audits leave out the members whose machine, or whose link to the leader, it affects. If that is every member, they leave out none.',
+    ),
   as: stringSchema
     .optional()
     .describe('A name for the step, used by `response`, `since` and `until`, and by heal.'),
@@ -565,7 +568,7 @@ export const scenarioSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Ends the run once all workloads and audits have finished and all steps have run. Expectations that are due at `duration` are decided then.',
+      'Ends the run once all workloads and audits have finished, all steps have run and no liveness invariant is waiting. Expectations that are due at `duration` are decided then.',
     ),
 })
 

@@ -33,8 +33,10 @@ import {
 
 export interface Generated {
   readonly input: ScenarioInput
-  /** The time from which faults are most useful. Undefined if the scenario is complete without them. */
-  readonly faultsFrom: Micros | undefined
+  /** The time from which faults are most useful. */
+  readonly faultsFrom: Micros
+  /** For a scenario with a model: when its runs with faults end, and the members at that time. */
+  readonly modelled?: { readonly faultsUntil: Micros; readonly members: readonly string[] }
   /** See `CaseOptions.underFaults`. */
   readonly underFaults?: readonly Edit[]
   /** True if the scenario has the few requests and the slow elections that suit a search of branches. */
@@ -67,8 +69,7 @@ export function generateScenario(options: FuzzOptions, seed: string): Generated 
   const kind = drawKind(random, options)
   const isForBranches = options.branches === true
   if (kind === 'bootstrap') return { ...generateBootstrap(random, version), isForBranches }
-  if (kind === 'lifecycle')
-    return { ...generateLifecycle(random, version, isForBranches), isForBranches }
+  if (kind === 'lifecycle') return { ...generateLifecycle(random, version), isForBranches }
   if (kind === 'operations') return { ...generateOperations(random, version), isForBranches }
   if (kind === 'upgrade') return { ...generateUpgrade(random, version), isForBranches }
   const mix = kind === 'traffic' ? drawMix(random, version) : drawMixWith(random, version, kind)
@@ -101,14 +102,14 @@ function drawKind(random: Random, { etcdVersion, kinds = [], branches }: FuzzOpt
     : random.weighted(SHARES.filter(([, kind]) => available.includes(kind)))
 }
 
-/** Machines boot at about the same time, and there may be more of them than the cluster needs. */
+/** Machines boot together or far apart, and there may be more of them than the cluster needs. */
 function generateBootstrap(random: Random, version: EtcdVersion): Generated {
   const size = random.pick([1, 3, 3, 3, 4, 5])
   const { method: bootstrap, hasToken, discovery } = drawBootstrap(random, version)
   const hasSize = hasV3Api(version) && hasToken
   const hasStandbys = !hasV3Api(version) && size === 3
   const count = size + (hasSize || hasStandbys ? random.pick([0, 0, 1, 2, 3]) : 0)
-  const spreadUs = random.pick([ms(1), ms(500), seconds(4)])
+  const spreadUs = random.pick([ms(1), ms(500), seconds(4), seconds(20)])
   // Delaying packets to the discovery service makes the requests of different machines interleave.
   const distance = {
     at: '0s',
@@ -130,7 +131,7 @@ function generateBootstrap(random: Random, version: EtcdVersion): Generated {
       ...(hasToken && random.chance(50) ? [distance] : []),
       { at: formatDuration(spreadUs + seconds(2)), audit: { 'min-members': size } },
     ],
-    duration: formatDuration(AUDIT_US),
+    duration: formatDuration(spreadUs + AUDIT_US),
     'end-with-workload': true,
   }
   return { input, faultsFrom: 0 }

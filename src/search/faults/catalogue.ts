@@ -75,14 +75,14 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    */
   readonly silencesHost?: true
   readonly needsV3?: true
-  /** True if a waiting client notices the fault only through a keep-alive probe. */
-  readonly needsKeepAlive?: true
+  /** True if the option `permanent` may leave the fault in place for ever. */
+  readonly canLast?: true
   /** The subjects that get the fault unless the user chooses the kinds. Default: all. */
   readonly defaultFor?: readonly SubjectKind[]
   /** True if etcd exits. On a bare machine, a step then has to start it again. */
   readonly stopsEtcd?: true
   /** True if the fault leaves a member unable to run, so that recovery cannot be required. */
-  readonly isPermanent?: true
+  readonly isIrreversible?: true
   /** The strengths to try at every step of a cluster. Default: none, unless the user asks for the kind. */
   readonly atStep?: readonly number[]
   /**
@@ -176,6 +176,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'delay',
     on: 'network',
+    canLast: true,
     weight: 1,
     create: ({ host, strength, duration }) => [
       {
@@ -223,6 +224,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'slow-disk',
     on: 'etcd',
+    canLast: true,
     weight: 0.25,
     create: ({ host, strength, duration }) => [
       { 'slow-disk': { machine: host, by: toDelay(strength) }, duration },
@@ -299,7 +301,6 @@ const CATALOGUE = defineFaults([
   },
   {
     kind: 'half-open',
-    needsKeepAlive: true,
     on: 'network',
     weight: 1,
     isInstant: true,
@@ -310,7 +311,6 @@ const CATALOGUE = defineFaults([
   },
   {
     kind: 'idle-drop',
-    needsKeepAlive: true,
     on: 'network',
     weight: 1,
     keepsQuorum: true,
@@ -342,6 +342,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'partition-oneway',
     on: 'network',
+    canLast: true,
     weight: 2,
     silencesHost: true,
     atStep: [0.5, 1],
@@ -349,9 +350,21 @@ const CATALOGUE = defineFaults([
       { 'partition-oneway': toLink(host, strength), duration },
     ],
   },
+  // Cuts one direction of the link between two members.
+  {
+    kind: 'partition-oneway',
+    on: 'etcd',
+    canLast: true,
+    weight: 0.25,
+    create: ({ host, peers, strength, duration }) =>
+      peers.length < 2
+        ? []
+        : [{ 'partition-oneway': { from: host, to: byStrength(strength, peers) }, duration }],
+  },
   {
     kind: 'partition',
     on: 'etcd',
+    canLast: true,
     weight: 2,
     create: ({ host, peers, duration }) =>
       peers.length === 0 ? [] : [{ partition: [[host], [...peers]], duration }],
@@ -360,6 +373,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'partition',
     on: 'etcd',
+    canLast: true,
     weight: 0.25,
     create: ({ host, peers, strength, duration }) => {
       const others = peers.slice(strength <= 0.5 ? 1 : 0)
@@ -372,6 +386,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'isolate',
     on: 'network',
+    canLast: true,
     weight: 3,
     silencesHost: true,
     atCall: 'app.requested',
@@ -430,6 +445,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'pause',
     on: 'machine',
+    canLast: true,
     weight: 2,
     atStep: [1],
     create: ({ host, duration }) => [{ pause: host, duration }],
@@ -490,6 +506,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'stop',
     on: 'etcd',
+    canLast: true,
     weight: 0.25,
     stopsEtcd: true,
     create: ({ host, duration }) => [{ stop: host, duration }],
@@ -505,6 +522,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'crash',
     on: 'machine',
+    canLast: true,
     weight: 2,
     stopsEtcd: true,
     atStep: [0.25, 0.75],
@@ -524,7 +542,7 @@ const CATALOGUE = defineFaults([
     weight: 2,
     defaultFor: [],
     stopsEtcd: true,
-    isPermanent: true,
+    isIrreversible: true,
     create: ({ host, duration }) => [{ crash: host, duration }, { wipe: host }],
   },
   {
@@ -543,7 +561,7 @@ const CATALOGUE = defineFaults([
     isInstant: true,
     needsV3: true,
     defaultFor: [],
-    isPermanent: true,
+    isIrreversible: true,
     create: ({ host }) => [{ etcdctl: { run: `member remove $${host}`, from: 'leader' } }],
   },
 ])

@@ -26,6 +26,7 @@ import {
   hasV3Api,
 } from '../../base/version.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { FOREVER } from '../../harness/scenario/schema-primitives.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 import {
   type Choice,
@@ -62,6 +63,11 @@ export interface FaultOptions {
   readonly maxDuration?: Duration
   /** If true, a majority of the machines is free of generated faults at all times. Default: false. */
   readonly keepQuorum?: boolean
+  /**
+   * If true, some runs have faults on a minority of the members that never end. Default: false, but
+   * true for a generated scenario without properties of the state.
+   */
+  readonly permanent?: boolean
 }
 
 const FAULT_OPTIONS: OptionRules<FaultOptions> = {
@@ -74,6 +80,7 @@ const FAULT_OPTIONS: OptionRules<FaultOptions> = {
   within: CHECKED_LATER,
   maxDuration: CHECKED_LATER,
   keepQuorum: BOOLEAN,
+  permanent: BOOLEAN,
 }
 
 export interface FaultSpace extends Clients {
@@ -105,6 +112,11 @@ export function readTimes({ after = '0s', within, maxDuration }: FaultOptions) {
   }
 }
 
+const LASTING_KINDS = FAULT_SPECS.flatMap(({ kind, canLast }) => (canLast ? kind : []))
+
+export const allowsLastingKind = ({ kinds, exclude = [] }: FaultOptions): boolean =>
+  LASTING_KINDS.some((kind) => (kinds?.includes(kind) ?? true) && !exclude.includes(kind))
+
 /** @throws {SimError} UNKNOWN_OPTION, BAD_ARGUMENT, BAD_DURATION, TESTING_UNKNOWN_FAULT_KIND. */
 export function validateFaultOptions(options: FaultOptions): void {
   validateOptions('faults', options, FAULT_OPTIONS)
@@ -122,6 +134,12 @@ export function validateFaultOptions(options: FaultOptions): void {
       code: 'TESTING_UNKNOWN_FAULT_KIND',
       message: `Cannot generate steps of the type "${unknown}".`,
       hint: `Use one of ${FAULT_KINDS.join(', ')}.`,
+    })
+  if (options.permanent && !allowsLastingKind(options))
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: 'None of the chosen kinds of fault can be permanent.',
+      hint: `Allow one of ${[...new Set(LASTING_KINDS)].join(', ')}.`,
     })
   const [conflict] = kinds.every((kind) => exclude.includes(kind)) ? kinds : []
   if (conflict !== undefined)
@@ -210,7 +228,10 @@ export function toPresentHost({ cluster, machines }: FaultSpace, host: string, a
   return members[machines.indexOf(host) % members.length] ?? host
 }
 
-/** Returns the steps of a fault without their times; see `FaultSpec.create`. */
+/**
+ * Returns the steps of a fault without their times; see `FaultSpec.create`.
+ * @param durationUs Infinity for a fault that never ends.
+ */
 export function createSteps(
   space: FaultSpace,
   { spec, host }: Choice,
@@ -219,10 +240,11 @@ export function createSteps(
 ): readonly Step[] {
   const { profile, isRealTime, machines, cluster } = space
   const peers = machines.filter((machine) => machine !== host)
-  const duration = formatDuration(durationUs)
+  const duration = durationUs === Infinity ? FOREVER : formatDuration(durationUs)
   const steps = spec.create({ host, peers, strength, duration, profile, isRealTime })
   const needsStart =
     spec.stopsEtcd &&
+    duration !== FOREVER &&
     cluster?.bareMachines.includes(host) &&
     !cluster.stoppedMachines.includes(host)
   return needsStart ? [...steps, { after: formatDuration(durationUs + ms(1)), start: host }] : steps
@@ -255,6 +277,8 @@ export const startSteps = (
 
 /** Parses a time of a valid step. An absent one is 0. */
 export const toMicros = (time: unknown): Micros => parseDuration(String(time)) ?? 0
+
+export const lastsForever = ({ duration }: Step): boolean => duration === FOREVER
 
 /** Returns the latest time at which one of the steps can end. */
 export const endOfSteps = (steps: readonly Step[]): Micros =>

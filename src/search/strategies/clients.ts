@@ -24,7 +24,7 @@ import {
   REAL_TIME_SCALE_MS,
 } from './client-aims.ts'
 import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
-import { drawClusterFaults } from './random.ts'
+import { drawClusterFaults, drawPermanentFaults } from './random.ts'
 
 /** The percentage of the runs whose faults are placed at the events of the cluster instead. */
 const CLUSTER_SHARE = { withoutCalls: 75, inVirtualTime: 20, inRealTime: 10 }
@@ -34,10 +34,12 @@ export function drawFaults(space: FaultSpace, random: Random): FaultList {
   const { cluster, profile, isRealTime, options } = space
   const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : CLUSTER_SHARE.inVirtualTime
   const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
-  if (cluster === undefined || !random.chance(share)) return drawClientFaults(space, random)
-  if (!isRealTime) return drawClusterFaults(space, random)
+  if (cluster === undefined) return drawClientFaults(space, random)
+  const permanent = drawPermanentFaults(space, random)
+  if (permanent.length === 0 && !random.chance(share)) return drawClientFaults(space, random)
+  if (!isRealTime) return drawClusterFaults(space, random, permanent)
   const { maxDuration = `${REAL_TIME_SCALE_MS}ms` } = options
-  return drawClusterFaults({ ...space, options: { ...options, maxDuration } }, random)
+  return drawClusterFaults({ ...space, options: { ...options, maxDuration } }, random, permanent)
 }
 
 function drawClientFaults(space: FaultSpace, random: Random): FaultList {

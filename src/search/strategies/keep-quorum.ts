@@ -5,7 +5,13 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import type { Choice, FaultSpec } from '../faults/catalogue.ts'
 import type { Period } from '../faults/cluster-profile.ts'
-import { endOfSteps, type FaultSpace, NON_MACHINE_HOSTS, toMicros } from '../faults/space.ts'
+import {
+  endOfSteps,
+  type FaultSpace,
+  lastsForever,
+  NON_MACHINE_HOSTS,
+  toMicros,
+} from '../faults/space.ts'
 
 /** A fault with its steps. `host` is the target that they name, which may be a role or an alias. */
 export interface DrawnFault extends Choice {
@@ -40,6 +46,14 @@ export function keepQuorum<Fault extends DrawnFault>(
   return kept
 }
 
+/** Returns true if the faults, left in place for ever, affect only a minority of the final voters. */
+export const affectMinority = (space: FaultSpace, faults: readonly DrawnFault[]): boolean =>
+  leavesMajority(
+    space,
+    faults.flatMap((fault) => listAffected(space, fault)),
+    { from: space.cluster?.lengthUs ?? 0, until: Infinity },
+  )
+
 function leavesMajority(
   { cluster, machines }: FaultSpace,
   targets: readonly string[],
@@ -60,8 +74,8 @@ function leavesMajority(
     })
 }
 
-const changesMembers = ({ isPermanent, kind }: FaultSpec) =>
-  isPermanent || kind === 'replace-member'
+const changesMembers = ({ isIrreversible, kind }: FaultSpec) =>
+  isIrreversible || kind === 'replace-member'
 
 /** Even without `keepQuorum`, a run replaces, removes or wipes only one member, as an operator would. */
 export const limitMemberChanges = <Fault extends Choice>(faults: readonly Fault[]): Fault[] =>
@@ -85,7 +99,7 @@ const startOf = ({ steps }: DrawnFault): Micros => toMicros(steps[0]?.at)
 /** Returns the time by which the members have recovered from a fault. */
 function recoveryOf({ spec, steps }: DrawnFault): Micros {
   const mayStartAnyTime = steps.some(({ when, within }) => when && within === undefined)
-  if (mayStartAnyTime || changesMembers(spec)) return Infinity
+  if (mayStartAnyTime || changesMembers(spec) || steps.some(lastsForever)) return Infinity
   const durationUs = Math.max(0, ...steps.map(({ duration }) => toMicros(duration)))
   return endOfSteps(steps) + maxStallAfter(durationUs) + REJOIN_US
 }

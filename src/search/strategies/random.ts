@@ -2,7 +2,7 @@
 // applications.
 
 import type { Random } from '../../base/random.ts'
-import { type Micros, ms, seconds } from '../../base/time.ts'
+import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import type { FaultSpec } from '../faults/catalogue.ts'
 import type { InjectionPoint } from '../faults/cluster-profile.ts'
@@ -15,7 +15,9 @@ import {
   toPresentHost,
 } from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
-import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
+import { affectMinority, type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
+
+type TimedFault = DrawnFault & { readonly at: Micros }
 
 type Period = ReturnType<typeof selectPeriod>
 
@@ -36,8 +38,14 @@ const LONG_FAULT_US = seconds(24)
  *
  * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
  * use all of them.
+ *
+ * @param permanent Faults from `drawPermanentFaults`, which count towards the maximum.
  */
-export function drawClusterFaults(space: FaultSpace, random: Random): FaultList {
+export function drawClusterFaults(
+  space: FaultSpace,
+  random: Random,
+  permanent: readonly TimedFault[] = [],
+): FaultList {
   const { max = 3 } = space.options
   const period = selectPeriod(space)
   const specs = [...new Set(space.choices.map(({ spec }) => spec))]
@@ -47,8 +55,8 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
     ...random.shuffle(specs).slice(0, random.between(1, 2)),
   ]
   const groups = groupPoints(period.points)
-  const faults: (DrawnFault & { readonly at: Micros })[] = []
-  for (let count = random.between(1, max); count > 0; count -= 1) {
+  const faults = [...permanent]
+  for (let count = random.between(1, max); count > permanent.length; count -= 1) {
     const spec = random.pick(mix)
     const start = drawStart(random, period, groups, faults.at(-1)?.at)
     const isLong = period.hasDiscovery && random.chance(50)
@@ -61,12 +69,39 @@ export function drawClusterFaults(space: FaultSpace, random: Random): FaultList 
       start,
       createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs),
     )
-    // Such a fault would block discovery for ever; see the departure `discovery-keep-alive`.
-    if (spec.needsKeepAlive && period.hasDiscovery && space.options.kinds === undefined) continue
     faults.push({ spec, host, steps, at: start.at })
   }
   const sorted = limitMemberChanges(faults).sort((a, b) => a.at - b.at)
   return keepQuorum(space, sorted).map(({ steps }) => steps)
+}
+
+/** The percentage of the runs that get faults that never end, if the options and the cluster allow them. */
+const PERMANENT_PERCENT = 40
+
+/** Draws the faults of a run that never end. Most runs have none. */
+export function drawPermanentFaults(space: FaultSpace, random: Random): readonly TimedFault[] {
+  const { permanent = false, max = Infinity } = space.options
+  if (!permanent || !random.chance(PERMANENT_PERCENT)) return []
+  // A member that is cut off campaigns all the time, which would make a long scenario slow.
+  const whole = selectPeriod(space)
+  const from = Math.max(whole.from, whole.until - minutes(5))
+  const period = { ...whole, from, points: whole.points.filter(({ at }) => at >= from) }
+  const voters = period.configurations.at(-1)?.voters ?? []
+  const choices = space.choices.filter(({ spec, host }) => spec.canLast && voters.includes(host))
+  const groups = groupPoints(period.points)
+  const faults: TimedFault[] = []
+  for (let count = choices.length > 0 ? random.between(1, 2) : 0; count > 0; count -= 1) {
+    const { spec, host: machine } = random.pick(choices)
+    // A late fault meets the cluster in the state in which the other faults have left it.
+    const start: Start = random.chance(30)
+      ? { at: period.until }
+      : drawStart(random, period, groups, undefined)
+    const host = start.when === undefined && random.chance(40) ? 'leader' : machine
+    const steps = createSteps(space, { spec, host }, random.between(1, 100) / 100, Infinity)
+    const fault = { spec, host, steps: startSteps(start, steps), at: start.at }
+    if (faults.length < max && affectMinority(space, [...faults, fault])) faults.push(fault)
+  }
+  return faults
 }
 
 /** Groups points by their kind of event, so that a rare kind can get as many faults as a frequent one. */
@@ -121,7 +156,7 @@ function drawHost(
 ): string {
   const { host } = random.pick(choices.filter((choice) => choice.spec === spec))
   // The step that restarts etcd on a bare machine has to name that machine.
-  const needsName = spec.isPermanent || (spec.stopsEtcd && cluster?.bareMachines.length !== 0)
+  const needsName = spec.isIrreversible || (spec.stopsEtcd && cluster?.bareMachines.length !== 0)
   if (needsName || !['network', 'machine', 'etcd', 'registrant', 'resolver'].includes(spec.on))
     return host
   if (when !== undefined && random.chance(80)) return EVENT_MACHINE

@@ -1,4 +1,4 @@
-// Sequences of faults and requests that put a cluster of etcd 3.x into a state which independent
+// Sequences of faults and requests that put a cluster into a state which independent
 // faults rarely reach. They wait for events, because the critical windows last only one round trip.
 
 import { assertDefined } from '../../base/assert.ts'
@@ -17,6 +17,7 @@ import {
   startSteps,
   toMicros,
 } from '../faults/space.ts'
+import type { FaultList } from '../shrink/faults.ts'
 
 type Pattern = { readonly kind: string }
 
@@ -40,7 +41,7 @@ interface Context {
 
 type Sequence = (context: Context) => readonly Step[]
 
-const KINDS = ['crash', 'isolate', 'pause', 'slow-disk'] as const
+const KINDS = ['crash', 'delay', 'isolate', 'pause', 'slow-disk'] as const
 
 const ELECTED = { kind: 'raft.became-leader' }
 const APPENDED = { kind: 'raft.appended' }
@@ -82,6 +83,12 @@ const deposeLeaders: Sequence = ({ random, alias, fault, on }) => {
   return [...on(random.pick([APPENDED, APPENDED, APPLIED]), 2, depose), ...rounds.flat()]
 }
 
+/** Cuts off one leader after another, so that a member leads again after it has been deposed. */
+const rotateLeaders: Sequence = ({ random, fault, after }) =>
+  Array.from({ length: random.between(2, 4) }, (_, round) =>
+    after(8 * round, fault('isolate', 'leader', 4)),
+  ).flat()
+
 /**
  * Stops the leader, and then the followers as soon as they have elected a new one. The old leader
  * restarts first. Having missed the election, it asks for their votes in the same term.
@@ -114,6 +121,29 @@ const freezeLeader: Sequence = ({ random, alias, fault, after }) => {
       ...fault('pause', old, length),
     ]),
     ...after(length, [{ get: { key: PROBED_KEY, to: old, from: 'operator' } }]),
+  ]
+}
+
+/**
+ * Delays the answer to a follower's read until it has repeated the request. Its response to the first
+ * attempt then reaches the leader while a newer read waits for the other followers.
+ */
+const repeatReadRequest: Sequence = ({ random, alias, after }) => {
+  const [leader, reader] = [alias('answering'), alias('reading')]
+  const delay = (to: string): Step => ({
+    delay: { from: leader, to, by: `${random.between(550, 850)}ms` },
+    duration: '1s',
+  })
+  const read = (to: string): Step => ({ get: { key: PROBED_KEY, to } })
+  return [
+    ...after(0, [
+      select('leader', leader),
+      select('follower', reader),
+      delay(reader),
+      read(reader),
+    ]),
+    ...after(0.1, [delay('*')]),
+    ...after(random.between(2, 5) / 10, [read(leader)]),
   ]
 }
 
@@ -178,6 +208,7 @@ const probeStaleReads: Sequence = ({ random, on }) =>
 const SEQUENCES = [
   deposeLeaders,
   deposeLeaders,
+  rotateLeaders,
   restartVoters,
   crashAllMembers,
   freezeLeader,
@@ -191,21 +222,33 @@ const SNAPSHOT_SEQUENCES = [
   leaveWaiterBehind,
 ]
 
+const hasV3 = ({ options }: FaultSpace) => hasV3Api(options.etcdVersion ?? DEFAULT_ETCD_VERSION)
+
+function listSequences(space: FaultSpace): readonly Sequence[] {
+  const { electionUs, machines, takesSnapshots } = selectPeriod(space)
+  // Most sequences would only reach the known bugs of goraft.
+  if (!hasV3(space)) return machines.length > 2 ? [rotateLeaders] : []
+  if (machines.length === 1) return [crashAllMembers]
+  return [
+    ...SEQUENCES,
+    ...(takesSnapshots ? SNAPSHOT_SEQUENCES : []),
+    // etcd repeats a read request after 500 ms. A shorter election timeout would end the read first.
+    ...(electionUs >= ms(1000) ? [repeatReadRequest] : []),
+  ]
+}
+
 /** Draws a few sequences, and keeps those that the options allow. */
 export function drawSequences(space: FaultSpace, random: Random): readonly Step[] {
-  const { etcdVersion = DEFAULT_ETCD_VERSION, keepQuorum } = space.options
-  const { from, until, electionUs, machines, bareMachines, hasDiscovery, takesSnapshots } =
-    selectPeriod(space)
-  if (keepQuorum || !hasV3Api(etcdVersion) || bareMachines.length > 0) return []
+  const { keepQuorum } = space.options
+  const { from, until, electionUs, machines, bareMachines, hasDiscovery } = selectPeriod(space)
+  if (keepQuorum || bareMachines.length > 0) return []
   // The discovery service's own etcd emits the same events of Raft.
   const onMembers = (pattern: Pattern) =>
     hasDiscovery && pattern.kind.startsWith('raft.')
       ? { ...pattern, machine: [...machines] }
       : pattern
-  const available =
-    machines.length === 1
-      ? [crashAllMembers]
-      : [...SEQUENCES, ...(takesSnapshots ? SNAPSHOT_SEQUENCES : [])]
+  const available = listSequences(space)
+  if (available.length === 0) return []
   const toUs = (length: number) => Math.round(length * electionUs)
   const steps: Step[] = []
   let next = from + ms(random.between(0, Math.floor((until - from) / 3000)))
@@ -230,13 +273,35 @@ export function drawSequences(space: FaultSpace, random: Random): readonly Step[
     }
     const sequence = [
       ...random.pick(available)(context),
-      ...(random.chance(50) ? probeStaleReads(context) : []),
+      ...(hasV3(space) && random.chance(50) ? probeStaleReads(context) : []),
     ]
     if (isAllowed(space, [...steps, ...sequence])) steps.push(...sequence)
     next += toUs(random.between(6, 12))
   }
   return steps
 }
+
+/**
+ * Returns requests that start with the faults, and wait for minutes. Other clients give up before
+ * `calls-answered` could notice that a member has forgotten their call.
+ */
+export const drawPatientRequests = (
+  space: FaultSpace,
+  random: Random,
+  faults: FaultList,
+): readonly Step[] =>
+  faults.flatMap(([{ at = '0s', when, nth, within } = {}]) => {
+    if (!random.chance(30)) return []
+    const to = random.pick(['leader', ...space.machines])
+    const client = { to, from: 'operator', timeout: '5m' }
+    // A member proposes a write, asks for a read index, and forwards a question about a lease.
+    const requests: Step[] = [
+      { put: { key: PROBED_KEY, ...client } },
+      { get: { key: PROBED_KEY, ...client } },
+    ]
+    if (hasV3(space)) requests.push({ etcdctl: { run: 'lease timetolive 1', ...client } })
+    return requests.map((request) => ({ at, ...(when && { when, nth, within }), ...request }))
+  })
 
 function isAllowed({ options, specs }: FaultSpace, steps: readonly Step[]): boolean {
   const { withinUs, maxDurationUs } = readTimes(options)

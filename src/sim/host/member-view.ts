@@ -74,6 +74,46 @@ export interface MemberView {
    * @internal
    */
   readonly joinWait?: { readonly request: number; readonly unanswered: readonly number[] }
+  /**
+   * 3.x only: returns true if the member with this ID has a vote in Raft's configuration. Because of the
+   * known bug `update-unlists-learner`, the member list can differ.
+   *
+   * @internal
+   */
+  readonly isVoter?: (id: string) => boolean
+  /**
+   * 3.x only: true while the member transfers its leadership.
+   *
+   * @internal
+   */
+  readonly isTransferring?: boolean
+  /**
+   * 3.x only: set once the member shuts down. `awaits-version` means that it first waits for a peer's
+   * response to its version monitor.
+   *
+   * @internal
+   */
+  readonly shutdown?: 'started' | 'awaits-version' | undefined
+  /**
+   * The v2 key that expires first, with its deadline in microseconds since the Unix epoch.
+   *
+   * @internal
+   */
+  readonly nextExpiry?: { readonly path: string; readonly expirationUs: number } | undefined
+  /**
+   * 0.4 only: returns the cluster's settings. The remove delay is in seconds.
+   *
+   * @internal
+   */
+  readonly clusterConfig?: () => { readonly activeSize: number; readonly removeDelay: number }
+  /**
+   * For a standby, the members that it knows and how often it asks them.
+   *
+   * @internal
+   */
+  readonly standby?:
+    | { readonly peerUrls: readonly string[]; readonly syncIntervalUs: number }
+    | undefined
   /** The current Raft term. */
   readonly term: number
   /** Name of the leader according to this member; empty if it has none. */

@@ -132,6 +132,8 @@ export interface FaultOptions {
   readonly id?: string
   /** Microseconds until the fault heals automatically. Default: active until healed. */
   readonly durationUs?: Micros
+  /** If true, the fault is not meant to end, and an audit leaves out the members that it affects. */
+  readonly lastsForever?: true
 }
 
 /** A fault that has started and has not been healed. */

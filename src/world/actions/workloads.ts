@@ -26,7 +26,7 @@ import { recentExits } from '../machines.ts'
 import type { Membership } from '../membership.ts'
 import { membersOn } from '../view.ts'
 import type { Action } from './action.ts'
-import { keepsPoweredOff } from './active-faults.ts'
+import { isDisturbedForever, keepsPoweredOff } from './active-faults.ts'
 import { listDefaultEndpoints } from './clients.ts'
 
 /** Schedules an action. A null action schedules a call of `Workloads.wake`. */
@@ -131,6 +131,8 @@ const listHosts = (core: Core): readonly Host[] =>
       addresses: [config.privateIpv4, config.publicIpv4, config.names].flatMap((one) => one ?? []),
       isOn: power !== 'off',
       isHeld: paused || core.faults.some((fault) => keepsPoweredOff(fault, name)),
+      isLostTo: (leader: string) =>
+        [leader, 'operator'].some((other) => isDisturbedForever(core.faults, name, other)),
       hasExited: power === 'on' && lastExit?.program === 'etcd',
       serviceArgs: config.etcd?.args,
       hasV3Api: hasV3Api(etcdVersion),

@@ -116,11 +116,16 @@ longTest('counts the excused runs, and shows the faults of one', async () => {
 })
 
 longTest('fails if every run with a fault is excused, but not when one is repeated', async () => {
-  const search = `fuzz ${three} --kind wipe --max-faults 1 --after 3s`
+  const waiting = writeTempFile(
+    'waiting.yaml',
+    'etcd-version: "3.5"\ncluster: { size: 2, bootstrap: discovery-v2, boot-at: [3s, 10s] }\ndiscovery: { service: registry }\nduration: 16s\n',
+  )
+  const search = `fuzz ${waiting} --kind kill --after 6s --within 8s`
 
-  expect(await run(`${search} --runs 2`)).toMatchObject({
+  expect(await run(`fuzz ${three} --kind wipe --after 3s --runs 2`)).toMatchObject({ code: 0 })
+  expect(await run(`${search} --runs 4`)).toMatchObject({
     code: 1,
-    err: expect.stringMatching(/was excused .* 2 runs excused by own-step/),
+    err: expect.stringMatching(/was excused .* excused by registered-but-never-started/),
   })
   expect(await run(`${search} --seed 1 --shrink-time 0s`)).toMatchObject({ code: 0 })
 })

@@ -123,9 +123,9 @@ describe('check', () => {
     const search = () =>
       messageOf(check(scenario, { ...OPTIONS, runs: 5, faults }, (world) => world.advance('6s')))
 
-    expect(await search()).toMatch(/^The cluster did not recover.*m\d/)
+    expect(await search()).toMatch(/^Invariant member-catches-up .*1 more failure/s)
     vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
-    expect(await search()).toMatch(/^The cluster did not recover.*m\d/)
+    expect(await search()).toMatch(/^Invariant member-catches-up .*1 more failure/s)
   })
 
   longTest('counts the runs in which a lasting step excuses that', async () => {

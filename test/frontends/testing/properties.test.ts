@@ -87,7 +87,7 @@ describe('check', () => {
 
     expect(message).toContain('always("there is never more than one leader") is false at')
     expect(message.match(/m\d is leader in term/g)).toHaveLength(2)
-    expect(message.match(/- \{ at: /g)).toHaveLength(1)
+    expect(message.match(/- \{ at: (?!.*select)/g), message).toHaveLength(1)
   })
 
   longTest('shows the fault and both bootstraps of a split cluster', async () => {

@@ -79,6 +79,49 @@ longTest.each<[string, Edit, string]>([
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
+longTest.each<[string, Edit, string]>([
+  ['3.4 has it too', onVersion('3.4'), 'expected-failure'],
+  ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
+  ['the follower resumes', ['duration: forever', 'duration: 12s'], 'passed'],
+  ['the follower is off instead', ['pause: follower', 'stop: follower'], 'passed'],
+])('shutdown-waits-for-frozen-peer: %s', (_, edit, kind) => {
+  const edits = kind === 'passed' ? [NOT_EXPECTED, edit] : [edit]
+
+  expect(runEdited('shutdown-waits-for-frozen-peer', edits).verdict.kind).toBe(kind)
+})
+
+longTest.each<[string, Edit, string]>([
+  [
+    'without discovery the member joins again',
+    ['bootstrap: discovery', 'bootstrap: static'],
+    'passed',
+  ],
+  ['a member that is off is not a victim', addStep('{ at: 14s, crash: m3 }'), 'failed'],
+])('removed-member-hangs: %s', (_, edit, kind) => {
+  const { verdict } = runEdited('removed-member-hangs', [NOT_EXPECTED, edit])
+
+  expect([verdict.kind, verdict.knownBugs]).toEqual([kind, undefined])
+})
+
+longTest(
+  'proxy-cannot-restart: is named in a run that allows the exit, and can be made to fail it',
+  () => {
+    const edits: Edit[] = [NOT_EXPECTED, [/^expect:\n.*\n/m, '']]
+    const knownBugs = ['proxy-cannot-restart']
+
+    expect(runEdited('proxy-cannot-restart', edits).verdict).toEqual({ kind: 'passed', knownBugs })
+    expect(
+      runEdited('proxy-cannot-restart', edits, { failOnKnownBugs: true }).verdict,
+    ).toMatchObject({ kind: 'failed', knownBugs })
+  },
+)
+
+longTest('proxy-cannot-restart: 3.5 has it too', () => {
+  expect(runEdited('proxy-cannot-restart', [onVersion('3.5')]).verdict.kind).toBe(
+    'expected-failure',
+  )
+})
+
 longTest.each([
   ['removed-before-commit-spread', 'removed-member-restarts'],
   ['removed-before-commit-spread', 'unwritten-commit-index'],
@@ -219,6 +262,36 @@ describe('another cause with the same symptom is not excused', () => {
       [['at: 14s', 'at: 15s'], addStep('{ at: 13.5s, host: { host: m3, state: hanging } }')],
     ],
     [
+      'shutdown-waits-for-frozen-peer',
+      'the leader is frozen as well, and never begins to shut down',
+      [[/kill: .*SIGTERM }/, 'pause: head']],
+    ],
+    [
+      'shutdown-waits-for-frozen-peer',
+      'the leader exits and returns, but no member grants a vote',
+      [['at: 8s, pause', 'at: 13.99s, pause']],
+      [
+        defect('raft', {
+          grantsVote: (vote) => CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index < 8,
+        }),
+      ],
+    ],
+    [
+      'proxy-cannot-restart',
+      'a member has both directories, although it never was a proxy',
+      [
+        ['size: 1 }', 'size: 2 }'],
+        addStep(
+          '{ at: 11s, copy-dir: { machine: m2, path: m2.etcd/member, new-path: m2.etcd/proxy } }',
+        ),
+      ],
+    ],
+    [
+      'proxy-cannot-restart',
+      'the surplus machine exits because it may not become a proxy',
+      [['boot-at:', 'flags: [--discovery-fallback=exit], boot-at:']],
+    ],
+    [
       'wal-without-members',
       'the member never campaigns',
       [['unsynced-lost', 'kept']],
@@ -308,8 +381,9 @@ describe('another cause with the same symptom is not excused', () => {
       const bugs = [defect('discovery', { mayBootstrap: () => false })]
       const kinds = ['1', '2', '3'].map(
         (seed) =>
-          generateCases({ etcdVersion: '0.4' }, seed, { extensions: { bugs } }).run().run.verdict
-            .kind,
+          generateCases({ etcdVersion: '0.4', kinds: ['traffic'] }, seed, {
+            extensions: { bugs },
+          }).run().run.verdict.kind,
       )
 
       expect(kinds).toEqual(['failed', 'failed', 'failed'])

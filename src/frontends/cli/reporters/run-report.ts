@@ -36,7 +36,7 @@ export interface RunReport {
   readonly customChecks?: readonly RunCheck[]
   /** The bugs of `--module` that had changed no decision in this run's process. Absent without such bugs. */
   readonly idleBugs?: readonly string[]
-  /** Why a search does not count the run's failure: a known upstream bug, or `own-step`. */
+  /** Why a search does not count the run's failure: a known upstream bug, `own-step` or `irreversible-fault`. */
   readonly excuse?: string | undefined
   /**
    * `expected-failure`: the run failed as its scenario predicts, or has an `excuse`. `crashed`: the

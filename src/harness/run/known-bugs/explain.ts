@@ -5,16 +5,17 @@
 import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember } from '../../../sim/host/member-view.ts'
+import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
-import { describeViolation, type FailureFacts } from '../failure.ts'
+import { describeViolation, endSentence, type FailureFacts } from '../failure.ts'
+import type { RunView } from '../run-view.ts'
 import { recordsOf } from '../run-view.ts'
-import type { Simulation } from '../simulation.ts'
 import type { KnownBugRule } from './rule.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
 
-function listRules({ scenario, isTraceComplete }: Simulation): readonly KnownBugRule[] {
+function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRule[] {
   // A rule needs the whole chain of events, and often that some event is absent.
   if (!isTraceComplete) return []
   const versions = [scenario, ...scenario.machines].map(
@@ -30,20 +31,36 @@ export const isRecoveryAssertion = (
   assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
 
 /** Returns the failure, with `knownBug` if a known upstream bug explains it. */
-export function explainFailure(run: Simulation, failure: FailureFacts): FailureFacts {
+export function explainFailure(run: RunView, failure: FailureFacts): FailureFacts {
   const knownBug = failure.knownBug ?? findCause(run, failure)
   return knownBug === undefined ? failure : { ...failure, knownBug }
+}
+
+/** Returns the exits that a known upstream bug has caused, whether or not the run allows them. */
+export function listKnownExits(run: RunView): readonly FailureFacts[] {
+  const exits = new Map(recordsOf(run, 'etcd.failed').map((one) => [one.event.error, one]))
+  return [...exits].flatMap(([error, { t: at, machine }]) => {
+    const message = endSentence(`etcd exited on ${machine}: ${error}`)
+    const facts = { kind: 'system', name: 'exit', signature: 'system exit 1' } as const
+    const failure = explainFailure(run, { ...facts, message, at, location: null })
+    return failure.knownBug === undefined ? [] : failure
+  })
 }
 
 const needsWorkingCluster = (assertion: Assertion): boolean =>
   (assertion.kind === 'healthy' && assertion.expected) ||
   (assertion.kind === 'leader' && assertion.machine === 'any')
 
-function findCause(run: Simulation, failure: FailureFacts): string | undefined {
+function findCause(run: RunView, failure: FailureFacts): string | undefined {
   const { expectation, data, at } = failure
   const asserts = (test: (assertion: Assertion) => boolean) => expectation?.assertions.every(test)
   if (failure.isUnfinishedAudit || asserts(isRecoveryAssertion)) return explainStuckCluster(run)
   if (at === run.now && asserts(needsWorkingCluster)) return explainStuckCluster(run)
+  const absent = expectation?.assertions
+    .flatMap((one) => (one.kind === 'members' ? one.machines : []))
+    .filter((machine) => !run.membership.current.members.includes(machine))
+  if (at === run.now && absent?.length && asserts(({ kind }) => kind === 'members'))
+    return explainMissingProgress(run, absent)
   // A v3 history that is not linearizable has the cause of the violation that showed it.
   const anomaly =
     asserts(({ kind }) => kind === 'linearizable') &&
@@ -53,7 +70,7 @@ function findCause(run: Simulation, failure: FailureFacts): string | undefined {
 }
 
 /** Returns the known upstream bug that keeps the cluster from recovering now, if there is one. */
-export function explainStuckCluster(run: Simulation): string | undefined {
+export function explainStuckCluster(run: RunView): string | undefined {
   const found = listRules(run)
     .map((rule) => ({ ...rule, victims: rule.findVictims?.(run) ?? [] }))
     .filter(({ victims }) => victims.length > 0)
@@ -61,6 +78,15 @@ export function explainStuckCluster(run: Simulation): string | undefined {
   // If no bug is enough by itself, several have taken a member each.
   return (found.find((bug) => isStuckBecauseOf(run, [bug])) ?? found[0])?.name
 }
+
+/** Returns the known upstream bug that keeps the cluster or one of these machines from making progress. */
+export const explainMissingProgress = (
+  run: RunView,
+  machines: readonly string[],
+): string | undefined =>
+  explainStuckCluster(run) ??
+  listRules(run).find(({ findVictims }) => findVictims?.(run).some((one) => machines.includes(one)))
+    ?.name
 
 /** A follower of a working leader is at most this many entries behind. */
 const MAX_LAG = 1
@@ -73,7 +99,7 @@ const MAX_COMMIT_US = seconds(2)
  * quorum is left, or the cluster works and only they are missing from it.
  */
 function isStuckBecauseOf(
-  run: Simulation,
+  run: RunView,
   bugs: readonly (KnownBugRule & { readonly victims: readonly string[] })[],
 ): boolean {
   const victims = bugs.flatMap((bug) => bug.victims)
@@ -86,6 +112,7 @@ function isStuckBecauseOf(
     // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
     (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
     run.machine(machine)?.power !== 'on' ||
+    isDisturbedForever(run.activeFaults, machine, leader?.machine ?? 'operator') ||
     recordsOf(run, 'etcd.configured', machine).length === 0
   const isVoter = (machine: string) =>
     !members.some((member) => member.machine === machine && member.view.isLearner)
@@ -100,6 +127,7 @@ function isStuckBecauseOf(
     const votes = notFollowing.filter(
       ({ machine, view }) =>
         voters.includes(machine) &&
+        !isDisturbedForever(run.activeFaults, machine, candidate) &&
         // A member that waits for a snapshot votes, but does not campaign.
         (view.role === 'snapshotting' ? machine !== candidate : !isVictim(machine)) &&
         view.members.map(machineOf).includes(candidate) &&

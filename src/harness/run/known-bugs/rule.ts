@@ -1,7 +1,7 @@
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { FailureFacts } from '../failure.ts'
-import type { Simulation } from '../simulation.ts'
+import type { RunView } from '../run-view.ts'
 
 /** Recognizes a known upstream bug by the whole chain of events that causes it. */
 export interface KnownBugRule {
@@ -12,11 +12,11 @@ export interface KnownBugRule {
    * Returns the machines that the bug keeps out of the cluster at the end of the run. The bug
    * explains a cluster that does not recover only if their absence does.
    */
-  readonly findVictims?: (run: Simulation) => readonly string[]
+  readonly findVictims?: (run: RunView) => readonly string[]
   /** If true, this bug does not excuse a stuck cluster that still has a quorum. */
   readonly needsQuorumLoss?: boolean
   /** Returns true if the bug explains this failure: this check, on these machines, at this time. */
-  readonly explains?: (run: Simulation, failure: FailureFacts) => boolean
+  readonly explains?: (run: RunView, failure: FailureFacts) => boolean
 }
 
 /** Returns a predicate for the events between two sequence numbers, both excluded. */

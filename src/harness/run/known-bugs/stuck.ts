@@ -9,11 +9,12 @@ import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts
 import { profileOf } from '../../../etcd/server/profile.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
+import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { RunView } from '../run-view.ts'
 import { recordsOf } from '../run-view.ts'
-import type { Simulation } from '../simulation.ts'
 import { between, type KnownBugRule } from './rule.ts'
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
@@ -32,6 +33,12 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests,
     findVictims: findDeadlockedJoiners,
+  },
+  {
+    name: 'shutdown-waits-for-frozen-peer',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests,
+    findVictims: findMembersStuckInShutdown,
   },
   {
     name: 'removed-before-commit-spread',
@@ -64,19 +71,24 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     affects: (version) => version === '0.4',
     findVictims: findMembersWithBlockingLog,
   },
+  {
+    name: 'removed-member-hangs',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersHungAfterRemoval,
+  },
 ]
 
 const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
   ...new Set(records.flatMap(({ machine }) => machine ?? [])),
 ]
 
-const listFaults = (run: Simulation) =>
+const listFaults = (run: RunView) =>
   recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
 
 /** Allows for the messages that are in flight or being retried when a fault starts or ends. */
 const FAULT_SLACK_US = seconds(1)
 
-const hasFaultDuring = (run: Simulation, from: SimTime, to: SimTime): boolean =>
+const hasFaultDuring = (run: RunView, from: SimTime, to: SimTime): boolean =>
   listFaults(run).some(({ t, event: { action } }) => {
     const end = t + (isFault(action) ? (action.durationUs ?? run.now) : 0)
     return t <= to + FAULT_SLACK_US && end >= from - FAULT_SLACK_US
@@ -84,7 +96,7 @@ const hasFaultDuring = (run: Simulation, from: SimTime, to: SimTime): boolean =>
 
 /** Returns the event with which the etcd process that caused an event ended, if it has ended. */
 function findEnd(
-  run: Simulation,
+  run: RunView,
   { machine, seq }: Pick<TraceRecord, 'machine' | 'seq'>,
 ): TraceRecord | undefined {
   return [
@@ -96,13 +108,13 @@ function findEnd(
 }
 
 /** Returns true if the etcd process that caused an event was ended by a fault, and not by itself. */
-function wasKilled(run: Simulation, record: TraceRecord): boolean {
+function wasKilled(run: RunView, record: TraceRecord): boolean {
   const event = findEnd(run, record)?.event
   return event !== undefined && (event.kind !== 'process.exited' || event.signal !== null)
 }
 
 /** Returns the requests of a machine that got no response, or one of a failing server. */
-function listLostRequests(run: Simulation, machine: string | null) {
+function listLostRequests(run: RunView, machine: string | null) {
   const responses = recordsOf(run, 'http.responded', machine)
   const completed = new Set(
     responses.flatMap(({ event }) => (event.status < 500 ? event.exchange : [])),
@@ -119,7 +131,7 @@ function listLostRequests(run: Simulation, machine: string | null) {
  *
  * Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
  */
-function findRejectedMembers(run: Simulation): readonly string[] {
+function findRejectedMembers(run: RunView): readonly string[] {
   return machinesOf(recordsOf(run, 'discovery.failed')).filter((machine) => {
     const failures = recordsOf(run, 'discovery.failed', machine)
     const rejection = failures.find(({ event }) => event.reason === 'previously-registered')
@@ -149,7 +161,7 @@ function findRejectedMembers(run: Simulation): readonly string[] {
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode; measured on 3.4.23 and 3.5.30.
  */
-function findMembersWithoutLog(run: Simulation): readonly string[] {
+function findMembersWithoutLog(run: RunView): readonly string[] {
   const crashes = recordsOf(run, 'cluster.bootstrapped').flatMap(({ machine, seq }) => {
     const crash = recordsOf(run, 'machine.crashed', machine).find(between(seq))
     const losesEntries =
@@ -181,7 +193,7 @@ function findMembersWithoutLog(run: Simulation): readonly string[] {
  *
  * Source: etcd v3.5.30, embed/etcd.go, StartEtcd; etcdserver/cluster_util.go, getVersion; measured.
  */
-function findDeadlockedJoiners(run: Simulation): readonly string[] {
+function findDeadlockedJoiners(run: RunView): readonly string[] {
   const joiners = run
     .members()
     .flatMap(({ machine, view }) => (view.joinWait ? { machine, ...view.joinWait } : []))
@@ -202,7 +214,7 @@ function findDeadlockedJoiners(run: Simulation): readonly string[] {
  *
  * Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of two.
  */
-function findRemovedButNeeded(run: Simulation): readonly string[] {
+function findRemovedButNeeded(run: RunView): readonly string[] {
   const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const removals = recordsOf(run, 'member.removed')
   return removals.flatMap(({ machine, seq, event: { peerId, peerMachine } }) => {
@@ -229,11 +241,7 @@ function findRemovedButNeeded(run: Simulation): readonly string[] {
 }
 
 /** Returns the machines that cannot join because a peer still lists the removed member. */
-function findBlockedJoiners(
-  run: Simulation,
-  removedId: string,
-  exitSeq: number,
-): readonly string[] {
+function findBlockedJoiners(run: RunView, removedId: string, exitSeq: number): readonly string[] {
   const failures = recordsOf(run, 'etcd.failed').filter(
     ({ seq, event: { error } }) =>
       seq > exitSeq &&
@@ -246,12 +254,29 @@ function findBlockedJoiners(
 }
 
 /**
+ * A former leader shuts down while its version monitor waits for a peer that is frozen, or has
+ * been cut off since the connection was opened.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
+ */
+function findMembersStuckInShutdown(run: RunView): readonly string[] {
+  const { members } = run.membership.current
+  const hasSilentPeer = (machine: string) =>
+    run.activeFaults.some(({ action }) => members.some((peer) => disturbs(action, machine, peer)))
+  return run
+    .members()
+    .flatMap(({ machine, view }) =>
+      view.shutdown === 'awaits-version' && hasSilentPeer(machine) ? machine : [],
+    )
+}
+
+/**
  * A candidate that was never removed asks a member that has not applied the candidate's join since
  * it started. The candidate adopts the term of the reply, and passes it on to its peers.
  *
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
-function findMembersInRemovedTerm(run: Simulation): readonly string[] {
+function findMembersInRemovedTerm(run: RunView): readonly string[] {
   const adoptions = recordsOf(run, 'raft.term-started').filter(
     ({ event }) => event.term === REMOVED_TERM,
   )
@@ -276,12 +301,25 @@ function findMembersInRemovedTerm(run: Simulation): readonly string[] {
 }
 
 /**
+ * A process registers for discovery, and later learns that its member has been removed.
+ *
+ * Source: etcd v0.4.9, server/peer_server.go, asyncRemove and Stop; recording active-size-changes.
+ */
+function findMembersHungAfterRemoval(run: RunView): readonly string[] {
+  return run.members().flatMap(({ machine, view }) => {
+    if (view.role !== 'stopped' || !(machine in run.membership.current.removed)) return []
+    const start = recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0
+    return recordsOf(run, 'discovery.registered', machine).some(between(start)) ? machine : []
+  })
+}
+
+/**
  * The machine that creates `_state` misses the response, or is killed before it becomes the leader.
  * Every later attempt finds `_state`, so no machine ever leads.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do.
  */
-function findUsersOfSpentToken(run: Simulation): readonly string[] {
+function findUsersOfSpentToken(run: RunView): readonly string[] {
   const users = machinesOf(recordsOf(run, 'discovery.registered'))
   const leaders = machinesOf(recordsOf(run, 'raft.became-leader'))
   const [found] = recordsOf(run, 'discovery.state-found')
@@ -301,7 +339,7 @@ function findUsersOfSpentToken(run: Simulation): readonly string[] {
  *
  * Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
  */
-function findMembersThatNeverJoined(run: Simulation): readonly string[] {
+function findMembersThatNeverJoined(run: RunView): readonly string[] {
   const additions = recordsOf(run, 'member.added')
   return [...new Set(additions.map(({ event }) => event.peerMachine))].filter((machine) => {
     const addedSeq = additions.find(({ event }) => event.peerMachine === machine)?.seq ?? 0
@@ -329,7 +367,7 @@ function findMembersThatNeverJoined(run: Simulation): readonly string[] {
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
-function findMembersStuckAfterSnapshot(run: Simulation): readonly string[] {
+function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
   const leader = recordsOf(run, 'raft.became-leader').at(-1)?.machine
   const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
   return run.members().flatMap(({ machine, view }) => {
@@ -350,7 +388,7 @@ function findMembersStuckAfterSnapshot(run: Simulation): readonly string[] {
  * @param since The time from which the follower could receive the entry.
  */
 function wasCompactedBeforeHeartbeat(
-  run: Simulation,
+  run: RunView,
   leader: string | null | undefined,
   index: number,
   since: SimTime,
@@ -372,7 +410,7 @@ function wasCompactedBeforeHeartbeat(
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest. Not compared with a run of
  * real etcd.
  */
-function findMembersWithBlockingLog(run: Simulation): readonly string[] {
+function findMembersWithBlockingLog(run: RunView): readonly string[] {
   const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const views = members.map(({ view }) => view)
   const canWin = (candidate: MemberView): boolean =>

@@ -1,10 +1,10 @@
-// The known upstream bugs that violate an invariant or make etcd panic.
+// The known upstream bugs that violate an invariant, or make etcd panic or exit.
 
-import { hasV3Api } from '../../../base/version.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
 import type { FailureFacts } from '../failure.ts'
+import type { RunView } from '../run-view.ts'
 import { type RecordOf, recordsOf } from '../run-view.ts'
-import type { Simulation } from '../simulation.ts'
 import { between, type KnownBugRule } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
@@ -13,6 +13,11 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).appliesTxnReadsEverywhere,
     explains: isSplitByTxnRead,
+  },
+  {
+    name: 'proxy-cannot-restart',
+    affects: (version) => capabilitiesOf(version).hasProxy,
+    explains: isRestartOfFallbackProxy,
   },
   {
     name: 'snapshot-from-deposed-leader',
@@ -27,6 +32,22 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
   },
 ]
 
+/**
+ * A machine finds its token full and becomes a proxy. Its next process rejects the data directory.
+ *
+ * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2 and identifyDataDirOrDie; measured.
+ */
+function isRestartOfFallbackProxy(run: RunView, { at, signature = '' }: FailureFacts): boolean {
+  const exit = recordsOf(run, 'etcd.failed').find(
+    ({ t, event }) => t === at && /both member and proxy directories/i.test(event.error),
+  )
+  if (exit === undefined || !/^(system|expectation) exit/.test(signature)) return false
+  const fallback = recordsOf(run, 'discovery.failed', exit.machine).find(
+    ({ event }) => event.reason === 'cluster-full',
+  )
+  return fallback !== undefined && fallback.seq < exit.seq
+}
+
 /** The invariants that compare the keys and revisions of different members. */
 const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-matches-model']
 
@@ -34,7 +55,7 @@ const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-
  * The stores first differ at an entry whose reads a member skipped. Later comparisons between the
  * members then fail too.
  */
-function isSplitByTxnRead(run: Simulation, { name, data, at }: FailureFacts): boolean {
+function isSplitByTxnRead(run: RunView, { name, data, at }: FailureFacts): boolean {
   const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
   // `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
   const isComparison =
@@ -54,7 +75,7 @@ function isSplitByTxnRead(run: Simulation, { name, data, at }: FailureFacts): bo
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest, and log.go, compact. Not compared
  * with a run of real etcd.
  */
-function listOutdatedSnapshots(run: Simulation): readonly RecordOf<'raft.snapshot-sent'>[] {
+function listOutdatedSnapshots(run: RunView): readonly RecordOf<'raft.snapshot-sent'>[] {
   const snapshots = recordsOf(run, 'raft.snapshot-sent')
   return snapshots.filter(({ machine, seq, event: { peerMachine, index } }) => {
     const elections = recordsOf(run, 'raft.became-leader').filter(between(0, seq))
@@ -87,7 +108,7 @@ interface LogFork {
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run
  * of real etcd.
  */
-function listLogForks(run: Simulation): readonly LogFork[] {
+function listLogForks(run: RunView): readonly LogFork[] {
   return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
     const { machine, seq, event } = snapshot
     const own = recordsOf(run, 'raft.became-leader', machine).findLast(between(0, seq))?.event
@@ -104,7 +125,7 @@ function listLogForks(run: Simulation): readonly LogFork[] {
 }
 
 /** Returns the last term that a member of etcd 0.4 adopted or campaigned in before an event. */
-function findTerm(run: Simulation, machine: string | null, seq: number): number {
+function findTerm(run: RunView, machine: string | null, seq: number): number {
   const changes = [
     ...recordsOf(run, 'raft.term-started', machine),
     ...recordsOf(run, 'raft.became-candidate', machine),
@@ -117,7 +138,7 @@ function findTerm(run: Simulation, machine: string | null, seq: number): number 
  * Returns the members that have stayed on an outdated snapshot, or on a deposed leader's branch of
  * the log. The latter reject the current leader's entries, since their own are committed.
  */
-function findMembersDamagedBySnapshot(run: Simulation): readonly string[] {
+function findMembersDamagedBySnapshot(run: RunView): readonly string[] {
   const rolledBack = listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
     recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
   )
@@ -144,7 +165,7 @@ const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
  * receiver panic or roll back. After a fork of the log, the members differ from that index on,
  * clients see both branches, and a leader panics if the other branch is longer than its own.
  */
-function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
+function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
   const { kind, name, data, at, expectation, signature } = failure
   const outdated = listOutdatedSnapshots(run)
   const forks = listLogForks(run)
@@ -189,7 +210,7 @@ function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
  */
-function isRollbackAfterRejoin(run: Simulation, failure: FailureFacts): boolean {
+function isRollbackAfterRejoin(run: RunView, failure: FailureFacts): boolean {
   const { name, data, at, expectation } = failure
   const snapshots = recordsOf(run, 'raft.snapshot-sent')
   const readsStore =

@@ -11,6 +11,7 @@ import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
+import { FOREVER } from '../schema-primitives.ts'
 import type { StepContext } from '../steps/define-step.ts'
 import { listStepTypes, STEP_TYPES } from '../steps/registry.ts'
 import {
@@ -320,7 +321,8 @@ function withNameAndDuration(
   }
   const faultOptions = {
     ...(id === undefined ? {} : { id }),
-    ...(duration === undefined
+    ...(duration === FOREVER && { lastsForever: true as const }),
+    ...(duration === undefined || duration === FOREVER
       ? {}
       : { durationUs: resolveDuration(context, [...path, 'duration'], duration) }),
   }

@@ -80,7 +80,7 @@ const audit = z
       to: oneOrMoreNamesSchema
         .optional()
         .describe(
-          'Audits only these machines, given by name. Default: all. A machine that is off is skipped in either case.',
+          'Audits only these machines, given by name. Default: all. A machine that is off is skipped in either case, and so is one that a fault with `duration: forever` affects.',
         ),
       'min-members': minMembersSchema,
       mix: mixSchema.describe(
@@ -89,7 +89,7 @@ const audit = z
     }),
   ])
   .describe(
-    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads through every voter whose machine is on. It tries until the run ends, and then fails. Ends with the event workload.finished.',
+    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads through every voter whose machine is on. It also creates a key or a lease with a TTL of 1 s. It tries until the run ends, and then fails. Ends with the event workload.finished.',
   )
 
 export const WORKLOAD_STEPS = {

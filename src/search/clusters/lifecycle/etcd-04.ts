@@ -97,13 +97,11 @@ function loseMember(life: Life): string {
 
 const grow: Episode = {
   applies: (life) => !isFull(life),
-  allowsFaults: true,
   write: (life) => life.addMember(bootMachine(life)),
 }
 
 /** A machine beyond the active size redirects its clients, and takes the next free place. */
 const standBy: Episode = {
-  allowsFaults: true,
   write(life) {
     fillCluster(life)
     const { random, now: start } = life
@@ -116,7 +114,7 @@ const standBy: Episode = {
     }
     if (random.chance(40)) life.do({ isolate: standby, duration: '12s' }, 12 + SYNC)
     life.request({ get: { key: '/k1', to: standby, redirects: 0 } }, { status: 307 })
-    life.request({ put: { key: '/via-standby', to: standby } }, { status: 201 })
+    life.request({ put: { key: `/via-${standby}`, to: standby } }, { status: 201 })
     life.expect({ members: [...life.members] })
     loseMember(life)
     life.wait(SYNC)
@@ -150,7 +148,6 @@ const raiseActiveSize: Episode = {
 /** A member that was removed in its absence joins again when it returns. */
 const outliveMember: Episode = {
   applies: ({ members }) => members.length > 2,
-  allowsFaults: true,
   write(life) {
     const machine = loseMember(life)
     life.expect({ members: [...life.members] })

@@ -16,11 +16,8 @@ type EventPattern = NonNullable<Expectation['event']>
 /** One thing that happens to a settled cluster. It leaves the cluster settled. */
 export interface Episode {
   readonly applies?: (life: Life) => boolean
-  /**
-   * True if its steps are harmless even when an earlier one has failed. Others are not: erasing a
-   * disk, for example, is safe only while the cluster is in the state that the model predicts.
-   */
-  readonly allowsFaults?: true
+  /** True if its predictions need a discovery service that it has not used before. */
+  readonly happensOnce?: true
   readonly write: (life: Life) => void
 }
 
@@ -43,6 +40,8 @@ export class Life {
   readonly steps: NonNullable<ScenarioInput['steps']> = []
   readonly expectations: Expectation[] = []
   now = 0
+  /** True while the episodes that will get generated faults are written. */
+  hasFaults = true
   /** The voters. Between two episodes, all of them run. */
   members: readonly string[]
   /** The members that still have the settings with which they bootstrapped the cluster. */

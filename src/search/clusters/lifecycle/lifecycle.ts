@@ -8,6 +8,7 @@
 import type { Random } from '../../../base/random.ts'
 import { seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import { EPISODES_04, endRegistration, expectRegistrations, startRegistration } from './etcd-04.ts'
@@ -16,28 +17,41 @@ import { OUTSIDERS } from './outsiders.ts'
 import { RECONFIGURATIONS } from './reconfiguration.ts'
 import { drawSetup, SPARE_TOKEN } from './setup.ts'
 
-/** The share of the lives that get generated faults. The others have more episodes, of any kind. */
-const WITH_FAULTS_PERCENT = 40
+/** The seconds in which a settled cluster passes an audit. */
+const AUDIT = 4
 
-export function generateLifecycle(random: Random, version: EtcdVersion, needsFaults: boolean) {
-  const hasFaults = needsFaults || random.chance(WITH_FAULTS_PERCENT)
-  const setup = drawSetup(random, version, hasFaults)
+/**
+ * Only the first few episodes are run again with faults, because a fault can take the cluster out of
+ * the state that the later ones assume.
+ */
+export function generateLifecycle(random: Random, version: EtcdVersion) {
+  const setup = drawSetup(random, version)
   const life = new Life(random, setup)
   const bootAt = bootstrap(life)
   life.settle()
   const formedAt = life.now
   const own = setup.hasV3Api ? [...RECONFIGURATIONS, ...OUTSIDERS] : EPISODES_04
-  let unused = random
-    .shuffle([serveClients, idle, restart, requestToken, ...own])
-    .filter(({ allowsFaults }) => allowsFaults || !hasFaults)
-  for (let count = hasFaults ? random.between(1, 3) : random.between(5, 9); count > 0; count -= 1) {
-    const episode = unused.find(({ applies }) => applies?.(life) ?? true)
-    if (episode === undefined) break
-    unused = unused.filter((other) => other !== episode)
-    episode.write(life)
-    life.settle()
+  let episodes = random.shuffle([serveClients, idle, restart, requestToken, ...own])
+  const live = (count: number) => {
+    for (let left = count; left > 0; left -= 1) {
+      const episode = episodes.find(({ applies }) => applies?.(life) ?? true) ?? idle
+      // An episode goes to the back of the queue, or sometimes comes again soon.
+      episodes = episodes.filter((other) => other !== episode)
+      if (!episode.happensOnce)
+        episodes = episodes.toSpliced(random.chance(15) ? 1 : episodes.length, 0, episode)
+      episode.write(life)
+      life.settle()
+      life.wait(random.pick([0, 0, 1, 3]))
+    }
+    life.do({ audit: true }, AUDIT)
   }
-  life.do({ audit: true }, ELECTION)
+  live(random.between(1, 2))
+  const modelled = {
+    faultsUntil: seconds(life.now - 1),
+    members: nameMachines(life.machineCount).filter((name) => life.members.includes(name)),
+  }
+  life.hasFaults = false
+  live(random.between(2, 5))
   const { size, method, flags, hasToken, discovery, snapshotCount } = setup
   const spares = life.machineCount - size
   const input: ScenarioInput = {
@@ -47,10 +61,10 @@ export function generateLifecycle(random: Random, version: EtcdVersion, needsFau
     ...(snapshotCount && { limits: { 'catch-up-entries': 2 } }),
     steps: life.steps,
     expect: life.expectations,
-    duration: formatSeconds(life.now),
+    duration: formatSeconds(life.now + ELECTION),
     'end-with-workload': true,
   }
-  return { input, faultsFrom: hasFaults ? seconds(random.chance(25) ? 0 : formedAt) : undefined }
+  return { input, faultsFrom: seconds(random.chance(25) ? 0 : formedAt), modelled }
 }
 
 /** Returns the time at which each of the first members boots. */
@@ -60,7 +74,7 @@ function bootstrap(life: Life): readonly number[] {
   life.wait(setup.hasToken ? 5 : 0)
   const bootAt = members.map((_, index) => life.now + (setup.hasV3Api ? 0 : BOOT * index))
   life.now = Math.max(...bootAt)
-  if (setup.hasV3Api && setup.hasToken && members.length > 1 && !setup.hasFaults) {
+  if (setup.hasV3Api && setup.hasToken && members.length > 1 && random.chance(70)) {
     awaitLastMember(life, members.slice(0, -1))
     bootAt[members.length - 1] = life.now
     if (setup.method === 'discovery-v3' && random.chance(40)) registerAgain(life)
@@ -116,7 +130,6 @@ function registerAgain(life: Life): void {
 }
 
 const serveClients: Episode = {
-  allowsFaults: true,
   write(life) {
     const mix = life.setup.hasV3Api ? { kv: 2, lease: 1 } : { v2: 2, 'v2-ttl': 1 }
     life.do({ workload: { for: '1s', to: [...life.members], mix } }, 5)
@@ -125,13 +138,12 @@ const serveClients: Episode = {
 
 /** For minutes or days nothing happens, except that each key expires on time. */
 const idle: Episode = {
-  allowsFaults: true,
   write(life) {
     const { random, setup, now: start } = life
     const isV2 = !setup.hasV3Api || (setup.hasV2Api && random.chance(50))
     // Idle time is costly if faults have left a member failing, or if etcd 3.x has a v2 key with a
     // TTL, for which it appends two entries a second. A scenario gets at most one such idle week.
-    const isCostly = setup.hasFaults || start > DAY || (isV2 && setup.hasV3Api)
+    const isCostly = life.hasFaults || start > DAY || (isV2 && setup.hasV3Api)
     const length = random.pick(isCostly ? [0, 0, MINUTE] : [0, 2 * MINUTE, 8 * DAY])
     const keys = [1, 2, 3].map((index) => ({ key: `/ttl${index}`, ttl: length + 3 + 3 * index }))
     const put = (key: string, ttl?: number) =>
@@ -165,7 +177,6 @@ const idle: Episode = {
 
 /** Members with a log need no discovery service, and those of etcd 3.x never contact it again. */
 const restart: Episode = {
-  allowsFaults: true,
   write(life) {
     const { random, setup, members, now: start } = life
     const machines = random.shuffle(members).slice(0, random.between(1, members.length))
@@ -184,6 +195,7 @@ const restart: Episode = {
 /** The public service issues tokens, lets an operator edit registrations, and protects the rest. */
 const requestToken: Episode = {
   applies: ({ setup }) => setup.method === 'discovery' || /public/.test(setup.service ?? ''),
+  happensOnce: true,
   write(life) {
     const { registryUrl, service } = life.setup
     const get = (path: string) => ({ curl: { url: `${registryUrl}/${path}` } })

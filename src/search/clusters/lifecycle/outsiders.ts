@@ -146,6 +146,7 @@ const misconfigure: Episode = {
 /** A token needs a valid size. With v2 discovery, its registrations need distinct IDs and names. */
 const misuseToken: Episode = {
   applies: ({ setup }) => setup.hasToken,
+  happensOnce: true,
   write(life) {
     const { method, service, size, tokenFlags, serviceUrl, registryUrl, detectsDuplicates } =
       life.setup

@@ -15,8 +15,13 @@ const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 export const formatAdd = (life: Life, machine: string, isLearner = false): string =>
   `member add ${machine} --peer-urls=${life.peerUrl(machine)}${isLearner ? ' --learner' : ''}`
 
-export const runEtcdctl = (life: Life, command: string, to = life.anyMember()): void =>
-  life.do({ etcdctl: { run: command, to } }, 0.2)
+/** The operator may repeat a change of members, as after a lost response. That must change nothing. */
+export function runEtcdctl(life: Life, command: string, to = life.anyMember()): void {
+  const step = { etcdctl: { run: command, to } }
+  life.do(step, 0.2)
+  if (command.startsWith('member') && life.random.chance(30))
+    life.do({ ...step, 'allow-failure': true }, 0.2)
+}
 
 /**
  * Makes every member count its peers as connected. A connection from before a power loss can fail
@@ -28,8 +33,8 @@ export function reconnect(life: Life): void {
 
 /** If snapshots are frequent, makes every member take one and restart, so that it knows only what it has stored. */
 function restartFromSnapshots(life: Life): void {
-  const { snapshotCount, hasFaults } = life.setup
-  if (snapshotCount === undefined || hasFaults) return
+  const { snapshotCount } = life.setup
+  if (snapshotCount === undefined) return
   for (let index = 0; index <= snapshotCount; index += 1)
     life.do({ put: { key: '/filler', to: life.anyMember() } }, 0.1)
   life.do({ crash: [...life.members], duration: '1s' }, BOOT + 2 * ELECTION)
@@ -45,14 +50,12 @@ export function joinCluster(life: Life, machine: string): void {
 
 const addVoter: Episode = {
   applies: canGrow,
-  allowsFaults: true,
   write: (life) => joinCluster(life, life.retired[0] ?? life.newMachine()),
 }
 
 /** A learner serves only serializable reads, cannot lead, and is promoted once it has caught up. */
 const promoteLearner: Episode = {
   applies: canGrow,
-  allowsFaults: true,
   write(life) {
     const learner = life.newMachine()
     life.do({ join: { machine: learner, learner: true } }, BOOT + CONNECTED + 3)
@@ -65,17 +68,8 @@ const promoteLearner: Episode = {
     if (lag > 0) {
       // Whether this lag is too much depends on the length of the log, so an invariant decides.
       life.do({ pause: learner, duration: '1s' })
-      life.do(
-        {
-          workload: {
-            for: '500ms',
-            clients: 1,
-            pause: `${Math.ceil(250 / lag)}ms`,
-            to: [...life.members],
-          },
-        },
-        0.6,
-      )
+      for (let index = 0; index < lag; index += 1)
+        life.do({ put: { key: '/filler', to: life.anyMember() } }, 0.6 / lag)
       life.do(
         {
           etcdctl: { run: `member promote $${learner}`, to: life.anyMember() },
@@ -100,7 +94,6 @@ const promoteLearner: Episode = {
 /** A removed member stops, even if it was down at the time, and cannot return with its data. */
 const removeMember: Episode = {
   applies: ({ members }) => members.length > 1,
-  allowsFaults: true,
   write(life) {
     const { random, members, setup } = life
     const machine = life.anyMember()
@@ -133,7 +126,6 @@ function replace(life: Life, machine: string): void {
 
 const replaceMember: Episode = {
   applies: ({ members }) => members.length > 2,
-  allowsFaults: true,
   write: (life) => replace(life, life.anyMember()),
 }
 
@@ -296,7 +288,6 @@ const riskQuorum: Episode = {
 /** A leader that is stopped hands over first, so that the others need not wait for a timeout. */
 const stopLeader: Episode = {
   applies: ({ members }) => members.length > 2,
-  allowsFaults: true,
   write(life) {
     reconnect(life)
     // Its successor must be a running member.
@@ -313,7 +304,6 @@ const stopLeader: Episode = {
 /** Each new leader gives a lease its whole TTL again, and the last one lets it expire. */
 const moveLeader: Episode = {
   applies: ({ members }) => members.length > 1,
-  allowsFaults: true,
   write(life) {
     const [key, ttl, first] = ['/leased', 5, life.anyMember()]
     reconnect(life)
@@ -366,7 +356,7 @@ const recoverFromDisaster: Episode = {
       life.do(restore(way === 'restore' ? '' : ' --bump-revision=1000 --mark-compacted'), 1)
     }
     reboot()
-    if (way === 'restore and compact')
+    if (life.steps.some(({ etcdutl }) => JSON.stringify(etcdutl)?.includes('--mark-compacted')))
       life.expectRejection('get /k1 --rev=1', 'has been compacted', machine)
     else runEtcdctl(life, 'get /k1 --rev=1', machine)
     life.members = [machine]

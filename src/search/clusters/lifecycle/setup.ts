@@ -34,8 +34,7 @@ export function drawBootstrap(random: Random, version: EtcdVersion) {
   return { method, service, hasToken, discovery }
 }
 
-/** @param hasFaults Whether the search will add faults. */
-export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boolean) {
+export function drawSetup(random: Random, version: EtcdVersion) {
   const capabilities = capabilitiesOf(version)
   const { hasV3Api, hasV2Api, usesPlainSrvRecords } = capabilities
   const bootstrap = drawBootstrap(random, version)
@@ -45,7 +44,7 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
   const settings = {
     maxLearners: hasV3Api && flagsOf(version).has('max-learners') ? random.between(1, 2) : 1,
     activeSize: Math.max(size, random.between(3, 4)),
-    removeDelay: hasFaults || random.chance(95) ? 60 : 1800,
+    removeDelay: random.chance(95) ? 60 : 1800,
   }
   const flags = hasV3Api
     ? [
@@ -64,7 +63,6 @@ export function drawSetup(random: Random, version: EtcdVersion, hasFaults: boole
     ...capabilities,
     ...bootstrap,
     ...settings,
-    hasFaults,
     previousVersion: previousVersionOf(version),
     size,
     flags,

@@ -1,0 +1,126 @@
+// The facts about a run's past that the preconditions of the liveness invariants need.
+
+import type { Micros, SimTime } from '../../../base/time.ts'
+import type { EtcdConfigured } from '../../../etcd/shared/event.ts'
+import { maxStallAfter } from '../../../sim/network/link.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { hasProperty, isHarmful } from '../../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { CheckerEvent, CheckerEventKind } from '../invariant.ts'
+
+/** Describes the latest etcd process of a machine. */
+export interface MachineRecord {
+  readonly config: EtcdConfigured
+  readonly startedAt: SimTime
+  /** The ID of the member whose data is on the disk, as far as it is known. */
+  readonly memberId: string
+  readonly isServing: boolean
+  readonly isRegistered: boolean
+  /** When it last sent a request to the discovery service, or else started. */
+  readonly requestedAt: SimTime
+  readonly hasTlsFailure: boolean
+  /** True if an etcd has exited since. One that still runs on the machine may then be another process. */
+  readonly hasExited: boolean
+  /** When the machine lost its power, if it has not started etcd since. */
+  readonly offSince?: SimTime
+}
+
+export interface RunHistory {
+  readonly machines: Map<string, MachineRecord>
+  /** The members that have lost or changed their data. Raft promises them nothing. */
+  readonly damaged: Set<string>
+  /** The largest size that each token has had. A waiting member does not notice a smaller one. */
+  readonly tokenSizes: Map<string, number>
+  /** The time from which no earlier fault can delay anything. It may lie ahead. */
+  calmFrom: SimTime
+  /** The time of the latest election. */
+  electedAt: SimTime
+  /** The time of the previous sample. */
+  sampledAt: SimTime
+}
+
+export const HISTORY_KINDS: readonly CheckerEventKind[] = [
+  'action.applied',
+  'dial.tls-failed',
+  'discovery.registered',
+  'etcd.configured',
+  'http.requested',
+  'machine.crashed',
+  'machine.powered-off',
+  'machine.wiped',
+  'process.exited',
+  'raft.became-leader',
+  'raft.leader-changed',
+  'server.listening',
+]
+
+/** Returns how long after its end a fault can still hold up a packet or an fsync. */
+function lingerOf(action: Action): Micros {
+  if (action.kind === 'hold') return 2 * action.replayUs
+  return 'byUs' in action && action.kind !== 'clock-skew' ? action.byUs : 0
+}
+
+/** Postpones `calmFrom` until a fault's delays and TCP's backoff are over. */
+export function recordEnd(history: RunHistory, action: Action, since: SimTime, end: SimTime): void {
+  history.calmFrom = Math.max(history.calmFrom, end + lingerOf(action) + maxStallAfter(end - since))
+}
+
+export function recordEvent(history: RunHistory, { event, machine, t }: CheckerEvent): void {
+  const { machines, damaged } = history
+  const update = (name: string | null, change: Partial<MachineRecord>) => {
+    const record = machines.get(name ?? '')
+    if (name !== null && record !== undefined) machines.set(name, { ...record, ...change })
+  }
+  const damage = (name: string | null) => damaged.add(machines.get(name ?? '')?.memberId ?? '')
+  if (event.kind === 'action.applied') {
+    // A fault may also end before the next sample.
+    if (isHarmful(event.action)) recordEnd(history, event.action, t, t)
+    if (hasProperty(event.action, 'edits-disk')) damage(event.action.machine)
+  }
+  if (machine === null || isDiscoveryHost(machine)) return
+  switch (event.kind) {
+    case 'etcd.configured':
+      machines.set(machine, {
+        config: event,
+        startedAt: t,
+        memberId: event.storedMemberId,
+        isServing: false,
+        isRegistered: false,
+        requestedAt: t,
+        hasTlsFailure: false,
+        hasExited: false,
+      })
+      break
+    case 'discovery.registered':
+      update(machine, { isRegistered: true })
+      break
+    case 'http.requested':
+      if (isDiscoveryHost(event.to)) update(machine, { requestedAt: t })
+      break
+    case 'process.exited':
+      if (isEtcd(event.program)) update(machine, { hasExited: true })
+      break
+    case 'server.listening':
+      update(machine, { isServing: true })
+      break
+    case 'raft.leader-changed':
+      update(machine, { memberId: event.memberId })
+      break
+    case 'raft.became-leader':
+      history.electedAt = t
+      break
+    case 'dial.tls-failed':
+      for (const name of [machine, event.to]) update(name, { hasTlsFailure: true })
+      break
+    case 'machine.crashed':
+    case 'machine.powered-off':
+      update(machine, { offSince: t })
+      if (event.kind === 'machine.crashed' && event.disk === 'wiped') damage(machine)
+      break
+    case 'machine.wiped':
+      damage(machine)
+      break
+    default:
+  }
+}

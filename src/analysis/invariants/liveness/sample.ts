@@ -1,0 +1,169 @@
+// The world at one moment, as the liveness invariants see it. Their preconditions are read from
+// power, faults, links and clocks, and never from a member's opinion of its peers.
+
+import type { Micros, SimTime } from '../../../base/time.ts'
+import type { TokenView } from '../../../etcd/discovery/service/token-view.ts'
+import { clusterStatus } from '../../../sim/host/cluster-status.ts'
+import type { ListedMember, MemberView } from '../../../sim/host/member-view.ts'
+import { resolveHost } from '../../../sim/network/dns.ts'
+import { parseRequestTarget } from '../../../sim/network/request-url.ts'
+import { latencyRange } from '../../../sim/network/state.ts'
+import { disturbs } from '../../../world/actions/active-faults.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { RunningMember } from '../../../world/view.ts'
+import type { World } from '../../../world/world.ts'
+import type { V3State } from '../v3/state.ts'
+import type { MachineRecord, RunHistory } from './history.ts'
+
+/** The parts of a running simulation that a sample reads. */
+export interface SampledRun {
+  readonly world: World
+  /** May lie between the world's last event and its next one. */
+  readonly now: SimTime
+  readonly registry: (token: string) => TokenView | undefined
+}
+
+/** An etcd process that has run since the previous sample, on a machine that no fault disturbs. */
+export interface SteadyMember extends RunningMember, MachineRecord {}
+
+/** A leader that is connected to a majority of its voters, none of which has a higher term. */
+export interface WorkingLeader extends SteadyMember {
+  /** The other members that it is connected to. */
+  readonly peers: readonly SteadyMember[]
+}
+
+export class Sample {
+  readonly now: SimTime
+  readonly world: World
+  readonly registry: SampledRun['registry']
+  readonly history: RunHistory
+  readonly v3: V3State
+  readonly running: readonly RunningMember[]
+  readonly steady: readonly SteadyMember[]
+  /** The steady members that have started Raft, and are not shutting down. */
+  readonly inRaft: readonly SteadyMember[]
+  private readonly workingLeaders = new Map<SteadyMember, WorkingLeader | undefined>()
+
+  constructor({ world, now, registry }: SampledRun, history: RunHistory, v3: V3State) {
+    this.now = now
+    this.world = world
+    this.registry = registry
+    this.history = history
+    this.v3 = v3
+    this.running = world.members().filter(({ program }) => isEtcd(program))
+    this.steady = this.running.flatMap((member, index, all) => {
+      const { machine, view } = member
+      const record = history.machines.get(machine)
+      const isShared = all[index - 1]?.machine === machine || all[index + 1]?.machine === machine
+      const isSteady =
+        record !== undefined &&
+        record.startedAt < history.sampledAt &&
+        !record.hasTlsFailure &&
+        2 * world.worldConfig.network.fsyncLatency.to <= record.config.electionUs &&
+        !isShared &&
+        !record.hasExited &&
+        !history.damaged.has(view.id ?? view.name) &&
+        !this.isDisturbed(machine, machine)
+      return isSteady ? { ...record, ...member } : []
+    })
+    const { following, notFollowing } = clusterStatus(this.steady)
+    this.inRaft = [...following, ...notFollowing].filter(({ view }) => view.shutdown === undefined)
+  }
+
+  get leaders(): readonly SteadyMember[] {
+    return this.inRaft.filter(({ view }) => view.role === 'leader')
+  }
+
+  isDisturbed(a: string, b: string): boolean {
+    return this.world.activeFaults.some(({ action }) => disturbs(action, a, b))
+  }
+
+  /** Returns the host that accepts a member's connections to a URL, if its links are sound and fast enough. */
+  findServer({ machine, config }: SteadyMember, url: string): string | undefined {
+    const { network, worldConfig } = this.world
+    const target = parseRequestTarget(url)?.endpoint
+    if (!target || this.world.reachability(machine, target).kind !== 'open') return undefined
+    const from = network.hosts.findIndex(({ name }) => name === machine)
+    const resolved = resolveHost(network, from, target.host)
+    if (resolved.kind !== 'host') return undefined
+    const to = resolved.number
+    const host = network.hosts[to]?.name ?? ''
+    // Raft needs a round trip and an fsync to take much less time than an election timeout.
+    const roundTripUs: Micros =
+      latencyRange(network, from, to).to +
+      latencyRange(network, to, from).to +
+      worldConfig.network.serviceTime.to +
+      worldConfig.network.fsyncLatency.to
+    return 2 * roundTripUs > config.electionUs || this.isDisturbed(machine, host) ? undefined : host
+  }
+
+  /** Returns true if `a` lists `b`, and each reaches the other at the URL that it knows. */
+  isConnected(a: SteadyMember, b: SteadyMember): boolean {
+    const there = findEntryOf(b.view, a.view)
+    // A member that does not list the sender of a message replies to the URL that the message carries.
+    const back = findEntryOf(a.view, b.view)?.peerUrl ?? a.config.peerUrls[0]
+    return (
+      (b.view.clusterId ?? a.view.clusterId) === a.view.clusterId &&
+      this.findServer(a, there?.peerUrl ?? '') === b.machine &&
+      this.findServer(b, back ?? '') === a.machine
+    )
+  }
+
+  /** This takes longer than to check an outcome, so call it only if the outcome is missing. */
+  asWorkingLeader(leader: SteadyMember): WorkingLeader | undefined {
+    if (this.workingLeaders.has(leader)) return this.workingLeaders.get(leader)
+    const peers = this.inRaft.filter((one) => one !== leader && this.isConnected(leader, one))
+    const supporters = peers.filter(({ view }) => view.term <= leader.view.term)
+    const working = isMajority([leader, ...supporters], leader.view)
+      ? { ...leader, peers }
+      : undefined
+    this.workingLeaders.set(leader, working)
+    return working
+  }
+
+  get hasAnyWorkingLeader(): boolean {
+    return this.leaders.some((leader) => this.asWorkingLeader(leader))
+  }
+
+  /** Returns true if a member is a working leader, or is connected to one. */
+  hasWorkingLeader(member: SteadyMember): boolean {
+    return this.leaders.some((one) => {
+      const leader = this.asWorkingLeader(one)
+      return leader !== undefined && (one === member || leader.peers.includes(member))
+    })
+  }
+
+  /** Returns a majority of voters that have the same member list and are all connected, if there is one. */
+  findMajority(candidates: readonly SteadyMember[]): readonly SteadyMember[] | undefined {
+    for (const [index, first] of candidates.entries()) {
+      if (!isMajority(candidates.slice(index), first.view)) continue
+      const voters = listVoters(first.view).join()
+      const group: SteadyMember[] = []
+      for (const next of candidates.slice(index)) {
+        const fits =
+          listVoters(next.view).join() === voters &&
+          group.every((member) => this.isConnected(member, next))
+        if (fits) group.push(next)
+        if (isMajority(group, first.view)) return group
+      }
+    }
+    return undefined
+  }
+}
+
+const idOf = (entry: ListedMember, list: MemberView): string =>
+  list.detailsOf?.(entry)?.id ?? entry.name
+
+/** Returns the entry of a member in the member list of `list`. */
+export const findEntryOf = (member: MemberView, list: MemberView): ListedMember | undefined =>
+  list.members.find((entry) => idOf(entry, list) === (member.id ?? member.name))
+
+const listVoters = (list: MemberView): readonly string[] =>
+  list.members.map((entry) => idOf(entry, list)).filter((id) => list.isVoter?.(id) ?? true)
+
+/** Returns true if the members include a majority of the voters in the member list of `list`. */
+export function isMajority(members: readonly RunningMember[], list: MemberView): boolean {
+  const voters = listVoters(list)
+  const present = voters.filter((id) => members.some(({ view }) => (view.id ?? view.name) === id))
+  return 2 * present.length > voters.length
+}
