@@ -99,10 +99,14 @@ export class EventQueue<P> {
     return handle
   }
 
+  /** Returns false if the event was already popped or cancelled. */
+  isPending(handle: number): boolean {
+    return this.events[slotOf(handle)]?.handle === handle
+  }
+
   /** Removes a pending event. Fails an assertion if it was already popped or cancelled. */
   cancel(handle: number): void {
-    const isPending = this.events[slotOf(handle)]?.handle === handle
-    assert(isPending, 'the handle must refer to a pending event')
+    assert(this.isPending(handle), 'the handle must refer to a pending event')
     this.remove(handle)
   }
 
