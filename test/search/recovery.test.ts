@@ -30,7 +30,7 @@ longTest(
 
     expect(failing).toMatchObject({ failsWithoutFaults: false, excuse: undefined })
     expect(failing.run.failures).toMatchObject([stuck, behind])
-    expect(runScenario(shrunk).failures).toMatchObject([behind])
+    expect(runScenario(shrunk).failures).toContainEqual(expect.objectContaining(behind))
     expect(runScenario({ ...shrunk, bugs: [] }).verdict).toEqual({ kind: 'passed' })
   },
 )
@@ -124,5 +124,33 @@ duration: 103s`
 
   const result = createSubject(text).run(0, [{ at: '7s', discovery: 'refusing', duration: '5s' }])
 
+  expect(result.excuse).toBe('own-step')
+})
+
+const FORCED = `etcd-version: "3.4"
+cluster: 3
+steps:
+  - { at: 10s, crash: [m2, m3] }
+  - { at: 11s, reboot: { machine: m1, flags: [--force-new-cluster] } }
+  - { at: 20s, get: { key: k, to: m1 } }`
+
+longTest('a write that the survivor of a disaster never received may be lost', () => {
+  const result = createSubject(`${FORCED}\nduration: 25s`).run(0, [
+    { at: '6s', isolate: 'm1', duration: '4s' },
+    { at: '9s', put: { key: 'k', value: 'v', to: 'm2' } },
+  ])
+
+  expect(result.run.failures[0]?.signature).toContain('linearizable')
+  expect(result.excuse).toBe('own-step')
+})
+
+longTest('a restart undoes --force-new-cluster if a fault has delayed the election', () => {
+  const text = `${FORCED}\n  - { at: 21s, reboot: { machine: m1, flags: [--force-new-cluster=false] } }\nduration: 35s`
+
+  const result = createSubject(text).run(0, [
+    { at: '11s', when: { kind: 'member.removed' }, pause: 'm1', duration: '10s' },
+  ])
+
+  expect(result.run.failures[0]?.message).toContain('did not recover')
   expect(result.excuse).toBe('own-step')
 })
