@@ -15,6 +15,8 @@ export const KNOWN_BUGS = {
     'a member that fails between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
   'joiners-wait-for-each-other':
     'members that join at the same moment ask each other for their version without a timeout, and none answers before it has an answer itself',
+  'join-waits-for-frozen-peer':
+    'a joining member asks its peers for their version without a timeout, and does not start while one of them stays silent',
   'shutdown-waits-for-frozen-peer':
     'a leader asks its peers for their version without a timeout, and if one stays silent, it can no longer exit after a signal or its removal',
   'proxy-cannot-restart':

@@ -79,15 +79,27 @@ longTest.each<[string, Edit, string]>([
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
-longTest.each<[string, Edit, string]>([
-  ['3.4 has it too', onVersion('3.4'), 'expected-failure'],
-  ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
-  ['the follower resumes', ['duration: forever', 'duration: 12s'], 'passed'],
-  ['the follower is off instead', ['pause: follower', 'stop: follower'], 'passed'],
-])('shutdown-waits-for-frozen-peer: %s', (_, edit, kind) => {
-  const edits = kind === 'passed' ? [NOT_EXPECTED, edit] : [edit]
+longTest('joiners that wait for a hanging member do not wait for each other', () => {
+  const { verdict } = runEdited('joiners-wait-for-each-other', [
+    NOT_EXPECTED,
+    ['at: 14s', 'at: 15s'],
+    addStep('{ at: 13.5s, host: { host: m3, state: hanging } }'),
+  ])
 
-  expect(runEdited('shutdown-waits-for-frozen-peer', edits).verdict.kind).toBe(kind)
+  expect(verdict.knownBugs).toEqual(['join-waits-for-frozen-peer'])
+})
+
+describe.each(['join-waits-for-frozen-peer', 'shutdown-waits-for-frozen-peer'])('%s', (name) => {
+  longTest.each<[string, Edit, string]>([
+    ['3.4 has it too', onVersion('3.4'), 'expected-failure'],
+    ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
+    ['the follower resumes', ['duration: forever', 'duration: 12s'], 'passed'],
+    ['the follower is off instead', ['pause: ', 'stop: '], 'passed'],
+  ])('%s', (_, edit, kind) => {
+    const edits = kind === 'passed' ? [NOT_EXPECTED, edit] : [edit]
+
+    expect(runEdited(name, edits).verdict.kind).toBe(kind)
+  })
 })
 
 longTest.each<[string, Edit, string]>([
@@ -257,9 +269,9 @@ describe('another cause with the same symptom is not excused', () => {
       [defect('raft', { grantsVote: () => false })],
     ],
     [
-      'joiners-wait-for-each-other',
-      'the joiners wait for a member that reads no requests',
-      [['at: 14s', 'at: 15s'], addStep('{ at: 13.5s, host: { host: m3, state: hanging } }')],
+      'join-waits-for-frozen-peer',
+      'the joiner is frozen as well, before it has asked for anything',
+      [['at: 13s, pause: m3', 'at: 14.001s, pause: [m3, m4]']],
     ],
     [
       'shutdown-waits-for-frozen-peer',

@@ -3,7 +3,7 @@
 
 import { REMOVED_TERM } from '../../../base/term.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
-import { hasV3Api } from '../../../base/version.ts'
+import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
@@ -16,6 +16,9 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { RunView } from '../run-view.ts'
 import { recordsOf } from '../run-view.ts'
 import { between, type KnownBugRule } from './rule.ts'
+
+const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
+  hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
   {
@@ -30,14 +33,17 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
   },
   {
     name: 'joiners-wait-for-each-other',
-    affects: (etcdVersion) =>
-      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests,
+    affects: lacksVersionTimeout,
     findVictims: findDeadlockedJoiners,
   },
   {
+    name: 'join-waits-for-frozen-peer',
+    affects: lacksVersionTimeout,
+    findVictims: findJoinersWithSilentPeer,
+  },
+  {
     name: 'shutdown-waits-for-frozen-peer',
-    affects: (etcdVersion) =>
-      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests,
+    affects: lacksVersionTimeout,
     findVictims: findMembersStuckInShutdown,
   },
   {
@@ -253,6 +259,22 @@ function findBlockedJoiners(run: RunView, removedId: string, exitSeq: number): r
   )
 }
 
+const hasSilentPeer = ({ activeFaults, membership }: RunView, machine: string): boolean =>
+  activeFaults.some(({ action }) =>
+    membership.current.members.some((peer) => disturbs(action, machine, peer)),
+  )
+
+/**
+ * A joining member asks every member for its version, and one of them is frozen.
+ *
+ * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster; measured.
+ */
+function findJoinersWithSilentPeer(run: RunView): readonly string[] {
+  return run
+    .members()
+    .flatMap(({ machine, view }) => (view.joinWait && hasSilentPeer(run, machine) ? machine : []))
+}
+
 /**
  * A former leader shuts down while its version monitor waits for a peer that is frozen, or has
  * been cut off since the connection was opened.
@@ -260,13 +282,10 @@ function findBlockedJoiners(run: RunView, removedId: string, exitSeq: number): r
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
  */
 function findMembersStuckInShutdown(run: RunView): readonly string[] {
-  const { members } = run.membership.current
-  const hasSilentPeer = (machine: string) =>
-    run.activeFaults.some(({ action }) => members.some((peer) => disturbs(action, machine, peer)))
   return run
     .members()
     .flatMap(({ machine, view }) =>
-      view.shutdown === 'awaits-version' && hasSilentPeer(machine) ? machine : [],
+      view.shutdown === 'awaits-version' && hasSilentPeer(run, machine) ? machine : [],
     )
 }
 
