@@ -99,6 +99,11 @@ const repeatedDiscovery: Excuse = (history) =>
   (!history.hasServed &&
     listOnWayToDiscovery(history).some(({ recoveredAt }) => recoveredAt >= history.firstStartedAt))
 
+/** The discovery service of 2019 accepts a restarted peer's second registration, which a waiting machine counts twice. */
+const sawPeerRestart: Excuse = ({ earlier, startedAt, hadFailedPeer }) =>
+  hadFailedPeer ||
+  earlier.some(({ until, recoveredAt }) => recoveredAt > Math.max(until, startedAt))
+
 /** A joining machine may ask any member, and etcd 0.4 also needs the members to have a leader. */
 const missedPeers: Excuse = ({ earlier, startedAt, hadFailedPeer, leaderLostAt = Infinity }) =>
   hadFailedPeer ||
@@ -118,7 +123,7 @@ const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Excuse>> = {
   'service-unreachable': lostDiscoveryRequest,
   'service-error': lostDiscoveryRequest,
   'previously-registered': repeatedDiscovery,
-  'duplicate-name': repeatedDiscovery,
+  'duplicate-name': (history) => repeatedDiscovery(history) || sawPeerRestart(history),
   'cluster-full': repeatedDiscovery,
   'no-peer-listed': repeatedDiscovery,
   'address-taken': repeatedDiscovery,

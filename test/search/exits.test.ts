@@ -60,6 +60,17 @@ duration: 30s`
   )
 })
 
+longTest('a waiting machine may count a peer twice that a fault has made register again', () => {
+  const scenario = `etcd-version: "3.4"
+discovery: { service: public-2019 }
+cluster: { size: 3, bootstrap: discovery-v2, boot-at: [0s, 0s, 25s] }
+duration: 30s`
+  const simulation = finish(scenario, ['{ at: 8s, kill: m1 }'])
+
+  expect(listErrorExits(simulation)[0]?.reason).toContain('duplicated name')
+  expect(findUnexplainedExit(simulation, [])).toBeUndefined()
+})
+
 longTest('a lost disk excuses only the exit of its own machine', () => {
   const THREE =
     'cluster: 3\nmachines: [{ name: m4, private-ipv4: 10.10.10.4, bare: true }]\nduration: 20s'

@@ -68,6 +68,8 @@ export const KNOWN_BUGS = {
     'an etcd 0.4 member refuses its vote to a candidate whose log is newer but shorter than its own, so a majority can run without electing a leader',
   'snapshot-from-deposed-leader':
     'an etcd 0.4 member installs the snapshot and the term of a deposed leader, so that members panic, lose data or commit different entries',
+  'snapshot-drops-pending-write':
+    'a deposed etcd 0.4 leader that installs a snapshot never answers the writes whose entries the snapshot replaces',
   'snapshot-installed-again':
     'an etcd 0.4 member that rejoins after its removal installs a snapshot that it already has, and loses the later writes or panics',
 } as const

@@ -79,6 +79,18 @@ longTest.each<[string, Edit, string]>([
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
+longTest('token-state-without-cluster: machines that never boot do not count', () => {
+  const { verdict } = runEdited('token-state-without-cluster', [['size: 2', 'size: 2, spares: 5']])
+
+  expect(verdict.kind).toBe('expected-failure')
+})
+
+longTest('snapshot-drops-pending-write: a truncation answers the write', () => {
+  const edits: readonly Edit[] = [NOT_EXPECTED, ['snapshot-count=20', 'snapshot-count=10000']]
+
+  expect(runEdited('snapshot-drops-pending-write', edits).verdict).toEqual({ kind: 'passed' })
+})
+
 longTest('joiners that wait for a hanging member do not wait for each other', () => {
   const { verdict } = runEdited('joiners-wait-for-each-other', [
     NOT_EXPECTED,

@@ -140,7 +140,10 @@ function isStuckBecauseOf(
     if (members.some(canWin)) return false
     const lists = members.map(({ view }) => view.members).filter(({ length }) => length > 0)
     if (lists.length > 0) return lists.some(lacksQuorum)
-    return 2 * new Set(victims).size >= (discovery?.size ?? machines.length)
+    const started = machines.filter(
+      ({ name }) => recordsOf(run, 'etcd.configured', name).length > 0,
+    )
+    return 2 * new Set(victims).size >= (discovery?.size ?? started.length)
   }
   if (lacksQuorum(leader.view.members)) return true
   const working = following

@@ -30,7 +30,34 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
     affects: (version) => version === '0.4',
     explains: isRollbackAfterRejoin,
   },
+  {
+    name: 'snapshot-drops-pending-write',
+    affects: (version) => version === '0.4',
+    explains: isWriteDroppedBySnapshot,
+  },
 ]
+
+/**
+ * A leader appends an entry, and accepts a snapshot before it has applied or truncated that entry.
+ *
+ * Source: etcd v0.4.9, goraft, log.go, compact, which unlike truncate notifies no waiting request.
+ * Not compared with a run of real etcd.
+ */
+function isWriteDroppedBySnapshot(run: RunView, { name, data }: FailureFacts): boolean {
+  const [machine] = data?.machines ?? []
+  if (name !== 'calls-answered' || machine === undefined) return false
+  const terms = recordsOf(run, 'raft.became-leader', machine).map(({ event }) => event.term)
+  return recordsOf(run, 'raft.snapshot-awaited', machine).some(({ seq }) => {
+    const entry = recordsOf(run, 'raft.appended', machine).findLast(between(0, seq))
+    if (entry === undefined || !terms.includes(entry.event.term)) return false
+    const isSince = between(entry.seq, seq)
+    const applied = recordsOf(run, 'raft.applied', machine).filter(isSince)
+    return (
+      !applied.some(({ event }) => event.index >= entry.event.index) &&
+      !recordsOf(run, 'raft.truncated', machine).some(isSince)
+    )
+  })
+}
 
 /**
  * A machine finds its token full and becomes a proxy. Its next process rejects the data directory.
