@@ -30,7 +30,8 @@ steps:
       env: *cluster
       flags: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 15.2s, etcdctl: { run: lock boss --ttl=5, from: A, to: m2 }, as: a-leads }
-  - { at: 16s, etcdctl: { run: lock boss --ttl=5, from: B, to: m1 }, as: b-leads }
+  # B has a longer lease, which outlasts the elections after the partition has healed.
+  - { at: 16s, etcdctl: { run: lock boss --ttl=20, from: B, to: m1 }, as: b-leads }
   - { at: 20s, partition: [[m2], [m1, m3]] }
   - { at: 30s, heal: true }
   - { at: 32s, etcdctl: { run: lock boss --ttl=5, from: A, to: m2 }, as: a-waits }
@@ -42,6 +43,7 @@ expect:
   - { by: 27s, response: a-leads, exit-code: 1 }
   # m2 returns with a higher term, which deposes m1. The election may outlast the run.
   - { by: 35s, since: 30s, event: { kind: raft.became-follower, machine: m1 } }
+  - { never: { response: b-leads, exit-code: 1 } }
   - { never: { response: a-waits, output: { contains: boss/ } } }
 narration:
   - step: 1
