@@ -4,9 +4,9 @@ source: etcd issues 2676 and 10239, bitnami/charts issue 1640; etcd 3.4.23 as me
 etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
-# m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
-cluster: { size: 3, boot-at: [0s, 4s, 6s], flags: [--enable-v2] }
+cluster: { size: 3, flags: [--enable-v2] }
 steps:
+  - { at: 8s, etcdctl: move-leader $m1 }
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   # etcd rejects the removal until the members have been connected for 5 s, so leave a wide margin.
   - { at: 20s, etcdctl: { run: member remove $m3, from: m1 }, as: remove }

@@ -4,9 +4,9 @@ source: etcd runtime reconfiguration, "Add a new member"; etcd 3.4 as measured
 etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
-# m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
-cluster: { size: 3, spares: 1, boot-at: [0s, 4s, 6s], flags: [--enable-v2] }
+cluster: { size: 3, spares: 1, flags: [--enable-v2] }
 steps:
+  - { at: 8s, etcdctl: move-leader $m1 }
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   - { at: 14s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
   - { at: 15s, boot: { machine: m4, flags: [--initial-cluster-state=new] } }
@@ -32,7 +32,7 @@ expect:
   - { by: 34s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { at: 42s, response: still-unserved, failure: total-timeout }
   - { always: { event: { kind: server.listening, machine: m4 }, count: 0 }, until: 43s }
-  - { always: { leaders: [m1] }, since: 8s }
+  - { always: { leaders: [m1] }, since: 9s }
   - { by: 46s, on: m4, journal: "starting member 5d0052c2276e8cc1 in cluster d723b1469a0b120" }
   - { by: 47s, followers: [m2, m3, m4] }
   - { at: 51s, response: served, status: 200, body: { contains: blue } }
