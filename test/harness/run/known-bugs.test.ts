@@ -101,18 +101,18 @@ longTest('joiners that wait for a hanging member do not wait for each other', ()
   expect(verdict.knownBugs).toEqual(['join-waits-for-frozen-peer'])
 })
 
-describe.each(['join-waits-for-frozen-peer', 'shutdown-waits-for-frozen-peer'])('%s', (name) => {
+for (const name of ['join-waits-for-frozen-peer', 'shutdown-waits-for-frozen-peer']) {
   longTest.each<[string, Edit, string]>([
     ['3.4 has it too', onVersion('3.4'), 'expected-failure'],
     ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
     ['the follower resumes', ['duration: forever', 'duration: 12s'], 'passed'],
     ['the follower is off instead', ['pause: ', 'stop: '], 'passed'],
-  ])('%s', (_, edit, kind) => {
+  ])(`${name}: %s`, (_, edit, kind) => {
     const edits = kind === 'passed' ? [NOT_EXPECTED, edit] : [edit]
 
     expect(runEdited(name, edits).verdict.kind).toBe(kind)
   })
-})
+}
 
 longTest.each<[string, Edit, string]>([
   [
