@@ -154,6 +154,7 @@ longTest.each([
   ['snapshot-drops-pending-write', 'sync-dropped-by-snapshot'],
   ['told-it-was-removed', 'candidate-learned-late'],
   ['logs-block-election', 'three-votes-needed'],
+  ['logs-block-election', 'former-leader-paused'],
 ])('%s is recognized in the variant %s', (name, fixture) => {
   expect(explainFixture(fixture)).toEqual([name])
 })

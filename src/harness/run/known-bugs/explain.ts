@@ -6,13 +6,12 @@ import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember } from '../../../sim/host/member-view.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { describeViolation, endSentence, type FailureFacts } from '../failure.ts'
 import type { RunView } from '../run-view.ts'
 import { recordsOf } from '../run-view.ts'
 import type { KnownBugRule } from './rule.ts'
-import { acceptsLog, STUCK_RULES } from './stuck.ts'
+import { acceptsLog, listActiveMembers, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
 
 function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRule[] {
@@ -104,7 +103,7 @@ function isStuckBecauseOf(
 ): boolean {
   const victims = bugs.flatMap((bug) => bug.victims)
   const { machines, discovery } = run.scenario
-  const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const members = listActiveMembers(run)
   const machineOf = (entry: ListedMember) => run.membership.machineOf(entry) ?? entry.name
   const { leader, following, notFollowing } = clusterStatus(members)
   const isVictim = (machine: string) => victims.includes(machine)

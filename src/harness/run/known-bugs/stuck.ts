@@ -98,6 +98,10 @@ const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
   ...new Set(records.flatMap(({ machine }) => machine ?? [])),
 ]
 
+/** Returns the members that can still lead or vote. One on a paused machine keeps its last role. */
+export const listActiveMembers = (run: RunView) =>
+  run.members().filter(({ machine }) => !isDiscoveryHost(machine) && !run.machine(machine)?.paused)
+
 const listFaults = (run: RunView) =>
   recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
 
@@ -440,7 +444,7 @@ function wasCompactedBeforeHeartbeat(
  * real etcd.
  */
 function findMembersWithBlockingLog(run: RunView): readonly string[] {
-  const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const members = listActiveMembers(run)
   const views = members.map(({ view }) => view)
   const canWin = (candidate: MemberView): boolean =>
     views.filter((voter) => acceptsLog(voter, candidate)).length >=
