@@ -14,7 +14,15 @@ import { drawBootstrap } from './lifecycle/setup.ts'
 /** Allows for TCP's keep-alive probe and the backoff of discovery. */
 const AUDIT_US = seconds(120)
 
-/** Disturbs the watch with which a machine of etcd 3.x waits for the others, if it has to wait. */
+/** The timing of a step that is applied only if a machine of etcd 3.x has to wait for the others. */
+const whileWaiting = (machine: string, spreadUs: Micros) => ({
+  at: '0s',
+  when: { kind: 'discovery.waiting', machine },
+  within: formatDuration(spreadUs + seconds(5)),
+  'allow-failure': true,
+})
+
+/** Disturbs the watch with which a machine waits for the others. */
 function disturbWatch(random: Random, machine: string, spreadUs: Micros) {
   const duration = formatDuration(Math.min(spreadUs, seconds(6)) + seconds(1))
   const disturbance = random.pick<Step>([
@@ -24,9 +32,13 @@ function disturbWatch(random: Random, machine: string, spreadUs: Micros) {
     { 'half-open': machine, after: '100ms' },
     { 'reset-connections': machine, after: '100ms' },
   ])
-  const when = { kind: 'discovery.waiting', machine }
-  const within = formatDuration(spreadUs + seconds(5))
-  return { ...disturbance, at: '0s', when, within, 'allow-failure': true }
+  return { ...disturbance, ...whileWaiting(machine, spreadUs) }
+}
+
+/** Stops a machine for good while it waits for the others, who must form the cluster without it. */
+function stopWhileWaiting(random: Random, machine: string, spreadUs: Micros) {
+  const after = formatDuration(ms(random.between(100, 100 + spreadUs / 2000)))
+  return { stop: machine, after, ...whileWaiting(machine, spreadUs) }
 }
 
 export function generateBootstrap(
@@ -47,9 +59,12 @@ export function generateBootstrap(
     delay: { from: '*', to: DISCOVERY_HOST, by: `${random.between(1, 4) * 100}ms` },
     duration: '5s',
   }
-  const disturbances = nameMachines(hasSize ? count : 0).flatMap((machine) =>
-    random.chance(70) ? disturbWatch(random, machine, spreadUs) : [],
-  )
+  const disturbances =
+    hasSize && size >= 3 && spreadUs > seconds(1) && random.chance(35)
+      ? [stopWhileWaiting(random, random.pick(nameMachines(count)), spreadUs)]
+      : nameMachines(hasSize ? count : 0).flatMap((machine) =>
+          random.chance(70) ? disturbWatch(random, machine, spreadUs) : [],
+        )
   // Registrations are found by name, so each name here is a prefix of another.
   const names = random.shuffle(nameMachines(count)).map((name, index) => ({
     name,

@@ -155,6 +155,7 @@ longTest.each([
   ['told-it-was-removed', 'candidate-learned-late'],
   ['logs-block-election', 'three-votes-needed'],
   ['logs-block-election', 'former-leader-paused'],
+  ['added-but-never-joined', 'removed-and-added-again'],
 ])('%s is recognized in the variant %s', (name, fixture) => {
   expect(explainFixture(fixture)).toEqual([name])
 })

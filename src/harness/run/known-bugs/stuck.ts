@@ -334,13 +334,16 @@ function findMembersInRemovedTerm(run: RunView): readonly string[] {
 }
 
 /**
- * A process registers for discovery, and later learns that its member has been removed.
+ * A process registers for discovery, and later learns that its member has been removed. It hangs even
+ * if a later entry adds the member again.
  *
  * Source: etcd v0.4.9, server/peer_server.go, asyncRemove and Stop; recording active-size-changes.
  */
 function findMembersHungAfterRemoval(run: RunView): readonly string[] {
+  const removals = recordsOf(run, 'member.removed')
   return run.members().flatMap(({ machine, view }) => {
-    if (view.role !== 'stopped' || !(machine in run.membership.current.removed)) return []
+    const wasRemoved = removals.some(({ event }) => event.peerMachine === machine)
+    if (view.role !== 'stopped' || !wasRemoved) return []
     const start = recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0
     return recordsOf(run, 'discovery.registered', machine).some(between(start)) ? machine : []
   })

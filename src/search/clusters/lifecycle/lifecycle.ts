@@ -107,11 +107,13 @@ function awaitLastMember(life: Life, early: readonly string[]): void {
   if (random.chance(60)) interrupt()
   else life.wait(BOOT + 1)
   life.expect({ registry: [...early] })
+  // The watch of one machine or of all breaks. A machine whose watch is intact must not notice.
+  const affected = random.chance(70) ? [random.pick(early)] : [...early]
   if (random.chance(60)) {
-    // The watch for the other machines breaks, and the first attempt to renew it may fail too.
-    if (random.chance(60)) life.do({ discovery: 'refusing', duration: '1s' })
-    life.do({ 'reset-connections': DISCOVERY_HOST }, life.now + 5)
-  } else if (random.chance(50)) life.do({ 'half-open': [...early] }, 2 * MINUTE)
+    // The first attempt to renew the watch may fail too.
+    if (random.chance(40)) life.do({ discovery: 'refusing', duration: '1s' })
+    life.do({ 'reset-connections': affected }, life.now + 5)
+  } else if (random.chance(50)) life.do({ 'half-open': affected }, 2 * MINUTE)
   if (random.chance(30) && isV3) life.do({ reboot: random.pick(early) }, ELECTION)
   life.wait(random.pick([0, 70, 130]))
   life.expectNoneSince(0, { kind: 'cluster.bootstrapped', machine: [...early] })
