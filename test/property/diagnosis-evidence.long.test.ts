@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatTime } from '../../src/analysis/diagnosis/text.ts'
-import { ETCD_VERSIONS } from '../../src/base/version.ts'
+import { ETCD_VERSIONS, type EtcdVersion, hasV3Api } from '../../src/base/version.ts'
 import {
   type Diagnosis,
   type Run,
@@ -15,8 +15,6 @@ import { generateFuzzScenario } from '../../src/search/generated.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 
 type Step = NonNullable<ScenarioInput['steps']>[number]
-
-const MACHINES = ['m1', 'm2', 'm3']
 
 /** Returns the machines of a diagnosis and those in its text, which abbreviates `m1 to m3`. */
 function namedMachines({ machines, cause, effects }: Diagnosis): readonly string[] {
@@ -69,20 +67,24 @@ function checkEvidence(run: Run, diagnosis: Diagnosis): void {
 }
 
 /** Returns the machines whose data directories a reader would give up by following the advice. */
-function findGivenUp({ fix }: Diagnosis): readonly string[] {
+function findGivenUp({ fix }: Diagnosis, all: readonly string[]): readonly string[] {
   if (fix === null) return []
   if (fix.kind === 'advice') {
     if (/aside\b(?! on purpose)|empty data dir|new discovery|bootstrap a/i.test(fix.text))
       expect(fix.discards, fix.text).toBeDefined()
     return fix.discards ?? []
   }
-  if (fix.runbook === 'restore-snapshot') return MACHINES
+  if (fix.runbook === 'restore-snapshot') return all
   const isSurvivor = fix.runbook === 'recover-from-quorum-loss'
-  return MACHINES.filter((machine) => (machine === fix.machine) !== isSurvivor)
+  return all.filter((machine) => (machine === fix.machine) !== isSurvivor)
 }
 
 /** Returns the acknowledged keys that are on some of these disks, and cannot have reached another. */
-function findOnlyCopies(run: Run, machines: readonly string[]): readonly string[] {
+function findOnlyCopies(
+  run: Run,
+  machines: readonly string[],
+  all: readonly string[],
+): readonly string[] {
   const records = [...run.trace]
   const onDisk = (machine: string) => {
     const own = records.filter((record) => record.machine === machine)
@@ -92,72 +94,99 @@ function findOnlyCopies(run: Run, machines: readonly string[]): readonly string[
     )
   }
   const acknowledged = records.flatMap(({ event }) =>
-    event.kind === 'etcdctl.exited' && event.output.startsWith('OK') ? event.id : [],
+    (event.kind === 'etcdctl.exited' && event.output.startsWith('OK')) ||
+    (event.kind === 'client.responded' && event.status < 300)
+      ? event.id
+      : [],
   )
   return acknowledged.filter((key) => {
     const sentAt =
-      records.find(({ event }) => event.kind === 'etcdctl.started' && event.id === key)?.t ?? 0
+      records.find(
+        ({ event }) =>
+          (event.kind === 'etcdctl.started' || event.kind === 'client.requested') &&
+          event.id === key,
+      )?.t ?? 0
     const has = (machine: string) =>
-      onDisk(machine).some(({ event }) => event.kind === 'kv.changed' && event.key === key)
+      onDisk(machine).some(
+        ({ event }) =>
+          (event.kind === 'kv.changed' || event.kind === 'store.changed') &&
+          event.key === `/${key}`,
+      )
     const mayHave = (machine: string) =>
       onDisk(machine).some(
         ({ t, event }) => t >= sentAt && /^raft\.(?:appended|snapshot-restored)/.test(event.kind),
       )
-    return (
-      machines.some(has) && !MACHINES.some((other) => !machines.includes(other) && mayHave(other))
+    return machines.some(has) && !all.some((other) => !machines.includes(other) && mayHave(other))
+  })
+}
+
+/** Faults and operator errors, most of which nothing undoes. */
+function disruption(etcdVersion: EtcdVersion, all: readonly string[]) {
+  const machine = fc.constantFrom(...all)
+  const majority = fc.subarray([...all], {
+    minLength: (all.length + 1) / 2,
+    maxLength: all.length - 1,
+  })
+  return fc.tuple(machine, machine, majority).chain(([one, other, most]) => {
+    const withV3: readonly Omit<Step, 'at'>[] = [
+      { reboot: { machine: one, flags: ['--force-new-cluster'] } },
+      { etcdctl: { run: `member remove $${one}`, to: other }, 'allow-failure': true },
+    ]
+    return fc.constantFrom<Omit<Step, 'at'>>(
+      { crash: one },
+      { pause: one },
+      { isolate: one },
+      { crash: one, duration: '2s' },
+      { crash: { machine: one, disk: 'wiped' } },
+      { crash: { machine: one, disk: 'wiped' }, duration: '1s' },
+      { crash: { machine: most, disk: 'wiped' }, duration: '1s' },
+      { reboot: { machine: one, flags: ['--data-dir=/other'] } },
+      ...(hasV3Api(etcdVersion) ? withV3 : []),
     )
   })
 }
 
-const machine = fc.constantFrom(...MACHINES)
-
-/** Faults and operator errors, most of which nothing undoes. */
-const disruption = fc.tuple(machine, machine).chain(([one, other]) =>
-  fc.constantFrom<Omit<Step, 'at'>>(
-    { crash: one },
-    { pause: one },
-    { isolate: one },
-    { crash: one, duration: '2s' },
-    { crash: { machine: one, disk: 'wiped' } },
-    { crash: { machine: one, disk: 'wiped' }, duration: '1s' },
-    {
-      crash: { machine: MACHINES.filter((name) => name !== one), disk: 'wiped' },
-      duration: '1s',
-    },
-    { reboot: { machine: one, flags: ['--force-new-cluster'] } },
-    { reboot: { machine: one, flags: ['--data-dir=/other'] } },
-    { etcdctl: { run: `member remove $${one}`, to: other }, 'allow-failure': true },
-  ),
-)
+/** A cluster, and rounds of a write to one member followed by a disruption. */
+const disruptedCluster = fc
+  .tuple(fc.constantFrom(...ETCD_VERSIONS), fc.constantFrom(3, 5))
+  .chain(([etcdVersion, size]) => {
+    const all = Array.from({ length: size }, (_, index) => `m${index + 1}`)
+    const round = fc.tuple(fc.constantFrom(...all), disruption(etcdVersion, all))
+    return fc
+      .array(round, { minLength: 1, maxLength: 3 })
+      .map((rounds) => ({ etcdVersion, all, rounds }))
+  })
 
 test('a diagnosis of lasting faults cites its events, and says which writes its advice discards', () => {
   fc.assert(
-    fc.property(
-      fc.array(fc.tuple(machine, disruption), { minLength: 1, maxLength: 3 }),
-      fc.nat(99),
-      (rounds, seed) => {
-        const steps = rounds.flatMap(([to, fault], index): Step[] => [
-          {
-            at: `${7 + 6 * index}s`,
-            etcdctl: { run: `put k${index} 1`, to, timeout: '1s' },
-            as: `k${index}`,
-            'allow-failure': true,
-          },
-          { at: `${9 + 6 * index}s`, ...fault },
-        ])
-        const duration = `${12 + 6 * rounds.length}s` as const
-        const run = runScenario(
-          scenario({ 'etcd-version': '3.5', cluster: 3, seed: `${seed}`, steps, duration }),
-        )
+    fc.property(disruptedCluster, fc.nat(99), ({ etcdVersion, all, rounds }, seed) => {
+      const steps = rounds.flatMap(([to, fault], index): Step[] => [
+        {
+          at: `${7 + 6 * index}s`,
+          put: { key: `/k${index}`, to, timeout: '1s' },
+          as: `k${index}`,
+          'allow-failure': true,
+        },
+        { at: `${9 + 6 * index}s`, ...fault },
+      ])
+      const duration = `${12 + 6 * rounds.length}s` as const
+      const run = runScenario(
+        scenario({
+          'etcd-version': etcdVersion,
+          cluster: all.length,
+          seed: `${seed}`,
+          steps,
+          duration,
+        }),
+      )
 
-        for (const diagnosis of run.explain()) {
-          checkEvidence(run, diagnosis)
-          if (findOnlyCopies(run, findGivenUp(diagnosis)).length > 0)
-            expect(diagnosis.fix?.text).toMatch(/would discard the write of/)
-        }
-      },
-    ),
-    { numRuns: propertyRuns(150) },
+      for (const diagnosis of run.explain()) {
+        checkEvidence(run, diagnosis)
+        if (findOnlyCopies(run, findGivenUp(diagnosis, all), all).length > 0)
+          expect(diagnosis.fix?.text).toMatch(/would discard the write of/)
+      }
+    }),
+    { numRuns: propertyRuns(110) },
   )
 })
 

@@ -39,7 +39,7 @@ export interface Diagnosis {
   readonly machines: readonly string[]
   /** The root cause, in complete sentences. */
   readonly cause: string
-  /** Advice, which was not simulated. Null once resolved, if it was a runbook or restored the quorum. */
+  /** Advice, which was not simulated. Null after a repair, and for a runbook once the effects have ended. */
   readonly fix: Fix | null
   /** The observed effects, one clause each. Empty if the problem has had no effect. */
   readonly effects: readonly string[]
@@ -63,7 +63,7 @@ export const diagnose = (
 
 /** @param end - The end of the run. The problem may have been found on a fork that continued it. */
 export function toDiagnosis(incident: Omit<Incident, 'first'>, end: Fact): Diagnosis {
-  const { cause, effects, resolvedAt, stoppedBy, isHarmless = false } = incident
+  const { cause, effects, resolvedAt, seenAt, stoppedBy, isHarmless = false } = incident
   const { name, machine, machines, fix } = cause
   const cited = [...cause.cause.evidence, ...effects, ...(stoppedBy ? [stoppedBy] : [])]
   const own = cited.filter(({ seq }) => seq > 0 && seq <= end.seq)
@@ -71,14 +71,15 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>, end: Fact): Diagn
     ? ` This was found by letting the run continue after its end at ${formatTime(end.at)}.`
     : ''
   const isPast = resolvedAt !== null
-  const isQuorumBack =
-    !isHarmless && stoppedBy === undefined && effects.some(({ kind }) => kind === 'no-quorum')
+  const isRepaired = isPast && !isHarmless && stoppedBy === undefined
+  // The rules describe the state in which they run, in the present tense.
+  const date = seenAt === undefined || isHarmless ? '' : `Just before ${formatTime(seenAt)}: `
   return {
     name,
     machine,
     machines,
-    cause: `${cause.cause.text}${formatEnding(incident, end)}${continuation}`,
-    fix: isPast && (fix.kind === 'runbook' || isQuorumBack) ? null : fix,
+    cause: `${date}${cause.cause.text}${formatEnding(incident, end)}${continuation}`,
+    fix: isRepaired || (isPast && fix.kind === 'runbook') ? null : fix,
     effects: formatEffects(effects, cause.at, isPast),
     resolvedAt,
     evidence: [...new Set(own.map(({ seq }) => seq))].sort((a, b) => a - b),
@@ -192,13 +193,13 @@ function formatSymptom(
     case 'peer-blocked':
       return `${names} ${has} been unable to connect to ${symptom.to} since ${since}`
     case 'request-failed':
-      return `"${symptom.request.id}" ${formatRequestFailure(symptom.request.status)} at ${since}`
+      return `"${symptom.request.label}" ${formatRequestFailure(symptom.request.status)} at ${since}`
     case 'command-failed':
       return `"${formatCommand(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'failed'} at ${since}`
     case 'data-lost':
       return `${names} ${tense(machines.length > 1 ? 'run' : 'runs', 'ran')} without the data from before ${since}`
     case 'member-unavailable':
-      return `"${symptom.id}", which was sent to ${names}, failed at ${since}`
+      return `"${symptom.label}", which was sent to ${names}, failed at ${since}`
     case 'expired-early':
       return `${symptom.key.key} had a TTL of ${symptom.key.ttlSeconds} s but expired after ${formatTime(symptom.key.livedUs)}`
     case 'unhealthy':

@@ -5,6 +5,7 @@ import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
 import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, EtcdStart, Fact, RunFacts } from './facts/facts.ts'
 import { computeQuorum, type MissingMember } from './facts/quorum.ts'
+import { withSettingSource } from './fixes/fix.ts'
 import { withDataWarning, withQuorumPrecondition } from './fixes/runbooks.ts'
 import { isOneOf } from './one-of.ts'
 import {
@@ -34,8 +35,10 @@ export interface Incident extends Explanation {
   readonly isHarmless?: boolean
   /** The shutdown or pause of the machine, if that and no repair ended the symptoms. */
   readonly stoppedBy?: Fact | undefined
+  /** The time whose state the cause describes, if that is not the end of the run. */
+  readonly seenAt?: number
   /** The explanation when the problem was first detected. */
-  readonly first: Explanation
+  readonly first: Explanation & { readonly seenAt: number }
 }
 
 /**
@@ -59,7 +62,7 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   )
   const candidates = causes.map((cause) => withDecidingFault(facts, cause))
   const chosen = chooseCauses(candidates, symptoms).map(({ cause, effects }) => ({
-    cause: { ...cause, fix: withDataWarning(facts, withQuorumPrecondition(facts, cause.fix)) },
+    cause: withCaveats(facts, { ...cause, fix: withQuorumPrecondition(facts, cause.fix) }),
     effects,
   }))
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
@@ -76,12 +79,14 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   )
   return [
     ...[...chosen, ...unknownCauses].sort((a, b) => rankOf(a) - rankOf(b)),
-    ...notes.map((cause) => ({
-      cause: { ...cause, fix: withDataWarning(facts, cause.fix) },
-      effects: [],
-    })),
+    ...notes.map((cause) => ({ cause: withCaveats(facts, cause), effects: [] })),
   ]
 }
+
+const withCaveats = (facts: RunFacts, cause: Cause): Cause => ({
+  ...cause,
+  fix: withDataWarning(facts, withSettingSource(facts, cause.machine, cause.fix)),
+})
 
 /**
  * Sort key: a violated invariant comes first, then a lost quorum, then other problems of members,
@@ -339,7 +344,10 @@ function updateIncidents(
     // Of several causes with the same name and machine, the first is reported.
     if (reported.find(({ cause }) => causeKey(cause) === key) !== explanation) continue
     const closed = `${key} ${explanation.cause.seq}`
-    const first = (incidents.get(key) ?? incidents.get(closed))?.first ?? explanation
+    const first = (incidents.get(key) ?? incidents.get(closed))?.first ?? {
+      ...explanation,
+      seenAt: now,
+    }
     incidents.delete(closed)
     incidents.set(key, { ...explanation, first, resolvedAt: null })
   }

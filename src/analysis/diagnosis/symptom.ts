@@ -24,6 +24,7 @@ import {
 import {
   computeQuorum,
   findMembersInOtherClusters,
+  findOutageStart,
   findRemovedMembers,
   type MissingMember,
 } from './facts/quorum.ts'
@@ -77,7 +78,7 @@ export type Symptom = Fact & { readonly machine: string } & (
         readonly clusterId: string
         readonly elections: number
       }
-    /** `call` is the ID of a request that failed because the cluster was slow. */
+    /** `call` is the label of a request that failed because the cluster was slow. */
     | {
         readonly kind: 'slow'
         readonly clusterId: string
@@ -94,7 +95,11 @@ export type Symptom = Fact & { readonly machine: string } & (
     /** A member bootstrapped again, after losing its disk or with another data directory. */
     | { readonly kind: 'data-lost'; readonly start: EtcdStart }
     /** A request to an unavailable member failed while the rest of the cluster has quorum. */
-    | { readonly kind: 'member-unavailable'; readonly id: string; readonly missing: MissingMember }
+    | {
+        readonly kind: 'member-unavailable'
+        readonly label: string
+        readonly missing: MissingMember
+      }
     | { readonly kind: 'expired-early'; readonly key: EarlyExpiry }
     | { readonly kind: 'violated'; readonly invariant: string }
     /** A lease or TTL key expired although its holder tried to renew it, or outlived its TTL. */
@@ -331,7 +336,10 @@ function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Sym
     (latest, removed) => (removed.at > latest.at ? removed : latest),
     lostBy,
   )
-  const idleSince = Math.max(at, facts.commits.get(clusterId)?.at ?? 0)
+  const idleSince = Math.max(
+    findOutageStart(facts, clusterId, quorum),
+    facts.commits.get(clusterId)?.at ?? 0,
+  )
   const isAnotherActive = [...facts.commits.values()].some((commit) => commit.at > idleSince)
   return isMissed
     ? [{ kind: 'no-quorum', machine, clusterId, at, seq, idleSince, isAnotherActive }]
@@ -355,8 +363,8 @@ function detectUnavailableMember(
     urls.every((url) => findMachineByUrl(facts, url) === machine),
   )
   if (failure === undefined || failure.at < missing.at) return []
-  const { at, seq, id } = failure
-  return [{ kind: 'member-unavailable', at, seq, machine, id, missing }]
+  const { at, seq, label } = failure
+  return [{ kind: 'member-unavailable', at, seq, machine, label, missing }]
 }
 
 /** This many elections after the last external action indicate an unstable leader. */
@@ -396,7 +404,7 @@ function detectSlowWrites(facts: RunFacts, start: EtcdStart): readonly SymptomOf
     return [{ ...took, machine: slowWrite.via, at: slowWrite.at, seq: slowWrite.seq }]
   const failedCall = findFailedCall(facts)
   if (failedCall !== undefined) {
-    const { at, seq, id: call, slowed } = failedCall
+    const { at, seq, label: call, slowed } = failedCall
     // Report the failed call on a member whose disk is healthy: the slow disk is the cause, not the
     // symptom.
     const { machine } = members.find((other) => other.machine !== slowed) ?? start

@@ -54,6 +54,7 @@ test('a token that is no longer used is marked as resolved, after the present ca
   const diagnoses = run('stale-token-replaced').explain()
 
   expect(diagnoses[0]).toMatchObject({ name: 'wrong-data-dir', machine: 'm3', resolvedAt: null })
+  expect(diagnoses[0]?.cause).toMatch(/^m3 joined .* at 61\.3 s through .* token 506f/)
   expect(diagnoses.filter(({ name }) => name === 'stale-token')).toMatchObject([
     { resolvedAt: expect.any(Number) },
   ])
@@ -241,5 +242,5 @@ test('a cluster without a quorum is told apart from another one that commits', (
     duration: '42s',
   })
 
-  expect(diagnoses[0]?.effects).toEqual([matching(/committed in this cluster since 21 s$/)])
+  expect(diagnoses[0]?.effects).toEqual([matching(/committed in this cluster since 18 s$/)])
 })

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { advice } from '../../../src/analysis/diagnosis/fixes/fix.ts'
 import { DIAGNOSIS_NAMES } from '../../../src/analysis/diagnosis/names.ts'
@@ -46,4 +47,16 @@ test('a cause does not explain an earlier event', () => {
 
 test('the list of diagnosis names is sorted', () => {
   expect(DIAGNOSIS_NAMES).toEqual(DIAGNOSIS_NAMES.toSorted())
+})
+
+// The type of `Finding.name` ensures the converse.
+test('every diagnosis name has a rule', () => {
+  const folder = 'src/analysis/diagnosis/rules'
+  const source = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts'))
+    .map((path) => readFileSync(`${folder}/${path}`, 'utf8'))
+    .join('')
+  const hasRule = (name: string) => new RegExp(`\\bname:[^,]*'${name}'`).test(source)
+
+  expect(DIAGNOSIS_NAMES.filter((name) => !hasRule(name))).toEqual([])
 })

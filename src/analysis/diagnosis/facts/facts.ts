@@ -125,10 +125,16 @@ export interface MemberEntry extends Fact {
   removed: (Fact & { readonly by: string }) | null
 }
 
-/** A client's request with its outcome. */
-export interface ClientRequest extends Fact {
+/** What HTTP requests and etcdctl commands have in common. */
+interface Call extends Fact {
   readonly id: string
+  /** The name that the user gave it, or else the command itself. */
+  readonly label: string
   readonly via: string
+}
+
+/** A client's request with its outcome. */
+export interface ClientRequest extends Call {
   readonly method: string
   readonly url: string
   /** The request body. */
@@ -139,9 +145,7 @@ export interface ClientRequest extends Fact {
 }
 
 /** An etcdctl command that has exited. `at` and `seq` are those of its exit. */
-export interface EtcdctlCommand extends Fact, ParsedCommand {
-  readonly id: string
-  readonly via: string
+export interface EtcdctlCommand extends Call, ParsedCommand {
   /** The arguments after `etcdctl`. */
   readonly args: readonly string[]
   /** Standard input; empty for none. */
@@ -226,7 +230,10 @@ export interface RunFacts extends DiagnosisContext {
    */
   readonly alteredDisks: ReadonlyMap<string, AlteredDisk>
   /** Client requests that timed out, failed to connect or got a 5xx response. */
-  readonly failures: readonly (Fact & { readonly id: string; readonly urls: readonly string[] })[]
+  readonly failures: readonly (Fact & {
+    readonly label: string
+    readonly urls: readonly string[]
+  })[]
   /** Machines whose applied user-data has an etcd unit. */
   readonly expectsEtcd: ReadonlyMap<string, Fact>
   /** Machines whose user-data was rejected or could not be fetched. */

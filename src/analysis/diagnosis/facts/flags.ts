@@ -35,20 +35,19 @@ function listFileSettings(lines: readonly string[]) {
 }
 
 /**
- * Returns the lines of a service's `--config-file`, if it has one. With such a file, etcd
- * ignores all other flags and environment variables.
+ * Returns the path of a service's `--config-file`, if that exists. With such a file, etcd ignores all
+ * other flags and environment variables.
  */
-function configFileOf(service: EtcdService) {
+export function configFileOf(service: EtcdService): string | undefined {
   const path = flagValue(service, 'config-file') ?? ''
-  const text = service.files[path]
-  return text === undefined ? undefined : text.trimEnd().split('\n')
+  return path in service.files ? path : undefined
 }
 
 /** Returns the settings of a service as a command line, even if they are in a configuration file. */
 export function commandOfService(service: EtcdService): CommandLine {
-  const lines = configFileOf(service)
-  if (lines === undefined) return { env: service.env, args: service.args }
-  const settings = listFileSettings(lines).filter((setting) => setting !== undefined)
+  const text = service.files[configFileOf(service) ?? '']
+  if (text === undefined) return { env: service.env, args: service.args }
+  const settings = listFileSettings(text.split('\n')).filter((setting) => setting !== undefined)
   return { env: {}, args: settings.map(({ flag, value }) => `--${flag}=${value}`) }
 }
 

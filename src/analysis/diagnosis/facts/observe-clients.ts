@@ -1,10 +1,14 @@
+import { redactText } from '../../../base/text/redact.ts'
 import { seconds } from '../../../base/time.ts'
 import type { RequestOutcome } from '../../requests/outcome.ts'
 import { isOneOf } from '../one-of.ts'
 import type { FactsBuilder, MachineFact } from './builder.ts'
 import type { ClientRequest, EtcdctlCommand, Fact } from './facts.ts'
 import { parseCommand, parseV2KeyRequest } from './parse-request.ts'
-import { ETCDCTL_TIMEOUT } from './rejected-requests.ts'
+import { ETCDCTL_TIMEOUT, formatCommand } from './rejected-requests.ts'
+
+/** A name such as step-3 is not one that the user gave. */
+const labelOf = (id: string, command: string): string => (/^step-\d+$/.test(id) ? command : id)
 
 /** Updates the facts with a finished HTTP request. Ignores the requests of the health check. */
 export function observeHttpRequest(
@@ -15,9 +19,10 @@ export function observeHttpRequest(
   const { id, from: via } = action
   if (http === null || id.startsWith('health:')) return
   const { method, url, body: requestBody } = http.event
-  const sent = { at: http.t, seq: http.seq, id, via, method, url, requestBody }
+  const label = labelOf(id, redactText(`${method} ${url}`))
+  const sent = { at: http.t, seq: http.seq, id, label, via, method, url, requestBody }
   const request: ClientRequest = { ...sent, status, failure }
-  if (status === null || status >= 500) builder.failures.push({ ...end, id, urls: [url] })
+  if (status === null || status >= 500) builder.failures.push({ ...end, label, urls: [url] })
   if (status === null) {
     if (isOneOf(failure, 'refused', 'dial-timeout', 'no-route'))
       recordFailedRequest(builder, request)
@@ -100,7 +105,8 @@ export function observeCommand(
   const { id, from: via, args, input } = action
   const parsed = parseCommand(action)
   const endpoints = parsed.flags.get('endpoints')?.split(',') ?? action.endpoints
-  const command = { ...end, ...parsed, id, via, args, input, endpoints, output }
+  const label = labelOf(id, formatCommand(action))
+  const command = { ...end, ...parsed, id, label, via, args, input, endpoints, output }
   builder.hasLifetimes ||= command.name === 'lease grant'
   if (exitCode === 0) recordSuccess(builder, command)
   // The health check examines the results of its own commands.
@@ -125,9 +131,9 @@ function recordSuccess(builder: FactsBuilder, command: EtcdctlCommand): void {
 }
 
 function recordFailure(builder: FactsBuilder, command: EtcdctlCommand): void {
-  const { at, seq, id, name, endpoints, output } = command
+  const { at, seq, label, name, endpoints, output } = command
   if (ETCDCTL_TIMEOUT.test(output))
-    builder.failures.push({ at, seq, id, urls: endpoints.length === 0 ? [''] : endpoints })
+    builder.failures.push({ at, seq, label, urls: endpoints.length === 0 ? [''] : endpoints })
   if (/not enough started members|unhealthy cluster/.test(output)) {
     const request = name === 'member remove' ? toMemberRemove(command) : toMemberAdd(command)
     recordFailedRequest(builder, request)
@@ -158,10 +164,10 @@ function commandType({ name }: EtcdctlCommand): string {
  * alike.
  */
 function toMemberAdd(command: EtcdctlCommand): ClientRequest {
-  const { at, seq, id, via, endpoints, flags } = command
+  const { at, seq, id, label, via, endpoints, flags } = command
   const url = `${endpoints[0]}/v2/members`
   const requestBody = JSON.stringify({ peerURLs: [flags.get('peer-urls') ?? ''] })
-  return { at, seq, id, via, method: 'POST', url, requestBody, status: 500, failure: null }
+  return { at, seq, id, label, via, method: 'POST', url, requestBody, status: 500, failure: null }
 }
 
 function toMemberRemove(command: EtcdctlCommand): ClientRequest {

@@ -1,4 +1,4 @@
-import { seconds } from '../../../base/time.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { findNewestMember } from '../../../sim/host/cluster-status.ts'
 import type { EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
@@ -77,6 +77,25 @@ export function computeQuorum(facts: RunFacts, clusterId: string): Quorum {
     .map((listed) => toMissingMember(facts, clusterId, listed))
     .sort((a, b) => a.at - b.at || ((a.machine ?? '') < (b.machine ?? '') ? -1 : 1))
   return { needed: Math.floor(members.length / 2) + 1, members, present, missing }
+}
+
+/**
+ * Returns when a cluster without a quorum lost it. A member may have stopped serving before the event
+ * for which it is missing now, such as a wipe or the last of several failed starts.
+ */
+export function findOutageStart(
+  { starts }: RunFacts,
+  clusterId: string,
+  { members, missing, needed }: Quorum,
+): SimTime {
+  const times = missing.map(({ at, listed }) => {
+    const served = starts.findLast(
+      (start) =>
+        start.id === listed.id && start.clusterId === clusterId && start.servingSince !== null,
+    )
+    return Math.min(at, served?.exit?.at ?? at)
+  })
+  return times.sort((a, b) => a - b)[members.length - needed] ?? 0
 }
 
 /**

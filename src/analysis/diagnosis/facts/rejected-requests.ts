@@ -35,7 +35,7 @@ export const findCommandErrors = (
  */
 export const findUnreachableCommands = (facts: RunFacts): readonly ClientRequest[] =>
   facts.failedCommands.flatMap((command): readonly ClientRequest[] => {
-    const { at, seq, id, via, output, endpoints } = command
+    const { at, seq, id, label, via, output, endpoints } = command
     const [url = ''] = endpoints
     const machine = findMachineByUrl(facts, url) ?? via
     const start = etcdAt(facts, machine, command)
@@ -48,7 +48,7 @@ export const findUnreachableCommands = (facts: RunFacts): readonly ClientRequest
     // A command that chooses its own endpoints names none.
     if (!ETCDCTL_TIMEOUT.test(output) || url === '' || !(isBlocked || isClosed)) return []
     const failure = isBlocked ? 'dial-timeout' : 'refused'
-    return [{ at, seq, id, via, method: 'GET', url, requestBody: '', status: null, failure }]
+    return [{ at, seq, id, label, via, method: 'GET', url, requestBody: '', status: null, failure }]
   })
 
 /** Returns the peer URL in a member-add request, or undefined for other requests. */

@@ -1,9 +1,12 @@
 // A fix is a runbook or a sentence of advice. Any fix that moves data or changes the member list of
 // a running cluster is a runbook (runbooks.ts): etcdsim generates no recovery commands.
 
+import { variableOf } from '../../../base/text/flag-variable.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import { type Micros, ms } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { RunFacts } from '../facts/facts.ts'
+import { configFileOf } from '../facts/flags.ts'
 import { etcdMachines } from '../facts/members.ts'
 
 /** What to do about a problem. */
@@ -45,6 +48,21 @@ export const discardingAdvice = (discards: readonly string[], text: string): Adv
 /** Advice that ends with a new, empty cluster. */
 export const bootstrapAdvice = (facts: RunFacts, text: string): AdviceFix =>
   discardingAdvice(etcdMachines(facts), text)
+
+/** Advice names a setting by its flag. Adds where a machine has its settings, if a flag would not work there. */
+export function withSettingSource(facts: RunFacts, machine: string, fix: Fix): Fix {
+  const flags = facts.flags.filter((flag) => new RegExp(`--${flag}(?![\\w-])`).test(fix.text))
+  const service = facts.services.get(machine)
+  if (service === undefined || flags.length === 0) return fix
+  const file = configFileOf(service)
+  const variables = flags.map(variableOf).filter((variable) => variable in service.env)
+  if (file === undefined && variables.length === 0) return fix
+  const source =
+    file === undefined
+      ? `On ${machine}, change ${formatNameList(variables)} instead of adding a flag.`
+      : `etcd on ${machine} ignores flags, and reads its settings from ${file}.`
+  return { ...fix, text: `${fix.text} ${source}` }
+}
 
 export const usesV3Discovery = ({ starts }: RunFacts): boolean =>
   starts.some(({ config }) => config.traits.includes('v3-discovery'))

@@ -121,7 +121,12 @@ export function withDataWarning(facts: RunFacts, fix: Fix): Fix {
   if (discarded.length === 0) return fix
   const kept = etcdMachines(facts).filter((machine) => !discarded.includes(machine))
   const isRestore = fix.kind === 'runbook' && fix.runbook === 'restore-snapshot'
-  const saved = isRestore ? (eventsOf(facts, 'snapshot.saved').at(-1)?.event.revision ?? 0) : 0
+  const snapshot = eventsOf(facts, 'snapshot.saved', 'snapshot.restored').at(-1)
+  const saved = isRestore ? (snapshot?.event.revision ?? 0) : 0
+  const condition =
+    isRestore && snapshot === undefined
+      ? "No snapshot was saved in this run, so the following needs an earlier backup or a member's member/snap/db. "
+      : ''
   const writes = findExclusiveWrites(facts, discarded, kept).filter(
     ({ revision }) => revision === null || revision > saved,
   )
@@ -134,7 +139,7 @@ export function withDataWarning(facts: RunFacts, fix: Fix): Fix {
       ? formatWrites(findLostWrites(facts, fix.machine, etcdMachines(facts)))
       : ''
   const loss = lost === '' ? '' : ` That does not recover ${lost}, which no member has any more.`
-  return { ...fix, text: `${fix.text}${warning}${loss}` }
+  return { ...fix, text: `${condition}${fix.text}${warning}${loss}` }
 }
 
 /**

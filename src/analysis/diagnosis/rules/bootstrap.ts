@@ -5,7 +5,7 @@ import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { findRejections } from '../facts/discovery.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../facts/facts.ts'
-import { formatInitialCluster, parseInitialCluster } from '../facts/flags.ts'
+import { flagValue, formatInitialCluster, parseInitialCluster } from '../facts/flags.ts'
 import { findIntendedClusters, intendedWith } from '../facts/intended.ts'
 import {
   findLostDisk,
@@ -23,10 +23,10 @@ import {
 import { computeQuorum } from '../facts/quorum.ts'
 import { eventsOf } from '../facts/records.ts'
 import { advice, bootstrapAdvice, type Fix } from '../fixes/fix.ts'
-import { chooseClusterAdvice, runbook } from '../fixes/runbooks.ts'
+import { chooseClusterAdvice, chooseRunbook, runbook } from '../fixes/runbooks.ts'
 import { isOneOf } from '../one-of.ts'
-import { type DiagnosisRule, detectAll, perSymptom } from '../rule.ts'
-import { cite, type Statement, withVerb } from '../statement.ts'
+import { type DiagnosisRule, detectAll, type Finding, perSymptom } from '../rule.ts'
+import { cite, joinStatements, type Statement, withVerb } from '../statement.ts'
 import { bootSymptoms, isMemberSymptom, symptomsOfKind, symptomsOn } from '../symptom.ts'
 import { configuredValue, toFailedStart } from './startup-error/flag-fixes.ts'
 import { findNameClash, LISTED_URL_NOT_ADVERTISED } from './startup-error/initial-cluster-errors.ts'
@@ -55,12 +55,15 @@ export const bootstrapMismatch: DiagnosisRule = (facts, symptoms) => {
     const [majority, minority] = [sides[0]?.[0], sides.slice(1).at(-1)?.[0]]
     if (!majority || !minority || all.some(isJoiner) || all.every(isAlone)) return []
     const members = { all, majority, minority }
+    const difference = describeMismatch(facts, members)
     return {
       name: 'bootstrap-mismatch',
       machine: minority.machine,
       otherMachines: machinesOf([majority, ...all]),
-      cause: describeMismatch(facts, members),
-      fix: chooseMismatchFix(facts, members),
+      ...(describeDeparture(facts, sides, difference) ?? {
+        cause: difference,
+        fix: chooseMismatchFix(facts, members),
+      }),
       explains: symptoms.filter(
         (symptom) =>
           (isMemberSymptom(symptom) && machinesOf(all).includes(symptom.machine)) ||
@@ -98,27 +101,74 @@ interface InitialMembers {
   readonly minority: EtcdStart
 }
 
+/** Describes members that had been in one of the running clusters before they bootstrapped another. */
+function describeDeparture(
+  facts: RunFacts,
+  sides: readonly (readonly EtcdStart[])[],
+  difference: Statement,
+): Pick<Finding, 'cause' | 'fix'> | undefined {
+  for (const side of sides) {
+    const former = facts.starts.filter(
+      ({ clusterId, exit }) => clusterId === side[0]?.clusterId && exit !== null,
+    )
+    const left = sides
+      .flat()
+      .filter((start) => !side.includes(start) && machinesOf(former).includes(start.machine))
+      .sort((a, b) => (a.machine < b.machine ? -1 : 1))
+    const [first] = left
+    if (first === undefined) continue
+    const [stayed, machines] = [machinesOf(side).toSorted(), machinesOf(left)]
+    const origins = left.map((start) => {
+      const disk = findLostDisk(facts, start.machine, undefined, start)
+      const loss = disk === undefined ? '' : cite(disk)` lost its disk at ${disk}, and`
+      return cite(disk ?? start)`${start.machine}${loss} bootstrapped again at ${start}`
+    })
+    return {
+      cause: cite(
+        findLostDisk(facts, first.machine, undefined, first) ?? first,
+        ...former,
+      )`${withVerb(machines, 'was', 'were')} in one cluster with ${formatNameList(stayed)}, but ${joinStatements(origins, '; ')}. ${difference}`,
+      fix: left.some(({ servingSince }) => servingSince !== null)
+        ? chooseClusterAdvice(facts, stayed, machines)
+        : chooseRunbook(facts, first.machine),
+    }
+  }
+  return undefined
+}
+
+/** Names the settings that differed between the bootstraps. The cluster ID is a hash of the peer URLs and the token. */
 function describeMismatch(facts: RunFacts, { all, majority, minority }: InitialMembers): Statement {
   const say = cite(minority, ...all)
-  const names = formatNameList(machinesOf(all))
-  const count = groupByCluster(all).length
+  const namesOf = (starts: readonly EtcdStart[]) => formatNameList(machinesOf(starts).toSorted())
   const hasSrv = usesSrv(facts, all)
-  const listOf = ({ clusterId, config }: EtcdStart) =>
-    hasSrv ? listInitialUrls(facts, clusterId) : config.cluster.split(',').sort()
-  const [here, there] = [listOf(majority), listOf(minority)]
-  // The cluster ID is a hash of the peer URLs and the token.
-  if (here.join() === there.join())
-    return say`${formatNameList(machinesOf(all.filter((one) => listOf(one).join() === here.join())))} were started with the same ${hasSrv ? 'SRV records' : '--initial-cluster'} but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
+  const urlsOf = ({ clusterId, config }: EtcdStart) =>
+    hasSrv ? listInitialUrls(facts, clusterId) : parseInitialClusterUrls(config.cluster).toSorted()
+  const withUrlsOf = (start: EtcdStart) =>
+    all.filter((one) => `${urlsOf(one)}` === `${urlsOf(start)}`)
+  if (withUrlsOf(majority).includes(minority))
+    return say`${namesOf(withUrlsOf(majority))} bootstrapped with the same ${hasSrv ? 'SRV records' : 'peer URLs in --initial-cluster'}, but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
+  const result = `so they bootstrapped ${groupByCluster(all).length} clusters instead of one`
+  // The trace has the token only if it has the command line.
+  const [token, otherToken] = [majority, minority].map(
+    ({ startAction }) =>
+      startAction && (flagValue(startAction, 'initial-cluster-token') ?? 'etcd-cluster'),
+  )
+  const tokens =
+    token && otherToken && token !== otherToken
+      ? ' Their values of --initial-cluster-token differ too.'
+      : ''
   if (hasSrv)
-    return say`${names} did not get the same members from SRV records, so they bootstrapped ${count} clusters instead of one. ${majority.machine} has ${here.join(', ')}, but ${minority.machine} has ${there.join(', ')}.`
-  const toSide = (own: readonly string[], others: readonly string[]) => ({
-    owners: formatNameList(machinesOf(all.filter((one) => listOf(one).join() === own.join()))),
-    pairs: own.filter((pair) => !others.includes(pair)).join(' and '),
+    return say`${namesOf(all)} did not get the same members from SRV records, ${result}. ${majority.machine} has ${urlsOf(majority).join(', ')}, but ${minority.machine} has ${urlsOf(minority).join(', ')}.${tokens}`
+  const toSide = (own: EtcdStart, other: EtcdStart) => ({
+    owners: namesOf(withUrlsOf(own)),
+    entries: formatInitialCluster(
+      parseInitialCluster(own.config.cluster).filter(({ url }) => !urlsOf(other).includes(url)),
+    ),
   })
-  const difference = [toSide(here, there), toSide(there, here)]
-    .sort((a, b) => Number(a.pairs === '') - Number(b.pairs === ''))
-    .map(({ owners, pairs }) => `on ${owners} ${pairs === '' ? 'does not' : `has ${pairs}`}`)
-  return say`${names} were started with different values of --initial-cluster, so they bootstrapped ${count} clusters instead of one. The value ${difference.join(', but the value ')}.`
+  const difference = [toSide(majority, minority), toSide(minority, majority)]
+    .sort((a, b) => Number(a.entries === '') - Number(b.entries === ''))
+    .map(({ owners, entries }) => `on ${owners} ${entries === '' ? 'does not' : `has ${entries}`}`)
+  return say`${namesOf(all)} had different values of --initial-cluster, ${result}. The value ${difference.join(', but the value ')}.${tokens}`
 }
 
 /**

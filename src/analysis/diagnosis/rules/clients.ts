@@ -8,6 +8,7 @@ import {
   portOf,
   schemeOf,
 } from '../../../base/address.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlCommand, Fact, RunFacts } from '../facts/facts.ts'
@@ -43,7 +44,7 @@ export const wrongEndpoint = perSymptom(['request-failed'], ({ machine, request 
       cause: cite(
         request,
         start,
-      )`"${request.id}" was sent to port ${port || '80'}${isPeer ? ' (the peer port)' : ''} on ${machine}, but etcd listens for clients on ${clientListen.join(', ')}.`,
+      )`"${request.label}" was sent to port ${port || '80'}${isPeer ? ' (the peer port)' : ''} on ${machine}, but etcd listens for clients on ${clientListen.join(', ')}.`,
       fix: advice(`Use ${clientUrls.join(' or ')} instead.`),
       problemKey: port,
     }
@@ -87,7 +88,7 @@ export const unreachableEndpoint = perSymptom(['request-failed'], ({ machine, re
       name: 'not-running',
       cause: cite(
         request,
-      )`"${request.id}" was sent to ${machine}, where etcd has never been running.`,
+      )`"${request.label}" was sent to ${machine}, where etcd has never been running.`,
       fix: advice(
         'Start etcd there, and enable its unit so that it starts at boot, or use a machine that runs it.',
       ),
@@ -148,7 +149,7 @@ export const wrongApiVersion = perSymptom(
   (symptom, { writtenKeys }) => {
     const common = { name: 'wrong-api-version' as const, isProven: true }
     if (symptom.kind === 'request-failed') {
-      const { url, id, status } = symptom.request
+      const { url, id, label, status } = symptom.request
       const key = parseV2KeyRequest(url, '')?.key ?? ''
       if (status !== 404 || ![key, key.slice(1)].some((name) => writtenKeys.has(`v3 ${name}`)))
         return undefined
@@ -156,7 +157,7 @@ export const wrongApiVersion = perSymptom(
         ...common,
         cause: cite(
           symptom,
-        )`"${id}" reads ${key} with the v2 API, but the key was written with the v3 API (etcdctl), and the two APIs have separate keyspaces.`,
+        )`"${label}" reads ${key} with the v2 API, but the key was written with the v3 API (etcdctl), and the two APIs have separate keyspaces.`,
         problemKey: id,
         fix: advice(
           `Write the key with the v2 API ("ETCDCTL_API=2 etcdctl set ${key} …"), or switch the client to the v3 API.`,
@@ -270,16 +271,24 @@ function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Descrip
   }
   // Compaction must free at least half of the space, or the next writes fill it again.
   const isLive = [...latest.values()].reduce((sum, size) => sum + size, 0) * 2 > all
+  // A compaction counts only after the last write, and a defragmentation only after that compaction.
+  const lastRun = (...names: readonly string[]) =>
+    facts.succeededCommands.findLastIndex(({ name }) => names.includes(name))
+  const isCompacted = lastRun('compaction') > lastRun('put', 'del', 'txn')
+  const isDefragmented = isCompacted && lastRun('defrag') > lastRun('compaction')
+  const commands = ['compaction REVISION', 'defrag --cluster', 'alarm disarm']
+    .slice(Number(isCompacted) + Number(isDefragmented))
+    .map((args) => `"etcdctl ${args}"`)
   return {
     name: 'database-full',
     cause: cite(
       command,
-    )`The database reached its space quota (--quota-backend-bytes)${isLive ? ', mostly with live keys rather than old revisions' : ', and etcd keeps every revision of every key until compaction'}. The NOSPACE alarm rejects every put until it is disarmed, even if there is room again.`,
+    )`The database reached its space quota${isLive ? ', mostly with live keys rather than old revisions' : ', and etcd keeps every revision of every key until compaction'}. The NOSPACE alarm rejects every put until it is disarmed, even if there is room again.`,
     problemKey: isLive ? 'live-keys' : 'old-versions',
     fix: advice(
       isLive
         ? 'Raise --quota-backend-bytes on every member (at most 8589934592), or delete keys, compact and defragment, and then run "etcdctl alarm disarm".'
-        : 'Run "etcdctl compaction REVISION", "etcdctl defrag --cluster" and "etcdctl alarm disarm", and set --auto-compaction-retention to prevent a recurrence.',
+        : `Run ${formatNameList(commands)}, and set --auto-compaction-retention to prevent a recurrence.`,
     ),
   }
 }

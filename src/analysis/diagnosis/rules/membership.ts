@@ -278,7 +278,11 @@ export const memberNotAdded = perSymptom(['exited'], ({ machine, start }, facts)
             start,
             stray,
           )`${machine} advertises ${start.config.peerUrls.join(', ')}, which is not in the member list. A member was added with ${stray.url}${unknown}.`,
-    fix: advice('A member must be added with "member add" and its own peer URL before it starts.'),
+    fix: advice(
+      stray === undefined
+        ? 'A member must be added with "member add" and its own peer URL before it starts.'
+        : `If that member was meant to be ${machine}, correct its peer URL with "member update". Otherwise add ${machine} with "member add".`,
+    ),
   }
 })
 

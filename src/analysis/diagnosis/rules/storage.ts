@@ -14,6 +14,7 @@ import {
   runningEtcdsIn,
 } from '../facts/members.ts'
 import { findAbandonedDataDir, findRebootstraps } from '../facts/rebootstrap.ts'
+import { eventsOf } from '../facts/records.ts'
 import { advice } from '../fixes/fix.ts'
 import { chooseRunbook, runbook } from '../fixes/runbooks.ts'
 import { type Description, type DiagnosisRule, type Finding, perSymptom } from '../rule.ts'
@@ -180,13 +181,22 @@ export const wrongDataDir = perSymptom(
   ({ machine, start }, facts, symptoms) => {
     const before = findAbandonedDataDir(facts, start)
     if (before === undefined) return undefined
-    const { dataDir } = before.config
+    const { dataDir, discovery } = before.config
+    const join = eventsOf(facts, 'cluster.join-accepted').findLast(
+      (one) => etcdAt(facts, one.machine, one) === before,
+    )
+    const membership =
+      join?.event.token != null && discovery !== start.config.discovery
+        ? cite(
+            join,
+          )`joined a cluster at ${join} through its earlier discovery token ${join.event.token},`
+        : 'was a member'
     return {
       name: 'wrong-data-dir',
       cause: cite(
         start,
         before,
-      )`${machine} was a member with the data directory ${dataDir}, but was started at ${start} with the empty one ${start.config.dataDir}, so it behaves like a new member.`,
+      )`${machine} ${membership} with the data directory ${dataDir}, but was started at ${start} with the empty one ${start.config.dataDir}, so it behaves like a new member.`,
       fix: advice(
         `Keep both directories, and start it with --data-dir=${dataDir} unless that directory was set aside on purpose.`,
       ),

@@ -1,0 +1,132 @@
+// What a diagnosis says about the history of a run, its requests and the steps that are left.
+import { expect, test } from 'vitest'
+import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
+
+type Step = NonNullable<ScenarioInput['steps']>[number]
+
+const explain = (input: ScenarioInput) => runScenario(scenario(input)).explain()
+const matching = (pattern: RegExp) => expect.stringMatching(pattern)
+const URLS = ['http://10.10.10.1:2380', 'http://10.10.10.2:2380']
+
+test('members that bootstrap another cluster after a wipe are explained by that history', () => {
+  const machine = ['m1', 'm2']
+  const flags = [`--initial-cluster=m1=${URLS[0]},m2=${URLS[1]}`, '--initial-cluster-token=two']
+  const steps: Step[] = [
+    { at: '4s', etcdctl: 'put a 1' },
+    { at: '5s', crash: machine },
+    { at: '6s', wipe: machine },
+    { at: '7s', boot: { machine, flags } },
+  ]
+
+  expect(explain({ cluster: 3, steps, duration: '13s' })).toMatchObject([
+    {
+      cause: matching(
+        /^m1 and m2 were in one cluster with m3, but m1 lost its disk at 6 s, and bootstrapped again at 8(\.\d)? s; m2 lost.*--initial-cluster-token differ too/,
+      ),
+      fix: {
+        text: matching(/^Choose which cluster to keep\. .*m3 would discard the write of "a"/),
+      },
+    },
+  ])
+})
+
+longTest(
+  'different names for the same peer URLs are not why two clusters were bootstrapped',
+  () => {
+    const flags = [
+      `--initial-cluster=other=${URLS[0]},m2=${URLS[1]}`,
+      '--initial-cluster-token=two',
+    ]
+    const steps: Step[] = [
+      { at: '0.1s', crash: 'm2' },
+      { at: '0.2s', boot: { machine: 'm2', flags } },
+    ]
+
+    expect(explain({ cluster: 2, steps, duration: '3s' })).toMatchObject([
+      { cause: matching(/same peer URLs .* different values of --initial-cluster-token/) },
+    ])
+  },
+)
+
+test('an outage is dated by the crash, not by a later wipe', () => {
+  const steps: Step[] = [
+    { at: '4s', crash: 'm2' },
+    { at: '6s', wipe: 'm2' },
+  ]
+
+  expect(explain({ cluster: 2, steps, duration: '12s' })).toMatchObject([
+    { effects: [matching(/committed since 4 s$/)] },
+  ])
+})
+
+test.each<[Omit<Step, 'at'>, string]>([
+  [{ etcdctl: '--endpoints=10.10.10.1:99 get a' }, '"etcdctl --endpoints=10.10.10.1:99 get a"'],
+  [{ curl: { url: 'http://10.10.10.1:99/health' } }, '"GET http://10.10.10.1:99/health"'],
+  [{ curl: { url: 'http://10.10.10.1:99/health' }, as: 'probe' }, '"probe"'],
+])('a request is called by its command unless it has a name: %j', (step, name) => {
+  expect(explain({ cluster: 1, steps: [{ at: '3s', ...step }], duration: '9s' })).toMatchObject([
+    { cause: expect.stringContaining(name), effects: [expect.stringContaining(name)] },
+  ])
+})
+
+const FULL = { size: 1, flags: ['--quota-backend-bytes=1'] }
+
+test('a full database is not attributed to a flag, and its advice omits the steps already taken', () => {
+  const steps = ['put a 1', 'compaction 1', 'defrag', 'put a 2'].map(
+    (etcdctl, index): Step => ({ at: `${3 + index}s`, etcdctl, 'allow-failure': true }),
+  )
+
+  expect(explain({ cluster: FULL, steps, duration: '7s' })).toMatchObject([
+    {
+      cause: expect.not.stringContaining('--quota'),
+      fix: { text: matching(/^Run "etcdctl alarm disarm", and/) },
+    },
+  ])
+})
+
+test('advice about a flag says if the machine takes its settings from a file', () => {
+  const etcd = {
+    flags: ['--config-file=/etc/etcd.yml'],
+    files: { '/etc/etcd.yml': 'quota-backend-bytes: 1\ndata-dir: /new\n' },
+  }
+  const steps: Step[] = [
+    { at: '0.1s', crash: 'm1' },
+    { at: '0.2s', boot: { machine: 'm1', etcd } },
+    { at: '4s', etcdctl: { run: '--endpoints=localhost:2379 put a 1', from: 'm1' } },
+  ]
+
+  expect(explain({ cluster: 1, steps, duration: '5s' })[0]?.fix?.text).toMatch(
+    /m1 ignores flags, and reads its settings from \/etc\/etcd\.yml\.$/,
+  )
+})
+
+test('advice about a flag names the variable that holds the setting', () => {
+  const cluster = { size: 1, env: { ETCD_LOG_LEVEL: 'loud' } }
+
+  expect(explain({ cluster, duration: '3s' })[0]?.fix?.text).toMatch(
+    /change ETCD_LOG_LEVEL instead/,
+  )
+})
+
+test('advice to restore a snapshot says that none was saved', () => {
+  const steps: Step[] = [
+    { at: '3s', etcdctl: 'put a 1' },
+    { at: '4s', crash: { machine: 'm1', disk: 'wiped' }, duration: '1s' },
+  ]
+
+  expect(explain({ cluster: 1, steps, duration: '9s' })[0]?.fix?.text).toMatch(
+    /^No snapshot was saved in this run/,
+  )
+})
+
+test('a resolved cause is dated, and has no advice', () => {
+  const steps: Step[] = [
+    { at: '3s', etcdctl: 'put a 1', 'allow-failure': true },
+    { at: '4s', etcdctl: 'alarm disarm' },
+  ]
+
+  expect(explain({ cluster: FULL, steps, duration: '5s' })).toMatchObject([
+    { cause: matching(/^Just before 4 s: The database reached/), fix: null },
+  ])
+})
