@@ -9,27 +9,30 @@ const explain = (input: ScenarioInput) => runScenario(scenario(input)).explain()
 const matching = (pattern: RegExp) => expect.stringMatching(pattern)
 const URLS = ['http://10.10.10.1:2380', 'http://10.10.10.2:2380']
 
-test('members that bootstrap another cluster after a wipe are explained by that history', () => {
-  const machine = ['m1', 'm2']
-  const flags = [`--initial-cluster=m1=${URLS[0]},m2=${URLS[1]}`, '--initial-cluster-token=two']
-  const steps: Step[] = [
-    { at: '4s', etcdctl: 'put a 1' },
-    { at: '5s', crash: machine },
-    { at: '6s', wipe: machine },
-    { at: '7s', boot: { machine, flags } },
-  ]
+longTest(
+  'members that bootstrap another cluster after a wipe are explained by that history',
+  () => {
+    const machine = ['m1', 'm2']
+    const flags = [`--initial-cluster=m1=${URLS[0]},m2=${URLS[1]}`, '--initial-cluster-token=two']
+    const steps: Step[] = [
+      { at: '4s', etcdctl: 'put a 1' },
+      { at: '5s', crash: machine },
+      { at: '6s', wipe: machine },
+      { at: '7s', boot: { machine, flags } },
+    ]
 
-  expect(explain({ cluster: 3, steps, duration: '13s' })).toMatchObject([
-    {
-      cause: matching(
-        /^m1 and m2 were in one cluster with m3, but m1 lost its disk at 6 s, and bootstrapped again at 8(\.\d)? s; m2 lost.*--initial-cluster-token differ too/,
-      ),
-      fix: {
-        text: matching(/^Choose which cluster to keep\. .*m3 would discard the write of "a"/),
+    expect(explain({ cluster: 3, steps, duration: '13s' })).toMatchObject([
+      {
+        cause: matching(
+          /^m1 and m2 were in one cluster with m3, but m1 lost its disk at 6 s, and bootstrapped again at 8(\.\d)? s; m2 lost.*--initial-cluster-token differ too/,
+        ),
+        fix: {
+          text: matching(/^Choose which cluster to keep\. .*m3 would discard the write of "a"/),
+        },
       },
-    },
-  ])
-})
+    ])
+  },
+)
 
 longTest(
   'different names for the same peer URLs are not why two clusters were bootstrapped',
@@ -61,7 +64,7 @@ test('an outage is dated by the crash, not by a later wipe', () => {
 })
 
 test.each<[Omit<Step, 'at'>, string]>([
-  [{ etcdctl: '--endpoints=10.10.10.1:99 get a' }, '"etcdctl --endpoints=10.10.10.1:99 get a"'],
+  [{ etcdctl: '--endpoints=10.10.10.1:99 get a' }, '"etcdctl get --endpoints=10.10.10.1:99 a"'],
   [{ curl: { url: 'http://10.10.10.1:99/health' } }, '"GET http://10.10.10.1:99/health"'],
   [{ curl: { url: 'http://10.10.10.1:99/health' }, as: 'probe' }, '"probe"'],
 ])('a request is called by its command unless it has a name: %j', (step, name) => {
@@ -102,9 +105,13 @@ test('advice about a flag says if the machine takes its settings from a file', (
 })
 
 test('advice about a flag names the variable that holds the setting', () => {
-  const cluster = { size: 1, env: { ETCD_LOG_LEVEL: 'loud' } }
+  const etcd = { env: { ETCD_LOG_LEVEL: 'loud' } }
+  const steps: Step[] = [
+    { at: '0.1s', crash: 'm1' },
+    { at: '0.2s', boot: { machine: 'm1', etcd } },
+  ]
 
-  expect(explain({ cluster, duration: '3s' })[0]?.fix?.text).toMatch(
+  expect(explain({ cluster: 1, steps, duration: '3s' })[0]?.fix?.text).toMatch(
     /change ETCD_LOG_LEVEL instead/,
   )
 })

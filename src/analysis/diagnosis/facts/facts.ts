@@ -230,10 +230,7 @@ export interface RunFacts extends DiagnosisContext {
    */
   readonly alteredDisks: ReadonlyMap<string, AlteredDisk>
   /** Client requests that timed out, failed to connect or got a 5xx response. */
-  readonly failures: readonly (Fact & {
-    readonly label: string
-    readonly urls: readonly string[]
-  })[]
+  readonly failures: readonly (Omit<Call, 'via'> & { readonly urls: readonly string[] })[]
   /** Machines whose applied user-data has an etcd unit. */
   readonly expectsEtcd: ReadonlyMap<string, Fact>
   /** Machines whose user-data was rejected or could not be fetched. */

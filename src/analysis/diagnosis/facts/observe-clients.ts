@@ -22,7 +22,7 @@ export function observeHttpRequest(
   const label = labelOf(id, redactText(`${method} ${url}`))
   const sent = { at: http.t, seq: http.seq, id, label, via, method, url, requestBody }
   const request: ClientRequest = { ...sent, status, failure }
-  if (status === null || status >= 500) builder.failures.push({ ...end, label, urls: [url] })
+  if (status === null || status >= 500) builder.failures.push({ ...end, id, label, urls: [url] })
   if (status === null) {
     if (isOneOf(failure, 'refused', 'dial-timeout', 'no-route'))
       recordFailedRequest(builder, request)
@@ -131,9 +131,9 @@ function recordSuccess(builder: FactsBuilder, command: EtcdctlCommand): void {
 }
 
 function recordFailure(builder: FactsBuilder, command: EtcdctlCommand): void {
-  const { at, seq, label, name, endpoints, output } = command
+  const { at, seq, id, label, name, endpoints, output } = command
   if (ETCDCTL_TIMEOUT.test(output))
-    builder.failures.push({ at, seq, label, urls: endpoints.length === 0 ? [''] : endpoints })
+    builder.failures.push({ at, seq, id, label, urls: endpoints.length === 0 ? [''] : endpoints })
   if (/not enough started members|unhealthy cluster/.test(output)) {
     const request = name === 'member remove' ? toMemberRemove(command) : toMemberAdd(command)
     recordFailedRequest(builder, request)

@@ -6,7 +6,7 @@ import { hasV3Api } from '../../../base/version.ts'
 import { findRejections } from '../facts/discovery.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../facts/facts.ts'
 import { flagValue, formatInitialCluster, parseInitialCluster } from '../facts/flags.ts'
-import { findIntendedClusters, intendedWith } from '../facts/intended.ts'
+import { findIntendedClusters, intendedWith, launchOf } from '../facts/intended.ts'
 import {
   findLostDisk,
   findMachineByUrl,
@@ -33,9 +33,12 @@ import { findNameClash, LISTED_URL_NOT_ADVERTISED } from './startup-error/initia
 
 /** Members that belong together disagree on `--initial-cluster` or `--initial-cluster-token`. */
 export const bootstrapMismatch: DiagnosisRule = (facts, symptoms) => {
+  // A restored cluster has its ID from the restore, not from the settings of etcd.
+  const restored = eventsOf(facts, 'snapshot.restored').map(({ event }) => event.clusterId)
   const initialMembers = facts.starts.filter(
-    ({ bootstrapped, exit, config }) =>
+    ({ bootstrapped, exit, config, clusterId }) =>
       bootstrapped &&
+      !restored.includes(clusterId) &&
       exit === null &&
       config.discovery === '' &&
       !config.peerUrls.every((address) => reachesDialer(facts, address)),
@@ -117,7 +120,7 @@ function describeDeparture(
       .sort((a, b) => (a.machine < b.machine ? -1 : 1))
     const [first] = left
     if (first === undefined) continue
-    const [stayed, machines] = [machinesOf(side).toSorted(), machinesOf(left)]
+    const [stayed, machines] = [machinesOf(side), machinesOf(left)]
     const origins = left.map((start) => {
       const disk = findLostDisk(facts, start.machine, undefined, start)
       const loss = disk === undefined ? '' : cite(disk)` lost its disk at ${disk}, and`
@@ -139,7 +142,7 @@ function describeDeparture(
 /** Names the settings that differed between the bootstraps. The cluster ID is a hash of the peer URLs and the token. */
 function describeMismatch(facts: RunFacts, { all, majority, minority }: InitialMembers): Statement {
   const say = cite(minority, ...all)
-  const namesOf = (starts: readonly EtcdStart[]) => formatNameList(machinesOf(starts).toSorted())
+  const namesOf = (starts: readonly EtcdStart[]) => formatNameList(machinesOf(starts))
   const hasSrv = usesSrv(facts, all)
   const urlsOf = ({ clusterId, config }: EtcdStart) =>
     hasSrv ? listInitialUrls(facts, clusterId) : parseInitialClusterUrls(config.cluster).toSorted()
@@ -148,11 +151,10 @@ function describeMismatch(facts: RunFacts, { all, majority, minority }: InitialM
   if (withUrlsOf(majority).includes(minority))
     return say`${namesOf(withUrlsOf(majority))} bootstrapped with the same ${hasSrv ? 'SRV records' : 'peer URLs in --initial-cluster'}, but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
   const result = `so they bootstrapped ${groupByCluster(all).length} clusters instead of one`
-  // The trace has the token only if it has the command line.
-  const [token, otherToken] = [majority, minority].map(
-    ({ startAction }) =>
-      startAction && (flagValue(startAction, 'initial-cluster-token') ?? 'etcd-cluster'),
-  )
+  const [token, otherToken] = [majority, minority].map(({ machine }) => {
+    const launch = launchOf(facts, machine)
+    return launch && (flagValue(launch, 'initial-cluster-token') ?? 'etcd-cluster')
+  })
   const tokens =
     token && otherToken && token !== otherToken
       ? ' Their values of --initial-cluster-token differ too.'
@@ -311,7 +313,7 @@ export const initialClusterIgnored: DiagnosisRule = (facts, symptoms) => {
   const consequence =
     bootstrappers.length === 0
       ? ''
-      : ` ${formatNameList(machinesOf(bootstrappers).toSorted())} bootstrapped a second cluster instead of joining.`
+      : ` ${formatNameList(machinesOf(bootstrappers))} bootstrapped a second cluster instead of joining.`
   return [
     {
       name: 'initial-cluster-ignored',

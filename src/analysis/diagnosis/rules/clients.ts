@@ -8,7 +8,6 @@ import {
   portOf,
   schemeOf,
 } from '../../../base/address.ts'
-import { formatNameList } from '../../../base/text/name-list.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlCommand, Fact, RunFacts } from '../facts/facts.ts'
@@ -288,7 +287,7 @@ function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Descrip
     fix: advice(
       isLive
         ? 'Raise --quota-backend-bytes on every member (at most 8589934592), or delete keys, compact and defragment, and then run "etcdctl alarm disarm".'
-        : `Run ${formatNameList(commands)}, and set --auto-compaction-retention to prevent a recurrence.`,
+        : `Run ${commands.join(', then ')}, and set --auto-compaction-retention to prevent a recurrence.`,
     ),
   }
 }

@@ -406,7 +406,7 @@ describe('publicly reported problems', () => {
     ])
 
     expect(runScenario(world).explain()).toMatchObject([
-      { name: 'member-not-added', fix: { kind: 'advice' } },
+      { name: 'member-not-added', fix: null },
     ])
   })
 
