@@ -25,6 +25,7 @@ import {
   isFailedJoin,
   isMemberSymptom,
   type Symptom,
+  type SymptomOf,
   symptomsOfKind,
 } from './symptom.ts'
 
@@ -60,7 +61,12 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
       ? withQuorumEffects(facts, symptoms, cause)
       : { ...cause, explains: cause.explains.filter((symptom) => !rejected.includes(symptom)) },
   )
-  const candidates = causes.map((cause) => withDecidingFault(facts, cause))
+  const candidates = causes.map((cause) =>
+    symptomsOfKind(cause.explains, 'no-quorum').reduce(
+      (known, loss) => withDecidingFault(facts, known, loss),
+      cause,
+    ),
+  )
   const chosen = chooseCauses(candidates, symptoms).map(({ cause, effects }) => ({
     cause: withCaveats(facts, { ...cause, fix: withQuorumPrecondition(facts, cause.fix) }),
     effects,
@@ -106,9 +112,8 @@ function rankOf({ effects }: Pick<Explanation, 'effects'>): number {
  * Handles a cause that claims a quorum which was lost through a fault on another machine. If the
  * cause has taken a member too, it mentions that fault. Otherwise it does not explain the loss.
  */
-function withDecidingFault(facts: RunFacts, cause: Cause): Cause {
-  const [loss] = symptomsOfKind(cause.explains, 'no-quorum')
-  if (loss === undefined || cause.name === 'quorum-lost') return cause
+function withDecidingFault(facts: RunFacts, cause: Cause, loss: SymptomOf<'no-quorum'>): Cause {
+  if (cause.name === 'quorum-lost') return cause
   const { missing } = computeQuorum(facts, loss.clusterId)
   const isOwn = ({ machine = '' }: MissingMember) => cause.machines.includes(machine)
   const faulty = missing.filter(

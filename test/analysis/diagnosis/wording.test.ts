@@ -105,14 +105,14 @@ test('advice about a flag says if the machine takes its settings from a file', (
 })
 
 test('advice about a flag names the variable that holds the setting', () => {
-  const etcd = { env: { ETCD_LOG_LEVEL: 'loud' } }
+  const etcd = { env: { ETCD_QUOTA_BACKEND_BYTES: '4GB' } }
   const steps: Step[] = [
     { at: '0.1s', crash: 'm1' },
     { at: '0.2s', boot: { machine: 'm1', etcd } },
   ]
 
   expect(explain({ cluster: 1, steps, duration: '3s' })[0]?.fix?.text).toMatch(
-    /change ETCD_LOG_LEVEL instead/,
+    /change ETCD_QUOTA_BACKEND_BYTES instead/,
   )
 })
 
@@ -135,5 +135,20 @@ test('a resolved cause is dated, and has no advice', () => {
 
   expect(explain({ cluster: FULL, steps, duration: '5s' })).toMatchObject([
     { cause: matching(/^Just before 4 s: The database reached/), fix: null },
+  ])
+})
+
+test('a member that starts on an empty directory is not said to continue an old cluster', () => {
+  const steps: Step[] = [
+    { at: '4s', reboot: { machine: 'm1', flags: ['--data-dir=/other'] } },
+    { at: '8s', crash: 'm2' },
+  ]
+
+  expect(explain({ 'etcd-version': '0.4', cluster: 3, steps, duration: '14s' })).toMatchObject([
+    {
+      cause: matching(
+        /^m1 bootstrapped a new cluster .* empty data directory\..* m2 has been down/,
+      ),
+    },
   ])
 })

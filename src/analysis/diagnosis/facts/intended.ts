@@ -3,14 +3,14 @@ import { flagOfVariable } from '../../../base/text/flag-variable.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts, StartAction } from './facts.ts'
 import { flagValue, parseInitialCluster } from './flags.ts'
-import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
+import { findMachineByUrl, lastEtcdOn, membersOf, runningEtcdOn } from './members.ts'
 
 /**
  * Returns the command that last started etcd on a machine. If a systemd unit started etcd, returns
  * an equivalent command, provided that etcd got as far as loading its configuration.
  */
 export function launchOf(facts: RunFacts, machine: string): StartAction | undefined {
-  const running = facts.starts.findLast((start) => start.machine === machine && start.exit === null)
+  const running = runningEtcdOn(facts, machine)
   const start = running ?? lastEtcdOn(facts, machine)
   const failure = facts.startupFailures.findLast((other) => other.machine === machine)
   const hasFailedLast = running === undefined && (failure?.seq ?? 0) > (start?.seq ?? 0)

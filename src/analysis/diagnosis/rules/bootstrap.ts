@@ -214,13 +214,7 @@ const findFailedJoins: DiagnosisRule = (facts, symptoms) => {
     return {
       name: 'bootstrapped-separately',
       machine,
-      cause: namesOthers
-        ? cite(
-            start,
-          )`${machine} bootstrapped a new cluster instead of joining the existing one: it was started with --initial-cluster-state=new, which is the default.`
-        : cite(
-            start,
-          )`${machine} did not join the existing cluster: its data directory belongs to a different cluster, which it continues to run.`,
+      cause: cite(start)`${machine} ${describeFailedJoin(start, namesOthers)}.`,
       fix: runbook('rejoin-after-split-brain', machine),
       explains: symptoms.filter(
         (symptom) =>
@@ -230,6 +224,15 @@ const findFailedJoins: DiagnosisRule = (facts, symptoms) => {
       ),
     }
   })
+}
+
+function describeFailedJoin({ bootstrapped, config }: EtcdStart, namesOthers: boolean): string {
+  const intro = `${bootstrapped ? 'bootstrapped a new' : 'joined another'} cluster instead of joining the existing one`
+  if (namesOthers)
+    return `${intro}: it was started with --initial-cluster-state=new, which is the default`
+  return config.storedMemberId === ''
+    ? `${intro}, after it was started with an empty data directory`
+    : 'did not join the existing cluster: its data directory belongs to a different cluster, which it continues to run'
 }
 
 /** Some members were restored from a snapshot, which always makes a new cluster, and others were not. */
