@@ -5,6 +5,7 @@ import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
 import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, EtcdStart, Fact, RunFacts } from './facts/facts.ts'
 import { computeQuorum, type MissingMember } from './facts/quorum.ts'
+import { withSettingSource } from './fixes/fix.ts'
 import { withDataWarning, withQuorumPrecondition } from './fixes/runbooks.ts'
 import { isOneOf } from './one-of.ts'
 import {
@@ -24,6 +25,7 @@ import {
   isFailedJoin,
   isMemberSymptom,
   type Symptom,
+  type SymptomOf,
   symptomsOfKind,
 } from './symptom.ts'
 
@@ -34,8 +36,10 @@ export interface Incident extends Explanation {
   readonly isHarmless?: boolean
   /** The shutdown or pause of the machine, if that and no repair ended the symptoms. */
   readonly stoppedBy?: Fact | undefined
+  /** The time whose state the cause describes, if that is not the end of the run. */
+  readonly seenAt?: number
   /** The explanation when the problem was first detected. */
-  readonly first: Explanation
+  readonly first: Explanation & { readonly seenAt: number }
 }
 
 /**
@@ -57,9 +61,14 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
       ? withQuorumEffects(facts, symptoms, cause)
       : { ...cause, explains: cause.explains.filter((symptom) => !rejected.includes(symptom)) },
   )
-  const candidates = causes.map((cause) => withDecidingFault(facts, cause))
+  const candidates = causes.map((cause) =>
+    symptomsOfKind(cause.explains, 'no-quorum').reduce(
+      (known, loss) => withDecidingFault(facts, known, loss),
+      cause,
+    ),
+  )
   const chosen = chooseCauses(candidates, symptoms).map(({ cause, effects }) => ({
-    cause: { ...cause, fix: withDataWarning(facts, withQuorumPrecondition(facts, cause.fix)) },
+    cause: withCaveats(facts, { ...cause, fix: withQuorumPrecondition(facts, cause.fix) }),
     effects,
   }))
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
@@ -76,12 +85,14 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   )
   return [
     ...[...chosen, ...unknownCauses].sort((a, b) => rankOf(a) - rankOf(b)),
-    ...notes.map((cause) => ({
-      cause: { ...cause, fix: withDataWarning(facts, cause.fix) },
-      effects: [],
-    })),
+    ...notes.map((cause) => ({ cause: withCaveats(facts, cause), effects: [] })),
   ]
 }
+
+const withCaveats = (facts: RunFacts, cause: Cause): Cause => ({
+  ...cause,
+  fix: withDataWarning(facts, withSettingSource(facts, cause.machine, cause.fix)),
+})
 
 /**
  * Sort key: a violated invariant comes first, then a lost quorum, then other problems of members,
@@ -101,9 +112,8 @@ function rankOf({ effects }: Pick<Explanation, 'effects'>): number {
  * Handles a cause that claims a quorum which was lost through a fault on another machine. If the
  * cause has taken a member too, it mentions that fault. Otherwise it does not explain the loss.
  */
-function withDecidingFault(facts: RunFacts, cause: Cause): Cause {
-  const [loss] = symptomsOfKind(cause.explains, 'no-quorum')
-  if (loss === undefined || cause.name === 'quorum-lost') return cause
+function withDecidingFault(facts: RunFacts, cause: Cause, loss: SymptomOf<'no-quorum'>): Cause {
+  if (cause.name === 'quorum-lost') return cause
   const { missing } = computeQuorum(facts, loss.clusterId)
   const isOwn = ({ machine = '' }: MissingMember) => cause.machines.includes(machine)
   const faulty = missing.filter(
@@ -339,7 +349,10 @@ function updateIncidents(
     // Of several causes with the same name and machine, the first is reported.
     if (reported.find(({ cause }) => causeKey(cause) === key) !== explanation) continue
     const closed = `${key} ${explanation.cause.seq}`
-    const first = (incidents.get(key) ?? incidents.get(closed))?.first ?? explanation
+    const first = (incidents.get(key) ?? incidents.get(closed))?.first ?? {
+      ...explanation,
+      seenAt: now,
+    }
     incidents.delete(closed)
     incidents.set(key, { ...explanation, first, resolvedAt: null })
   }
