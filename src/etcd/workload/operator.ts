@@ -116,8 +116,14 @@ export function listSettledMembers(
   const candidates =
     awaited.length > 0 ? awaited.map(({ host }) => host) : covered.filter(({ isOn }) => isOn)
   if (leader === undefined || awaited.length === 0) {
-    const host = candidates.find(({ member }) => member === undefined) ?? candidates[0]
-    return host === undefined ? { text: 'no member is running' } : describeState(host)
+    const stopped = candidates.find(({ member }) => member === undefined)
+    const host = stopped ?? candidates[0]
+    if (host === undefined) return { text: 'no member is running' }
+    const running = listed.filter((entry) => findHost(hosts, entry)?.member).length
+    const isMinority = stopped === undefined && running > 0 && 2 * running <= listed.length
+    return isMinority
+      ? { text: `etcd runs on only ${running} of its ${listed.length} members` }
+      : describeState(host)
   }
   if (listed.length < config.minMembers - (named.length - covered.length))
     return { text: `the cluster has ${listed.length} of ${config.minMembers} members` }

@@ -53,6 +53,7 @@ const runAudit = (steps: Steps, audit: object = {}, more: Partial<ScenarioInput>
 
 test.each<[RegExp, Steps, object?]>([
   [/m3 is a candidate in term \d+ and follows no leader/, [{ at: '5s', isolate: 'm3' }]],
+  [/etcd runs on only 1 of its 3 members/, [{ at: '5s', crash: ['m1', 'm2'] }]],
   [
     /etcd is not running on m2: .*already been bootstrapped/,
     [{ at: '5s', crash: { machine: 'm2', disk: 'wiped' }, duration: '100ms' }],

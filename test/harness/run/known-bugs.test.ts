@@ -152,6 +152,7 @@ longTest.each([
   ['removed-before-commit-spread', 'removal-blocks-joiner'],
   ['stuck-snapshotting', 'snapshot-before-heartbeat'],
   ['snapshot-drops-pending-write', 'sync-dropped-by-snapshot'],
+  ['snapshot-from-deposed-leader', 'term-lost-by-snapshot'],
   ['told-it-was-removed', 'candidate-learned-late'],
   ['logs-block-election', 'three-votes-needed'],
   ['logs-block-election', 'former-leader-paused'],

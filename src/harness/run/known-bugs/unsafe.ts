@@ -176,26 +176,30 @@ interface LogFork {
 }
 
 /**
- * A member that is already in a later term installs a deposed leader's snapshot, and goes back to
- * the term of that snapshot. It then acknowledges the deposed leader's entries, which that leader
- * commits. A commit of nothing but SYNC entries is not recognized, since the trace omits those.
+ * A member installs a snapshot, of a deposed leader or of its successor, and goes back to the term
+ * of that snapshot. It then acknowledges the deposed leader's entries, which that leader commits.
+ * A commit of nothing but SYNC entries is not recognized, since the trace omits those.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run
  * of real etcd.
  */
 function listLogForks(run: RunView): readonly LogFork[] {
   return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
-    const { machine, seq, event } = snapshot
-    const own = recordsOf(run, 'raft.became-leader', machine).findLast(between(0, seq))?.event
-    if (own === undefined || findTerm(run, event.peerMachine, seq) <= own.term) return []
-    const index = recordsOf(run, 'raft.appended').find(
-      (entry) => entry.event.clusterId === own.clusterId && entry.event.term > own.term,
-    )?.event.index
-    if (index === undefined) return []
-    const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
-    const isCommittedBySender =
-      commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === own.term
-    return isCommittedBySender ? [{ index, term: own.term, snapshot }] : []
+    const { seq, event } = snapshot
+    const receiverTerm = findTerm(run, event.peerMachine, seq)
+    const deposed = recordsOf(run, 'raft.became-leader').filter(
+      (election) => election.seq < seq && election.event.term < receiverTerm,
+    )
+    return deposed.flatMap(({ machine, event: { clusterId, term } }) => {
+      const index = recordsOf(run, 'raft.appended').find(
+        (entry) => entry.event.clusterId === clusterId && entry.event.term > term,
+      )?.event.index
+      if (index === undefined) return []
+      const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
+      const isCommittedInOldTerm =
+        commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === term
+      return isCommittedInOldTerm ? [{ index, term, snapshot }] : []
+    })
   })
 }
 
