@@ -13,6 +13,7 @@ import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type Micros, ms } from '../../base/time.ts'
+import { describeWithoutFaults } from '../../harness/run/explain/experiment.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -269,12 +270,13 @@ function checkBody(
       const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
       const change = findDifference(outcome, await rerun(input))
       if (change !== undefined) return failure.annotate(change)
-      const shrunk = await shrinkCase({ original: input, failure }, rerun, opened.space, maxTimeUs)
+      const shrunk = await shrinkCase({ input, failure, outcome }, rerun, opened.space, maxTimeUs)
       const caveat = shrunk.isMinimal
         ? ''
         : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
       const where = withoutFaults ? `in run ${started} of` : 'without any fault in'
-      return shrunk.failure.annotate(`Failed ${where} check with seed ${seed}.${caveat}`)
+      const note = `Failed ${where} check with seed ${seed}.${caveat}`
+      return shrunk.failure.annotate([...shrunk.comparison, note].join('\n'))
     },
     async replay(replay) {
       const outcome = await replayWorld(initial.scenario.value, shared, body, { test, replay })
@@ -390,15 +392,22 @@ function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, see
   return { space, faults: new Random(`every step ${seed}`).shuffle(atCalls) }
 }
 
-/** Returns the failure of the simplest case that fails in the same way. */
+/** Returns the failure of the simplest case that fails in the same way, and what its faults change. */
 async function shrinkCase(
-  { original, failure }: { readonly original: Case; readonly failure: Failure },
+  failed: { readonly input: Case; readonly failure: Failure; readonly outcome: Outcome<unknown> },
   run: (one: Case) => Promise<Outcome<unknown>>,
   space: FaultSpace | undefined,
   maxTimeUs: Micros | undefined,
 ) {
-  const target = { key: failure.signature, at: 0 }
-  let simplest = failure
+  const original = failed.input
+  const target = { key: failed.failure.signature, at: 0 }
+  let simplest = failed
+  // A simpler scenario may lack what the faults need.
+  const runIfValid = (one: Case) =>
+    run(one).catch((thrown) => {
+      if (!(thrown instanceof SimError)) throw thrown
+      return undefined
+    })
   const faultPasses = space === undefined || original.drawnFaults ? [] : listFaultPasses(space)
   const subject: Shrinkable<Case> = {
     passes: [
@@ -410,13 +419,9 @@ async function shrinkCase(
       (one) => one.scenario.listSimpler().map((scenario) => ({ ...one, scenario })),
     ],
     async run(candidate) {
-      // A simpler scenario may lack what the faults need.
-      const outcome = await run(candidate).catch((thrown) => {
-        if (!(thrown instanceof SimError)) throw thrown
-      })
-      const found = outcome?.failure
-      if (found?.signature !== target.key) return []
-      simplest = found
+      const outcome = await runIfValid(candidate)
+      if (outcome?.failure?.signature !== target.key) return []
+      simplest = { input: candidate, failure: outcome.failure, outcome }
       return [target]
     },
     reseed: (one, { faults }) =>
@@ -425,7 +430,10 @@ async function shrinkCase(
         : [],
   }
   const { isMinimal } = await shrink(original, [target], subject, { maxTimeUs })
-  return { failure: simplest, isMinimal }
+  const { input, failure, outcome } = simplest
+  const without = input.faults.length > 0 && (await runIfValid({ ...input, faults: [] }))
+  const comparison = without ? describeWithoutFaults(outcome.simulation, without.simulation) : []
+  return { failure, isMinimal, comparison }
 }
 
 /** Describes how two runs of the same world differ, if they do. */

@@ -16,6 +16,7 @@ import { throwIssue, unlessInvalid } from '../../base/errors.ts'
 import { hashToHexId } from '../../base/hash.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
 import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
+import { compareWithoutFaults } from '../../harness/run/explain/experiment.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
@@ -260,7 +261,10 @@ async function shrinkFailure(
   const folder = `${scenario.name}-${seed}-${hashToHexId(test.name + yaml).slice(0, 8)}`
   for (const [name, bytes] of files) writeOutput(`${folder}/${name}`, Buffer.from(bytes, 'latin1'))
   const scenarioFile = writeOutput(`${folder}/shrunk.yaml`, yaml)
-  const note = `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`
   const shrunk = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
+  const note = [
+    ...(isOwnFailure ? [] : compareWithoutFaults(shrunk, 'all')),
+    `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`,
+  ].join('\n')
   return createScenarioError(shrunk, { test, scenarioFile, note })
 }

@@ -102,11 +102,14 @@ async function explainFailure(run: Run, bare: RunReport, mayExperiment: boolean)
     '../../../harness/run/explain/summary.ts'
   )
   const diagnoses = diagnoseFailure(run).map(({ cause, effects, fix }) => ({ cause, effects, fix }))
-  const notes = summarizeFailure(run.endState(), run.verdict.knownBugs)
-  if (!mayExperiment || diagnoses.length > 0) return { diagnoses, notes }
-  const { listRepeatCommand, runExperiment } = await import(
+  const { compareWithoutFaults, listRepeatCommand, runExperiment } = await import(
     '../../../harness/run/explain/experiment.ts'
   )
+  const notes = [
+    ...summarizeFailure(run.endState(), run.verdict.knownBugs),
+    ...compareWithoutFaults(run, 'generated'),
+  ]
+  if (!mayExperiment || diagnoses.length > 0) return { diagnoses, notes }
   const experiment = runExperiment(run)
   // `walk` accepts neither of these options.
   const isWalkable = !/ --(etcd-version|fail-on-known-bugs)/.test(bare.reproCommand)

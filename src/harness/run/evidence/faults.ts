@@ -104,6 +104,12 @@ export function findFinalFailures(run: RunWithEffects, from: number): readonly F
   return groupEffects(effects, run.steps).filter(isFinalGroup).flatMap(describeNoEffect)
 }
 
+/** Returns the steps of which an action has had no effect, also those with `allow-failure`. */
+export const listIdleSteps = ({ effects, steps }: RunWithEffects): readonly ScenarioStep[] =>
+  groupEffects(effects.all, steps).flatMap((group) =>
+    group.effects.some(isEffective) ? [] : (group.step ?? []),
+  )
+
 /** A `member remove` is a request and has no `Effect`, but a search injects it as a fault. */
 function countGeneratedRemovals(run: RunWithEffects): FaultCounts {
   const outcomes = run.steps

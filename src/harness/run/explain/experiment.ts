@@ -3,19 +3,20 @@
 
 import { detectSymptoms, symptomsOfKind } from '../../../analysis/diagnosis/symptom.ts'
 import { selectEvents } from '../../../analysis/render/violation-timeline.ts'
-import { SimError } from '../../../base/errors.ts'
+import { unlessInvalid } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { formatTime } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
-import { isRequestAction } from '../../../world/actions/action-properties.ts'
+import { isDisruptive, isRequestAction } from '../../../world/actions/action-properties.ts'
 import { renameHosts } from '../../../world/actions/role-aliases.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { Scenario, ScenarioStep } from '../../scenario/scenario.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import { isHealthy } from '../assertions/state.ts'
+import { listIdleSteps } from '../evidence/faults.ts'
 import { type FailureFacts, failureNameOf } from '../failure.ts'
 import { changesCluster } from '../failure-events.ts'
 import type { Run } from '../run.ts'
@@ -71,13 +72,16 @@ export const NO_EXPERIMENT: Experiment = { deciding: [], lines: [] }
 
 const results = new WeakMap<Simulation, Experiment>()
 
+const isRepeatable = (simulation: Simulation | null): simulation is Simulation =>
+  simulation?.isTraceComplete === true && !simulation.hasExternalActions
+
 /**
  * Runs the experiment once for a run, and returns the same result from then on. A run that its
  * scenario does not reproduce, such as a saved one, has no experiment.
  */
 export function runExperiment(run: Run, onProgress?: (text: string) => void): Experiment {
   const original = run.endState()
-  if (!original?.isTraceComplete || original.hasExternalActions) return NO_EXPERIMENT
+  if (!isRepeatable(original)) return NO_EXPERIMENT
   const result = results.get(original) ?? leaveOutEachStep(run, original, onProgress)
   results.set(original, result)
   return result
@@ -88,48 +92,100 @@ function leaveOutEachStep(
   original: Simulation,
   onProgress?: (text: string) => void,
 ): Experiment {
-  const { scenario, options } = original
   const outcome = readOutcome(original)
   const problem = findProblem(original, outcome, failures)
-  const candidates = problem === undefined ? [] : listCandidates(scenario, problem)
+  const candidates = problem === undefined ? [] : listCandidates(original.scenario, problem)
   if (problem === undefined || candidates.length === 0) return NO_EXPERIMENT
   const found: { readonly number: number; readonly text: string }[] = []
+  const inconclusive: string[] = []
   let eventsLeft = MAX_EVENTS
+  let untried = candidates.length
   let tried = 0
   for (const { number, step } of candidates.slice(0, MAX_RUNS)) {
     if (eventsLeft < original.executedEventCount) break
     onProgress?.(`Running without step ${number} (${tried + 1} of ${candidates.length})`)
-    try {
-      const other = Simulation.start(leaveOutStep(scenario, number), options)
-      const end = other.runToEnd({ maxEvents: eventsLeft })
-      eventsLeft -= other.executedEventCount
-      if (end.kind === 'max-events') continue
-      tried += 1
-      const otherOutcome = readOutcome(other)
-      const absence = problem.describeAbsence(other, otherOutcome)
-      if (absence === undefined) continue
-      const differences = describeDifference(outcome, otherOutcome).slice(0, MAX_DIFFERENCES)
-      const sentence = `Without step ${number} (${describeStep(step, original)}), ${absence}.`
-      found.push({
-        number,
-        text: [sentence, ...describeRemainingExits(original, other), ...differences].join(' '),
-      })
-    } catch (thrown) {
-      // The remaining steps are invalid without this one.
-      if (!(thrown instanceof SimError)) throw thrown
+    const rerun = runWithout(original, [number], eventsLeft)
+    eventsLeft -= rerun?.other.executedEventCount ?? 0
+    if (rerun?.hasEnded === false) continue
+    untried -= 1
+    // A step stays if the others are invalid without it, or use a name that it defines.
+    if (rerun === undefined) continue
+    const { other } = rerun
+    const otherOutcome = readOutcome(other)
+    if (countUnknownNames(otherOutcome, problem) > countUnknownNames(outcome, problem)) continue
+    tried += 1
+    const absence = problem.describeAbsence(other, otherOutcome)
+    if (absence === undefined) continue
+    const sentence = `Without step ${number} (${describeStep(step, original)}), ${absence}.`
+    const disabled = listDisabledSteps(original, other, problem)
+    if (disabled.length > 0) {
+      const which = `${disabled.length === 1 ? 'step' : 'steps'} ${formatNameList(disabled)}`
+      inconclusive.push(
+        `${sentence} However, that also takes away the effect of ${which}, so it does not show which step matters.`,
+      )
+      continue
     }
+    const differences = describeDifference(outcome, otherOutcome).slice(0, MAX_DIFFERENCES)
+    const text = [sentence, ...describeRemainingExits(original, other), ...differences].join(' ')
+    found.push({ number, text })
   }
+  const texts = [...found.map(({ text }) => text), ...inconclusive]
   const others = found.slice(MAX_DESCRIBED).map(({ number }) => number)
-  const untried = candidates.length - tried
   const lines = [
-    ...found.slice(0, MAX_DESCRIBED).map(({ text }) => text),
+    ...texts.slice(0, MAX_DESCRIBED),
     ...(others.length === 0 ? [] : [`It also disappears without step ${others.join(' or ')}.`]),
-    ...(found.length === 0 && tried > 0
+    ...(texts.length === 0 && tried > 0
       ? [`${problem.subject} with any one of ${formatCount(tried, 'step')} left out.`]
       : []),
     ...(untried === 0 ? [] : [`${formatCount(untried, 'step')} could not be tried in the budget.`]),
   ]
   return { deciding: found.map(({ number }) => number), lines }
+}
+
+/** Repeats a run without some steps. Returns undefined if the others are invalid without them. */
+const runWithout = ({ scenario, options }: Simulation, numbers: number[], maxEvents: number) =>
+  unlessInvalid(() => {
+    const other = Simulation.start(numbers.reduce(leaveOutStep, scenario), options)
+    return { other, hasEnded: other.runToEnd({ maxEvents }).kind !== 'max-events' }
+  })
+
+/** Counts the commands before a problem that got a `$name` for which no member had an ID. */
+const countUnknownNames = ({ requests }: RunOutcome, { at }: Problem): number =>
+  requests.filter(({ sentAt, result }) => sentAt <= at && result.includes('parsing "$')).length
+
+/** Returns the numbers of the steps before a problem that have an effect only in the original. */
+function listDisabledSteps(original: Simulation, other: Simulation, { at }: Problem): string[] {
+  const [before, after] = [listIdleSteps(original), listIdleSteps(other)]
+  const count = (idle: typeof before, step: ScenarioStep) =>
+    idle.filter((one) => one === step).length
+  return original.scenario.steps.flatMap((step, index) =>
+    step.at <= at && count(after, step) > count(before, step) ? `${index + 1}` : [],
+  )
+}
+
+/**
+ * Repeats a failed run of a search without its faults, and says how the outcome differs.
+ * @param faults With `all`, every disruptive step counts: a shrunk file does not mark the generated ones.
+ */
+export function compareWithoutFaults(run: Run, faults: 'generated' | 'all'): readonly string[] {
+  const original = run.endState()
+  if (!isRepeatable(original) || original.executedEventCount > MAX_EVENTS) return []
+  const isFault = ({ isGenerated, actions }: ScenarioStep) =>
+    faults === 'all' ? actions.map(withoutTrigger).some(isDisruptive) : isGenerated
+  const numbers = original.scenario.steps.flatMap((step, index) => (isFault(step) ? index + 1 : []))
+  const rerun = numbers.length === 0 ? undefined : runWithout(original, numbers, MAX_EVENTS)
+  return rerun?.hasEnded ? describeWithoutFaults(original, rerun.other) : []
+}
+
+/** Returns the line of a search's report on the run without faults, unless the outcomes are equal. */
+export function describeWithoutFaults(failed: Simulation, without: Simulation): readonly string[] {
+  if (!failed.isTraceComplete || !without.isTraceComplete) return []
+  const [before, after] = [readOutcome(failed), readOutcome(without)]
+  // A test's body may send other requests under the same IDs.
+  const sent = new Map(before.requests.map(({ id, request }) => [id, request]))
+  const requests = after.requests.filter(({ id, request }) => sent.get(id) === request)
+  const differences = describeDifference(before, { ...after, requests }).slice(0, MAX_DIFFERENCES)
+  return differences.length === 0 ? [] : [`Without the faults: ${differences.join(' ')}`]
 }
 
 /** Names the machines on which both runs end after an unexpected exit of etcd. */

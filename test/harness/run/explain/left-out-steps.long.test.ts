@@ -1,0 +1,83 @@
+// What a run without some steps may be taken to show.
+
+import { expect, test } from 'vitest'
+import { always, check } from '../../../../src/frontends/testing/testing.ts'
+import { runExperiment } from '../../../../src/harness/run/explain/experiment.ts'
+import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../../src/index.ts'
+import { etcdsim, writeTempFile } from '../../../frontends/cli/run-cli.ts'
+
+const experimentOn = (text: string) =>
+  runExperiment(runScenario(parseScenario(text, { file: 'a.yaml', read: () => undefined })))
+
+test('does not blame a step without which another has no effect', () => {
+  const { deciding, lines } = experimentOn(`
+cluster: 1
+steps:
+  - { at: 3s, crash: m1 }
+  - { at: 4s, boot: { machine: m1, flags: [--nonsense] }, allow-failure: true }
+duration: 6s
+`)
+
+  expect(deciding).not.toContain(1)
+  expect(lines.at(-1)).toMatch(/^Without step 1 .* takes away the effect of step 2, so it does not/)
+})
+
+test('blames a fault although the step that ends it then has no effect', () => {
+  const { deciding } = experimentOn(`
+cluster: 1
+steps:
+  - { at: 3s, crash: m1 }
+  - { at: 12s, boot: m1 }
+duration: 18s
+`)
+
+  expect(deciding).toEqual([1])
+})
+
+test('keeps the step that adds a member whose ID another step uses', () => {
+  const { deciding, lines } = experimentOn(`
+cluster: { size: 1, spares: 1 }
+steps:
+  - { at: 3s, etcdctl: member add m2 --peer-urls=http://10.10.10.2:2380 }
+  - { at: 4s, etcdctl: { run: member remove $m2, timeout: 1s }, allow-failure: true }
+duration: 8s
+`)
+
+  expect(deciding).toEqual([])
+  expect(lines).toEqual(['The cluster still ends unhealthy with any one of 1 step left out.'])
+})
+
+const WITHOUT_FAULTS = /^ *Without the faults: .* instead of .*$/m
+
+test('a failed `fuzz` says how the run without faults differs', async () => {
+  const file = writeTempFile(
+    'a.yaml',
+    'cluster: 1\nproperties: [{ always: { leader: m1 } }]\nduration: 10s',
+  )
+  const args = ['--seed', '1', '--kind', 'crash', '--shrink-time', '0s']
+  const { out, err } = await etcdsim('fuzz', file, ...args, '--output', `${file}.out`)
+
+  expect(out + err).toMatch(WITHOUT_FAULTS)
+})
+
+const CRASHES = { seed: 1, runs: 5, shrinkTime: '1s', faults: { kinds: ['crash'] } } as const
+
+test('a failed `check` of a property says how the run without faults differs', async () => {
+  const properties = [always('it is healthy', ({ healthy }) => healthy)]
+
+  await expect(check(1, { ...CRASHES, properties })).rejects.toThrow(WITHOUT_FAULTS)
+})
+
+test('a failed `check` with a body says how the run without faults differs', async () => {
+  const search = check(1, CRASHES, async (world) => {
+    for (let count = 0; count < 5; count += 1) {
+      await world.apply({ etcdctl: { run: 'put a 1', timeout: '500ms' } })
+      await world.advance('1s')
+    }
+  })
+
+  await expect(search).rejects.toThrow(
+    /^Without the faults: The result of etcdctl put a 1 .* "OK"/m,
+  )
+})
