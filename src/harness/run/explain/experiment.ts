@@ -291,9 +291,11 @@ function describeStep({ at, actions }: ScenarioStep, original: Simulation): stri
     return name ? { name, ip: name } : undefined
   }
   const records = actions
-    .filter(({ kind }) => kind !== 'select')
-    .map((action, seq) => {
-      const event = { kind: 'action.applied', action: renameHosts(action, lookup) } as const
+    .filter((action) => withoutTrigger(action).kind !== 'select')
+    .map((written, seq) => {
+      const named = renameHosts(withoutTrigger(written), lookup)
+      const action = written.kind === 'trigger' ? { ...written, action: named } : named
+      const event = { kind: 'action.applied', action } as const
       return { seq, t: at, machine: null, cause: 0, event }
     })
   const texts = selectEvents(records, []).map(({ text }) => text)

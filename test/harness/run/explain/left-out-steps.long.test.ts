@@ -48,6 +48,16 @@ duration: 8s
   expect(lines).toEqual(['The cluster still ends unhealthy with any one of 1 step left out.'])
 })
 
+test('names the machine that a triggered step has chosen by its role', () => {
+  const { lines } = experimentOn(`
+cluster: 1
+steps: [{ at: 0s, when: { kind: raft.became-leader }, after: 1s, crash: leader }]
+duration: 8s
+`)
+
+  expect(lines[0]).toMatch(/\(at 0s: 1s after raft.became-leader: power loss on m1, disk kept\)/)
+})
+
 const WITHOUT_FAULTS = /^ *Without the faults: .* instead of .*$/m
 
 test('a failed `fuzz` says how the run without faults differs', async () => {
