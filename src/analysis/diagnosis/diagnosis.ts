@@ -150,6 +150,12 @@ function dateFromCause(symptom: Symptom, since: SimTime): Symptom {
   return start?.exit == null ? symptom : { ...symptom, start, at: start.exit.at }
 }
 
+const LIFETIME_EFFECTS = {
+  expired: 'expired',
+  'reported-expired': 'was reported as expired by etcdctl',
+  extended: 'still existed',
+} as const
+
 /**
  * Formats a symptom as a clause about one or more machines.
  *
@@ -178,7 +184,7 @@ function formatSymptom(
     case 'no-quorum':
       return `no write or membership change ${tense('has', 'had')} been committed${symptom.isAnotherActive ? ' in this cluster' : ''} since ${formatTime(symptom.idleSince)}`
     case 'frequent-elections':
-      return `there ${have} been at least ${symptom.elections} leader elections since ${since}`
+      return `members ${have} started at least ${symptom.elections} elections since ${since}`
     case 'slow':
       if (symptom.call !== undefined) return `"${symptom.call}" failed at ${since}`
       return symptom.durationUs === 0
@@ -205,7 +211,7 @@ function formatSymptom(
     case 'unhealthy':
       return formatProblems(machines.map((machine) => ({ ...symptom.problem, machine })))
     case 'lifetime':
-      return `${symptom.anomaly.subject} ${symptom.anomaly.kind === 'extended' ? 'still existed' : 'was gone'} at ${since}`
+      return `${symptom.anomaly.subject} ${LIFETIME_EFFECTS[symptom.anomaly.kind]} at ${since}`
     case 'violated':
       return `the invariant ${symptom.invariant} is violated`
   }

@@ -367,17 +367,22 @@ function detectUnavailableMember(
   return [{ kind: 'member-unavailable', at, seq, machine, label, missing }]
 }
 
+/** Returns true if a partition keeps packets from a machine, which then needs no other cause to campaign or stall. */
+const isCutOff = ({ partitionedLinks }: RunFacts, machine: string): boolean =>
+  [...partitionedLinks.keys()].some((pair) => pair.endsWith(`>${machine}`))
+
 /** This many elections after the last external action indicate an unstable leader. */
 const MANY_ELECTIONS = 3
 
 function detectFrequentElections(
-  { leaders, lastActionAt, now }: RunFacts,
+  facts: RunFacts,
   { clusterId, machine }: EtcdStart,
 ): readonly SymptomOf<'frequent-elections'>[] {
-  const known = leaders.get(clusterId)
-  if (known === undefined) return []
+  const { leaders, lastActionAt, now } = facts
   const stableFrom = lastActionAt + GRACE_PERIOD_US
-  const elections = known.elections.filter(({ at }) => at > stableFrom)
+  const elections = (leaders.get(clusterId)?.elections ?? []).filter(
+    (election) => election.at > stableFrom && !isCutOff(facts, election.machine),
+  )
   const [first] = elections
   const isOngoing = now - (elections.at(-1)?.at ?? 0) <= seconds(20)
   if (first === undefined || elections.length < MANY_ELECTIONS || !isOngoing) return []
@@ -554,7 +559,9 @@ export const stalledSymptoms = (
   symptoms.filter((symptom) => {
     switch (symptom.kind) {
       case 'unhealthy':
-        return isOneOf(symptom.problem.kind, 'no-leader', 'lagging')
+        return (
+          isOneOf(symptom.problem.kind, 'no-leader', 'lagging') && !isCutOff(facts, symptom.machine)
+        )
       case 'waiting':
         return symptom.start.clusterId !== ''
       case 'exited':

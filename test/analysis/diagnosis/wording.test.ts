@@ -152,3 +152,51 @@ test('a member that starts on an empty directory is not said to continue an old 
     },
   ])
 })
+
+longTest(
+  'a lease whose responses are lost is not said to have expired when its client gave up',
+  () => {
+    const steps: Step[] = [
+      { at: '3s', etcdctl: 'lease grant 5', as: 'lease' },
+      { at: '4s', etcdctl: 'lease keep-alive $lease', 'allow-failure': true },
+      { at: '7s', 'partition-oneway': { from: 'm1', to: 'operator' }, duration: '9s' },
+    ]
+
+    expect(explain({ cluster: 1, steps, duration: '18s' })).toMatchObject([
+      { effects: [matching(/was reported as expired by etcdctl/)] },
+    ])
+  },
+)
+
+longTest('packet loss is not blamed for the campaigns of a member that hears nobody', () => {
+  const steps: Step[] = [
+    { at: '5s', select: { role: 'follower', as: 'deaf' } },
+    { at: '5s', 'partition-oneway': { from: '*', to: 'deaf' } },
+    { at: '5s', 'packet-loss': { from: 'deaf', to: '*', rate: '50%' } },
+  ]
+
+  expect(explain({ 'etcd-version': '3.4', cluster: 3, steps, duration: '30s' })).toMatchObject([
+    { cause: matching(/cut link from any machine/) },
+  ])
+})
+
+longTest('members that were each restored alone are one problem', () => {
+  const restore = (machine: string, url: string): Step => ({
+    at: '8s',
+    etcdutl: {
+      from: machine,
+      run: `snapshot restore a.db --name=${machine} --data-dir=${machine}.etcd --initial-advertise-peer-urls=${url} --initial-cluster=${machine}=${url}`,
+    },
+  })
+  const machines = ['m1', 'm2', 'm3']
+  const steps: Step[] = [
+    { at: '5s', etcdctl: 'snapshot save a.db' },
+    { at: '6s', kill: machines },
+    { at: '7s', wipe: machines },
+    ...machines.map((machine, index) => restore(machine, `http://10.10.10.${index + 1}:2380`)),
+  ]
+
+  expect(explain({ cluster: 3, steps, duration: '25s' })).toMatchObject([
+    { cause: matching(/m2 and m3 run 2 other clusters, and clusters do not merge\.$/) },
+  ])
+})

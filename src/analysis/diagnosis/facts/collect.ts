@@ -317,7 +317,7 @@ function handleStepDown(
   const known = builder.leaders.get(clusterId)
   const elections = [
     ...(known?.elections ?? []),
-    ...(kind === 'raft.became-candidate' ? [{ at, seq }] : []),
+    ...(kind === 'raft.became-candidate' ? [{ at, seq, machine }] : []),
   ].slice(-20)
   if (known === undefined || known.machine === machine) {
     builder.leaders.set(clusterId, { at, seq, machine: null, elections })

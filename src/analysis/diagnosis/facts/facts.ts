@@ -179,7 +179,7 @@ export interface Leadership extends Fact {
   /** Null if the cluster has had no leader since `at`. */
   readonly machine: string | null
   /** The last 20 campaigns, newest last. */
-  readonly elections: readonly Fact[]
+  readonly elections: readonly (Fact & { readonly machine: string })[]
 }
 
 /** Everything that the rules know about a run, collected in one pass over its trace. */

@@ -14,10 +14,11 @@ import {
 /** A lease or a v2 key that expired earlier or later than its holder intended. */
 export interface LifetimeAnomaly extends MachineFact {
   /**
-   * `expired`: the lease or key expired although its holder tried to renew it. `extended`: it
+   * `expired`: the key expired although its holder tried to renew it. `reported-expired`: etcdctl
+   * said so of the lease, which it also does when only the responses are lost. `extended`: the lease
    * outlived its TTL without being renewed. The holder is `machine`.
    */
-  readonly kind: 'expired' | 'extended'
+  readonly kind: 'expired' | 'reported-expired' | 'extended'
   /** The lease or key, such as `lease 694d7a` or `/leader`. */
   readonly subject: string
   readonly ttlSeconds: number
@@ -85,7 +86,7 @@ function classifyLease(
   const dueAt = renewal.at + seconds(ttlSeconds)
   if (report === undefined) return sentAt - dueAt > EXPIRY_DELAY_US ? 'extended' : undefined
   const overdueUs = respondedAt - dueAt
-  if (report.kind === 'expired') return overdueUs > -seconds(1) ? 'expired' : undefined
+  if (report.kind === 'expired') return overdueUs > -seconds(1) ? 'reported-expired' : undefined
   // A lease that is within its TTL has not outlived it, however much time it has left.
   if (report.kind !== 'remaining' || overdueUs <= 0) return undefined
   return overdueUs + seconds(report.seconds) > TOLERANCE_US ? 'extended' : undefined

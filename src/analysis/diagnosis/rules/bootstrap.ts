@@ -243,14 +243,21 @@ const findPartialRestores: DiagnosisRule = (facts, symptoms) => {
     const [first, ...more] = restores.filter(({ event }) => event.clusterId === side[0]?.clusterId)
     if (first === undefined) return []
     const group = intendedWith(facts, first.machine)
-    const [others] = groupByCluster(
-      running.filter((start) => group.includes(start.machine) && !side.includes(start)),
+    const others = running.filter((start) => group.includes(start.machine) && !side.includes(start))
+    const otherIds = [...new Set(others.map(({ clusterId }) => clusterId))]
+    // If several clusters were restored, the first restore stands for all of them.
+    const isFirst = !restores.some(
+      ({ seq, event }) => seq < first.seq && otherIds.includes(event.clusterId),
     )
-    if (others === undefined) return []
+    if (others.length === 0 || !isFirst) return []
     const [restored, rest] = [machinesOf(side).toSorted(), machinesOf(others).toSorted()]
     const isOriginal = facts.starts.some(
-      ({ clusterId, seq }) => clusterId === others[0]?.clusterId && seq < first.seq,
+      ({ clusterId, seq }) => clusterId === otherIds[0] && seq < first.seq,
     )
+    const which =
+      otherIds.length > 1
+        ? `${otherIds.length} other clusters`
+        : `${isOriginal ? 'the original' : 'another'} cluster`
     return {
       name: 'bootstrapped-separately',
       machine: first.machine,
@@ -260,7 +267,7 @@ const findPartialRestores: DiagnosisRule = (facts, symptoms) => {
         ...more,
         ...side,
         ...others,
-      )`The restore of a snapshot on ${first.machine} at ${first} made a new cluster, which runs on ${formatNameList(restored)}. ${withVerb(rest, 'runs', 'run')} ${isOriginal ? 'the original' : 'another'} cluster, and the two do not merge.`,
+      )`The restore of a snapshot on ${first.machine} at ${first} made a new cluster, which runs on ${formatNameList(restored)}. ${withVerb(rest, 'runs', 'run')} ${which}, and clusters do not merge.`,
       fix: chooseClusterAdvice(facts, rest, restored),
       explains: symptomsOn(symptoms, ...restored, ...rest).filter(({ kind }) =>
         isOneOf(kind, 'separate-cluster', 'unhealthy', 'waiting'),

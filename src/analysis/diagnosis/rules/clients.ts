@@ -322,7 +322,7 @@ export const lifetime = perSymptom(['lifetime'], ({ machine, anomaly }, facts) =
     name: 'renewal-failed',
     cause: cite(
       anomaly,
-    )`${intro} No later renewal succeeded${faults && cite(anomaly)`, after ${faults}`}.`,
+    )`${intro} It saw no later renewal succeed${faults && cite(anomaly)`, after ${faults}`}.`,
     fix: advice(
       `The client on ${machine} must give up whatever it holds once a renewal is overdue, and should choose a TTL that outlasts the outages that it is to survive.`,
     ),

@@ -243,7 +243,9 @@ export const initialClusterMismatch = perSymptom(['exited'], (symptom, facts, sy
     cause: cite(
       start,
     )`${machine} was started with ${formatCount(named.length, 'member')} in --initial-cluster, and the cluster had ${urls.length}: ${differences.join('; ')}.`,
-    fix: advice('Start it with exactly the --initial-cluster that "member add" printed.'),
+    fix: advice(
+      'List exactly the current members in --initial-cluster, as "etcdctl member list" shows them.',
+    ),
   }
 })
 

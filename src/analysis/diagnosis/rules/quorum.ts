@@ -206,7 +206,7 @@ export const memberUnavailable = perSymptom(
     return {
       name: isPartitioned ? 'partitioned' : 'member-unavailable',
       isInjectedFault: isPartitioned,
-      cause: cite(missing)`${machine} ${absence}. The other members still have quorum.`,
+      cause: cite(missing)`${machine} ${absence}. The cluster still has a quorum.`,
       fix: advice(
         `Send requests to another member${isRemoved ? '' : `, and bring ${machine} back with its data directory`}.`,
       ),

@@ -27,7 +27,7 @@ function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'
       name: 'v2-data',
       cause: say`The log of ${machine} has a v2 request after the last snapshot, and etcd ${etcdVersion} panics on it.`,
       fix: advice(
-        `Keep the data directory, run the previous version with a low --snapshot-count until it has taken a snapshot, and upgrade again.`,
+        `Keep the data directory, and run the previous version. Copy any v2 keys to the v3 API and delete them, use a low --snapshot-count until etcd has taken a snapshot, and upgrade again.`,
       ),
     }
   }
@@ -71,7 +71,7 @@ function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'
     name: 'downgraded-member',
     cause: say`${machine} runs etcd ${etcdVersion}, but its cluster is at ${clusterVersion === '' ? 'a newer version' : `version ${clusterVersion}`}.`,
     fix: advice(
-      `Keep the data directory and run ${old} again, then prepare the downgrade with "etcdctl downgrade enable" (etcd 3.6 and later).`,
+      `Keep the data directory and run ${old} again. Only a cluster of etcd 3.6 or later can be downgraded, after "etcdctl downgrade enable".`,
     ),
   }
 }
