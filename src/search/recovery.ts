@@ -143,17 +143,17 @@ const RECONFIGURATION =
 /** Describes the outcome of each step whose effect does not end by itself, with its real target and the voters at that time. */
 export function listLastingChanges(simulation: Simulation): readonly string[] {
   const applied = recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) => {
+    const listVoters = () =>
+      simulation.membership.history.findLast(({ since }) => since <= t)?.voters ?? []
     if (action.kind === 'etcdctl' || action.kind === 'request') {
       const request = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
       const outcome = RECONFIGURATION.test(request) && simulation.outcomeOf(action.id)
-      return outcome ? `${request} ${hasSucceeded(outcome)}` : []
+      return outcome ? `${request} ${hasSucceeded(outcome)} ${listVoters()}` : []
     }
     const isLasting = isFault(action)
       ? action.durationUs === undefined && !action.lastsForever
       : action.kind === 'wipe' || action.kind === 'join' || hasProperty(action, 'edits-disk')
-    if (!isLasting) return []
-    const { voters = [] } = simulation.membership.history.findLast(({ since }) => since <= t) ?? {}
-    return `${JSON.stringify(action)} ${voters}`
+    return isLasting ? `${JSON.stringify(action)} ${listVoters()}` : []
   })
   return [
     ...applied,

@@ -127,6 +127,19 @@ duration: 103s`
   expect(result.excuse).toBe('own-step')
 })
 
+longTest('a removal that meets other voters than in the baseline is an own step', () => {
+  const text = `etcd-version: "0.4"
+cluster: { size: 4, flags: [-cluster-active-size=3, -cluster-remove-delay=20] }
+steps:
+  - { at: 15s, crash: m3 }
+  - { at: 48s, curl: { from: leader, url: "http://127.0.0.1:7001/v2/admin/machines/m2", method: DELETE } }
+duration: 75s`
+
+  const result = createSubject(text).run(0, [{ at: '31s', isolate: 'm2', duration: '2s' }])
+
+  expect(result.excuse).toBe('own-step')
+})
+
 const FORCED = `etcd-version: "3.4"
 cluster: 3
 steps:

@@ -190,7 +190,7 @@ longTest('members that were each restored alone are one problem', () => {
   })
   const machines = ['m1', 'm2', 'm3']
   const steps: Step[] = [
-    { at: '5s', etcdctl: 'snapshot save a.db' },
+    { at: '5s', etcdctl: { run: 'snapshot save a.db', to: 'm1' } },
     { at: '6s', kill: machines },
     { at: '7s', wipe: machines },
     ...machines.map((machine, index) => restore(machine, `http://10.10.10.${index + 1}:2380`)),

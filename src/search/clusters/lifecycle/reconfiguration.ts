@@ -24,15 +24,12 @@ export function runEtcdctl(life: Life, command: string, to = life.anyMember()): 
 }
 
 /**
- * Waits until every member counts its peers as connected. After a power loss it first resets their
- * connections: an old one can fail much later, and the peer then counts as new again, at a time that
- * the model cannot predict.
+ * Makes every member count its peers as connected. Waiting is not enough: a connection from before
+ * a peer's boot or power loss can fail much later, and the peer then counts as new again, at a time
+ * that the model cannot predict.
  */
 export function reconnect(life: Life): void {
-  if (life.members.length === 1) return
-  if (life.steps.some((step) => step.crash ?? step['replace-member']))
-    life.do({ 'reset-connections': [...life.members] })
-  life.wait(CONNECTED)
+  if (life.members.length > 1) life.do({ 'reset-connections': [...life.members] }, CONNECTED)
 }
 
 /** If snapshots are frequent, makes every member take one and restart, so that it knows only what it has stored. */
