@@ -128,7 +128,7 @@ export const isOutsideCluster = (role: MemberView['role'], isListed: boolean): b
   role === 'standby' || (role === 'proxy' && !isListed)
 
 const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => string>> = {
-  stopped: (names) => `etcd is stopped or paused on ${names}`,
+  stopped: (names) => `etcd is down or paused on ${names}`,
   'not-running': (names) => `etcd is not running on ${names}`,
   'not-started': (names) => `etcd was never started on ${names}`,
   'disk-lost': (names) => `the member list includes ${names}, whose data is gone`,

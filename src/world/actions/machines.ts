@@ -211,7 +211,8 @@ export function upgradeEtcd(core: Core, { machine: name, etcdVersion }: Of<'upgr
     if (
       process.machine !== machine.number ||
       process.program !== 'etcd' ||
-      process.status === 'ended'
+      process.status === 'ended' ||
+      process.etcdVersion === etcdVersion
     )
       continue
     if (process.parent === 0) {

@@ -200,3 +200,20 @@ longTest('members that were each restored alone are one problem', () => {
     { cause: matching(/m2 and m3 run 2 other clusters, and clusters do not merge\.$/) },
   ])
 })
+
+longTest('a slow disk is not blamed for a member that a partition cuts off', () => {
+  const steps: Step[] = [
+    { at: '4s', 'slow-disk': { machine: ['m1', 'm2', 'm3'], by: '20ms' } },
+    { at: '5s', isolate: 'm1' },
+  ]
+
+  expect(explain({ cluster: 3, steps, duration: '20s' })).toMatchObject([{ name: 'partitioned' }])
+})
+
+test('an upgrade that is reported as having no effect does not restart etcd', () => {
+  const steps: Step[] = [{ at: '3s', upgrade: { machine: 'm1', to: '3.5' } }]
+  const run = runScenario(scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '5s' }))
+
+  expect(run.failures).toMatchObject([{ message: matching(/had no effect/) }])
+  expect([...run.trace].filter(({ event }) => event.kind === 'process.exited')).toEqual([])
+})

@@ -213,7 +213,7 @@ describe('a single run', () => {
       failures: [],
       fingerprint: run(oneLeader, steps).fingerprint,
     })
-    expect(run(heals, [{ crash: 'm1' }]).failures[0]?.message).toContain('stopped or paused on m1')
+    expect(run(heals, [{ crash: 'm1' }]).failures[0]?.message).toContain('down or paused on m1')
   })
 
   test('fails a `sometimes` that is never true', async () => {

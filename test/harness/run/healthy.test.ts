@@ -39,7 +39,7 @@ describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
       '',
       '',
       '',
-      expect.stringMatching(/^healthy: false \(etcd is stopped or paused on m\d\)$/),
+      expect.stringMatching(/^healthy: false \(etcd is down or paused on m\d\)$/),
     ])
   })
 
@@ -54,7 +54,7 @@ describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
   longTest('ends at once when a member is paused or cut off', () => {
     const at = (steps: Steps) =>
       check({ 'etcd-version': version, steps, expect: [{ at: '10s', healthy: true }] })[0]
-    expect(at([{ at: '10s', pause: 'follower' }])).toMatch(/stopped or paused on m\d/)
+    expect(at([{ at: '10s', pause: 'follower' }])).toMatch(/down or paused on m\d/)
     expect(at([{ at: '10s', isolate: 'follower' }])).toMatch(/separates m\d from the leader/)
   })
 })
@@ -84,7 +84,7 @@ describe('healthy', () => {
       [
         'a lost quorum',
         [{ at: '10s', crash: ['m1', 'm2'] }],
-        'healthy: false (etcd is stopped or paused on m1 and m2; there is no leader on m3)',
+        'healthy: false (etcd is down or paused on m1 and m2; there is no leader on m3)',
       ],
     ]),
   )('judges %s', (_, steps, received) => {

@@ -115,7 +115,7 @@ longTest.each(ETCD_VERSIONS.filter(hasV3Api))('the leader is replaced on etcd %s
     version === '3.4'
       ? [
           expect.stringContaining('unhealthy cluster'),
-          expect.stringMatching(/^etcd is stopped or paused on m\d/),
+          expect.stringMatching(/^etcd is down or paused on m\d/),
         ]
       : [expect.stringContaining('had not finished'), expect.stringMatching(/^there is no leader/)],
   )

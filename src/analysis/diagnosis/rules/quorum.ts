@@ -116,14 +116,14 @@ function chooseQuorumFix(
     return chooseRunbook(facts, missing[0]?.machine ?? machine)
   const absent = unstarted.filter(
     ({ machine: own = '', listed }) =>
-      !runningEtcdOn(facts, own)?.config.peerUrls.includes(listed.url),
+      !lastEtcdOn(facts, own)?.config.peerUrls.includes(listed.url),
   )
   const format = (members: Quorum['missing']) =>
     formatNameList(members.map(({ machine: own, listed }) => `${own} at ${listed.url}`))
   return advice(
     absent.length > 0
       ? `Start etcd with the peer URL that the member list has: ${format(absent)}.`
-      : `Check the journal of, and the network path to, ${format(unstarted)}: etcd runs there, but has not joined.`,
+      : `Check the journal of, and the network path to, ${format(unstarted)}: etcd was started there, but has not joined.`,
   )
 }
 
@@ -208,7 +208,7 @@ export const memberUnavailable = perSymptom(
       isInjectedFault: isPartitioned,
       cause: cite(missing)`${machine} ${absence}. The cluster still has a quorum.`,
       fix: advice(
-        `Send requests to another member${isRemoved ? '' : `, and bring ${machine} back with its data directory`}.`,
+        `Send requests to another member${isRemoved ? '' : `, and ${isPartitioned ? 'repair the network' : `bring ${machine} back with its data directory`}`}.`,
       ),
     }
   },
@@ -293,8 +293,11 @@ export const outOfSync = perSymptom(['unhealthy'], (symptom, facts, symptoms) =>
       )
     case 'no-leader':
     case 'lagging':
-    case 'cut-off':
-      return facts.faults.flatMap((fault) => describeLag(machine, fault) ?? [])[0]
+    case 'cut-off': {
+      // A cut link is enough by itself, whereas a slow disk or link may be harmless.
+      const lags = facts.faults.flatMap((fault) => describeLag(machine, fault) ?? [])
+      return lags.find(({ name }) => name === 'partitioned') ?? lags[0]
+    }
     default:
       return undefined
   }
@@ -309,7 +312,7 @@ function describeLag(machine: string, fault: RunFacts['faults'][number]): Descri
       isInjectedFault: true,
       cause: cite(
         fault,
-      )`${machine} does not keep up with the cluster, because each fsync has taken ${formatElapsed(action.byUs)} longer since ${fault}.`,
+      )`${machine} does not keep up with the cluster, and each of its fsyncs has taken ${formatElapsed(action.byUs)} longer since ${fault}.`,
       fix: advice(`Give ${machine} a fast, dedicated disk.`),
     }
   }

@@ -133,7 +133,9 @@ function leaveOutEachStep(
   const others = found.slice(MAX_DESCRIBED).map(({ number }) => number)
   const lines = [
     ...texts.slice(0, MAX_DESCRIBED),
-    ...(others.length === 0 ? [] : [`It also disappears without step ${others.join(' or ')}.`]),
+    ...(others.length === 0
+      ? []
+      : [`The result also changes without step ${others.join(' or ')}.`]),
     ...(texts.length === 0 && tried > 0
       ? [`${problem.subject} with any one of ${formatCount(tried, 'step')} left out.`]
       : []),

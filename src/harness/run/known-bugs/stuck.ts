@@ -489,7 +489,12 @@ function findUndoneForcedStarts(run: RunView): readonly string[] {
   const undone = listForcedStarts(run).filter(({ machine, seq }) => {
     const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
       recordsOf(run, kind, machine).some(between(seq))
-    return hasHappenedSince('etcd.configured') && !hasHappenedSince('raft.became-leader')
+    const hasPeers = run
+      .members()
+      .some((member) => member.machine === machine && member.view.members.length > 1)
+    return (
+      hasPeers && hasHappenedSince('etcd.configured') && !hasHappenedSince('raft.became-leader')
+    )
   })
   return machinesOf(undone)
 }

@@ -272,7 +272,9 @@ export const MACHINE_STEPS = {
         machine: oneOrMoreNamesSchema.describe('The machines to change, all at once.'),
         to: etcdVersionSchema.describe('The version to install.'),
       })
-      .describe('Installs a newer or older etcd. A running etcd restarts with the same settings.'),
+      .describe(
+        'Installs a newer or older etcd. A running etcd of another version restarts with the same settings.',
+      ),
     resolve(step, { machine: names, to }) {
       const { context, path } = step
       const { etcdVersion = context.etcdVersion } = resolveOwnEtcdVersion(

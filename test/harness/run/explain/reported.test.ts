@@ -405,9 +405,7 @@ describe('publicly reported problems', () => {
       [8, joiner],
     ])
 
-    expect(runScenario(world).explain()).toMatchObject([
-      { name: 'member-not-added', fix: null },
-    ])
+    expect(runScenario(world).explain()).toMatchObject([{ name: 'member-not-added', fix: null }])
   })
 
   test.each<[string, (number: number) => Record<string, string>, string]>([
