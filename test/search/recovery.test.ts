@@ -119,7 +119,7 @@ duration: 45s
 longTest('a join that a fault has delayed beyond a crash of the scenario is not a failure', () => {
   const text = `etcd-version: "0.4"
 cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 8s, 13s], flags: [-cluster-remove-delay=60] }
-steps: [{ at: 17s, crash: m3 }, { at: 85s, boot: m3 }]
+steps: [{ at: 17s, crash: m3 }]
 duration: 103s`
 
   const result = createSubject(text).run(0, [{ at: '7s', discovery: 'refusing', duration: '5s' }])

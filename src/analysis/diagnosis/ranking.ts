@@ -71,9 +71,12 @@ function mergeFindings(first: Finding, all: readonly Finding[], isSameStatement:
   const isSimultaneous = all.every(({ cause }) => cause.times.join() === first.cause.times.join())
   const when = isSimultaneous ? '' : others.length === 1 ? ', at another time' : ', at other times'
   const names = `${formatNameList(others)}${count}`
-  const remark = isSameStatement
-    ? `The same applies to ${names}${when}.`
-    : `This problem also affects ${names}.`
+  // A statement about a pair of machines does not apply to its second machine.
+  const namesOther = first.cause.text.split(/[^\w-]+/).some((word) => others.includes(word))
+  const remark =
+    isSameStatement && !namesOther
+      ? `The same applies to ${names}${when}.`
+      : `This problem also affects ${names}.`
   const evidence = all.flatMap(({ cause }) => cause.evidence)
   return {
     ...merged,

@@ -217,3 +217,26 @@ test('an upgrade that is reported as having no effect does not restart etcd', ()
   expect(run.failures).toMatchObject([{ message: matching(/had no effect/) }])
   expect([...run.trace].filter(({ event }) => event.kind === 'process.exited')).toEqual([])
 })
+
+longTest('members that now run a restored cluster are not said to rejoin by themselves', () => {
+  const pair = `--initial-cluster=m1=${URLS[0]},m2=${URLS[1]}`
+  const restores = ['m1', 'm2'].map(
+    (from, index): Step => ({
+      at: '7s',
+      etcdutl: {
+        from,
+        run: `snapshot restore a.db --data-dir=/r --name=${from} ${pair} --initial-advertise-peer-urls=${URLS[index]}`,
+      },
+    }),
+  )
+  const steps: Step[] = [
+    { at: '5s', etcdctl: { run: 'snapshot save a.db', to: 'm1' } },
+    ...restores,
+    { at: '8s', crash: ['m1', 'm2'] },
+    { at: '9s', boot: { machine: ['m1', 'm2'], flags: ['--data-dir=/r'] } },
+  ]
+
+  expect(explain({ cluster: 3, steps, duration: '25s' })).toMatchObject([
+    { cause: matching(/^The restore of a snapshot/), fix: { text: matching(/^Choose which/) } },
+  ])
+})

@@ -2,7 +2,7 @@ import { type SimTime, seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { findNewestMember } from '../../../sim/host/cluster-status.ts'
 import type { EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
-import { findLostDisk, findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
+import { findLostDisk, findMachineByUrl, lastEtcdOn, membersOf, runningEtcdOn } from './members.ts'
 import { findDialledSince, isPeerReachable } from './reachability.ts'
 
 /** A voting member that does not currently count towards quorum. */
@@ -24,6 +24,8 @@ export interface MissingMember extends Fact {
     /** The member is not reachable at its peer URL in the member list. */
     | 'moved'
     | 'disk-lost'
+    /** Its machine now runs a member of another cluster. */
+    | 'replaced'
     /** The member was removed from the cluster, so its etcd exited. */
     | 'removed'
 }
@@ -167,6 +169,9 @@ function toMissingMember(facts: RunFacts, clusterId: string, listed: MemberEntry
   if (lost !== undefined) return because('disk-lost', lost)
   const off = down.get(was.machine)
   if (off !== undefined) return because(off.how, off)
+  const successor = runningEtcdOn(facts, was.machine)
+  if (successor?.clusterId && successor.clusterId !== clusterId)
+    return because('replaced', successor)
   if (was.exit !== null) return because('stopped', was.exit)
   const faults = [...partitionedLinks].filter(([pair]) => pair.split('>').includes(was.machine))
   const first = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)[0]

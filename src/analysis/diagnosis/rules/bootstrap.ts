@@ -33,12 +33,10 @@ import { findNameClash, LISTED_URL_NOT_ADVERTISED } from './startup-error/initia
 
 /** Members that belong together disagree on `--initial-cluster` or `--initial-cluster-token`. */
 export const bootstrapMismatch: DiagnosisRule = (facts, symptoms) => {
-  // A restored cluster has its ID from the restore, not from the settings of etcd.
-  const restored = eventsOf(facts, 'snapshot.restored').map(({ event }) => event.clusterId)
   const initialMembers = facts.starts.filter(
     ({ bootstrapped, exit, config, clusterId }) =>
       bootstrapped &&
-      !restored.includes(clusterId) &&
+      !isRestored(facts, clusterId) &&
       exit === null &&
       config.discovery === '' &&
       !config.peerUrls.every((address) => reachesDialer(facts, address)),
@@ -192,6 +190,10 @@ function chooseMismatchFix(facts: RunFacts, { all, majority }: InitialMembers): 
   )
 }
 
+/** A restored cluster has its ID from the restore, not from the settings of etcd. */
+const isRestored = (facts: RunFacts, clusterId: string): boolean =>
+  eventsOf(facts, 'snapshot.restored').some(({ event }) => event.clusterId === clusterId)
+
 /** A member that should have joined an existing cluster bootstrapped or resumed a different one. */
 const findFailedJoins: DiagnosisRule = (facts, symptoms) => {
   const main = mainClusterId(facts)
@@ -202,7 +204,7 @@ const findFailedJoins: DiagnosisRule = (facts, symptoms) => {
     const absence = missing.find((member) => member.machine === machine)
     if (exit !== null || isOneOf(clusterId, '', main) || config.discovery !== '') return []
     // An initial member of the main cluster was meant to bootstrap, not to join.
-    if (absence?.reason === 'never-bootstrapped') return []
+    if (absence?.reason === 'never-bootstrapped' || isRestored(facts, clusterId)) return []
     const namesOthers =
       bootstrapped &&
       facts.starts.some((other) => other.clusterId === main && other.seq < start.seq) &&
@@ -252,7 +254,8 @@ const findPartialRestores: DiagnosisRule = (facts, symptoms) => {
     if (others.length === 0 || !isFirst) return []
     const [restored, rest] = [machinesOf(side).toSorted(), machinesOf(others).toSorted()]
     const isOriginal = facts.starts.some(
-      ({ clusterId, seq }) => clusterId === otherIds[0] && seq < first.seq,
+      ({ clusterId, seq }) =>
+        clusterId === otherIds[0] && seq < first.seq && !isRestored(facts, clusterId),
     )
     const which =
       otherIds.length > 1
@@ -269,9 +272,14 @@ const findPartialRestores: DiagnosisRule = (facts, symptoms) => {
         ...others,
       )`The restore of a snapshot on ${first.machine} at ${first} made a new cluster, which runs on ${formatNameList(restored)}. ${withVerb(rest, 'runs', 'run')} ${which}, and clusters do not merge.`,
       fix: chooseClusterAdvice(facts, rest, restored),
-      explains: symptomsOn(symptoms, ...restored, ...rest).filter(({ kind }) =>
-        isOneOf(kind, 'separate-cluster', 'unhealthy', 'waiting'),
-      ),
+      explains: [
+        ...symptomsOn(symptoms, ...restored, ...rest).filter(({ kind }) =>
+          isOneOf(kind, 'separate-cluster', 'unhealthy', 'waiting'),
+        ),
+        ...symptomsOfKind(symptoms, 'no-quorum').filter(({ clusterId }) =>
+          computeQuorum(facts, clusterId).missing.every(({ reason }) => reason === 'replaced'),
+        ),
+      ],
       isProven: true,
     }
   })

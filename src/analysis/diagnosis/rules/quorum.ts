@@ -173,6 +173,8 @@ function describeAbsence(facts: RunFacts, member: MissingMember, isPlural: boole
     }
     case 'disk-lost':
       return say`lost ${its} ${isPlural ? 'disks' : 'disk'} at ${member} and ${has} not rejoined`
+    case 'replaced':
+      return say`${has} run another cluster since ${member}`
     case 'partitioned':
       return say`${has} been partitioned from the cluster since ${member}`
     case 'moved':

@@ -10,10 +10,12 @@ import { cite } from '../statement.ts'
 import { isMemberSymptom, symptomsOn } from '../symptom.ts'
 
 const findRefusals = perSymptom(['exited'], ({ machine, start }, facts) => {
-  const refusal = eventsOf(facts, 'etcd.version-refused').findLast(
-    (one) => one.machine === machine && one.seq > start.launchSeq,
+  const refusals = eventsOf(facts, 'etcd.version-refused').filter((one) => one.machine === machine)
+  const last = refusals.findLast(({ seq }) => seq > start.launchSeq)?.event
+  const first = refusals.find(
+    ({ event }) => event.reason === last?.reason && event.etcdVersion === last.etcdVersion,
   )
-  return refusal && { ...describeRefusal(refusal), isProven: true }
+  return first && { ...describeRefusal(first), isProven: true }
 })
 
 function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'>): Description {
@@ -71,7 +73,7 @@ function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'
     name: 'downgraded-member',
     cause: say`${machine} runs etcd ${etcdVersion}, but its cluster is at ${clusterVersion === '' ? 'a newer version' : `version ${clusterVersion}`}.`,
     fix: advice(
-      `Keep the data directory and run ${old} again. Only a cluster of etcd 3.6 or later can be downgraded, after "etcdctl downgrade enable".`,
+      `Keep the data directory and run ${old} on ${machine}. To downgrade from etcd 3.6 or later, first run "etcdctl downgrade enable".`,
     ),
   }
 }
