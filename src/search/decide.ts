@@ -8,12 +8,13 @@ import { checkRunLinearizability } from '../harness/run/assertions/linearizable.
 import { examineFaults } from '../harness/run/evidence/faults.ts'
 import { endSentence, type FailureFacts } from '../harness/run/failure.ts'
 import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
-import { listForcedStarts } from '../harness/run/known-bugs/stuck.ts'
+import { listActiveMembers, listForcedStarts } from '../harness/run/known-bugs/stuck.ts'
 import { awaitRecovery } from '../harness/run/recovery.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
 import { type Decision, decideVerdict, type VerdictOptions } from '../harness/run/verdict.ts'
 import type { Assertion, Expectation, Timing } from '../harness/scenario/scenario.ts'
+import { findNewestMember } from '../sim/host/cluster-status.ts'
 import type { Action } from '../world/actions/action.ts'
 import { hasProperty } from '../world/actions/action-properties.ts'
 import { isDisturbedForever } from '../world/actions/active-faults.ts'
@@ -274,6 +275,7 @@ function isStuckByOwnStep(simulation: Simulation, baseline: Baseline): boolean {
   if (absent.length > 0 && absent.length >= voters.length) return true
   // `leader-elected` decides whether the faults that never end leave a majority that owes a leader.
   if (hasPermanentFault(simulation) && !hasLeaderOfMajority(simulation, baseline)) return true
+  if (problems.some(({ machine }) => hasMovedUnnoticed(simulation, machine))) return true
   const isBlocked =
     problems.some(
       ({ kind }) => kind === 'not-running' || kind === 'separate-cluster' || kind === 'proxy',
@@ -281,8 +283,20 @@ function isStuckByOwnStep(simulation: Simulation, baseline: Baseline): boolean {
     simulation.activeFaults.some(
       ({ action }) => !hasProperty(action, 'shutdown') && !action.lastsForever,
     )
-  const isTooSmall = voters.some(({ view }) => view.members.length < baseline.serving.length)
+  const isTooSmall =
+    voters.length === 0 || voters.some(({ view }) => view.members.length < baseline.serving.length)
   return (isBlocked || isTooSmall) && hasDiverged(simulation, baseline)
+}
+
+/** A member of etcd 0.4 announces a new peer address by joining again. If that fails, it runs unlisted. */
+function hasMovedUnnoticed(simulation: Simulation, machine: string): boolean {
+  const peerUrl = recordsOf(simulation, 'server.listening', machine).at(-1)?.event.peerUrl
+  const listed = findNewestMember(listActiveMembers(simulation))?.view.members ?? []
+  const startSeq = recordsOf(simulation, 'etcd.configured', machine).at(-1)?.seq ?? 0
+  return (
+    listed.some((entry) => entry.name === machine && entry.peerUrl !== peerUrl) &&
+    recordsOf(simulation, 'cluster.join-failed', machine).some(({ seq }) => seq > startSeq)
+  )
 }
 
 /**

@@ -140,6 +140,31 @@ duration: 75s`
   expect(result.excuse).toBe('own-step')
 })
 
+longTest('a leader that removes itself before the others have joined is an own step', () => {
+  const text = `etcd-version: "0.4"
+cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 10s, 10s] }
+steps:
+  - { at: 15s, curl: { from: m1, url: "http://127.0.0.1:7001/v2/admin/machines/m1", method: DELETE } }
+  - { at: 18s, crash: m1, duration: 1s }
+duration: 55s`
+  const fault = { at: '8.5s', 'partition-oneway': { from: '*', to: 'm1' }, duration: '6.3s' }
+
+  expect(createSubject(text).run(0, [fault]).excuse).toBe('own-step')
+})
+
+longTest('a new peer address that a fault has kept from the cluster is an own step', () => {
+  const text = `etcd-version: "0.4"
+cluster: 3
+steps:
+  - { at: 10s, crash: m3 }
+  - { at: 12s, boot: { machine: m3, flags: ["-peer-addr=10.10.10.3:7002"] } }
+duration: 25s`
+
+  const result = createSubject(text).run(0, [{ at: '11s', isolate: 'm3', duration: '20s' }])
+
+  expect(result.excuse).toBe('own-step')
+})
+
 const FORCED = `etcd-version: "3.4"
 cluster: 3
 steps:

@@ -91,7 +91,7 @@ function formatEnding(
   end: Fact,
 ): string {
   if (resolvedAt === null) return ''
-  if (isHarmless === true) return ' The fault is still active, but no longer has an effect.'
+  if (isHarmless === true) return ' The fault is still active at the end of the run.'
   if (stoppedBy !== undefined)
     return ` This ended when ${cause.machine} went down at ${formatTime(stoppedBy.at)}.`
   // The last evaluation of the rules does not show when the problem ended.

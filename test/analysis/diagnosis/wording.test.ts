@@ -240,3 +240,26 @@ longTest('members that now run a restored cluster are not said to rejoin by them
     { cause: matching(/^The restore of a snapshot/), fix: { text: matching(/^Choose which/) } },
   ])
 })
+
+longTest(
+  'the firewall that keeps a learner from starting comes before its failed promotion',
+  () => {
+    const steps: Step[] = [
+      { at: '4s', firewall: { to: 'm1', port: 2380 } },
+      { at: '5s', join: { machine: 'm2', learner: true }, 'allow-failure': true },
+      { at: '20s', etcdctl: { run: 'member promote $m2', to: 'm1' } },
+    ]
+
+    expect(explain({ cluster: 1, steps, duration: '40s' })).toMatchObject([
+      { cause: matching(/^A firewall/), resolvedAt: null },
+      { name: 'learner-not-ready' },
+    ])
+  },
+)
+
+longTest('advice for etcd 0.4 names no command of later versions', () => {
+  const steps: Step[] = [{ at: '6s', reboot: { machine: 'm3', 'private-ipv4': '10.10.10.13' } }]
+  const [diagnosis] = explain({ 'etcd-version': '0.4', cluster: 3, steps, duration: '25s' })
+
+  expect(diagnosis?.fix?.text).toMatch(/^Give m3 its old address back/)
+})

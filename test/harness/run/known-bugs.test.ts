@@ -153,6 +153,7 @@ longTest.each([
   ['stuck-snapshotting', 'snapshot-before-heartbeat'],
   ['snapshot-drops-pending-write', 'sync-dropped-by-snapshot'],
   ['snapshot-from-deposed-leader', 'term-lost-by-snapshot'],
+  ['join-waits-for-frozen-peer', 'peer-lost-during-join'],
   ['told-it-was-removed', 'candidate-learned-late'],
   ['logs-block-election', 'three-votes-needed'],
   ['logs-block-election', 'former-leader-paused'],

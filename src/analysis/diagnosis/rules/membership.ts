@@ -332,7 +332,6 @@ export const learnerNotReady = perSymptom(['command-failed'], (symptom, facts, s
     {}
   if (!/learner member which is in sync/.test(output) || machine === undefined) return undefined
   const wasRunning = etcdAt(facts, machine, symptom) !== undefined
-  const isRunning = runningEtcdOn(facts, machine) !== undefined
   return {
     name: 'learner-not-ready',
     machine,
@@ -340,9 +339,10 @@ export const learnerNotReady = perSymptom(['command-failed'], (symptom, facts, s
       symptom,
     )`${machine} could not be promoted at ${symptom}, because the learner ${wasRunning ? "had not caught up with the leader's log" : 'was not running'}.`,
     fix: advice(
-      `${isRunning ? 'Wait' : `Start etcd on ${machine} with --initial-cluster-state=existing, wait`} a few seconds for it to catch up, then promote it.`,
+      `${lastEtcdOn(facts, machine) ? `Once etcd on ${machine} runs and reaches the leader, wait` : `Start etcd on ${machine} with --initial-cluster-state=existing, wait`} a few seconds for it to catch up, then promote it.`,
     ),
-    explains: [symptom, ...symptomsOn(symptoms, machine)],
+    // An exit of the learner is why it has not caught up, and has a cause of its own.
+    explains: [symptom, ...symptomsOn(symptoms, machine).filter(({ kind }) => kind !== 'exited')],
     isProven: true,
   }
 })

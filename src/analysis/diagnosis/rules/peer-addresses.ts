@@ -203,11 +203,11 @@ export const peerAddressChanged = perSymptom(['peer-unreachable'], ({ machine, l
         )`The member list has ${listed.url} for ${machine}, but it has ${actual} since ${start}`
   return {
     name: 'peer-address-changed',
-    cause: cite(
-      start,
-    )`${mismatch}. The other members cannot connect to it, so it depends on the connections that it opens to them.`,
+    cause: cite(start)`${mismatch}. The other members cannot connect to it.`,
     fix: advice(
-      `Use "member update" to set the peer URL of ${machine} to ${urls.join(', ')}, because --initial-advertise-peer-urls applies only to the first start.`,
+      hasV3Api(facts.etcdVersion)
+        ? `Use "member update" to set the peer URL of ${machine} to ${urls.join(', ')}, because --initial-advertise-peer-urls applies only to the first start.`
+        : `Give ${machine} its old address back, or restart it with the new one as -peer-addr while the others have a leader.`,
     ),
   }
 })

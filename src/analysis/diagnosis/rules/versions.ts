@@ -73,7 +73,7 @@ function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'
     name: 'downgraded-member',
     cause: say`${machine} runs etcd ${etcdVersion}, but its cluster is at ${clusterVersion === '' ? 'a newer version' : `version ${clusterVersion}`}.`,
     fix: advice(
-      `Keep the data directory and run ${old} on ${machine}. To downgrade from etcd 3.6 or later, first run "etcdctl downgrade enable".`,
+      `Keep the data directory and run ${old} on every member. To downgrade from etcd 3.6 or later, first run "etcdctl downgrade enable".`,
     ),
   }
 }

@@ -279,14 +279,21 @@ const hasSilentPeer = ({ activeFaults, membership }: RunView, machine: string): 
   )
 
 /**
- * A joining member asks every member for its version, and one of them is frozen.
+ * A joining member asks every member for its version, and one of them is frozen. If one loses power
+ * instead of answering, the wait lasts until TCP's keep-alive gives up, after about three minutes.
  *
  * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster; measured.
  */
 function findJoinersWithSilentPeer(run: RunView): readonly string[] {
+  const hasLostPeer = (machine: string) =>
+    recordsOf(run, 'machine.crashed')
+      .filter(between(recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0))
+      .some((crash) => run.machine(crash.machine ?? '')?.power === 'off')
   return run
     .members()
-    .flatMap(({ machine, view }) => (view.joinWait && hasSilentPeer(run, machine) ? machine : []))
+    .flatMap(({ machine, view }) =>
+      view.joinWait && (hasSilentPeer(run, machine) || hasLostPeer(machine)) ? machine : [],
+    )
 }
 
 /**

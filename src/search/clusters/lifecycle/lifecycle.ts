@@ -110,9 +110,10 @@ function awaitLastMember(life: Life, early: readonly string[]): void {
   // The watch of one machine or of all breaks. A machine whose watch is intact must not notice.
   const affected = random.chance(70) ? [random.pick(early)] : [...early]
   if (random.chance(60)) {
-    // The first attempt to renew the watch may fail too.
-    if (random.chance(40)) life.do({ discovery: 'refusing', duration: '1s' })
-    life.do({ 'reset-connections': affected }, life.now + 5)
+    // In an outage of the service, the first attempt to renew a watch may fail too.
+    const isOutage = random.chance(30)
+    if (isOutage) life.do({ discovery: 'refusing', duration: '1s' })
+    life.do({ 'reset-connections': isOutage ? DISCOVERY_HOST : affected }, life.now + 5)
   } else if (random.chance(50)) life.do({ 'half-open': affected }, 2 * MINUTE)
   if (random.chance(30) && isV3) life.do({ reboot: random.pick(early) }, ELECTION)
   life.wait(random.pick([0, 70, 130]))

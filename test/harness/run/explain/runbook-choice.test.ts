@@ -99,7 +99,7 @@ test('members that all go from 3.6 to 3.5 are to run 3.6 again', () => {
   const steps = ['m1', 'm2'].map((machine) => upgrade(machine, '3.5'))
 
   expect(diagnose({ 'etcd-version': '3.6', cluster: 2, steps, duration: '16s' })).toMatchObject([
-    { fix: { text: expect.stringContaining('run etcd 3.6 on m1') } },
+    { fix: { text: expect.stringContaining('run etcd 3.6 on every member') } },
   ])
 })
 
