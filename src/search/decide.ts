@@ -241,9 +241,15 @@ export function findExcuse(
   return excuses.includes(undefined) ? undefined : excuses[0]
 }
 
-/** Disaster recovery discards the writes that the snapshot file or the surviving member lacks, by design. */
+/**
+ * Disaster recovery discards the writes that the snapshot file or the surviving member lacks, by
+ * design. If the restore fails, the member starts without any.
+ */
 const hasDisasterRecovery = (simulation: Simulation): boolean =>
-  recordsOf(simulation, 'snapshot.restored').length > 0 || listForcedStarts(simulation).length > 0
+  listForcedStarts(simulation).length > 0 ||
+  recordsOf(simulation, 'etcdctl.started').some(({ event }) =>
+    event.args.join(' ').includes('snapshot restore'),
+  )
 
 export const hasPermanentFault = (simulation: Simulation): boolean =>
   simulation.activeFaults.some(({ action }) => action.lastsForever)

@@ -87,13 +87,16 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>, end: Fact): Diagn
 }
 
 function formatEnding(
-  { cause, resolvedAt, isHarmless, stoppedBy }: Omit<Incident, 'first'>,
+  { cause, effects, resolvedAt, isHarmless, stoppedBy }: Omit<Incident, 'first'>,
   end: Fact,
 ): string {
   if (resolvedAt === null) return ''
   if (isHarmless === true) return ' The fault is still active at the end of the run.'
   if (stoppedBy !== undefined)
     return ` This ended when ${cause.machine} went down at ${formatTime(stoppedBy.at)}.`
+  // A request that succeeds does not show that the failed one would succeed now.
+  if (resolvedAt >= end.at && effects.every(({ kind }) => kind === 'command-failed'))
+    return ' No later command failed for this reason.'
   // The last evaluation of the rules does not show when the problem ended.
   return ` This was resolved ${resolvedAt < end.at ? `by ${formatTime(resolvedAt)}` : 'later in the run'}.`
 }

@@ -127,13 +127,16 @@ export function withDataWarning(facts: RunFacts, fix: Fix): Fix {
     isRestore && snapshot === undefined
       ? "No snapshot was saved in this run, so the following needs an earlier backup or a member's member/snap/db. "
       : ''
-  const writes = findExclusiveWrites(facts, discarded, kept).filter(
-    ({ revision }) => revision === null || revision > saved,
-  )
+  const findUnsaved = (machines: readonly string[]) =>
+    findExclusiveWrites(facts, machines, kept).filter(
+      ({ revision }) => revision === null || revision > saved,
+    )
+  const writes = findUnsaved(discarded)
+  const holders = discarded.filter((machine) => findUnsaved([machine]).length > 0)
   const warning =
     writes.length === 0
       ? ''
-      : ` That would discard ${formatWrites(writes)}, so first save what you need from ${formatNameList(discarded)}.`
+      : ` That would discard ${formatWrites(writes)}, so first save what you need from ${formatNameList(holders)}.`
   const lost =
     fix.kind === 'runbook' && fix.runbook === 'recover-from-quorum-loss'
       ? formatWrites(findLostWrites(facts, fix.machine, etcdMachines(facts)))

@@ -248,7 +248,7 @@ function describeBadRevision(command: EtcdctlCommand): Description {
     name: isFuture ? 'future-revision' : 'compacted-revision',
     cause: cite(
       command,
-    )`"${formatCommand(command)}" ${isCompaction ? 'compacts up to' : 'requests'} ${revision === undefined ? 'a revision' : `revision ${revision}`}, which ${isFuture ? 'does not exist yet' : 'has been compacted'}.`,
+    )`"${formatCommand(command)}" ${isCompaction ? 'compacts up to' : 'requests'} ${revision === undefined ? 'a revision' : `revision ${revision}`}, which ${isFuture ? 'is higher than the current one' : 'has been compacted'}.`,
     fix: advice(
       isCompaction
         ? compactionFix

@@ -341,8 +341,15 @@ export const learnerNotReady = perSymptom(['command-failed'], (symptom, facts, s
     fix: advice(
       `${lastEtcdOn(facts, machine) ? `Once etcd on ${machine} runs and reaches the leader, wait` : `Start etcd on ${machine} with --initial-cluster-state=existing, wait`} a few seconds for it to catch up, then promote it.`,
     ),
-    // An exit of the learner is why it has not caught up, and has a cause of its own.
-    explains: [symptom, ...symptomsOn(symptoms, machine).filter(({ kind }) => kind !== 'exited')],
+    // Whatever keeps a started learner from catching up has a cause of its own.
+    explains: [
+      symptom,
+      ...symptomsOn(symptoms, machine).filter(
+        (other) =>
+          lastEtcdOn(facts, machine) === undefined ||
+          (other.kind === 'unhealthy' && other.problem.kind === 'learner'),
+      ),
+    ],
     isProven: true,
   }
 })

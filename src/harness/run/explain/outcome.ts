@@ -11,7 +11,7 @@ import {
 } from '../../../analysis/requests/outcome.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
-import type { SimTime } from '../../../base/time.ts'
+import { type Micros, ms, type SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { clusterStatus, findNewestMember } from '../../../sim/host/cluster-status.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
@@ -215,10 +215,11 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
       ({ exits }) =>
         formatNameList([...new Set(exits.map(({ machine }) => machine))]) || 'no machine',
     ),
-    ...compare('The lower bound of the time without a quorum is', ({ outages, endedAt }) => {
-      const total = outages.reduce((sum, { from, until }) => sum + (until ?? endedAt) - from, 0)
-      return total === 0 ? '0s' : formatElapsed(total)
-    }),
+    ...(Math.abs(sumOutages(outcome) - sumOutages(original)) < MIN_OUTAGE_DIFFERENCE_US
+      ? []
+      : compare('The lower bound of the time without a quorum is', (one) =>
+          sumOutages(one) === 0 ? '0s' : formatElapsed(sumOutages(one)),
+        )),
     ...(hasStores ? [...new Set(keys)].sort() : []).flatMap((key) =>
       compare(`The key ${key} is`, ({ clusters: [{ keys: stored = {} } = {}] }) =>
         Object.hasOwn(stored, key) ? JSON.stringify(truncateValue(stored[key] ?? '')) : 'missing',
@@ -226,6 +227,12 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
     ),
   ]
 }
+
+/** A smaller difference comes from the random timing of elections. */
+const MIN_OUTAGE_DIFFERENCE_US = ms(500)
+
+const sumOutages = ({ outages, endedAt }: RunOutcome): Micros =>
+  outages.reduce((sum, { from, until }) => sum + (until ?? endedAt) - from, 0)
 
 const formatClusters = ({ clusters }: RunOutcome): string =>
   clusters
