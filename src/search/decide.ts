@@ -254,13 +254,18 @@ const hasDisasterRecovery = (simulation: Simulation): boolean =>
 export const hasPermanentFault = (simulation: Simulation): boolean =>
   simulation.activeFaults.some(({ action }) => action.lastsForever)
 
-/** Replacing a member also counts, because it changes the member list on which those steps rely. */
-const hasDiverged = (simulation: Simulation, { changes }: Baseline): boolean =>
-  listLastingChanges(simulation).join() !== changes.join() ||
-  (changes.length > 0 &&
-    recordsOf(simulation, 'action.applied').some(
-      ({ event }) => event.action.kind === 'replace-member',
-    ))
+/**
+ * Returns true if the steps with a lasting effect have gone differently than in the baseline. Replacing
+ * a member also counts: those steps rely on the member list, and so does the version of a cluster
+ * that is being upgraded.
+ */
+function hasDiverged(simulation: Simulation, { changes }: Baseline): boolean {
+  const kinds = recordsOf(simulation, 'action.applied').map(({ event }) => event.action.kind)
+  return (
+    listLastingChanges(simulation).join() !== changes.join() ||
+    (kinds.includes('replace-member') && (changes.length > 0 || kinds.includes('upgrade')))
+  )
+}
 
 /**
  * Returns true if the machines that stay off are needed for a quorum, or if the steps with a lasting

@@ -165,6 +165,17 @@ duration: 25s`
   expect(result.excuse).toBe('own-step')
 })
 
+longTest('the last old member of an upgrade cannot be replaced, which is an own step', () => {
+  const text = `etcd-version: "3.5"
+cluster: 3
+steps: [{ at: 6s, upgrade: { machine: m1, to: "3.6" } }, { at: 12s, upgrade: { machine: m3, to: "3.6" } }]
+duration: 30s`
+
+  const result = createSubject(text).run(0, [{ at: '25s', 'replace-member': 'm2', duration: '8s' }])
+
+  expect(result.excuse).toBe('own-step')
+})
+
 const FORCED = `etcd-version: "3.4"
 cluster: 3
 steps:
