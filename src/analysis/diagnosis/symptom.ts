@@ -336,11 +336,13 @@ function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Sym
     (latest, removed) => (removed.at > latest.at ? removed : latest),
     lostBy,
   )
-  const idleSince = Math.max(
-    findOutageStart(facts, clusterId, quorum),
-    facts.commits.get(clusterId)?.at ?? 0,
+  // The entries that a member applies when it bootstraps were not committed by a quorum.
+  const idleSince = hasServed
+    ? Math.max(findOutageStart(facts, clusterId, quorum), facts.commits.get(clusterId)?.at ?? 0)
+    : 0
+  const isAnotherActive = [...facts.commits].some(
+    ([id, commit]) => id !== clusterId && commit.at > idleSince,
   )
-  const isAnotherActive = [...facts.commits.values()].some((commit) => commit.at > idleSince)
   return isMissed
     ? [{ kind: 'no-quorum', machine, clusterId, at, seq, idleSince, isAnotherActive }]
     : []

@@ -66,6 +66,8 @@ export interface FactsBuilder extends MutableFacts {
   readonly learners: Learners
   /** The flags that a `boot` or `reboot` step has appended to each machine's command line. */
   readonly addedFlags: Map<string, readonly string[]>
+  /** The sequence number of each machine's latest disk backup. */
+  readonly backups: Map<string, number>
   /** When each machine last resumed from a pause. */
   readonly resumed: Map<string, SimTime>
   /** The new addresses of machines that booted with different ones. */
@@ -135,6 +137,7 @@ export function createFactsBuilder({
     lastWriteAt: 0,
     blocked: new Map(),
     overloaded: new Map(),
+    backups: new Map(),
     resumed: new Map(),
     moved: new Map(),
     clusterIdOverrides: new Map(),

@@ -132,10 +132,14 @@ function retainFaults(
 }
 
 function recordDiskAction(builder: FactsBuilder, action: Action, { at, seq }: MachineFact): void {
-  if (action.kind === 'restore-disk')
-    builder.alteredDisks.set(action.machine, { at, seq, of: action.of })
+  if (action.kind === 'backup-disk') builder.backups.set(action.machine, seq)
+  if (action.kind === 'restore-disk') {
+    const backupSeq = builder.backups.get(action.of)
+    if (backupSeq !== undefined)
+      builder.alteredDisks.set(action.machine, { at, seq, of: action.of, backupSeq })
+  }
   if (action.kind === 'corrupt-disk')
-    builder.alteredDisks.set(action.machine, { at, seq, of: null })
+    builder.alteredDisks.set(action.machine, { at, seq, of: null, backupSeq: 0 })
   if (action.kind === 'wipe' || action.kind === 'move-dir')
     builder.alteredDisks.delete(action.machine)
   if (action.kind === 'crash' && action.disk === 'wiped')

@@ -159,6 +159,8 @@ export interface EtcdctlCommand extends Call, ParsedCommand {
 export interface AlteredDisk extends Fact {
   /** The machine whose backup was restored, possibly this one. Null if the disk was corrupted. */
   readonly of: string | null
+  /** The sequence number of that backup. 0 if the disk was corrupted. */
+  readonly backupSeq: number
 }
 
 /** A key that expired before its TTL had elapsed. */

@@ -1,12 +1,13 @@
 // What the members' logs and disks hold.
 
 import { truncate } from '../../../base/text/truncate.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { formatTime } from '../text.ts'
 import type { EventOf, MachineFact } from './builder.ts'
 import type { RunFacts } from './facts.ts'
-import { lastEtcdOn } from './members.ts'
-import { eventsOf } from './records.ts'
+import { etcdAt, findLostDisk, lastEtcdOn, runningEtcdOn } from './members.ts'
+import { type EventFact, eventsOf } from './records.ts'
 
 /** A committed change of a key, dated by the first member that applied it. */
 export interface Write extends MachineFact {
@@ -43,52 +44,143 @@ function listWrites(facts: RunFacts): readonly Write[] {
   return [...writes.values()]
 }
 
-/** Returns a test of whether a write is on a machine's disk: in its log, or in a snapshot that it got. */
-function createDiskTest(facts: RunFacts, machine: string): (write: Write) => boolean {
-  const since = facts.lostDisks.findLast((disk) => disk.machine === machine)?.seq ?? 0
-  const kinds = [
-    'raft.appended',
-    'raft.applied',
-    'raft.snapshot-restored',
-    'snapshot.restored',
-  ] as const
-  const own = eventsOf(facts, ...kinds).filter((one) => one.machine === machine && one.seq > since)
-  const log = new Set(own.flatMap(({ event }) => ('digest' in event ? entryKey(event) : [])))
-  const snapshots = own.filter(({ event }) => !('digest' in event))
-  const clusterId = lastEtcdOn(facts, machine)?.clusterId
-  return ({ entry, seq, revision }) =>
-    log.has(entryKey(entry)) ||
-    snapshots.some(({ event, seq: receivedSeq }) =>
-      event.kind === 'snapshot.restored'
-        ? seq < receivedSeq && revision !== null && revision <= event.revision
-        : entry.clusterId === clusterId && entry.index <= event.index,
+type WriteTest = (write: Write) => boolean
+
+/** Returns a test of whether a write is in the snapshot file that was saved or restored. */
+export function createSnapshotTest(
+  facts: RunFacts,
+  { event, seq, machine }: EventFact<'snapshot.saved' | 'snapshot.restored'>,
+): WriteTest {
+  const command = facts.succeededCommands.find(
+    (one) => one.name === 'snapshot restore' && one.via === machine && one.seq > seq,
+  )
+  const bump = event.kind === 'snapshot.restored' ? command?.flags.get('bump-revision') : undefined
+  const revision = event.revision - Number(bump ?? 0)
+  const saved = eventsOf(facts, 'snapshot.saved').findLast(
+    (one) => one.seq <= seq && one.event.revision === revision,
+  )
+  // A cluster that was restored or bootstrapped again reuses revisions, so the last use counts.
+  const earlier = listWrites(facts).filter((write) => write.seq < (saved?.seq ?? seq))
+  const latest = new Map(earlier.map((write) => [write.revision, write.seq]))
+  return (write) =>
+    write.revision !== null &&
+    write.revision <= revision &&
+    latest.get(write.revision) === write.seq
+}
+
+const STORED = [
+  'raft.appended',
+  'raft.applied',
+  'raft.snapshot-restored',
+  'snapshot.restored',
+] as const
+
+type Stored = EventFact<(typeof STORED)[number]>
+
+/** Returns the events that put data on a machine's present disk, in any directory. */
+function listOnDisk(facts: RunFacts, machine: string): readonly Stored[] {
+  const all = eventsOf(facts, ...STORED)
+  const between = (own: string, until: number) => {
+    const since = findLostDisk(facts, own, undefined, { at: facts.now, seq: until })?.seq ?? 0
+    return all.filter((one) => one.machine === own && one.seq > since && one.seq < until)
+  }
+  const own = between(machine, Infinity)
+  const disk = findEffectiveAlteration(facts, machine)
+  return disk?.of == null
+    ? own
+    : [...between(disk.of, disk.backupSeq), ...own.filter(({ seq }) => seq > disk.seq)]
+}
+
+/** A process that was already running is not affected by a change of its disk. */
+function findEffectiveAlteration(facts: RunFacts, machine: string) {
+  const disk = facts.alteredDisks.get(machine)
+  return (runningEtcdOn(facts, machine)?.seq ?? Infinity) > (disk?.seq ?? 0) ? disk : undefined
+}
+
+/**
+ * Returns the events that put data in the directory with which a machine was last in a cluster.
+ * Entries that it has not applied are left out, because `--force-new-cluster` drops them.
+ */
+function listInUse(facts: RunFacts, machine: string): readonly Stored[] {
+  const own = facts.starts.filter((start) => start.machine === machine && start.clusterId !== '')
+  const last = own.at(-1)
+  const disk = findEffectiveAlteration(facts, machine)
+  if (last === undefined || (disk?.of === null && last.seq < disk.seq)) return []
+  const stored = listOnDisk(facts, machine)
+  const restore = stored.findLast(
+    ({ event, seq }) =>
+      event.kind === 'snapshot.restored' && event.clusterId === last.clusterId && seq < last.seq,
+  )
+  const created = own.findLast(
+    ({ config, clusterId }) =>
+      hasV3Api(facts.etcdVersion) && config.storedMemberId === '' && clusterId === last.clusterId,
+  )
+  const since = Math.max(restore?.seq ?? 0, created?.seq ?? 0)
+  return stored
+    .filter(({ seq, event }) => seq >= since && event.kind !== 'raft.appended')
+    .filter((one) =>
+      one.event.kind === 'snapshot.restored'
+        ? one === restore
+        : etcdAt(facts, one.machine, one)?.clusterId === last.clusterId,
     )
 }
 
-/** Returns the writes that some of the `holders` have, and none of the `others`. */
+/** Returns a test of whether these events stored a write, as a log entry or in a snapshot. */
+function createStoredTest(facts: RunFacts, stored: readonly Stored[]): WriteTest {
+  const log = new Set(stored.flatMap(({ event }) => ('digest' in event ? entryKey(event) : [])))
+  const snapshots = stored.flatMap(({ event, ...fact }): readonly WriteTest[] => {
+    if (event.kind === 'snapshot.restored') return [createSnapshotTest(facts, { ...fact, event })]
+    if (event.kind !== 'raft.snapshot-restored') return []
+    // The leader's snapshot has the entries of its cluster, and what that was restored from.
+    const clusterId = etcdAt(facts, fact.machine, fact)?.clusterId
+    const history = eventsOf(facts, 'raft.applied', 'snapshot.restored').filter(
+      (one) => one.seq < fact.seq && one.event.clusterId === clusterId,
+    )
+    const digests = new Map<number, unknown>()
+    let isRestored: WriteTest = () => false
+    for (const { event: past, ...origin } of history) {
+      if (past.kind !== 'raft.applied')
+        isRestored = createSnapshotTest(facts, { ...origin, event: past })
+      else if (past.index <= event.index) digests.set(past.index, past.digest)
+    }
+    return [isRestored, ({ entry }) => digests.get(entry.index) === entry.digest]
+  })
+  return (write) => log.has(entryKey(write.entry)) || snapshots.some((test) => test(write))
+}
+
+const createTest = (facts: RunFacts, list: typeof listOnDisk, machines: readonly string[]) =>
+  createStoredTest(
+    facts,
+    machines.flatMap((machine) => list(facts, machine)),
+  )
+
+/**
+ * Returns the writes that some of the `holders` have, and none of the `others`. A copy in a
+ * directory that the others no longer use does not make up for one that the holders do use.
+ */
 export function findExclusiveWrites(
   facts: RunFacts,
   holders: readonly string[],
   others: readonly string[],
 ): readonly Write[] {
-  const isOnAny = (machines: readonly string[]) => {
-    const tests = machines.map((machine) => createDiskTest(facts, machine))
-    return (write: Write) => tests.some((test) => test(write))
-  }
-  const [isHeld, isKept] = [isOnAny(holders), isOnAny(others)]
-  return listWrites(facts).filter((write) => isHeld(write) && !isKept(write))
+  const tests = [listInUse, listOnDisk].map((list): WriteTest => {
+    const [isHeld, isKept] = [createTest(facts, list, holders), createTest(facts, list, others)]
+    return (write) => isHeld(write) && !isKept(write)
+  })
+  return listWrites(facts).filter((write) => tests.some((test) => test(write)))
 }
 
-/** Returns the writes of a machine's cluster that are on none of the `holders`' disks. */
+/** Returns the writes of a survivor's cluster that it lacks, and that none of the `others` can supply. */
 export function findLostWrites(
   facts: RunFacts,
-  machine: string,
-  holders: readonly string[],
+  survivor: string,
+  others: readonly string[],
 ): readonly Write[] {
-  const clusterId = lastEtcdOn(facts, machine)?.clusterId
-  const tests = holders.map((holder) => createDiskTest(facts, holder))
+  const clusterId = lastEtcdOn(facts, survivor)?.clusterId
+  const isKept = createTest(facts, listInUse, [survivor])
+  const held = new Set(findExclusiveWrites(facts, others, [survivor]).map(({ seq }) => seq))
   return listWrites(facts).filter(
-    (write) => write.entry.clusterId === clusterId && !tests.some((test) => test(write)),
+    (write) => write.entry.clusterId === clusterId && !isKept(write) && !held.has(write.seq),
   )
 }
 

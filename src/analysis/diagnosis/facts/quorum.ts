@@ -76,7 +76,7 @@ export function computeQuorum(facts: RunFacts, clusterId: string): Quorum {
   const present = groups.reduce((a, b) => (b.length > a.length ? b : a), [])
   const missing = members
     .filter(({ id }) => !present.some((start) => start.id === id))
-    .map((listed) => toMissingMember(facts, clusterId, listed))
+    .map((listed) => toMissingMember(facts, clusterId, listed, present))
     .sort((a, b) => a.at - b.at || ((a.machine ?? '') < (b.machine ?? '') ? -1 : 1))
   return { needed: Math.floor(members.length / 2) + 1, members, present, missing }
 }
@@ -152,7 +152,12 @@ export function findRemovedMembers(facts: RunFacts, clusterId: string): readonly
   )
 }
 
-function toMissingMember(facts: RunFacts, clusterId: string, listed: MemberEntry): MissingMember {
+function toMissingMember(
+  facts: RunFacts,
+  clusterId: string,
+  listed: MemberEntry,
+  present: readonly EtcdStart[],
+): MissingMember {
   const { starts, down, partitionedLinks } = facts
   const was = starts.findLast((start) => start.id === listed.id && start.clusterId === clusterId)
   const machine = was?.machine ?? findMachineByUrl(facts, listed.url)
@@ -173,9 +178,15 @@ function toMissingMember(facts: RunFacts, clusterId: string, listed: MemberEntry
   if (successor?.clusterId && successor.clusterId !== clusterId)
     return because('replaced', successor)
   if (was.exit !== null) return because('stopped', was.exit)
-  const faults = [...partitionedLinks].filter(([pair]) => pair.split('>').includes(was.machine))
-  const first = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)[0]
-  return first === undefined
+  // A member is cut off once it has lost the last of its links to the available members.
+  const cuts = present.flatMap(({ machine: peer }) =>
+    [`${was.machine}>${peer}`, `${peer}>${was.machine}`]
+      .flatMap((pair) => partitionedLinks.get(pair) ?? [])
+      .sort((a, b) => a.at - b.at)
+      .slice(0, 1),
+  )
+  const cut = cuts.sort((a, b) => a.at - b.at).at(-1)
+  return cut === undefined
     ? because('moved', findDialledSince(facts, listed, was))
-    : because('partitioned', first)
+    : because('partitioned', cut)
 }

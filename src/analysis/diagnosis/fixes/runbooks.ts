@@ -1,15 +1,22 @@
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts } from '../facts/facts.ts'
-import { findExclusiveWrites, findLostWrites, findNewestLog, formatWrites } from '../facts/logs.ts'
+import {
+  createSnapshotTest,
+  findExclusiveWrites,
+  findLostWrites,
+  findNewestLog,
+  formatWrites,
+} from '../facts/logs.ts'
 import {
   etcdMachines,
   findLostDisk,
   lastEtcdOn,
   mainClusterId,
   membersOf,
+  runningEtcdOn,
 } from '../facts/members.ts'
-import { computeQuorum } from '../facts/quorum.ts'
+import { computeQuorum, type MissingMember } from '../facts/quorum.ts'
 import { eventsOf } from '../facts/records.ts'
 import { isOneOf } from '../one-of.ts'
 import { advice, bootstrapAdvice, type Fix, type RunbookFix } from './fix.ts'
@@ -27,9 +34,15 @@ export const RUNBOOKS: Readonly<
   },
 }
 
-export function runbook(name: RunbookFix['runbook'], machine: string): RunbookFix {
+/** @param all - The machines for which the procedure is repeated, including `machine`. */
+export function runbook(
+  name: RunbookFix['runbook'],
+  machine: string,
+  all: readonly string[] = [],
+): RunbookFix {
   const { title, role } = RUNBOOKS[name]
-  const text = `Follow the runbook "${title}" (docs/runbooks/${name}.md), with ${machine} as ${role}.`
+  const subject = all.length > 1 ? `each of ${formatNameList(all)}` : machine
+  const text = `Follow the runbook "${title}" (docs/runbooks/${name}.md), with ${subject} as ${role}.`
   return { kind: 'runbook', text, runbook: name, machine }
 }
 
@@ -122,15 +135,13 @@ export function withDataWarning(facts: RunFacts, fix: Fix): Fix {
   const kept = etcdMachines(facts).filter((machine) => !discarded.includes(machine))
   const isRestore = fix.kind === 'runbook' && fix.runbook === 'restore-snapshot'
   const snapshot = eventsOf(facts, 'snapshot.saved', 'snapshot.restored').at(-1)
-  const saved = isRestore ? (snapshot?.event.revision ?? 0) : 0
+  const isSaved = isRestore && snapshot ? createSnapshotTest(facts, snapshot) : () => false
   const condition =
     isRestore && snapshot === undefined
       ? "No snapshot was saved in this run, so the following needs an earlier backup or a member's member/snap/db. "
       : ''
   const findUnsaved = (machines: readonly string[]) =>
-    findExclusiveWrites(facts, machines, kept).filter(
-      ({ revision }) => revision === null || revision > saved,
-    )
+    findExclusiveWrites(facts, machines, kept).filter((write) => !isSaved(write))
   const writes = findUnsaved(discarded)
   const holders = discarded.filter((machine) => findUnsaved([machine]).length > 0)
   const warning =
@@ -139,9 +150,9 @@ export function withDataWarning(facts: RunFacts, fix: Fix): Fix {
       : ` That would discard ${formatWrites(writes)}, so first save what you need from ${formatNameList(holders)}.`
   const lost =
     fix.kind === 'runbook' && fix.runbook === 'recover-from-quorum-loss'
-      ? formatWrites(findLostWrites(facts, fix.machine, etcdMachines(facts)))
+      ? formatWrites(findLostWrites(facts, fix.machine, discarded))
       : ''
-  const loss = lost === '' ? '' : ` That does not recover ${lost}, which no member has any more.`
+  const loss = lost === '' ? '' : ` That does not recover ${lost}.`
   return { ...fix, text: `${condition}${fix.text}${warning}${loss}` }
 }
 
@@ -157,19 +168,32 @@ export function withQuorumPrecondition(facts: RunFacts, fix: Fix): Fix {
       machine !== fix.machine && view.leader !== '' && !facts.down.has(machine),
   )
   if (hasLeader) return fix
-  const absent = computeQuorum(facts, mainClusterId(facts)).missing.flatMap(
-    ({ machine = fix.machine, reason }) =>
-      machine !== fix.machine && isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned')
-        ? machine
-        : [],
+  const absent = computeQuorum(facts, mainClusterId(facts)).missing.filter(
+    (member) => member.machine !== fix.machine && canReturn(facts, member),
   )
-  const first =
-    absent.length === 0
-      ? 'Let the other members elect a leader'
-      : `Bring ${formatNameList(absent)} back`
+  const first = absent.length === 0 ? 'Let the cluster elect a leader' : formatReturn(facts, absent)
   return advice(
     `${first} first, and keep every data directory: ${fix.machine} cannot be removed or added again without a quorum.`,
   )
+}
+
+/** Whether a missing member still has its data, and only needs to run and to be reachable. */
+export const canReturn = (facts: RunFacts, { reason, machine = '' }: MissingMember): boolean =>
+  isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned') && !facts.alteredDisks.has(machine)
+
+/** Formats the instruction that makes such members available again. */
+export function formatReturn(facts: RunFacts, members: readonly MissingMember[]): string {
+  const namesOf = (isCut: boolean) =>
+    members.flatMap(({ reason, machine = '' }) =>
+      (reason === 'partitioned') === isCut ? machine : [],
+    )
+  const [down, cut] = [namesOf(false), namesOf(true)]
+  const network = `the network to ${formatNameList(cut)}`
+  if (down.length === 0) return `Repair ${network}`
+  const names = formatNameList(down)
+  const areIdle = down.every((own) => !facts.down.has(own) && !runningEtcdOn(facts, own))
+  const start = areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`
+  return cut.length === 0 ? start : `${start} and repair ${network}`
 }
 
 /** Says which of two clusters has which writes, and leaves the choice between them to the reader. */

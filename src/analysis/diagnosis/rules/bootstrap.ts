@@ -179,12 +179,16 @@ function chooseMismatchFix(facts: RunFacts, { all, majority }: InitialMembers): 
   const others = all.filter(({ clusterId }) => clusterId !== majority.clusterId)
   const serving = others.find(({ machine }) => hasServed(facts, machine))
   const hasMajorityServed = hasServed(facts, majority.machine)
-  if (serving !== undefined)
-    return runbook('rejoin-after-split-brain', (hasMajorityServed ? serving : majority).machine)
+  const rejoin = ({ machine, clusterId }: EtcdStart) =>
+    runbook(
+      'rejoin-after-split-brain',
+      machine,
+      machinesOf(all.filter((one) => one.clusterId === clusterId)),
+    )
+  if (serving !== undefined) return rejoin(hasMajorityServed ? serving : majority)
   // New settings cannot help a machine that is missing from the member list of a working cluster.
   const stranger = others.find((start) => !isListed(facts, majority.clusterId, start))
-  if (stranger !== undefined && hasMajorityServed)
-    return runbook('rejoin-after-split-brain', stranger.machine)
+  if (stranger !== undefined && hasMajorityServed) return rejoin(stranger)
   return advice(
     `Give all initial members the same ${usesSrv(facts, all) ? 'SRV records' : '--initial-cluster'} and --initial-cluster-token.`,
   )
@@ -216,7 +220,9 @@ const findFailedJoins: DiagnosisRule = (facts, symptoms) => {
     return {
       name: 'bootstrapped-separately',
       machine,
-      cause: cite(start)`${machine} ${describeFailedJoin(start, namesOthers)}.`,
+      cause: cite(
+        start,
+      )`${machine} ${describeFailedJoin(start, namesOthers && hasV3Api(facts.etcdVersion))}.`,
       fix: runbook('rejoin-after-split-brain', machine),
       explains: symptoms.filter(
         (symptom) =>
@@ -230,7 +236,7 @@ const findFailedJoins: DiagnosisRule = (facts, symptoms) => {
 
 function describeFailedJoin({ bootstrapped, config }: EtcdStart, namesOthers: boolean): string {
   const intro = `${bootstrapped ? 'bootstrapped a new' : 'joined another'} cluster instead of joining the existing one`
-  if (namesOthers)
+  if (namesOthers && config.storedMemberId === '')
     return `${intro}: it was started with --initial-cluster-state=new, which is the default`
   return config.storedMemberId === ''
     ? `${intro}, after it was started with an empty data directory`
@@ -331,7 +337,7 @@ export const initialClusterIgnored: DiagnosisRule = (facts, symptoms) => {
   const consequence =
     bootstrappers.length === 0
       ? ''
-      : ` ${formatNameList(machinesOf(bootstrappers))} bootstrapped a second cluster instead of joining.`
+      : ` ${formatNameList(machinesOf(bootstrappers))} bootstrapped ${groupByCluster(bootstrappers).length > 1 ? 'other clusters' : 'another cluster'} instead of joining.`
   return [
     {
       name: 'initial-cluster-ignored',
@@ -363,7 +369,7 @@ export const noBootstrapMember: DiagnosisRule = (facts, symptoms) => {
     .filter(({ config }) => config.bootstrapMode === 'existing')
   const [first] = joiners
   const members = facts.starts.filter(
-    ({ bootstrapped, servingSince }) => bootstrapped || servingSince !== null,
+    ({ clusterId, servingSince }) => clusterId !== '' || servingSince !== null,
   )
   const losses = members.flatMap((start) => findLostDisk(facts, start.machine, start) ?? [])
   if (first === undefined || losses.length < members.length) return []

@@ -101,7 +101,7 @@ export const forceNewCluster: DiagnosisRule = (facts, symptoms) =>
                 start,
                 ...gone,
               )`${intro} while etcd was still running on ${names}. That removed them from the member list, so they shut down.`,
-        fix: runbook('rejoin-after-split-brain', first.machine),
+        fix: runbook('rejoin-after-split-brain', first.machine, machinesOf(gone)),
         explains: [...gone, ...violations],
         isProven: true,
       }
@@ -109,7 +109,12 @@ export const forceNewCluster: DiagnosisRule = (facts, symptoms) =>
     const others = machinesOf(
       facts.starts.filter((other) => other.clusterId === clusterId && other.machine !== machine),
     )
-    const lost = findExclusiveWrites(facts, others, [machine])
+    // What the machine lacks now is due to the forced start only if it still has that data.
+    const isCurrent =
+      config.storedMemberId !== '' &&
+      lastEtcdOn(facts, machine)?.config.storedMemberId === config.storedMemberId &&
+      findLostDisk(facts, machine, start) === undefined
+    const lost = isCurrent ? findExclusiveWrites(facts, others, [machine]) : []
     const stranded = symptomsOfKind(symptoms, 'unhealthy').filter(({ problem }) =>
       isOneOf(problem.kind, 'stranded-keys', 'separate-cluster'),
     )
@@ -184,7 +189,7 @@ export const removedMember = perSymptom(['exited'], (symptom, facts) => {
       isProven: true,
     }
   }
-  if (start.config.storedMemberId !== start.id) return undefined
+  if (start.config.storedMemberId !== start.id || start.seq < removed.seq) return undefined
   const isAddedAgain = isListed(facts, start.clusterId, start)
   return {
     name: 'removed-member',
@@ -234,6 +239,8 @@ export const initialClusterMismatch = perSymptom(['exited'], (symptom, facts, sy
       isProven: true,
     }
   }
+  // The trace does not list the initial members of a restored cluster.
+  if (restore !== undefined) return undefined
   const differences = [
     ...(extra.length === 0 ? [] : [`${withVerb(extra, 'is', 'are')} not in the member list`]),
     ...(left.length === 0 ? [] : [`${withVerb(left, 'is', 'are')} missing`]),
@@ -430,9 +437,15 @@ export const memberRemoveRejected = perSymptom(
   ['request-failed'],
   ({ machine, request }, facts) => {
     if (parseRemovedMember(request) === undefined || request.status === null) return undefined
-    const dead = findMissingAt(facts, request).find(
+    const voters = membersAt(facts, mainClusterId(facts), request).filter(
+      ({ id }) => !facts.learners.has(id),
+    ).length
+    const missing = findMissingAt(facts, request).filter(
       (member) => !isOneOf(member.machine, undefined, machine),
     )
+    // With fewer missing members, etcd had another reason, such as connections that were too new.
+    const [dead] = missing.length * 2 >= voters - 1 ? missing : []
+    const names = missing.flatMap((member) => member.machine ?? [])
     const intro = cite(request)`The cluster rejected removing ${machine} at ${request}`
     const common = {
       name: 'member-remove-rejected' as const,
@@ -446,16 +459,14 @@ export const memberRemoveRejected = perSymptom(
         otherMachines: [machine],
         cause: cite(
           request,
-          dead,
-        )`${intro}: ${dead.machine} was not responding, so the cluster would have lost quorum without ${machine}.`,
+          ...missing,
+        )`${intro}: ${withVerb(names, 'was', 'were')} not responding, so the cluster would have lost quorum without ${machine}.`,
         fix: advice(
           `First ${dead.reason === 'disk-lost' ? `"member remove" the failed member, ${dead.machine}` : `bring ${dead.machine} back`}, then remove ${machine}.`,
         ),
       }
     }
-    const wasLast =
-      membersAt(facts, mainClusterId(facts), request).filter(({ id }) => !facts.learners.has(id))
-        .length === 1
+    const wasLast = voters === 1
     return {
       ...common,
       cause: cite(

@@ -5,7 +5,7 @@ import { hostOf, portOf, schemeOf } from '../../../base/address.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { findFailedDiscoveries } from '../facts/discovery.ts'
-import type { Fact, RunFacts } from '../facts/facts.ts'
+import type { EtcdStart, Fact, RunFacts } from '../facts/facts.ts'
 import {
   findLostDisk,
   findMachineByUrl,
@@ -13,7 +13,6 @@ import {
   machinesOf,
   mainClusterId,
   membersOf,
-  runningEtcdOn,
 } from '../facts/members.ts'
 import {
   computeQuorum,
@@ -23,7 +22,7 @@ import {
 } from '../facts/quorum.ts'
 import { isPeerReachable } from '../facts/reachability.ts'
 import { advice, discardingAdvice, type Fix } from '../fixes/fix.ts'
-import { chooseRunbook } from '../fixes/runbooks.ts'
+import { canReturn, chooseRunbook, formatReturn } from '../fixes/runbooks.ts'
 import { isOneOf } from '../one-of.ts'
 import { type Description, perSymptom } from '../rule.ts'
 import { cite, joinStatements, type Statement, withVerb } from '../statement.ts'
@@ -88,23 +87,17 @@ function chooseQuorumFix(
   { present, missing, needed }: Quorum,
   machine: string,
 ): Fix {
-  const back = missing.flatMap(({ reason, machine: own = '' }) =>
-    isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned') && !facts.alteredDisks.has(own)
-      ? own
-      : [],
-  )
+  const back = missing.filter((member) => canReturn(facts, member))
   if (back.length > 0 && present.length + back.length >= needed) {
-    const names = formatNameList(back)
-    const failing = back.filter((own) => lastEtcdOn(facts, own)?.exit?.isExpected === false)
+    const failing = back.flatMap(({ machine: own = '' }) =>
+      lastEtcdOn(facts, own)?.exit?.isExpected === false ? own : [],
+    )
     if (failing.length > 0)
       return advice(
         `Find out why etcd exits on ${formatNameList(failing)}, and keep every data directory.`,
       )
-    const areIdle = back.every(
-      (own) => !facts.down.has(own) && runningEtcdOn(facts, own) === undefined,
-    )
     return advice(
-      `${areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`}: a member with its data directory intact rejoins automatically.`,
+      `${formatReturn(facts, back)}: a member with its data directory intact rejoins automatically.`,
     )
   }
   // Starting the members that never started cannot lose data, unlike a recovery runbook.
@@ -146,14 +139,28 @@ export function describeMissing(
   return joinStatements(clauses, '; ')
 }
 
+/** Describes the error with which etcd last exited. A crash loop is dated by its first exit. */
+function describeExit({ starts }: RunFacts, machine: string): Statement | undefined {
+  const own = starts.filter((start) => start.machine === machine)
+  const errorOf = (start?: EtcdStart) => start?.errorMessage.replace(/\w*\d\w*/g, '')
+  const before = own.findLastIndex(
+    (start) => start.exit?.isExpected !== false || errorOf(start) !== errorOf(own.at(-1)),
+  )
+  const [first, ...later] = own.slice(before + 1)
+  if (first?.exit == null || first.errorMessage === '') return undefined
+  const loop = later.length === 0 ? '' : ', and again after each restart'
+  return cite(
+    first.exit,
+  )`exited unexpectedly at ${first.exit} ("${elide(first.errorMessage)}")${loop}`
+}
+
 /** Returns the predicate of a sentence about a missing member, or about several like it. */
 function describeAbsence(facts: RunFacts, member: MissingMember, isPlural: boolean): Statement {
   const { machine = '', listed, reason } = member
   const [has, was, its] = isPlural ? ['have', 'were', 'their'] : ['has', 'was', 'its']
   const say = cite(member)
   const last = lastEtcdOn(facts, machine)
-  const exit = last?.exit?.isExpected === false && last.errorMessage !== '' ? last.exit : undefined
-  const exited = exit && say`exited unexpectedly at ${exit} ("${elide(last?.errorMessage ?? '')}")`
+  const exited = describeExit(facts, machine)
   switch (reason) {
     case 'never-bootstrapped':
     case 'never-started': {
@@ -166,7 +173,8 @@ function describeAbsence(facts: RunFacts, member: MissingMember, isPlural: boole
       if (exited !== undefined) return exited
       if (last === undefined && failure !== undefined)
         return say`failed to start at ${failure} ("${elide(failure.errorMessage)}")`
-      if (last !== undefined || machine === '') return say`${has} never responded at ${listed.url}`
+      if (last !== undefined || machine === '')
+        return say`${has} not joined with the peer URL ${listed.url}`
       return reason === 'never-bootstrapped'
         ? say`${has} never been started`
         : say`${was} added at ${member}, but nothing has responded at ${listed.url} yet`
@@ -228,6 +236,8 @@ export const outOfSync = perSymptom(['unhealthy'], (symptom, facts, symptoms) =>
     ({ command }) => isLearner && command.output.includes('too many learner members'),
   )
   const explains = [symptom, ...rejectedAdds]
+  const hasRun = start !== undefined || facts.startupFailures.some((one) => one.machine === machine)
+  const absence = hasRun ? 'has not joined' : 'etcd has never been started there'
   switch (problem.kind) {
     case 'not-started':
       return (
@@ -236,10 +246,10 @@ export const outOfSync = perSymptom(['unhealthy'], (symptom, facts, symptoms) =>
           cause: isLearner
             ? cite(
                 listed,
-              )`${machine} was added as a learner, but etcd has never been started there. Until it is promoted or removed, adding another learner fails by default with "too many learner members".`
+              )`${machine} was added as a learner, but ${absence}. Until it is promoted or removed, adding another learner fails by default with "too many learner members".`
             : cite(
                 listed,
-              )`${machine} is in the member list and counts towards quorum, but etcd has never been started there.`,
+              )`${machine} is in the member list and counts towards quorum, but ${absence}.`,
           fix: advice('Start it, or remove it from the cluster and from every --initial-cluster.'),
           explains,
         }

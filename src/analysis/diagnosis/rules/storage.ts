@@ -51,7 +51,7 @@ export const describeLostDisk = (
     name: 'lost-disk',
     cause: cite(
       disk,
-    )`${machine} lost its disk at ${disk}. It is still in the member list, but no longer has the log that the other members expect it to have.`,
+    )`${machine} lost its disk at ${disk}. It is still in the member list, but no longer has its log.`,
     fix: chooseRunbook(facts, machine),
   }
 
@@ -80,7 +80,7 @@ export const rebootstrapped: DiagnosisRule = (facts, symptoms) => {
       otherMachines: machines,
       cause: isAlone
         ? say`${lost}. It was the only member, so the cluster was bootstrapped again with no data.`
-        : say`${lost} and ${was} restarted with the original --initial-cluster-state=new. ${it} bootstrapped the same cluster a second time, without the log entries that had been committed.`,
+        : say`${lost} and ${was} restarted with --initial-cluster-state=new. ${it} bootstrapped the same cluster again, without the log entries that had been committed.`,
       fix: isAlone
         ? runbook('restore-snapshot', start.machine)
         : chooseRunbook(facts, start.machine),
@@ -98,7 +98,7 @@ export const badDataDir: DiagnosisRule = (facts, symptoms) => {
   const relevant = symptoms.filter(({ kind }) => kind !== 'not-started')
   const disks = [...facts.alteredDisks]
     .map(([machine, disk]) => ({ ...disk, machine }))
-    .filter(({ machine, at }) => (lastEtcdOn(facts, machine)?.at ?? -1) >= at)
+    .filter((disk) => hasReadDisk(facts, disk))
   const old = disks.filter(({ machine, of }) => of === machine)
   const clusterId = mainClusterId(facts)
   if (old[0] === undefined || old.length * 2 <= membersOf(facts, clusterId).length) {
@@ -125,17 +125,25 @@ export const badDataDir: DiagnosisRule = (facts, symptoms) => {
       cause: cite(
         old[0],
         ...old,
-      )`${withVerb(machines, 'was', 'were')} restored from old backups, beginning at ${old[0]}. That is a quorum, so any writes since the backups are rolled back.`,
+      )`${withVerb(machines, 'was', 'were')} restored from old backups, beginning at ${old[0]}. That is a quorum, so writes since the backups may be rolled back.`,
       fix:
         survivor === undefined
           ? advice(
-              'Write the missing keys again, and in future take backups with "etcdctl snapshot save".',
+              'Write any missing keys again, and in future take backups with "etcdctl snapshot save".',
             )
           : runbook('recover-from-quorum-loss', survivor),
       explains: withViolations(relevant, ...machines),
       isProven: true,
     },
   ]
+}
+
+/** Whether the last etcd on a machine started from the altered data, and not from another directory. */
+function hasReadDisk(facts: RunFacts, { machine, at, of }: AlteredDisk & MachineFact): boolean {
+  const last = lastEtcdOn(facts, machine)
+  if (last === undefined || last.at < at) return false
+  if (of === null) return last.servingSince === null
+  return of === machine || facts.starts.some((one) => one.machine === of && one.id === last.id)
 }
 
 function describeAlteredDisk(disk: AlteredDisk & MachineFact): Pick<Finding, 'name' | 'cause'> {
@@ -196,7 +204,7 @@ export const wrongDataDir = perSymptom(
       cause: cite(
         start,
         before,
-      )`${machine} ${membership} with the data directory ${dataDir}, but was started at ${start} with the empty one ${start.config.dataDir}, so it behaves like a new member.`,
+      )`${machine} ${membership} with the data directory ${dataDir}, but was started at ${start} with ${start.config.storedMemberId === '' ? 'the empty one ' : ''}${start.config.dataDir}, so it behaves like a new member.`,
       fix: advice(
         `Keep both directories, and start it with --data-dir=${dataDir} unless that directory was set aside on purpose.`,
       ),

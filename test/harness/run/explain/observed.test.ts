@@ -212,7 +212,7 @@ duration: 40s
 `).explain(),
   ).toMatchObject([
     {
-      cause: expect.stringContaining('m2 exited unexpectedly at 34'),
+      cause: expect.stringContaining('m2 exited unexpectedly at 14.2 s'),
       fix: { runbook: 'recover-from-quorum-loss', machine: 'm1' },
     },
   ])
