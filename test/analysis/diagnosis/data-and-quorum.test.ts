@@ -55,14 +55,13 @@ longTest('each partitioned member has its own time, and needs only the network',
 
 longTest('a crash loop is dated by its first exit', () => {
   const steps: Step[] = [
-    { at: '5s', crash: ['m1', 'm2'] },
-    { at: '6s', 'corrupt-disk': 'm1' },
-    { at: '6s', wipe: 'm2' },
-    { at: '7s', boot: 'm1' },
+    { at: '10s', crash: ['m2', 'm3'], duration: '3s' },
+    { at: '11s', 'corrupt-disk': 'm2' },
+    { at: '11s', wipe: 'm3' },
   ]
 
-  expect(JSON.stringify(explain({ cluster: 3, steps, duration: '30s' }))).toMatch(
-    /exited unexpectedly at [78](\.\d)? s .*again after each restart/,
+  expect(explain({ cluster: 3, steps, duration: '40s' })[0]?.cause).toMatch(
+    /m2 exited unexpectedly at 14\.2 s .*again after each restart/,
   )
 })
 
