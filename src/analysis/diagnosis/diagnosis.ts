@@ -26,7 +26,7 @@ import type { DiagnosisContext, Fact } from './facts/facts.ts'
 import { formatCommand } from './facts/rejected-requests.ts'
 import type { Fix } from './fixes/fix.ts'
 import { isOneOf } from './one-of.ts'
-import type { Symptom } from './symptom.ts'
+import { type Symptom, symptomsOfKind } from './symptom.ts'
 import { elide, formatTime } from './text.ts'
 
 /** One problem in a run: its root cause, its effects and how to fix it. */
@@ -73,7 +73,10 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>, end: Fact): Diagn
   const isPast = resolvedAt !== null
   const isRepaired = isPast && !isHarmless && stoppedBy === undefined
   // The rules describe the state in which they run, in the present tense.
-  const date = seenAt === undefined || isHarmless ? '' : `Just before ${formatTime(seenAt)}: `
+  const date =
+    seenAt === undefined || isHarmless || isAboutCommand(incident)
+      ? ''
+      : `Just before ${formatTime(seenAt)}: `
   return {
     name,
     machine,
@@ -86,17 +89,19 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>, end: Fact): Diagn
   }
 }
 
-function formatEnding(
-  { cause, effects, resolvedAt, isHarmless, stoppedBy }: Omit<Incident, 'first'>,
-  end: Fact,
-): string {
+/** Whether a cause describes one failed command, which has its own time, rather than a state. */
+const isAboutCommand = ({ cause, effects }: Omit<Incident, 'first'>): boolean =>
+  effects.some(({ kind, seq }) => kind === 'command-failed' && seq === cause.seq)
+
+function formatEnding(incident: Omit<Incident, 'first'>, end: Fact): string {
+  const { resolvedAt, isHarmless, isUnconfirmed = false, stoppedBy } = incident
   if (resolvedAt === null) return ''
   if (isHarmless === true) return ' The fault is still active at the end of the run.'
   if (stoppedBy !== undefined)
-    return ` This ended when ${cause.machine} went down at ${formatTime(stoppedBy.at)}.`
-  // A request that succeeds does not show that the failed one would succeed now.
-  if (resolvedAt >= end.at && effects.every(({ kind }) => kind === 'command-failed'))
-    return ' No later command failed for this reason.'
+    return ` This ended when ${stoppedBy.machine} went down at ${formatTime(stoppedBy.at)}.`
+  // A command that succeeds does not show that the failed one would succeed now.
+  if (isUnconfirmed || isAboutCommand(incident))
+    return ` This was no longer observed ${resolvedAt < end.at ? `at ${formatTime(resolvedAt)}` : 'at the end of the run'}.`
   // The last evaluation of the rules does not show when the problem ended.
   return ` This was resolved ${resolvedAt < end.at ? `by ${formatTime(resolvedAt)}` : 'later in the run'}.`
 }
@@ -134,6 +139,8 @@ function formatEffects(
   const lines = [...groups.values()].flatMap((all) => {
     const [first, ...others] = all.sort((a, b) => a.at - b.at)
     const machines = [...new Set(all.map(({ machine }) => machine))]
+    if (first?.kind === 'unhealthy')
+      return formatProblems(symptomsOfKind(all, 'unhealthy').map(({ problem }) => problem))
     return first === undefined ? [] : [formatSymptom(first, machines, isPast, others.at(-1)?.at)]
   })
   return [...new Set(lines)]
@@ -165,7 +172,7 @@ const LIFETIME_EFFECTS = {
  * @param last - When the symptom began on the last of the machines.
  */
 function formatSymptom(
-  symptom: Symptom,
+  symptom: Exclude<Symptom, { kind: 'unhealthy' }>,
   machines: readonly string[],
   isPast: boolean,
   last: SimTime = symptom.at,
@@ -189,7 +196,7 @@ function formatSymptom(
     case 'frequent-elections':
       return `members ${have} started at least ${symptom.elections} elections since ${since}`
     case 'slow':
-      if (symptom.call !== undefined) return `"${symptom.call}" failed at ${since}`
+      if (symptom.call !== undefined) return `${formatCall(symptom.call)} failed at ${since}`
       return symptom.durationUs === 0
         ? `writes ${have} been slow or heartbeats late since ${since}`
         : `a write ${tense('takes', 'took')} ${formatElapsed(symptom.durationUs)}`
@@ -202,23 +209,25 @@ function formatSymptom(
     case 'peer-blocked':
       return `${names} ${has} been unable to connect to ${symptom.to} since ${since}`
     case 'request-failed':
-      return `"${symptom.request.label}" ${formatRequestFailure(symptom.request.status)} at ${since}`
+      return `${formatCall(symptom.request.label)} ${formatRequestFailure(symptom.request.status)} at ${since}`
     case 'command-failed':
       return `"${formatCommand(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'failed'} at ${since}`
     case 'data-lost':
       return `${names} ${tense(machines.length > 1 ? 'run' : 'runs', 'ran')} without the data from before ${since}`
     case 'member-unavailable':
-      return `"${symptom.label}", which was sent to ${names}, failed at ${since}`
+      return `${formatCall(symptom.label)}, which was sent to ${names}, failed at ${since}`
     case 'expired-early':
       return `${symptom.key.key} had a TTL of ${symptom.key.ttlSeconds} s but expired after ${formatTime(symptom.key.livedUs)}`
-    case 'unhealthy':
-      return formatProblems(machines.map((machine) => ({ ...symptom.problem, machine })))
     case 'lifetime':
       return `${symptom.anomaly.subject} ${LIFETIME_EFFECTS[symptom.anomaly.kind]} at ${since}`
     case 'violated':
       return `the invariant ${symptom.invariant} is violated`
   }
 }
+
+/** The requests of a workload have generated IDs, such as step-1-13, which the user has never seen. */
+const formatCall = (label: string): string =>
+  /^step-\d+-\d+$/.test(label) ? 'a request of the workload' : `"${label}"`
 
 function formatRequestFailure(status: number | null): string {
   if (status === null) return 'could not connect'

@@ -1,9 +1,10 @@
 import { seconds } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
+import { createFactsBuilder, type FactsBuilder, type MachineFact } from './facts/builder.ts'
 import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, EtcdStart, Fact, RunFacts } from './facts/facts.ts'
+import { runningEtcdOn } from './facts/members.ts'
 import { computeQuorum, type MissingMember } from './facts/quorum.ts'
 import { withSettingSource } from './fixes/fix.ts'
 import { withDataWarning, withQuorumPrecondition } from './fixes/runbooks.ts'
@@ -34,8 +35,10 @@ export interface Incident extends Explanation {
   readonly resolvedAt: number | null
   /** Whether the fault is still active at the end of the run but no longer has any symptom. */
   readonly isHarmless?: boolean
-  /** The shutdown or pause of the machine, if that and no repair ended the symptoms. */
-  readonly stoppedBy?: Fact | undefined
+  /** The shutdown or pause of the last of its machines, if that and no repair ended the symptoms. */
+  readonly stoppedBy?: MachineFact | undefined
+  /** Whether the symptoms have ended without the run showing a repair on every machine. */
+  readonly isUnconfirmed?: boolean
   /** The time whose state the cause describes, if that is not the end of the run. */
   readonly seenAt?: number
   /** The explanation when the problem was first detected. */
@@ -96,9 +99,11 @@ const withCaveats = (facts: RunFacts, cause: Cause): Cause => ({
 
 /**
  * Sort key: a violated invariant comes first, then a lost quorum, then other problems of members,
- * and last those that only fail a client request or have no effect.
+ * and last those that only fail a client request or have no effect. Waiting for other machines comes
+ * after the problems of those machines.
  */
-function rankOf({ effects }: Pick<Explanation, 'effects'>): number {
+function rankOf({ cause, effects }: Explanation): number {
+  if (cause.name === 'incomplete-cluster') return 2.5
   const kinds = effects.map(({ kind }) => kind)
   if (
     kinds.every((kind) => isOneOf(kind, 'request-failed', 'command-failed', 'member-unavailable'))
@@ -228,11 +233,10 @@ export function findIncidents(
 }
 
 /** Whether the injected fault behind a cause is still active, with or without symptoms. */
-const isFaultActive = (
-  { isInjectedFault = false, seq }: Cause,
-  { partitionedLinks, blocked, faults }: RunFacts,
-): boolean =>
-  isInjectedFault &&
+const isFaultActive = ({ isInjectedFault = false, seq }: Cause, facts: RunFacts): boolean =>
+  isInjectedFault && isActive(seq, facts)
+
+const isActive = (seq: Fact['seq'], { partitionedLinks, blocked, faults }: RunFacts): boolean =>
   [
     ...faults,
     ...partitionedLinks.values(),
@@ -285,15 +289,23 @@ const effectsPersist = ({ effects }: Explanation, reported: readonly Explanation
   )
 
 /** Returns the shutdown or pause that has ended an incident, if all its effects were on machines that are down. */
-function findStop({ down }: RunFacts, { cause, effects }: Explanation): Fact | undefined {
-  const stop = down.get(cause.machine)
+function findStop({ down }: RunFacts, { cause, effects }: Explanation): MachineFact | undefined {
   const isHidden = (symptom: Symptom) =>
     isMemberSymptom(symptom) &&
     symptom.kind !== 'no-quorum' &&
-    down.has(symptom.machine) &&
-    symptom.seq < (stop?.seq ?? 0)
-  return effects.every(isHidden) ? stop : undefined
+    symptom.seq < (down.get(symptom.machine)?.seq ?? 0)
+  if (!down.has(cause.machine) || !effects.every(isHidden)) return undefined
+  return [...down]
+    .filter(([own]) => [cause, ...effects].some(({ machine }) => machine === own))
+    .map(([machine, stop]) => ({ ...stop, machine }))
+    .sort((a, b) => b.seq - a.seq)[0]
 }
+
+/** Whether every member that a problem kept from serving does so now, and all its faults have ended. */
+const isRepaired = (facts: RunFacts, { cause, effects }: Explanation): boolean =>
+  symptomsOfKind(effects, 'exited', 'not-started', 'waiting').every(
+    ({ machine }) => runningEtcdOn(facts, machine)?.servingSince != null,
+  ) && !cause.cause.evidence.some(({ seq }) => cause.isInjectedFault && isActive(seq, facts))
 
 function updateIncidents(
   incidents: Map<string, Incident>,
@@ -327,13 +339,16 @@ function updateIncidents(
     if (effectsPersist(incident, reported)) continue
     // The problem has spread to more machines and is reported once, for all of them.
     if (reported.some(({ cause }) => isSuperset(cause, incident.cause))) continue
-    // The problem persists on all of its machines that are still on.
-    const machines = incident.cause.machines.filter((machine) => !facts.down.has(machine))
-    if (
-      machines.length > 0 &&
-      reported.some(({ cause }) => isSuperset(cause, { ...incident.cause, machines }))
+    // The problem persists on some of its machines.
+    const remainder = reported.find(
+      ({ cause }) =>
+        cause.name === incident.cause.name && incident.cause.machines.includes(cause.machine),
     )
+    if (remainder !== undefined) {
+      if (!incidents.has(causeKey(remainder.cause)))
+        incidents.set(causeKey(remainder.cause), incident)
       continue
+    }
     // An injected fault ends when it is healed. Report it as first detected, before any attempt to
     // fix it.
     const resolvedAt = incident.cause.isInjectedFault === true ? lastActionAt : now
@@ -342,6 +357,7 @@ function updateIncidents(
       ...incident.first,
       resolvedAt,
       stoppedBy: findStop(facts, incident),
+      isUnconfirmed: !isRepaired(facts, incident.first),
     })
   }
   for (const explanation of reported) {

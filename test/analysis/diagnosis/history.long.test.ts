@@ -194,13 +194,13 @@ test('advice says which write the survivor lacks', () => {
 
 test('a full disk is not said to keep a running etcd from starting', () => {
   expect(run('disk-fills-up').explain()).toMatchObject([
-    { cause: 'The disk on m2 is full, so etcd cannot write its files.' },
+    { cause: 'The disk on m2 was full, so etcd could not write its files.' },
   ])
 })
 
 test('an alarm that outlasts its quota is not explained by the present size', () => {
   expect(run('quota-raised').explain()).toMatchObject([
-    { cause: matching(/^The database reached .* even if there is room again\.$/) },
+    { cause: matching(/^The database of m\d has reached .* even if there is room again\.$/) },
   ])
 })
 

@@ -134,7 +134,7 @@ test('a resolved cause is dated, and has no advice', () => {
   ]
 
   expect(explain({ cluster: FULL, steps, duration: '5s' })).toMatchObject([
-    { cause: matching(/^Just before 4 s: The database reached/), fix: null },
+    { cause: matching(/^Just before 4 s: The database of m1 has reached/), fix: null },
   ])
 })
 

@@ -10,6 +10,7 @@ import {
 } from '../../../base/address.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { EtcdctlCommand, Fact, RunFacts } from '../facts/facts.ts'
 import {
   addressOf,
@@ -38,13 +39,14 @@ export const wrongEndpoint = perSymptom(['request-failed'], ({ machine, request 
   const isPeer = hasPort(peerListen, request.url)
   if (request.failure !== 'refused' && !(isPeer && request.status === 404)) return undefined
   if (listeners.length === 0) {
+    const usable = clientUrls.filter((url) => hasPort(clientListen, url))
     return {
       name: 'wrong-port',
       cause: cite(
         request,
         start,
       )`"${request.label}" was sent to port ${port || '80'}${isPeer ? ' (the peer port)' : ''} on ${machine}, but etcd listens for clients on ${clientListen.join(', ')}.`,
-      fix: advice(`Use ${clientUrls.join(' or ')} instead.`),
+      fix: advice(`Use ${usable.join(' or ') || `port ${portOf(clientListen[0] ?? '')}`} instead.`),
       problemKey: port,
     }
   }
@@ -67,7 +69,7 @@ export const wrongEndpoint = perSymptom(['request-failed'], ({ machine, request 
     name: 'listen-address-mismatch',
     cause: cite(
       start,
-    )`etcd on ${machine} listens for clients only on ${listeners.join(', ')}, so local clients that use ${hostPortOf(request.url)}, such as fleet and etcdctl, get "connection refused".`,
+    )`etcd on ${machine} listens for clients only on ${clientListen.join(', ')}, so local clients that use ${hostPortOf(request.url)}, such as fleet and etcdctl, get "connection refused".`,
     fix: advice(`Listen on all interfaces: ${listen}.`),
     isProven: true,
   }
@@ -135,7 +137,7 @@ export const v2ApiDisabled = perSymptom(['request-failed'], ({ machine, request 
     cause: cite(
       start,
       request,
-    )`The client uses the v2 API, which ${hasV2Api ? 'is disabled by default since etcd 3.4' : `etcd ${release} does not have`}, so every request returns "404 page not found".`,
+    )`The client uses the v2 API, which ${hasV2Api ? 'is disabled by default since etcd 3.4' : `etcd ${release} does not have`}, so its request returns "404 page not found".`,
     problemKey: 'v2-api',
     fix: advice(`${hasV2Api ? enable : 'Switch'} the client to the v3 API, which etcdctl uses.`),
     isProven: true,
@@ -150,6 +152,8 @@ export const wrongApiVersion = perSymptom(
     if (symptom.kind === 'request-failed') {
       const { url, id, label, status } = symptom.request
       const key = parseV2KeyRequest(url, '')?.key ?? ''
+      // A key that was written with both APIs is missing because it was deleted or has expired.
+      if (writtenKeys.has(`v2 ${key}`)) return undefined
       if (status !== 404 || ![key, key.slice(1)].some((name) => writtenKeys.has(`v3 ${name}`)))
         return undefined
       return {
@@ -165,12 +169,14 @@ export const wrongApiVersion = perSymptom(
     }
     const { command } = symptom
     const [key = ''] = command.positionals
-    if (command.name !== 'get' || command.output !== '') return undefined
+    const isV2Only =
+      writtenKeys.has(`v2 /${key.replace(/^\//, '')}`) && !writtenKeys.has(`v3 ${key}`)
+    if (command.name !== 'get' || command.output !== '' || !isV2Only) return undefined
     return {
       ...common,
       cause: cite(
         symptom,
-      )`"${formatCommand(command)}" finds nothing because ${key} was written with the v2 API, and the two APIs have separate keyspaces.`,
+      )`"${formatCommand(command)}" found nothing because ${key} was written with the v2 API, and the two APIs have separate keyspaces.`,
       problemKey: formatCommand(command),
       fix: advice(
         `Read it with "ETCDCTL_API=2 etcdctl get ${key}", or also write it with the v3 API ("etcdctl put ${key} …").`,
@@ -194,7 +200,7 @@ function describeServerError(facts: RunFacts, command: EtcdctlCommand): Descript
   if (/request is too large|message larger than max/.test(output)) {
     return {
       name: 'request-too-large',
-      cause: say`${text} exceeds a size limit. That of the server (--max-request-bytes) is 1.5 MiB by default.`,
+      cause: say`${text} exceeded a size limit. That of the server (--max-request-bytes) is 1.5 MiB by default.`,
       fix: advice(
         'Split the value, store it elsewhere, or start every member with a larger --max-request-bytes (at most 10485760).',
       ),
@@ -203,7 +209,7 @@ function describeServerError(facts: RunFacts, command: EtcdctlCommand): Descript
   if (/user name is empty|etcdserver: permission denied/.test(output)) {
     return {
       name: 'permission-denied',
-      cause: say`Authentication is enabled ("auth enable"), and ${text} was not run as a user with the required permission.`,
+      cause: say`Authentication was enabled ("auth enable"), and ${text} was not run as a user with the required permission.`,
       fix: advice(
         'Pass --user=NAME:PASSWORD, and grant that user a role with permission for the key.',
       ),
@@ -212,7 +218,7 @@ function describeServerError(facts: RunFacts, command: EtcdctlCommand): Descript
   if (/Peer URLs already exists/.test(output)) {
     return {
       name: 'peer-url-exists',
-      cause: say`${text} uses a peer URL that is already in the member list.`,
+      cause: say`${text} used a peer URL that was already in the member list.`,
       fix: advice(
         'Find that member in "etcdctl member list", and start it if it is unstarted, or "member remove" it first if it has lost its disk.',
       ),
@@ -228,8 +234,8 @@ function describeServerError(facts: RunFacts, command: EtcdctlCommand): Descript
     name: 'lease-expired',
     cause:
       expiry === undefined
-        ? say`${text} uses a lease that the cluster does not have.`
-        : say`${text} uses a lease that expired at ${expiry}, because it was not renewed within its TTL. Its keys were deleted with it.`,
+        ? say`${text} used a lease that the cluster did not have.`
+        : say`${text} used a lease that expired at ${expiry}. Its keys were deleted with it.`,
     fix: advice(
       'Grant a new lease whose TTL outlasts a leader election and any pause of your program, and keep it alive ("etcdctl lease keep-alive").',
     ),
@@ -248,7 +254,7 @@ function describeBadRevision(command: EtcdctlCommand): Description {
     name: isFuture ? 'future-revision' : 'compacted-revision',
     cause: cite(
       command,
-    )`"${formatCommand(command)}" ${isCompaction ? 'compacts up to' : 'requests'} ${revision === undefined ? 'a revision' : `revision ${revision}`}, which ${isFuture ? 'is higher than the current one' : 'has been compacted'}.`,
+    )`"${formatCommand(command)}" ${isCompaction ? 'tried to compact up to' : 'requested'} ${revision === undefined ? 'a revision' : `revision ${revision}`}, which ${isFuture ? 'was higher than the current one' : 'had been compacted'}.`,
     fix: advice(
       isCompaction
         ? compactionFix
@@ -257,32 +263,55 @@ function describeBadRevision(command: EtcdctlCommand): Description {
   }
 }
 
+/** Captures the ID of the member that raised the alarm, in either log format. */
+const ALARM_RAISED = /(?:alarm NOSPACE raised by peer |alarm raised.*NOSPACE.*from\W+)(\w+)/
+
 /** Describes an exceeded space quota. The fix depends on whether live keys or old revisions fill it. */
 function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Description {
   const latest = new Map<string, number>()
   let all = 0
-  for (const { name, positionals, input } of facts.succeededCommands) {
+  for (const { name, positionals, flags, input } of facts.succeededCommands) {
     if (name !== 'put' && name !== 'del') continue
     const [key = '', value = input] = positionals
     const size = name === 'put' ? key.length + value.length : 0
     all += size
+    // Which keys a range held is not known here.
+    if (name === 'del' && (flags.has('prefix') || positionals.length > 1)) latest.clear()
     latest.set(key, size)
   }
   // Compaction must free at least half of the space, or the next writes fill it again.
-  const isLive = [...latest.values()].reduce((sum, size) => sum + size, 0) * 2 > all
+  const isLive =
+    [...latest.values()].reduce((sum, size) => sum + size, 0) * 2 > all &&
+    !eventsOf(facts, 'action.applied').some(({ event }) => event.action.kind === 'workload')
   // A compaction counts only after the last write, and a defragmentation only after that compaction.
   const lastRun = (...names: readonly string[]) =>
     facts.succeededCommands.findLastIndex(({ name }) => names.includes(name))
   const isCompacted = lastRun('compaction') > lastRun('put', 'del', 'txn')
-  const isDefragmented = isCompacted && lastRun('defrag') > lastRun('compaction')
+  const defragmented = facts.succeededCommands
+    .slice(lastRun('compaction'))
+    .flatMap(({ output, via }) =>
+      [...output.matchAll(/^Finished defragmenting etcd member\[(.*?)\]/gm)].map(
+        ([, url = '']) => findMachineByUrl(facts, url) ?? via,
+      ),
+    )
+  const isDefragmented =
+    isCompacted &&
+    facts.starts.every(({ machine, exit }) => exit !== null || defragmented.includes(machine))
+  const alarm = eventsOf(facts, 'journal.line').findLast(
+    ({ event, seq }) => seq < command.seq && ALARM_RAISED.test(event.text),
+  )
+  const raiserId = ALARM_RAISED.exec(alarm?.event.text ?? '')?.[1]
+  const raiser = facts.starts.findLast(({ id }) => id === raiserId)?.machine
   const commands = ['compaction REVISION', 'defrag --cluster', 'alarm disarm']
     .slice(Number(isCompacted) + Number(isDefragmented))
     .map((args) => `"etcdctl ${args}"`)
   return {
     name: 'database-full',
+    ...(raiser === undefined ? {} : { machine: raiser }),
     cause: cite(
+      alarm ?? command,
       command,
-    )`The database reached its space quota${isLive ? ', mostly with live keys rather than old revisions' : ', and etcd keeps every revision of every key until compaction'}. The NOSPACE alarm rejects every put until it is disarmed, even if there is room again.`,
+    )`The database${raiser === undefined ? '' : ` of ${raiser}`} has reached its space quota${isLive ? ', mostly with live keys rather than old revisions' : ', and etcd keeps every revision of every key until compaction'}. The NOSPACE alarm rejects every put until it is disarmed, even if there is room again.`,
     problemKey: isLive ? 'live-keys' : 'old-versions',
     fix: advice(
       isLive
@@ -300,7 +329,7 @@ export const lifetime = perSymptom(['lifetime'], ({ machine, anomaly }, facts) =
   )`The TTL of ${subject} is ${ttlSeconds} s, and ${machine} last saw it renewed at ${renewal}.`
   if (anomaly.kind === 'extended') {
     const elections = eventsOf(facts, 'raft.became-leader').filter(
-      ({ seq }) => seq > renewal.seq && seq < anomaly.seq,
+      ({ seq, machine }) => seq > renewal.seq && seq < anomaly.seq && !isDiscoveryHost(machine),
     )
     if (elections.length === 0) return undefined
     return {

@@ -12,6 +12,7 @@ import { advice, bootstrapAdvice, newTokenAdvice } from '../fixes/fix.ts'
 import { type DiagnosisRule, detectAll, perSymptom } from '../rule.ts'
 import { cite } from '../statement.ts'
 import { bootSymptoms, isConnectivitySymptom, symptomsOn } from '../symptom.ts'
+import { bootstrapAgain } from './network.ts'
 
 /** Returns the warnings about the user-data that each machine applied last. */
 export function currentWarnings(facts: RunFacts): RunFacts['warnings'] {
@@ -25,6 +26,16 @@ export function currentWarnings(facts: RunFacts): RunFacts['warnings'] {
       !changes.some(({ machine, seq }) => machine === warning.machine && seq > warning.seq),
   )
 }
+
+/** Whether etcd has served clients with the user-data that a warning is about. */
+export const hasServedDespite = (
+  { starts }: RunFacts,
+  warning: RunFacts['warnings'][number],
+): boolean =>
+  starts.some(
+    ({ machine, seq, servingSince }) =>
+      machine === warning.machine && seq > warning.seq && servingSince !== null,
+  )
 
 /** Codes of the warnings about ignored user-data. With any other, the user-data is applied as written. */
 const IGNORED_CODES =
@@ -94,7 +105,10 @@ const findIgnoredConfigs: DiagnosisRule = (facts, symptoms) => {
       )`Part of the user-data of ${machine} was ignored. Line ${line}: ${message}`,
       fix: advice(hint),
       explains: bootSymptoms(symptoms, machine).filter(
-        ({ kind }) => !isOtherEtcd && (kind !== 'not-started' || !isSetting),
+        ({ kind }) =>
+          !isOtherEtcd &&
+          (kind !== 'not-started' || !isSetting) &&
+          (kind === 'separate-cluster' || !hasServedDespite(facts, warning)),
       ),
       isNote: true,
       isProven: true,
@@ -173,7 +187,7 @@ export const tokenPlaceholder: DiagnosisRule = (facts, symptoms) =>
         warning.data.source === 'option'
           ? cite(
               warning,
-            )`The discovery URL on line ${warning.line} of ${warning.machine}'s cloud-config has a placeholder instead of a token, so the discovery service returns 404.`
+            )`The discovery URL on line ${warning.line} of ${warning.machine}'s cloud-config has a placeholder instead of a token.`
           : cite(
               warning,
             )`Line ${warning.line} of ${warning.machine}'s ${isButaneWarning(warning) ? 'Butane config' : 'cloud-config'} still has a placeholder instead of a real value, such as a discovery token.`,
@@ -210,7 +224,7 @@ export const startedTooEarly = perSymptom(['peer-unreachable'], ({ machine }, fa
     fix: isUnrecoverable
       ? bootstrapAdvice(
           facts,
-          `${rule}, then back up the keys and bootstrap again with a new discovery token${reason}.`,
+          `${rule}, then back up the keys and ${bootstrapAgain(facts)}${reason}.`,
         )
       : advice(`${rule}, and restart etcd to load the configuration.`),
     explains: hasExits ? later : symptomsOn(later, machine),

@@ -191,6 +191,13 @@ export const incompleteCluster: DiagnosisRule = (facts, symptoms) => {
     } else if (event.kind !== 'process.exited' || isEtcd(event.program))
       waiting.delete(fact.machine)
   }
+  const absent = machinesOf(symptomsOfKind(symptoms, 'exited', 'not-started', 'waiting')).filter(
+    (machine) => !waiting.has(machine),
+  )
+  const remedy =
+    absent.length === 0
+      ? "Boot enough machines to reach the token's cluster size"
+      : `Solve the problem of ${formatNameList(absent)} first. If too few machines register even then, add more`
   return [...waiting.values()]
     .filter(({ at }) => facts.now - at >= BOOT_SPREAD_US)
     .map(({ event: { missing }, ...wait }) => ({
@@ -201,7 +208,7 @@ export const incompleteCluster: DiagnosisRule = (facts, symptoms) => {
       )`${wait.machine} is waiting for ${missing === 1 ? 'one more machine' : `${missing} more machines`} to register at the discovery ${usesV3Discovery(facts) ? 'service' : 'URL'}, and never times out. Until then, its ports accept connections but do not respond.`,
       fix: bootstrapAdvice(
         facts,
-        "Boot enough machines to reach the token's cluster size, or bootstrap again with a new token of the right size.",
+        `${remedy}, or bootstrap again with a new token of the right size.`,
       ),
       explains: bootSymptoms(symptoms, wait.machine),
     }))
@@ -323,7 +330,7 @@ const findAbortedDiscoveries: DiagnosisRule = (facts, symptoms) => {
         attempt,
       )`${machine} could not reach the discovery service: ${CONNECTION_FAILURES[last.event.failure]}. It has no existing cluster to rejoin, so etcd exits.`,
       fix: advice(
-        'Give the machine network access to the discovery service, or run your own discovery service that it can reach and put that URL in the user-data.',
+        'Give the machine network access to the discovery service, or run your own discovery service that it can reach.',
       ),
       explains: bootSymptoms(symptoms, machine),
     }
@@ -407,7 +414,7 @@ export const secondCluster = perSymptom(
         start,
         ...older,
         ...newer,
-      )`${machine} ${reason}bootstrapped a second cluster while the first was still running. This is a split-brain: one cluster on ${olderNames} and another on ${newerNames} both accept writes.${bugNote}`,
+      )`${machine} ${reason}bootstrapped a second cluster while the first was still running. This is a split-brain: one cluster runs on ${olderNames} and another on ${newerNames}.${bugNote}`,
       fix: discardingAdvice(
         machinesOf(newer),
         `Repairing the network does not merge the clusters, so restart ${newerNames} with the data directory moved aside.`,
@@ -440,7 +447,7 @@ export const splitBrain: DiagnosisRule = (facts, symptoms) => {
     const isShared = event.memberIds.some((id) => main.event.memberIds.includes(id))
     const reason =
       isShared || (url !== undefined && url === mainUrl)
-        ? `The discovery registry changed between the two bootstraps. The members of the other cluster drop messages from ${machine}`
+        ? 'The discovery registry changed between the two bootstraps'
         : 'Their discovery URLs are spelled differently, and member IDs are derived from the exact URL'
     return {
       name: 'split-brain',
@@ -536,7 +543,7 @@ export const unknownToken = perSymptom(
       ? {
           cause: cite(
             start,
-          )`Your discovery service has no _config/size key for the token ${token}, so etcd cannot determine the cluster size.`,
+          )`Your discovery service had no _config/size key for the token ${token}, so etcd could not determine the cluster size.`,
           fix: advice(
             `Set the size first: "curl -X PUT ${sizeUrl} -d value=${facts.addresses.size}".`,
           ),

@@ -5,10 +5,10 @@ import { DNS_ERROR } from '../../../base/text/dns-error.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { EtcdStart, Fact, RunFacts } from '../facts/facts.ts'
 import {
   addressOf,
+  etcdMachines,
   findMachineByUrl,
   lastEtcdOn,
   machinesOf,
@@ -24,15 +24,24 @@ import { type DiagnosisRule, perSymptom } from '../rule.ts'
 import { cite } from '../statement.ts'
 import { bootSymptoms, type Symptom, symptomsOfKind, symptomsOn } from '../symptom.ts'
 
-/** etcd exited on a machine that a network partition cuts off. */
+/** The clause of advice that calls for a new cluster. */
+export const bootstrapAgain = ({ starts }: RunFacts): string =>
+  `bootstrap again${starts.some(({ config }) => config.discovery !== '') ? ' with a new discovery token' : ''}`
+
+/** etcd exited on a machine that a network partition cuts off from another member. */
 export const partitioned = perSymptom(['exited'], ({ machine, exited }, facts) => {
   // `serviceUnreachable` handles a partition from the discovery service.
   const links = [...facts.partitionedLinks]
     .map(([pair, fact]) => ({ ...fact, ends: pair.split('>') }))
-    .filter(({ ends }) => ends.includes(machine) && !ends.some(isDiscoveryHost))
+    .filter(
+      ({ ends }) =>
+        ends.includes(machine) && ends.every((end) => etcdMachines(facts).includes(end)),
+    )
     .sort((a, b) => a.at - b.at)
   const [first] = links
-  if (first === undefined || !exited.some(({ exit }) => (exit?.seq ?? 0) > first.seq))
+  // A partition makes etcd 3 exit only while it is joining.
+  const failed = exited.filter((one) => one.servingSince === null || !hasV3Api(facts.etcdVersion))
+  if (first === undefined || !failed.some(({ exit }) => (exit?.seq ?? 0) > first.seq))
     return undefined
   const others = new Set(links.filter(({ seq }) => seq === first.seq).flatMap(({ ends }) => ends))
   others.delete(machine)
@@ -120,7 +129,7 @@ export const firewall: DiagnosisRule = (facts, symptoms) => {
         dial,
       )`A firewall blocks ${machine} from reaching ${address}, the peer address of ${owner}.`,
       fix: advice(
-        `Open port ${portOf(address)} in both directions between all machines in the cluster${isJoining ? ', and add members with --learner, so that one that cannot join does not cost the quorum' : ''}.`,
+        `Open port ${portOf(address)} in both directions between all machines in the cluster${isJoining && hasV3Api(facts.etcdVersion) ? ', and add members with --learner, so that one that cannot join does not cost the quorum' : ''}.`,
       ),
       problemKey: portOf(address),
       explains: [...blocked, ...bootSymptoms(symptoms, ...involved)].filter((symptom) =>
@@ -135,9 +144,11 @@ export const firewall: DiagnosisRule = (facts, symptoms) => {
 /** A machine advertised a peer address that is private to its region, and so looks dead to others. */
 export const unreachablePeerAddress: DiagnosisRule = (facts, symptoms) =>
   oncePerMachine(
-    findBlockedDials(facts, 'no-route').map((dial) => {
+    findBlockedDials(facts, 'no-route').flatMap((dial) => {
       const { to: owner, address } = dial.event
-      const setting = address.endsWith(':2380')
+      if (lastEtcdOn(facts, owner)?.config.peerUrls.map(hostPortOf).includes(address) === false)
+        return []
+      const setting = hasV3Api(facts.etcdVersion)
         ? 'Advertise the public address of every machine (--initial-advertise-peer-urls)'
         : 'Use $public_ipv4 for addr and peer-addr in the cloud-config of every machine'
       return {
@@ -147,7 +158,7 @@ export const unreachablePeerAddress: DiagnosisRule = (facts, symptoms) =>
           lastEtcdOn(facts, owner) ?? dial,
           dial,
         )`${owner} advertised the peer address ${address}, which is private to its region. ${dial.machine} is in another region and has no route to it.`,
-        fix: bootstrapAdvice(facts, `${setting}, and bootstrap again with a new discovery token.`),
+        fix: bootstrapAdvice(facts, `${setting}, and ${bootstrapAgain(facts)}.`),
         explains: bootSymptoms(symptoms, ...involvedMachines(facts, owner, dial.machine)).filter(
           (symptom) => canFollowBlockedDial(facts, symptom),
         ),
@@ -222,7 +233,7 @@ const findUnresolvedMembers = perSymptom(['no-quorum', 'unhealthy'], (symptom, f
       listed,
     )`The member list has the peer URL ${listed.url}, but ${host} ${problem} ("no such host").`,
     fix: advice(
-      `Make ${host} resolve, or correct it: with "member update" if the cluster has a quorum, and otherwise in every --initial-cluster, before a new bootstrap.`,
+      `Make ${host} resolve, or correct it: with "member update" if the cluster has a quorum, and otherwise in the flags of every member, before a new bootstrap.`,
     ),
     explains: [
       symptom,
@@ -234,8 +245,15 @@ const findUnresolvedMembers = perSymptom(['no-quorum', 'unhealthy'], (symptom, f
 
 /** A peer URL has a host name that does not resolve. */
 export const dnsFailure: DiagnosisRule = (facts, symptoms) => {
-  const findUrl = ({ config }: EtcdStart) =>
-    config.peerUrls.find((url) => isUnresolvedUrl(facts, url))
+  const findUrl = ({ config, clusterId, id }: EtcdStart) =>
+    config.peerUrls.find(
+      (url) =>
+        isUnresolvedUrl(facts, url) &&
+        // After the first start, peers use the member list and not the advertised URL.
+        membersOf(facts, clusterId).every(
+          (listed) => listed.id !== id || isUnresolvedUrl(facts, listed.url),
+        ),
+    )
   const lost = facts.starts.filter((start) => start.exit === null && findUrl(start) !== undefined)
   const [first] = lost
   if (!hasV3Api(facts.etcdVersion)) return []

@@ -11,6 +11,7 @@ import {
   isLoopbackListener,
   lastEtcdOn,
   machinesOf,
+  mainClusterId,
   membersOf,
   parseInitialClusterUrls,
   reachesDialer,
@@ -23,6 +24,7 @@ import { advice, bootstrapAdvice, type Fix } from '../fixes/fix.ts'
 import { type DiagnosisRule, detectAll, perSymptom } from '../rule.ts'
 import { cite, type Statement, withVerb } from '../statement.ts'
 import { isConnectivitySymptom, symptomsOfKind, symptomsOn } from '../symptom.ts'
+import { bootstrapAgain } from './network.ts'
 
 const CLOUD_CONFIG_FIX =
   'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in the cloud-config'
@@ -235,11 +237,7 @@ export const peerPortMismatch: DiagnosisRule = (facts, symptoms) => {
       cause: cite(
         start,
       )`etcd on ${machine} listens for peers on port ${portOf(address)} but advertises port ${portOf(url)} (${url}), so other members cannot connect to it.`,
-      fix: advice(
-        hasPort(config.clientListen, url)
-          ? `Use the peer port instead of the client port in --initial-advertise-peer-urls and --initial-cluster, as in ${schemeOf(url)}://${hostOf(url)}:${portOf(address)}.`
-          : `Listen on the port in --initial-advertise-peer-urls: --listen-peer-urls=${schemeOf(url)}://${hostOf(address)}:${portOf(url)}${isShared ? ` on ${machine}` : ''}.`,
-      ),
+      fix: choosePortFix(facts, start, url, isShared),
       explains: [
         ...symptomsOfKind(symptomsOn(symptoms, machine), 'peer-unreachable', 'waiting'),
         ...symptomsOfKind(symptoms, 'no-quorum').filter(
@@ -249,6 +247,26 @@ export const peerPortMismatch: DiagnosisRule = (facts, symptoms) => {
       isProven: true,
     }
   })
+}
+
+function choosePortFix(
+  facts: RunFacts,
+  { machine, config }: EtcdStart,
+  url: string,
+  isShared: boolean,
+): Fix {
+  const [address = ''] = config.peerListen
+  if (!hasV3Api(facts.etcdVersion))
+    return advice('Use the same port in -peer-addr and -peer-bind-addr.')
+  if (!hasPort(config.clientListen, url))
+    return advice(
+      `Listen on the port in --initial-advertise-peer-urls: --listen-peer-urls=${schemeOf(url)}://${hostOf(address)}:${portOf(url)}${isShared ? ` on ${machine}` : ''}.`,
+    )
+  const text = `Use the peer port instead of the client port in --initial-advertise-peer-urls${config.discovery === '' ? ' and --initial-cluster' : ''}, as in ${schemeOf(url)}://${hostOf(url)}:${portOf(address)}`
+  // These flags apply only to the first start.
+  return mainClusterId(facts) === ''
+    ? bootstrapAdvice(facts, `${text}, and ${bootstrapAgain(facts)}.`)
+    : advice(`${text}, and set that URL with "member update".`)
 }
 
 /** A member dials a peer with http:// although it listens with TLS, or the other way round. */
@@ -284,7 +302,8 @@ export const schemeMismatch: DiagnosisRule = (facts, symptoms) =>
 
 /** Several machines have the same IP address, or a machine advertises another machine's address. */
 export const sharedAddress: DiagnosisRule = (facts, symptoms) => {
-  const starts = lastStarts(facts)
+  // A replacement may have taken over the address of a machine that is down.
+  const starts = lastStarts(facts).filter(({ machine }) => !facts.down.has(machine))
   const hosts = new Set(starts.flatMap(({ config }) => config.peerUrls.map(hostOf)))
   return [...hosts].flatMap((host) => {
     const users = starts.filter(({ config }) => config.peerUrls.some((url) => hostOf(url) === host))
@@ -320,7 +339,7 @@ export const sharedAddress: DiagnosisRule = (facts, symptoms) => {
       )`${formatNameList(machines)} ${machines.length === 2 ? 'both' : 'all'} have the address ${host} and advertise it as their peer address, so each machine that dials it reaches itself. This is typical of a virtual machine's NAT interface.`,
       fix: bootstrapAdvice(
         facts,
-        'Use $public_ipv4 instead of $private_ipv4, or another address that all peers can reach, and bootstrap again with a new discovery token.',
+        `Use $public_ipv4 instead of $private_ipv4, or another address that all peers can reach, and ${bootstrapAgain(facts)}.`,
       ),
     }
   })

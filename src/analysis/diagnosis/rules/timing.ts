@@ -58,7 +58,10 @@ export const slowDisk = perSymptom(['frequent-elections', 'slow'], (symptom, fac
     .flatMap(({ action, ...fact }) =>
       action.kind === 'slow-disk' ? { ...fact, machine: action.machine, byUs: action.byUs } : [],
     )
-    .filter(({ byUs }) => facts.fsyncUs + byUs > heartbeatUs)
+    .filter(
+      ({ machine, byUs }) =>
+        machinesOf(members).includes(machine) && facts.fsyncUs + byUs > heartbeatUs,
+    )
   const [fault] = faults
   const { machine } = fault ?? symptom
   const fsyncUs = facts.fsyncUs + Math.max(0, ...faults.map(({ byUs }) => byUs))
@@ -79,7 +82,7 @@ export const slowDisk = perSymptom(['frequent-elections', 'slow'], (symptom, fac
   const latency = `fsync latency on ${names} (up to ${formatElapsed(fsyncUs)})`
   return {
     name: 'slow-disk',
-    isInjectedFault: true,
+    isInjectedFault: fault !== undefined,
     machine,
     cause:
       fault === undefined
@@ -186,6 +189,8 @@ const STALLING_LOSS_PPM = 500_000
 export const lossyNetwork: DiagnosisRule = (facts, symptoms) =>
   facts.faults.flatMap(({ action, ...fault }) => {
     if (action.kind !== 'packet-loss' || action.perMillion < HIGH_LOSS_PPM) return []
+    const ends = ['*', ...etcdMachines(facts)]
+    if (!ends.includes(action.from) || !ends.includes(action.to)) return []
     const stalled = action.perMillion < STALLING_LOSS_PPM ? [] : stalledSymptoms(facts, symptoms)
     const affected = [...timingSymptoms(symptoms), ...stalled]
     if (affected[0] === undefined) return []
@@ -198,7 +203,7 @@ export const lossyNetwork: DiagnosisRule = (facts, symptoms) =>
       machine: action.from === '*' ? affected[0].machine : action.from,
       cause: cite(
         fault,
-      )`${action.perMillion / 10_000}% of packets ${where.replaceAll('*', 'any machine')} have been lost since ${fault}. ${stalled.length > 0 ? 'Too few messages arrive for the members to work together' : 'That delays writes and heartbeats, and can make followers start elections'}.`,
+      )`${action.perMillion / 10_000}% of packets ${where.replaceAll('*', 'any machine')} have been lost since ${fault}. ${stalled.length > 0 ? 'That can keep the members from working together' : 'That delays writes and heartbeats, and can make followers start elections'}.`,
       problemKey: `${fault.seq}`,
       fix: advice(
         'Repair the network: check the cables, the network cards and the load on intermediate hosts.',

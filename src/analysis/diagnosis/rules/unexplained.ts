@@ -30,9 +30,8 @@ function describeSymptom(facts: RunFacts, symptom: Symptom): Statement | undefin
       return say`etcd on ${machine} is running but ${symptom.start.clusterId === '' ? 'has not joined a cluster' : 'does not serve clients'} yet.`
     case 'violated': {
       const bugs = [...new Set([...facts.bugs, ...facts.injectedBugs])]
-      const hint =
-        bugs.length === 0 ? '' : ` The likely cause is an injected bug: ${bugs.join(', ')}.`
-      return say`No fault or misconfiguration explains the violation of ${symptom.invariant}.${hint}`
+      const hint = bugs.length === 0 ? '' : ` The run has an injected bug: ${bugs.join(', ')}.`
+      return say`The cause of the violation of ${symptom.invariant} is not known.${hint}`
     }
     default:
       if (hasStrandedKeys(symptom))

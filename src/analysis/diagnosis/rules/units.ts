@@ -1,5 +1,6 @@
 // Rules for an etcd that its unit does not start, or starts with the wrong settings.
 
+import { hasV3Api } from '../../../base/version.ts'
 import { describeWarning } from '../../../machine/lint/messages.ts'
 import type { Fact, RunFacts } from '../facts/facts.ts'
 import { lastEtcdOn, machinesOf } from '../facts/members.ts'
@@ -8,7 +9,7 @@ import { type Description, type DiagnosisRule, type Finding, perSymptom } from '
 import { cite } from '../statement.ts'
 import { type Symptom, symptomsOfKind, symptomsOn } from '../symptom.ts'
 import { IMAGE_LIMIT } from '../text.ts'
-import { currentWarnings, hidesUnits } from './cloud-config.ts'
+import { currentWarnings, hasServedDespite, hidesUnits } from './cloud-config.ts'
 
 /** Code suffixes of the warnings that can break etcd, most serious first. */
 const SERIOUS_WARNINGS: readonly string[] = [
@@ -87,6 +88,14 @@ export const userDataError: DiagnosisRule = (facts, symptoms) => {
       .filter(({ issueCode: code }) => !code.endsWith('_NEVER_STARTED') || !own.some(hidesUnits))
       // If etcd logged an error, a warning about another unit counts only if the error mentions its subject.
       .filter((other) => !hasOwnError || isNamed(other) || !isAboutOtherUnit(facts, other))
+      // An etcd 3 that has served with this user-data has exited for another reason.
+      .filter(
+        (other) =>
+          first.kind !== 'exited' ||
+          isNamed(other) ||
+          !hasV3Api(facts.etcdVersion) ||
+          !hasServedDespite(facts, other),
+      )
       .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
     if (warning === undefined) return []
     // Let a more specific finding take precedence: systemd may say why it could not load the unit.
@@ -202,7 +211,12 @@ function describeUnitErrors(
   }
   const dependent = find(/^(\S*etcd\S*): Job \S+ failed with result 'dependency'/)
   if (dependent) {
-    const other = find(/^(?!\S*etcd)(\S+): Failed with result/)?.value ?? 'another unit'
+    // systemd fails the dependent job at once, so an earlier failure is that of an unrelated unit.
+    const other =
+      lines
+        .filter(({ at }) => at === dependent.at)
+        .map(({ text }) => /^(?!\S*etcd)(\S+): Failed with result/.exec(text)?.[1])
+        .find((unit) => unit !== undefined) ?? 'another unit'
     return {
       name: 'required-unit-failed',
       cause: cite(

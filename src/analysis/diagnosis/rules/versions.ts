@@ -2,7 +2,8 @@
 
 import { variableOf } from '../../../base/text/flag-variable.ts'
 import { capabilitiesOf, requireEtcdVersion } from '../../../base/version.ts'
-import { membersOf, runningEtcdOn } from '../facts/members.ts'
+import type { RunFacts } from '../facts/facts.ts'
+import { etcdMachines, membersOf, runningEtcdOn, versionOn } from '../facts/members.ts'
 import { type EventFact, eventsOf, oncePerMachine } from '../facts/records.ts'
 import { advice } from '../fixes/fix.ts'
 import { type Description, type DiagnosisRule, detectAll, perSymptom } from '../rule.ts'
@@ -15,10 +16,13 @@ const findRefusals = perSymptom(['exited'], ({ machine, start }, facts) => {
   const first = refusals.find(
     ({ event }) => event.reason === last?.reason && event.etcdVersion === last.etcdVersion,
   )
-  return first && { ...describeRefusal(first), isProven: true }
+  return first && { ...describeRefusal(facts, first), isProven: true }
 })
 
-function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'>): Description {
+function describeRefusal(
+  facts: RunFacts,
+  { event, ...refusal }: EventFact<'etcd.version-refused'>,
+): Description {
   const { reason, etcdVersion, clusterVersion } = event
   const { machine } = refusal
   const say = cite(refusal)
@@ -52,9 +56,10 @@ function describeRefusal({ event, ...refusal }: EventFact<'etcd.version-refused'
     }
   }
   if (reason === 'unknown-request') {
+    const newest = Math.max(...etcdMachines(facts).map((one) => minorOf(versionOn(facts, one))))
     return {
       name: 'skipped-version',
-      cause: say`${machine} runs etcd ${etcdVersion} and panics on a log entry from a member that is two minor versions ahead.`,
+      cause: say`${machine} runs etcd ${etcdVersion} and panics on a log entry from ${newest - minorOf(etcdVersion) === 2 ? 'a member that is two minor versions ahead' : 'a newer version'}.`,
       fix: advice(
         `Upgrade ${machine} too, because the entry stays in the log, and in future upgrade one minor version at a time.`,
       ),

@@ -20,6 +20,9 @@ const MAX_SHOWN = 2
 /** A shorter outage is an ordinary election, and is mentioned only if a request failed in it. */
 const LONG_OUTAGE_US = seconds(5)
 
+/** A quorum that is lost again within this time was not a recovery. */
+const RELAPSE_US = seconds(1)
+
 /** Returns the diagnoses that may explain the failure of a run. */
 export function diagnoseFailure(run: Run): readonly Diagnosis[] {
   // A run continues after a violation, and a problem that begins later cannot have caused it.
@@ -82,7 +85,7 @@ export function describeOutages(simulation: Simulation | null): readonly string[
     simulation.membership.history.findLast(({ since }) => since <= at)?.clusterId
   return listEndedOutages(outcome)
     .slice(-MAX_SHOWN)
-    .map((outage) => {
+    .map((outage, index, shown) => {
       const { from, until } = outage
       const failed = listFailedIn(outcome, outage)
       const requests = failed
@@ -94,7 +97,18 @@ export function describeOutages(simulation: Simulation | null): readonly string[
       const more = failed.length > MAX_SHOWN ? ` ${failed.length - MAX_SHOWN} more failed.` : ''
       const end =
         clusterAt(from) === clusterAt(until ?? from) ? '' : ' Then another cluster took its place.'
-      return `From ${format(from)} to ${format(until ?? from)}, the cluster had no leader with a quorum.${describeLastStep(from)}${requests.join('')}${more}${end}`
+      const relapses = outcome.outages
+        .filter((next) => next.from > from)
+        .filter((next, position) =>
+          next.until === null
+            ? index === shown.length - 1
+            : position === 0 && next.from - (until ?? from) < RELAPSE_US,
+        )
+        .map(
+          (next) =>
+            ` Another outage began at ${format(next.from)}${next.until === null ? ', and lasts to the end of the run' : ''}.`,
+        )
+      return `From ${format(from)} to ${format(until ?? from)}, the cluster had no leader with a quorum.${describeLastStep(from)}${requests.join('')}${more}${end}${relapses.join('')}`
     })
 }
 

@@ -72,6 +72,6 @@ test('reports a compaction at a future revision', () => {
   const steps: readonly TimedStep[] = [ONE, [5, etcdctl('put /a 1')], [6, etcdctl('compaction 14')]]
   const [diagnosis] = runScenario(bareWorld(1, steps)).explain()
 
-  expect(diagnosis?.cause).toMatch(/up to revision 14, which is higher than the current one/)
+  expect(diagnosis?.cause).toMatch(/up to revision 14, which was higher than the current one/)
   expect(diagnosis?.fix?.text).toMatch(/^Use an existing revision/)
 })

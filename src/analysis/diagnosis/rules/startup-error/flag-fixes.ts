@@ -83,7 +83,11 @@ export function correctedValue(facts: RunFacts, flag: string, value: string): st
   if (flag === 'initial-cluster-state') return mainClusterId(facts) === '' ? 'new' : 'existing'
   if (flag.endsWith('-urls')) {
     const port = flag.includes('peer') ? '2380' : '2379'
-    const urls = value.split(',').map((url) => withPort(`http://${hostPortOf(url.trim())}`, port))
+    const urls = value
+      .split(',')
+      .map((url) =>
+        withPort(`${url.includes('https:') ? 'https' : 'http'}://${hostPortOf(url.trim())}`, port),
+      )
     return urls.every((url) => portOf(url) !== '') ? urls.join(',') : undefined
   }
   if (/^(?:yes|on|enabled?)$/i.test(value)) return 'true'

@@ -27,7 +27,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
     pattern: /no space left on device/,
     describe: ({ machine }) => ({
       name: 'full-disk',
-      causeText: `The disk on ${machine} is full, so etcd cannot write its files.`,
+      causeText: `The disk on ${machine} was full, so etcd could not write its files.`,
       fixText:
         'Free some space (check with "df -h") and restart etcd, preferably on a dedicated disk.',
     }),

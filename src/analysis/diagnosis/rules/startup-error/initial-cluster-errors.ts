@@ -1,4 +1,4 @@
-import { hostOf, portOf } from '../../../../base/address.ts'
+import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
 import { addressOf, findMachineByUrl, lastEtcdOn, mainClusterId } from '../../facts/members.ts'
 import {
   configuredValue,
@@ -156,7 +156,10 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
       const pairs = cluster.split(',').map((pair) => {
         const [name = '', url = ''] = pair.split('=')
         const owner = owners.get(name)
-        return [name, owner === undefined ? url : `http://${owner}:${portOf(url)}`] as const
+        return [
+          name,
+          owner === undefined ? url : `${schemeOf(url)}://${owner}:${portOf(url)}`,
+        ] as const
       })
       const list = pairs.map((pair) => pair.join('=')).join(',')
       // The list still has a duplicate if a member's machine is unknown.

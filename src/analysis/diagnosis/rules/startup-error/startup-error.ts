@@ -40,15 +40,19 @@ const PATTERNS: readonly ErrorPattern[] = [
   ...FLAG_VALUE_PATTERNS,
   {
     pattern: /listen tcp (\S+): bind: cannot assign requested address/,
-    describe({ facts, machine }, [, hostPort = '']) {
+    describe(failure, [, hostPort = '']) {
+      const { facts, machine, config } = failure
       const all = facts.addresses.get(machine) ?? []
       const own = all.filter((address) => address !== hostOf(hostPort)).join(' and ')
       const reason = all.includes(hostOf(hostPort))
         ? 'which the provider maps to it by NAT but which is not on any of its interfaces'
         : 'which is not one of its addresses'
-      const isPeer = !/(?:2379|4001)$/.test(hostPort)
+      const isPeer = config?.peerListen.includes(hostPort) ?? !/(?:2379|4001)$/.test(hostPort)
       const flag = isPeer ? 'listen-peer-urls' : 'listen-client-urls'
-      const url = `http://0.0.0.0:${portOf(hostPort)}`
+      const scheme = configuredValue(failure, flag).includes(`https://${hostPort}`)
+        ? 'https'
+        : 'http'
+      const url = `${scheme}://0.0.0.0:${portOf(hostPort)}`
       return {
         name: 'address-not-local',
         causeText: `${machine} is configured to listen on ${hostOf(hostPort)}, ${reason}. It has ${own}.`,
@@ -64,7 +68,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         ? `etcd on ${machine} is configured to use port ${portOf(address)} for both clients and peers.`
         : `Port ${portOf(address)} on ${machine} is already in use, by another process or by another listen URL of this etcd.`,
       fixText: isClientAndPeerPort(config, portOf(address))
-        ? `Use a separate client port: --listen-client-urls=http://0.0.0.0:2379.`
+        ? 'Use separate ports, such as 2379 for clients and 2380 for peers.'
         : 'Stop the other process ("ss -ltnp" shows it), or give this etcd its own ports, name and --data-dir.',
     }),
   },
@@ -126,7 +130,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'invalid-flag-value',
         causeText: `etcd on ${machine} rejected the value "${value}" for ${setting}: ${reason}.`,
         fixText:
-          corrected === undefined
+          corrected === undefined || corrected === value
             ? `Correct the value of --${flag}, which "etcd --help" describes.`
             : `Use ${corrected}.`,
       }
@@ -155,18 +159,18 @@ const PATTERNS: readonly ErrorPattern[] = [
         }
       }
       if (reason.includes('must not contain a path')) {
-        const short = cluster.replace(/\/+(?=,|$)/g, '')
+        const short = cluster.replace(/(:\/\/[^/,]*)\/[^,]*/g, '$1')
         return {
           name: 'invalid-flag-value',
           causeText: `--initial-cluster on ${failure.machine} is "${cluster}", but peer URLs must not have a path, not even a trailing slash.`,
-          fixText: `Remove the trailing slash: --initial-cluster=${short}.`,
+          fixText: `Remove the ${/:\d+\/[^/,]/.test(cluster) ? 'path' : 'trailing slash'}: --initial-cluster=${short}.`,
         }
       }
       return {
         name: 'invalid-flag-value',
         isGeneral: true,
         causeText: `etcd on ${failure.machine} cannot parse --initial-cluster "${cluster}": ${reason.replace(/: $/, '')}.`,
-        fixText: `Put a member name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
+        fixText: `Give each member a name and a URL with a port, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
       }
     },
   },
@@ -238,7 +242,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       name: 'empty-address',
       causeText: `A listen URL on ${machine} has no host ("${url}"), as happens if a variable in it is unset when etcd starts.`,
       fixText:
-        'Add "EnvironmentFile=/run/metadata/flatcar" under [Service], and "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit].',
+        'Give the URL a host. For a variable from the metadata of Flatcar, add "EnvironmentFile=/run/metadata/flatcar" under [Service], and "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit].',
     }),
   },
   {
