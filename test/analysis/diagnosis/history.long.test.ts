@@ -126,7 +126,7 @@ test('a quorum that a mistake and a crash have cost is not blamed on the mistake
 test('a lease that was never granted is not said to have expired', () => {
   expect(
     explain({ cluster: 1, steps: [{ at: '4s', etcdctl: 'put a 1 --lease=1234' }], duration: '5s' }),
-  ).toMatchObject([{ cause: matching(/a lease that the cluster does not have/) }])
+  ).toMatchObject([{ cause: matching(/a lease that the cluster did not have/) }])
 })
 
 test('a lease that has expired is dated by its expiry', () => {
