@@ -126,7 +126,7 @@ test('a quorum that a mistake and a crash have cost is not blamed on the mistake
 test('a lease that was never granted is not said to have expired', () => {
   expect(
     explain({ cluster: 1, steps: [{ at: '4s', etcdctl: 'put a 1 --lease=1234' }], duration: '5s' }),
-  ).toMatchObject([{ cause: matching(/a lease that the cluster does not have/) }])
+  ).toMatchObject([{ cause: matching(/a lease that the cluster did not have/) }])
 })
 
 test('a lease that has expired is dated by its expiry', () => {
@@ -194,13 +194,13 @@ test('advice says which write the survivor lacks', () => {
 
 test('a full disk is not said to keep a running etcd from starting', () => {
   expect(run('disk-fills-up').explain()).toMatchObject([
-    { cause: 'The disk on m2 is full, so etcd cannot write its files.' },
+    { cause: 'The disk on m2 was full, so etcd could not write its files.' },
   ])
 })
 
 test('an alarm that outlasts its quota is not explained by the present size', () => {
   expect(run('quota-raised').explain()).toMatchObject([
-    { cause: matching(/^The database reached .* even if there is room again\.$/) },
+    { cause: matching(/^The database of m\d has reached .* even if there is room again\.$/) },
   ])
 })
 
