@@ -196,7 +196,7 @@ function formatSymptom(
     case 'frequent-elections':
       return `members ${have} started at least ${symptom.elections} elections since ${since}`
     case 'slow':
-      if (symptom.call !== undefined) return `${formatCall(symptom.call)} failed at ${since}`
+      if (symptom.call !== undefined) return `"${symptom.call}" failed at ${since}`
       return symptom.durationUs === 0
         ? `writes ${have} been slow or heartbeats late since ${since}`
         : `a write ${tense('takes', 'took')} ${formatElapsed(symptom.durationUs)}`
@@ -209,13 +209,13 @@ function formatSymptom(
     case 'peer-blocked':
       return `${names} ${has} been unable to connect to ${symptom.to} since ${since}`
     case 'request-failed':
-      return `${formatCall(symptom.request.label)} ${formatRequestFailure(symptom.request.status)} at ${since}`
+      return `"${symptom.request.label}" ${formatRequestFailure(symptom.request.status)} at ${since}`
     case 'command-failed':
       return `"${formatCommand(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'failed'} at ${since}`
     case 'data-lost':
       return `${names} ${tense(machines.length > 1 ? 'run' : 'runs', 'ran')} without the data from before ${since}`
     case 'member-unavailable':
-      return `${formatCall(symptom.label)}, which was sent to ${names}, failed at ${since}`
+      return `"${symptom.label}", which was sent to ${names}, failed at ${since}`
     case 'expired-early':
       return `${symptom.key.key} had a TTL of ${symptom.key.ttlSeconds} s but expired after ${formatTime(symptom.key.livedUs)}`
     case 'lifetime':
@@ -224,10 +224,6 @@ function formatSymptom(
       return `the invariant ${symptom.invariant} is violated`
   }
 }
-
-/** The requests of a workload have generated IDs, such as step-1-13, which the user has never seen. */
-const formatCall = (label: string): string =>
-  /^step-\d+-\d+$/.test(label) ? 'a request of the workload' : `"${label}"`
 
 function formatRequestFailure(status: number | null): string {
   if (status === null) return 'could not connect'

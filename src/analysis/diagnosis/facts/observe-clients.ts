@@ -8,7 +8,7 @@ import { parseCommand, parseV2KeyRequest } from './parse-request.ts'
 import { ETCDCTL_TIMEOUT, formatCommand } from './rejected-requests.ts'
 
 /** A name such as step-3 is not one that the user gave. */
-const labelOf = (id: string, command: string): string => (/^step-\d+$/.test(id) ? command : id)
+const labelOf = (id: string, command: string): string => (/^step(-\d+)+$/.test(id) ? command : id)
 
 /** Updates the facts with a finished HTTP request. Ignores the requests of the health check. */
 export function observeHttpRequest(
