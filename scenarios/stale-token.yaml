@@ -28,6 +28,7 @@ narration:
     text: m4 is meant to bootstrap a new cluster, but boots with the old cluster's discovery URL. This is a stale token.
     when: { kind: machine.powered-on, machine: m4 }
   - step: 4
+    ask: The old machines are gone. Will m4 bootstrap a new cluster?
     text: The _state key already exists, so m4 must join the old cluster instead of bootstrapping.
     when: { kind: http.responded, machine: m4, status: 412 }
   - step: 5

@@ -23,6 +23,8 @@ export interface Narration {
 export interface NarrationStep {
   /** The step number, as in the upstream document if there is one. */
   readonly step: number
+  /** A question that the reader answers before the text and the events of this step are shown. */
+  readonly ask?: string
   /** The text shown for this step. `$name` stands for the machines of the alias `name`. */
   readonly text: string
   /** Matches the event at which the step starts. */
@@ -126,15 +128,18 @@ function replaceAliases(
     const { name, machines = [] } = event.action
     if (machines.length > 0) aliases.set(name, machines)
   }
-  const replace = ({ text, when }: NarrationClause): NarrationClause => ({
-    text: text.replace(/\$(\w+(?:-\w+)*)/g, (variable, name: string) =>
+  const replaceIn = (text: string): string =>
+    text.replace(/\$(\w+(?:-\w+)*)/g, (variable, name: string) =>
       formatNameList(aliases.get(name) ?? [variable]),
-    ),
+    )
+  const replace = ({ text, when }: NarrationClause): NarrationClause => ({
+    text: replaceIn(text),
     when: renameMachines(when, (name) => aliases.get(name) ?? name),
   })
   return steps.map((step) => ({
     ...step,
     ...replace(step),
+    ...(step.ask === undefined ? {} : { ask: replaceIn(step.ask) }),
     ...(step.clauses === undefined ? {} : { clauses: step.clauses.map(replace) }),
   }))
 }

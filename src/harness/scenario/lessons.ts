@@ -5,23 +5,32 @@ export interface Lesson {
   readonly scenarios: readonly string[]
 }
 
-/** The curriculum of built-in scenarios. No two of them have the same takeaway. */
+/** The lessons of the course, in order. Each teaches its terms before a later one uses them. */
+export const COURSE: readonly string[] = [
+  'new-cluster',
+  'stale-token',
+  'split-brain',
+  'ttl-expiry',
+  'dead-cluster',
+  'one-write',
+  'reboot-leader',
+  'leader-partition',
+  'add-a-member',
+  'new-cluster-v2-discovery',
+  'new-cluster-v3-discovery',
+]
+
+/** The course, and then the other built-in scenarios by topic. No two of them have the same takeaway. */
 export const LESSONS: readonly Lesson[] = [
-  {
-    title: 'Start here',
-    scenarios: ['new-cluster', 'stale-token', 'split-brain', 'leader-partition', 'ttl-expiry'],
-  },
+  { title: 'The course', scenarios: COURSE },
   {
     title: 'Raft: replication, elections and membership',
     scenarios: [
-      'one-write',
-      'reboot-leader',
       'rolling-restart',
       'two-members',
       'quorum-lost',
       'partition-without-pre-vote',
       'majority-but-unavailable',
-      'add-a-member',
     ],
   },
   {
@@ -31,7 +40,6 @@ export const LESSONS: readonly Lesson[] = [
       'late-joiner',
       'thirty-machines',
       'own-discovery-service',
-      'dead-cluster',
       'token-state-without-cluster',
       'wiped-disk-same-name',
       'new-name-same-address',
@@ -67,14 +75,12 @@ export const LESSONS: readonly Lesson[] = [
   {
     title: 'Discovery in etcd 3',
     scenarios: [
-      'new-cluster-v2-discovery',
       'half-bootstrap',
       'fourth-machine-becomes-proxy',
       'stale-token-v2-discovery',
       'duplicate-name',
       'wrong-url-spelling',
       'reboot-without-discovery',
-      'new-cluster-v3-discovery',
       'stale-token-v3-discovery',
     ],
   },

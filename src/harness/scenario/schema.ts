@@ -460,6 +460,11 @@ const narrationStep = z.strictObject({
     .int()
     .min(1)
     .describe('The number shown beside the text, from 1. Several entries may share a number.'),
+  ask: stringSchema
+    .optional()
+    .describe(
+      'A question, shown before the text. `walk` and the playground stop at it, and show nothing that happens later until the reader goes on.',
+    ),
   text: stringSchema.describe('What the reader is told.'),
   when: pattern.describe('The event that starts this step. The text is shown before it.'),
   clauses: z

@@ -343,6 +343,7 @@ function resolveNarration(
             clauses,
           }),
         }),
+    ...(display.ask === undefined ? {} : { ask: display.ask }),
     ...(display.collapse === undefined ? {} : { collapse: display.collapse }),
     ...(display.replication === undefined ? {} : { replication: display.replication }),
     ...(display.claims === undefined ? {} : { claims: display.claims }),

@@ -112,8 +112,9 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...unlessEmptyList(
       'narration',
       narration.steps.map(
-        ({ step, text, when, clauses = [], claims = [], collapse, replication }) => ({
+        ({ step, ask, text, when, clauses = [], claims = [], collapse, replication }) => ({
           step,
+          ...(ask === undefined ? {} : { ask }),
           text,
           when: { ...when },
           ...unlessEmptyList(
