@@ -5,6 +5,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type DefaultTheme, defineConfig, type MarkdownRenderer } from 'vitepress'
 import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
+import { COURSE } from '../../src/harness/scenario/lessons.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const DOCS = join(ROOT, 'docs')
@@ -17,7 +18,7 @@ const toUrlPath = (from: string, file: string): string => relative(from, file).r
 const toIndex = (path: string): string => path.replace(/README\.md(?=$|#)/, 'index.md')
 
 const titleOf = (page: string): string =>
-  /^# (.*)/.exec(readFileSync(join(DOCS, page), 'utf8'))?.[1] ?? page
+  /^# (.*)/m.exec(readFileSync(join(DOCS, page), 'utf8'))?.[1] ?? page
 
 /** The sidebar has the sections of docs/README.md, and the pages that each one links to or names. */
 function readSidebar(): DefaultTheme.SidebarItem[] {
@@ -38,6 +39,12 @@ const linkedFiles = new Set<string>()
 const publishedPathOf = (file: string): string =>
   `files/${toUrlPath(ROOT, file).replace(/^\./, '')}.txt`
 
+/** The title of the link that leads to the tutorial in the repository, and to the playground on the site. */
+const FIRST_LESSON_TITLE = 'The documentation site opens it in your browser'
+
+const BUTTON_STYLE = `.vp-doc a.first-lesson { display: inline-block; padding: 8px 24px; border-radius: 20px;
+  background: var(--vp-button-brand-bg); color: var(--vp-button-brand-text); text-decoration: none }`
+
 /** Adapts the relative links, which are written for browsing the repository. */
 function adaptLinks(markdown: MarkdownRenderer): void {
   markdown.core.ruler.push('repository-links', ({ tokens, env }) => {
@@ -45,7 +52,14 @@ function adaptLinks(markdown: MarkdownRenderer): void {
       const link = token.type === 'link_open' ? token.attrGet('href') : null
       if (link === null || /^(?:https?:|#)/.test(link)) continue
       const target = resolve(dirname(env.path), link.replace(/#.*/, ''))
-      if (target.startsWith(DOCS) && target.endsWith('.md')) token.attrSet('href', toIndex(link))
+      if (token.attrGet('title') === FIRST_LESSON_TITLE) {
+        token.attrs = [
+          ['href', `${BASE}playground.html#s=${COURSE[0]}`],
+          ['class', 'first-lesson'],
+          ['target', '_self'],
+        ]
+      } else if (target.startsWith(DOCS) && target.endsWith('.md'))
+        token.attrSet('href', toIndex(link))
       else if (statSync(target).isDirectory()) token.attrs = []
       else {
         linkedFiles.add(target)
@@ -64,7 +78,10 @@ export default defineConfig({
   cacheDir: '../node_modules/.cache/vitepress',
   srcExclude: ['**/node_modules/**'],
   rewrites: toIndex,
-  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  head: [
+    ['link', { rel: 'icon', href: 'data:,' }],
+    ['style', {}, BUTTON_STYLE],
+  ],
   markdown: {
     // Most bare URLs are addresses inside a simulation.
     linkify: false,

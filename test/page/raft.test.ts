@@ -51,7 +51,7 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   expect(await page.locator('.registry-card').count()).toBe(0)
 
   await pressUntil(page, '.', '.machine:has-text("timeout in 0 ms")')
-  await pressUntil(page, '.', '.machine.candidate:has-text("1 of 2 votes")')
+  await pressUntil(page, '.', '.machine.candidate:has-text("1 vote, needs 2")')
   await pressUntil(page, '.', '.machine.leader:has-text("won 2 votes")')
 
   await pressUntil(page, 'ArrowRight', '.overwritten[role=img]')

@@ -21,6 +21,15 @@ const hasSite = requireInput({
   hint: 'Run `npm run docs`.',
 })
 
+async function openSite() {
+  const browser = await startBrowser()
+  onTestFinished(() => browser.close())
+  const page = await browser.newPage()
+  await page.route('**', (route) => route.fulfill({ path: fileOf(new URL(route.request().url())) }))
+  await page.goto(ORIGIN, { waitUntil: 'networkidle' })
+  return page
+}
+
 describe.runIf(hasSite)('the documentation site', () => {
   test('has the target of every link, including the playground and the API reference', () => {
     const pages = readdirSync(SITE, { recursive: true, encoding: 'utf8' }).filter(
@@ -40,14 +49,17 @@ describe.runIf(hasSite)('the documentation site', () => {
     expect([...new Set(targets)].filter((file) => !existsSync(file))).toEqual([])
   })
 
+  test('shows the playground on its first screen, and opens the first lesson', async () => {
+    const page = await openSite()
+
+    expect((await page.locator('main img').first().boundingBox())?.y).toBeLessThan(400)
+    expect(await page.locator('.VPSidebar').textContent()).not.toContain('.md')
+    await page.getByRole('link', { name: 'Start the first lesson' }).click()
+    await page.getByText(/^Lessons \(1 of/).waitFor()
+  })
+
   test('finds a step in the reference', async () => {
-    const browser = await startBrowser()
-    onTestFinished(() => browser.close())
-    const page = await browser.newPage()
-    await page.route('**', (route) =>
-      route.fulfill({ path: fileOf(new URL(route.request().url())) }),
-    )
-    await page.goto(ORIGIN, { waitUntil: 'networkidle' })
+    const page = await openSite()
 
     await page.getByRole('button', { name: 'Search' }).click()
     await page.getByRole('searchbox').fill('partition-oneway')

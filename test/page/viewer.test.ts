@@ -43,7 +43,7 @@ async function expectFailureOfLine7(page: Page): Promise<void> {
   expect(await page.getByTestId('expected').textContent()).toBe('response: "r", output: ""')
   expect(await page.getByTestId('received').textContent()).toContain('output: "/job\\nw"')
   expect(await page.locator('.source').textContent()).toMatch(/^c\.yaml:7:10.* 7 \| expect: /)
-  expect(await page.locator('.title').textContent()).toBe(MARKUP)
+  expect(await page.locator('.title span').textContent()).toBe(MARKUP)
 }
 
 const diagnosisOf = (page: Page): Promise<string | null> =>

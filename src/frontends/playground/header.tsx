@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
-import { findVersionCounterpart } from '../../harness/scenario/lessons.ts'
+import { COURSE, findVersionCounterpart } from '../../harness/scenario/lessons.ts'
 import { formatStep, isCommand, timeOf } from './added-step.ts'
 import { GUIDE_PATH } from './embedded.ts'
 import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player/player.ts'
@@ -11,9 +11,12 @@ import { ExportDialog } from './stage/export-dialog.tsx'
 import { viewpoint } from './stage/machine-view.ts'
 import { MessageInspector } from './stage/raft/inspector.tsx'
 import {
+  currentFrame,
   currentRun,
   findScenario,
   formatTime,
+  isDockCollapsed,
+  isDockOpen,
   isEdited,
   loadingScenario,
   openDialog,
@@ -34,6 +37,11 @@ export async function copyLink(): Promise<void> {
   setTimeout(() => (isCopied.value = false), 1600)
 }
 
+function toggleDock(): void {
+  isDockOpen.value = false
+  isDockCollapsed.value = !isDockCollapsed.value
+}
+
 /** Shows the scenario title, a chip for each change that the user made, and the run's actions. */
 export function Header() {
   const { seed, steps } = runSpec.value
@@ -41,10 +49,12 @@ export function Header() {
   // The sandbox panel already lists the history, so a sandbox gets an undo chip only for its last
   // step.
   const isSandbox = sandbox.value !== undefined
+  const lesson = COURSE.indexOf(loading ?? runSpec.value.scenarioName) + 1
   const typed = isSandbox ? 0 : steps.filter(isCommand).length
   return (
     <header class="header">
       <span class="brand">etcdsim</span>
+      <time class="clock">{formatTime(currentFrame.value.t)}</time>
       <ReportLink />
       <h1 class="title">
         <button
@@ -52,7 +62,10 @@ export function Header() {
           aria-haspopup="dialog"
           onClick={() => (openDialog.value = 'scenarios')}
         >
-          {loading === null ? currentRun.value.title : (findScenario(loading)?.title ?? loading)}
+          <small>{lesson === 0 ? 'Lessons' : `Lessons (${lesson} of ${COURSE.length})`}</small>
+          <span>
+            {loading === null ? currentRun.value.title : (findScenario(loading)?.title ?? loading)}
+          </span>
         </button>
       </h1>
       <Verdict />
@@ -89,6 +102,16 @@ export function Header() {
       </div>
       <span class="right">
         <Actions help="?" />
+        <button
+          type="button"
+          class="collapse"
+          aria-label="Side panel"
+          title="Show or hide the side panel"
+          aria-expanded={!isDockCollapsed.value}
+          onClick={toggleDock}
+        >
+          {isDockCollapsed.value ? '«' : '»'}
+        </button>
       </span>
       <button
         type="button"

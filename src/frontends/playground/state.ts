@@ -90,6 +90,11 @@ export const faultPreview = signal<UntimedStep | null | undefined>(undefined)
 export const activeTab = signal<Tab>('journal')
 /** On narrow windows the dock is collapsed to one line until opened. */
 export const isDockOpen = signal(false)
+/** Whether the user has hidden the dock of a wide window. A control that opens the dock undoes that. */
+export const isDockCollapsed = signal(false)
+isDockOpen.subscribe((isOpen) => {
+  if (isOpen) isDockCollapsed.value = false
+})
 /** The machine that the user selected. Null follows the current frame's focus. */
 export const selectedMachine = signal<string | null>(null)
 

@@ -9,6 +9,8 @@ export interface RegistryRow {
   readonly until: SimTime | null
   /** The store index of the last write, in the cluster that hosts the registry; 0 in v3 discovery. */
   readonly index: number
+  /** True for a key that has expired. It stays here so that it can be drawn crossed out. */
+  readonly isExpired?: true
 }
 
 type Registry = Readonly<Record<string, RegistryRow>>
@@ -45,13 +47,16 @@ export class RegistryTracker {
     if (event.kind !== 'store.changed' && event.kind !== 'store.expired') return registry
     const [, path, name] = UNDER_TOKEN.exec(event.key) ?? []
     if (path === undefined || name === undefined) return registry
-    if (event.kind === 'store.expired' || event.operation === 'delete') {
-      if (!(name in registry)) return registry
+    const row = registry[name]
+    if (event.kind === 'store.expired')
+      return row && !row.isExpired ? { ...registry, [name]: { ...row, isExpired: true } } : registry
+    if (event.operation === 'delete') {
+      if (row === undefined) return registry
       return Object.fromEntries(Object.entries(registry).filter(([key]) => key !== name))
     }
     // Every member of the hosting cluster emits an event for the same write.
     const { storeIndex: index } = event
-    if (name === '_config' || registry[name]?.index === index) return registry
+    if (name === '_config' || row?.index === index) return registry
     if (name === '_state') return { _state: { value: '', until: null, index }, ...registry }
     const form = new URLSearchParams(this.written.get(path) ?? '')
     const ttl = form.get('ttl')

@@ -61,7 +61,7 @@ function Editor({ file, text }: { file: string; text: string }) {
   return (
     <>
       <div class="editor">
-        <Gutter count={written.split('\n').length} issues={lintIssues.value} />
+        <Gutter text={written} issues={lintIssues.value} />
         <textarea
           ref={area}
           aria-label={
@@ -69,16 +69,16 @@ function Editor({ file, text }: { file: string; text: string }) {
           }
           aria-describedby="issues"
           spellcheck={false}
-          wrap="off"
-          rows={Math.max(12, written.split('\n').length + 1)}
           value={written}
           onInput={({ currentTarget }) => (draft.value = currentTarget.value)}
         />
       </div>
-      <IssueList issues={all} goTo={(issue) => goTo(area.current, issue)} />
-      <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
-        {file === SCENARIO_FILE ? 'Run this scenario' : 'Boot with this config'}
-      </button>
+      <div class="editor-actions">
+        <IssueList issues={all} goTo={(issue) => goTo(area.current, issue)} />
+        <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
+          {file === SCENARIO_FILE ? 'Run this scenario' : 'Boot with this config'}
+        </button>
+      </div>
     </>
   )
 }
@@ -98,14 +98,13 @@ function IssueList({ issues, goTo }: { issues: readonly Issue[]; goTo: (issue: I
   )
 }
 
-function Gutter({ count, issues }: { count: number; issues: readonly Issue[] }) {
+function Gutter({ text, issues }: { text: string; issues: readonly Issue[] }) {
   const marked = new Set(issues.map(({ line = 1 }) => line))
-  const numbers = Array.from({ length: count }, (_, position) => position + 1)
   return (
     <div class="gutter" aria-hidden="true">
-      {numbers.map((number) => (
-        <div key={number} class={marked.has(number) ? 'bad' : ''}>
-          {number}
+      {[...text.split('\n').entries()].map(([position, line]) => (
+        <div key={position} class={marked.has(position + 1) ? 'bad' : ''}>
+          {line}
         </div>
       ))}
     </div>

@@ -1,4 +1,5 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import { hours } from '../../../base/time.ts'
 import type { RegistryLayout } from '../stage/layout.ts'
 
 interface RegistryCardProps {
@@ -8,19 +9,23 @@ interface RegistryCardProps {
   readonly service: string
 }
 
-/** Draws the discovery registry on the stage. */
+/** A running member refreshes its TTL of 7 days every 21 hours, so a lower TTL is running out. */
+const LOW_TTL_US = hours(6 * 24)
+
+/** Draws the discovery registry on the stage. A TTL that is running out is highlighted. */
 export function RegistryCard({ card, registry, t, service }: RegistryCardProps) {
   const { x, y, width, height, columns, pitch } = card
   const cell = (width - 40) / columns
   const isShort = columns !== 1
   const rows = Object.entries(registry).filter(([key]) => !isShort || key !== '_state')
+  const count = rows.filter(([, { isExpired }]) => !isExpired).length
   const name = isShort || width >= 400 ? 'Discovery registry' : 'Registry'
   const title = isShort && '_state' in registry ? `${name}, started` : name
   return (
     <g>
       <rect class="registry-card" x={x} y={y} width={width} height={height} rx="8" />
       <text class="start role" x={x + 20} y={y + 28}>
-        {columns === 0 ? `${title}: ${rows.length} peers` : title}
+        {columns === 0 ? `${title}: ${count} peers` : title}
       </text>
       {(!isShort || width > 400) && (
         <text class="end quiet small" x={x + width - 20} y={y + 28}>
@@ -28,24 +33,31 @@ export function RegistryCard({ card, registry, t, service }: RegistryCardProps) 
         </text>
       )}
       {columns > 0 && <path class="rule" d={`M${x} ${y + 44}H${x + width}`} />}
-      {(columns > 0 ? rows : []).map(([key, { value, until }], position) => {
+      {(columns > 0 ? rows : []).map(([key, { value, until, isExpired }], position) => {
         const left = x + 20 + (position % columns) * cell
         const top = y + 46 + pitch + Math.floor(position / columns) * pitch
         const address = key === '_state' ? key : addressOf(value)
+        const look = isExpired ? 'start code expired' : 'start code'
         if (isShort) {
           return (
-            <text key={key} class="start code" x={left} y={top}>
+            <text key={key} class={look} x={left} y={top}>
               {address.replace(/^.*(\.\d+):\d+$/, '$1')}
             </text>
           )
         }
+        const ttl = until === null ? '' : isExpired ? 'expired' : formatTtl(until - t)
+        const isMarked = until !== null && until - t < LOW_TTL_US
+        const right = x + width - 20
         return (
           <g key={key} class="row">
-            <text class="start code" x={left} y={top}>
+            <text class={look} x={left} y={top}>
               {address}
             </text>
-            <text class="end quiet small" x={x + width - 20} y={top}>
-              {key === '_state' ? 'started' : until === null ? '' : formatTtl(until - t)}
+            {isMarked && (
+              <rect class="pill" x={right - 80} y={top - 13} width="86" height="18" rx="9" />
+            )}
+            <text class={isMarked ? 'end on-now small' : 'end quiet small'} x={right} y={top}>
+              {key === '_state' ? 'started' : ttl}
             </text>
           </g>
         )
@@ -59,7 +71,7 @@ export const addressOf = (value: string): string => value.replace(/^.*?https?:\/
 
 /** Formats a remaining TTL, rounded to one unit. */
 function formatTtl(remainingUs: number): string {
-  const hours = Math.max(0, remainingUs / 3_600_000_000)
-  if (hours > 47) return `TTL ${Math.round(hours / 24)} days`
-  return hours > 1 ? `TTL ${Math.round(hours)} h` : `TTL ${Math.round(hours * 60)} min`
+  const left = Math.max(0, remainingUs / hours(1))
+  if (left > 47) return `TTL ${Math.round(left / 24)} days`
+  return left > 1 ? `TTL ${Math.round(left)} h` : `TTL ${Math.round(left * 60)} min`
 }

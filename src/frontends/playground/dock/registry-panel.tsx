@@ -13,7 +13,8 @@ export function RegistryPanel() {
   const { _state: state, ...rows } = registry
   if (directory === null) return <p class="quiet">The discovery registry is empty.</p>
   const { key, index } = directory
-  const nodes = Object.entries(rows).map(([name, row]) => toV2Node(`${key}/${name}`, row))
+  const live = Object.entries(rows).filter(([, { isExpired }]) => !isExpired)
+  const nodes = live.map(([name, row]) => toV2Node(`${key}/${name}`, row))
   const node = {
     key,
     dir: true,
@@ -22,7 +23,7 @@ export function RegistryPanel() {
     modifiedIndex: index,
     createdIndex: index,
   }
-  const last = Object.values(rows).at(-1)
+  const last = live.at(-1)?.[1]
   return (
     <>
       <p class="command">$ curl https://{service}</p>

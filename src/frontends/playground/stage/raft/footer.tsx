@@ -78,7 +78,7 @@ function Legend({ layout: { width, margin, isPhone, logX } }: { layout: RaftLayo
   )
   const cell = <rect class="cell" y="-10" width="16" height="12" rx="3" />
   const items = [
-    { name: 'committed', look: 'term-2', symbol: cell },
+    { name: 'committed (colour: term)', look: 'term-2', symbol: cell },
     { name: 'uncommitted', look: 'uncommitted', symbol: cell },
     ...(hasOverwritten
       ? [
@@ -91,12 +91,18 @@ function Legend({ layout: { width, margin, isPhone, logX } }: { layout: RaftLayo
       : []),
     { name: 'election timer', look: '', symbol: <path class="timer" d="M9 -10a6 6 0 1 1 -6 6" /> },
   ].slice(0, isPhone ? 3 : 4)
-  const pitch = 116
-  const left = isPhone ? (width - 3 * pitch) / 2 + 8 : Math.min(logX, width - margin - 4 * pitch)
+  const widthOf = (shown: typeof items): number =>
+    shown.reduce(
+      (sum, { name }) => sum + name.length * (isPhone ? 5.8 : 6.6) + (isPhone ? 30 : 44),
+      0,
+    )
+  const left = isPhone
+    ? (width - widthOf(items)) / 2
+    : Math.min(logX, width - margin - widthOf(items))
   return (
     <g>
       {items.map(({ name, look, symbol }, position) => (
-        <g key={name} transform={`translate(${left + position * pitch} 4)`}>
+        <g key={name} transform={`translate(${left + widthOf(items.slice(0, position))} 4)`}>
           <g class={look}>{symbol}</g>
           <text class="start quiet tiny" x="22">
             {name}

@@ -1,4 +1,5 @@
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { formatCount } from '../../../../base/text/format-count.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import { currentFrame } from '../../state.ts'
 import { formatMachineNote, MachineButton, participantWithPreview } from '../stage-parts.tsx'
@@ -74,7 +75,7 @@ function describeElection(name: string, term: string, member: ObservedMember): r
 
 function formatVotes(name: string, member: ObservedMember): string {
   const { role, term, votes, votedFor } = member
-  if (votes > 0) return `${votes} of ${quorumOf(member)} votes`
+  if (votes > 0) return `${formatCount(votes, 'vote')}, needs ${quorumOf(member)}`
   if (role !== 'leader') return votedFor === '' ? '' : `voted ${votedFor}`
   const voters = [...members.value.values()].filter(
     (other) => other.term === term && other.votedFor === name,
@@ -82,13 +83,15 @@ function formatVotes(name: string, member: ObservedMember): string {
   return voters.length < quorumOf(member) ? '' : `won ${voters.length} votes`
 }
 
-/** One dot for each vote that a candidate needs, filled if it has been granted. */
+/** One dot for each voter, of which one is filled for each vote that has been granted. */
 function VoteTally({ x, y, member }: { x: number; y: number; member: ObservedMember }) {
   return (
     <g>
-      {Array.from({ length: quorumOf(member) }, (_, vote) => x + 12 + vote * 12).map((cx, vote) => (
-        <circle key={cx} class={vote < member.votes ? 'vote won' : 'vote'} cx={cx} cy={y} r="4" />
-      ))}
+      {member.voters
+        .map((_, vote) => x + 6 + vote * 11)
+        .map((cx, vote) => (
+          <circle key={cx} class={vote < member.votes ? 'vote won' : 'vote'} cx={cx} cy={y} r="4" />
+        ))}
     </g>
   )
 }

@@ -1,0 +1,87 @@
+// The page on a projector or a small laptop, and on a phone.
+
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { openPage, startBrowser } from './browser.ts'
+
+let browser: Browser
+
+beforeAll(async () => {
+  browser = await startBrowser()
+})
+afterAll(() => browser.close())
+
+const PROJECTOR = { width: 1280, height: 720 }
+const SIZES = [PROJECTOR, { width: 1366, height: 657 }, { width: 390, height: 844 }]
+
+const showEnd = (page: Page) =>
+  page.evaluate('etcdsim.seek(etcdsim.currentRun.value.playback.frames.length - 1)')
+
+const isInWindow = (page: Page, selector: string) =>
+  page.locator(selector).evaluate((element) => {
+    const { width, left, right, top, bottom } = element.getBoundingClientRect()
+    const { clientWidth, clientHeight } = element.ownerDocument.documentElement
+    const isWhole = element.scrollWidth <= element.clientWidth
+    return (
+      isWhole &&
+      width > 0 &&
+      left >= 0 &&
+      top >= 0 &&
+      right <= clientWidth &&
+      bottom <= clientHeight
+    )
+  })
+
+test.each(SIZES)('shows the time and the list of lessons at $width x $height', async (viewport) => {
+  const { page } = await openPage(browser, '#s=stale-token', { viewport })
+  await showEnd(page)
+
+  expect(await page.locator('.clock').textContent()).toMatch(/^[1-9]\d\.\d{3} s$/)
+  expect(await isInWindow(page, '.clock')).toBe(true)
+  expect(await page.locator('.title small').textContent()).toMatch(/^Lessons \(2 of \d+\)$/)
+  expect(await isInWindow(page, '.title small')).toBe(true)
+})
+
+test('gives the stage the whole width while the side panel is hidden', async () => {
+  const { page } = await openPage(browser, '', { viewport: PROJECTOR })
+  const toggle = page.getByRole('button', { name: 'Side panel' })
+
+  await toggle.click()
+  expect((await page.locator('.stage').boundingBox())?.width).toBe(PROJECTOR.width)
+  expect(await page.locator('.dock').isVisible()).toBe(false)
+  await toggle.click()
+  expect(await page.locator('.dock').isVisible()).toBe(true)
+})
+
+test('wraps the lines of a scenario, and keeps the button that runs it in view', async () => {
+  const { page } = await openPage(browser, '#s=leader-partition', { viewport: PROJECTOR })
+  await page.getByRole('tab', { name: 'Config' }).click()
+  const overflow = await page
+    .locator('.editor textarea')
+    .evaluate((area) => [
+      area.scrollWidth - area.clientWidth,
+      area.scrollHeight - area.clientHeight,
+    ])
+
+  expect(overflow).toEqual([0, 0])
+  expect(await isInWindow(page, '.boot')).toBe(true)
+})
+
+test('crosses out an expired address on the stage, and omits it from the registry', async () => {
+  const { page } = await openPage(browser, '#s=ttl-expiry', { viewport: PROJECTOR })
+  await showEnd(page)
+  await page.getByRole('tab', { name: 'Registry' }).click()
+
+  expect(await page.locator('.stage .expired').allTextContents()).toEqual(['10.10.10.3:7001'])
+  expect(await page.locator('.stage .row .on-now').allTextContents()).toEqual(['expired'])
+  expect(await page.getByTestId('registry').textContent()).not.toContain('10.10.10.3')
+})
+
+test('gives a candidate one dot for each voter, and says how many votes it needs', async () => {
+  const { page } = await openPage(browser, '#s=add-a-member')
+  await showEnd(page)
+  const candidate = page.locator('.machine.candidate').first()
+
+  expect(await candidate.textContent()).toMatch(/[12] votes?, needs 3/)
+  expect(await candidate.locator('.vote').count()).toBe(4)
+})
