@@ -198,7 +198,7 @@ function formatSymptom(
     case 'slow':
       if (symptom.call !== undefined) return `"${symptom.call}" failed at ${since}`
       return symptom.durationUs === 0
-        ? `writes ${have} been slow or heartbeats late since ${since}`
+        ? `etcd warned of slow writes or late heartbeats at ${since}`
         : `a write ${tense('takes', 'took')} ${formatElapsed(symptom.durationUs)}`
     case 'waiting':
       return `${names} ${has} not served clients since starting ${when}`

@@ -202,7 +202,7 @@ export const peerAddressChanged = perSymptom(['peer-unreachable'], ({ machine, l
         )`The peer URL of ${machine} was set to ${listed.url} at ${listed.updated}, but ${machine} has ${actual} since it started`
       : cite(
           start,
-        )`The member list has ${listed.url} for ${machine}, but it has ${actual} since ${start}`
+        )`The member list has ${listed.url} for ${machine}, but it has ${actual} at least since ${start}`
   return {
     name: 'peer-address-changed',
     cause: cite(start)`${mismatch}. The other members cannot connect to it.`,

@@ -236,7 +236,11 @@ function findProblem(
     return {
       at: original.now,
       subject: 'The cluster still ends unhealthy',
-      describeAbsence: (other) => (isHealthy(other) ? 'the cluster ends healthy' : undefined),
+      // An idle cluster can look healthy although it cannot commit a write.
+      describeAbsence: (other, { clusters }) =>
+        clusters.length === 1 && isHealthy(other) && assessHealth(other).isHealthy
+          ? 'the cluster ends healthy'
+          : undefined,
     }
   }
   const outage = listEndedOutages(outcome).at(-1)

@@ -58,6 +58,19 @@ duration: 8s
   expect(lines[0]).toMatch(/\(at 0s: 1s after raft.became-leader: power loss on m1, disk kept\)/)
 })
 
+test('does not call a run healthy in which a member is left without its cluster', () => {
+  const { deciding } = experimentOn(`
+cluster: 1
+steps:
+  - { at: 4s, join: m2 }
+  - { at: 15s, etcdctl: { run: member remove $m1, to: m2 } }
+  - { at: 20s, crash: { machine: m1, disk: wiped }, duration: 2s }
+duration: 40s
+`)
+
+  expect(deciding).not.toContain(2)
+})
+
 const WITHOUT_FAULTS = /^ *Without the faults: .* instead of .*$/m
 
 test('a failed `fuzz` says how the run without faults differs', async () => {
