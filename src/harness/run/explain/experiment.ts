@@ -236,9 +236,11 @@ function findProblem(
     return {
       at: original.now,
       subject: 'The cluster still ends unhealthy',
-      // An idle cluster can look healthy although it cannot commit a write.
+      // An idle cluster can look healthy although it cannot commit a write. Exits are reported separately.
       describeAbsence: (other, { clusters }) =>
-        clusters.length === 1 && isHealthy(other) && assessHealth(other).isHealthy
+        clusters.length === 1 &&
+        isHealthy(other) &&
+        assessHealth(other).problems.every(({ kind }) => kind === 'not-running')
           ? 'the cluster ends healthy'
           : undefined,
     }

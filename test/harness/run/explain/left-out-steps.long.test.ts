@@ -62,13 +62,17 @@ test('does not call a run healthy in which a member is left without its cluster'
   const { deciding } = experimentOn(`
 cluster: 1
 steps:
-  - { at: 4s, join: m2 }
-  - { at: 15s, etcdctl: { run: member remove $m1, to: m2 } }
-  - { at: 20s, crash: { machine: m1, disk: wiped }, duration: 2s }
-duration: 40s
+  - { at: 8s, etcdctl: put /a 1 }
+  - { at: 10s, join: m2 }
+  - { at: 25s, etcdctl: { run: member remove $m1, to: m2 } }
+  - { at: 30s, stop: m1 }
+  - { at: 31s, wipe: m1 }
+  - { at: 33s, boot: m1 }
+  - { at: 45s, etcdctl: { run: put /b 1, to: m1 } }
+duration: 80s
 `)
 
-  expect(deciding).not.toContain(2)
+  expect(deciding).not.toContain(3)
 })
 
 const WITHOUT_FAULTS = /^ *Without the faults: .* instead of .*$/m
