@@ -7,7 +7,7 @@ import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
 import type { Lesson } from '../../src/frontends/playground/lesson.ts'
 import { play } from '../../src/frontends/playground/play.ts'
 import type { ScenarioLibrary } from '../../src/frontends/playground/run-spec.ts'
-import { LESSONS } from '../../src/harness/scenario/lessons.ts'
+import { LESSONS, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { thirdPartyNotices } from './notices.ts'
 
@@ -83,7 +83,8 @@ function groupByLesson({ scenarios, files }: ScenarioLibrary): readonly Lesson[]
   const titled = (names: readonly string[]) =>
     names.map((name) => {
       const source = { file: name, read: (path: string) => files[path] }
-      const { title, etcdVersion } = parseScenario(scenarios[name] ?? '', source)
+      const { title, etcdVersion } =
+        name === TWO_WORLDS.name ? TWO_WORLDS : parseScenario(scenarios[name] ?? '', source)
       return { name, title, etcdVersion }
     })
   const inLessons = LESSONS.flatMap((lesson) => lesson.scenarios)

@@ -7,7 +7,7 @@ import {
 } from '../../src/analysis/render/claims.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
 import { builtinScenarios } from '../../src/frontends/files/package.ts'
-import { LESSONS } from '../../src/harness/scenario/lessons.ts'
+import { LESSONS, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../src/node.ts'
 import { EXPERIMENTS, type Experiment } from './experiments.ts'
 import { runExperiment } from './verdicts.ts'
@@ -89,6 +89,7 @@ function findCitingScenarios(): ReadonlyMap<string, string> {
     ...LESSONS.flatMap(({ scenarios }) => scenarios),
     ...builtinScenarios(),
   ])) {
+    if (name === TWO_WORLDS.name) continue
     const { steps } = loadScenario(`scenarios/${name}.yaml`).narration
     for (const id of steps.flatMap(({ claims = [] }) => claims)) {
       if (!citing.has(id)) citing.set(id, name)

@@ -4,6 +4,7 @@ import { errorMessage, throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
 import { parseFuzzName } from '../../search/clusters/names.ts'
@@ -134,6 +135,7 @@ function listRecursively(folder: string): readonly string[] {
 export function resolveScenarioFile(arg: string): ResolvedFile {
   const isFuzz = parseFuzzName(arg) !== undefined
   if (isFuzz || pathKind(arg) !== 'missing') return toResolvedFile(arg)
+  if (isTwoWorldsLesson(arg)) throwNotAScenario('This command')
   const builtins = builtinScenarios()
   if (builtins.includes(arg)) return { path: builtinPath(arg), displayName: arg }
   // Each injected bug has a built-in scenario that demonstrates it.
@@ -144,7 +146,9 @@ export function resolveScenarioFile(arg: string): ResolvedFile {
     return { path: example, displayName: arg }
   if (/^scenarios\/?$/.test(arg)) throwMissingDirectory(arg)
   const name = arg.replace(/^scenarios\//, '').replace(/\.ya?ml$/, '')
-  const likely = suggestNames(name, builtins).map((candidate) => `"${candidate}"`)
+  const likely = suggestNames(name, [...builtins, TWO_WORLDS.name]).map(
+    (candidate) => `"${candidate}"`,
+  )
   const suggestion =
     likely.length === 0
       ? 'Pass a file or the name of a built-in scenario'
@@ -153,6 +157,23 @@ export function resolveScenarioFile(arg: string): ResolvedFile {
     code: 'CLI_NO_SCENARIO',
     message: `No file or built-in scenario is named "${truncate(arg, 200)}".`,
     hint: `${suggestion}${likely.length === 0 ? '.' : '?'} \`etcdsim list\` lists the built-in scenarios.`,
+  })
+}
+
+/** Whether an argument names the lesson `two-worlds`. A file of that name takes precedence. */
+export const isTwoWorldsLesson = (arg: string): boolean =>
+  arg === TWO_WORLDS.name && pathKind(arg) === 'missing'
+
+/**
+ * Rejects a command or an option that cannot be used with the lesson `two-worlds`.
+ * @throws {SimError} CLI_NO_SCENARIO.
+ */
+export function throwNotAScenario(subject: string): never {
+  const { name, scenarios } = TWO_WORLDS
+  return throwIssue({
+    code: 'CLI_NO_SCENARIO',
+    message: `${subject} needs a scenario, but "${name}" is a lesson that plays two: ${scenarios.join(' and ')}.`,
+    hint: `Name one of them, or take the lesson with \`etcdsim walk ${name}\`.`,
   })
 }
 

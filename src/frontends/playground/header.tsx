@@ -8,7 +8,7 @@ import { Verdict } from './report/failure-view.tsx'
 import { ReportLink } from './report/report.tsx'
 import { ScenarioMenu } from './scenario-menu.tsx'
 import { ExportDialog } from './stage/export-dialog.tsx'
-import { viewpoint } from './stage/machine-view.ts'
+import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
 import { MessageInspector } from './stage/raft/inspector.tsx'
 import {
   currentRun,
@@ -80,11 +80,7 @@ export function Header() {
           />
         )}
         {viewpoint.value !== null && (
-          <Chip
-            label={`viewing as ${viewpoint.value.name}`}
-            isShort
-            onUndo={() => (viewpoint.value = null)}
-          />
+          <Chip label={`viewing as ${viewpoint.value.name}`} isShort onUndo={leaveViewpoint} />
         )}
       </div>
       <span class="right">

@@ -30,7 +30,7 @@ import { installShortcuts } from './player/shortcuts.ts'
 import { Timeline } from './player/timeline.tsx'
 import { showInitialView } from './report/failures.ts'
 import { isReportShown, ReportPage } from './report/report.tsx'
-import { viewpoint } from './stage/machine-view.ts'
+import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
 import { chosenView } from './stage/raft/state.ts'
 import { Stage } from './stage/stage.tsx'
 import {
@@ -53,11 +53,22 @@ import {
   selectedMachine,
   violations,
 } from './state.ts'
+import { isTwoWorlds, TwoWorldsLesson } from './two-worlds.tsx'
 import { parseUrlState, type UrlState, updateAddressBar } from './url-state.ts'
 
 function Page() {
   if (isReportShown.value && embedded.report !== undefined)
     return <ReportPage report={embedded.report} />
+  const run = currentRun.value
+  if (isTwoWorlds(run) && loadingScenario.value === null) {
+    return (
+      <main class="page two-worlds" aria-busy={isBusy.value}>
+        <Header />
+        <TwoWorldsLesson run={run} />
+        <Dialogs />
+      </main>
+    )
+  }
   return (
     <main
       class={`page${loadingScenario.value === null ? '' : ' loading'}${isPlaying.value ? ' playing' : ''}`}
@@ -120,6 +131,7 @@ function open(hash: string): boolean {
   const at = (loaded: PlaygroundRun): number =>
     frameIndexOf(loaded.playback.frames, urlState.seq) + urlState.offset
   if (isShown) {
+    leaveViewpoint()
     seek(at(currentRun.value))
     void restoreSelection(urlState)
   } else {
@@ -139,8 +151,7 @@ async function restoreSelection(urlState: UrlState): Promise<void> {
   const known = (name: string | null): string | null =>
     currentRun.value.machines.find((machine) => machine.name === name)?.name ?? null
   const viewpointMachine = known(urlState.viewpointMachine)
-  if (viewpointMachine === null) viewpoint.value = null
-  else if (viewpoint.value?.name !== viewpointMachine) await toggleViewpoint(viewpointMachine)
+  if (viewpointMachine !== null) await toggleViewpoint(viewpointMachine)
   selectedMachine.value = known(urlState.selectedMachine) ?? viewpointMachine
 }
 

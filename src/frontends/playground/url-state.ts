@@ -1,4 +1,5 @@
 import type { StageView } from '../../analysis/render/playback/steps.ts'
+import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import { parseLinkSteps, throwDamagedLink } from './added-step.ts'
 import { isGeneratedScenario } from './documents.ts'
 import type { RunSpec } from './run-spec.ts'
@@ -77,6 +78,10 @@ export function parseUrlState(hash: string): UrlState | undefined {
   const seed = parts.get('seed')
   const steps = parseLinkSteps(parts.get('steps') ?? '[]')
   const bugs = parts.getAll('b')
+  const isLesson =
+    scenarioName === TWO_WORLDS.name && defaultRunSpec(scenarioName).file === undefined
+  if (isLesson && steps.length + bugs.length > 0)
+    throwDamagedLink(`${scenarioName} takes no steps and no bugs`)
   return {
     runSpec: {
       ...defaultRunSpec(scenarioName),

@@ -3,10 +3,12 @@
 import type { DiagnosisText } from '../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../base/errors.ts'
 import { errorMessage } from '../../base/errors.ts'
+import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { UntimedStep } from './added-step.ts'
 import { execute } from './execute.ts'
 import { lintFile, type PlayResult, parseCommand, play } from './play.ts'
+import { playTwoWorlds } from './play-two-worlds.ts'
 import { findRunDifference, type RunDifference } from './report/difference.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { type ExportedRun, type ExportFormat, exportRun } from './save.ts'
@@ -46,8 +48,11 @@ declare const LIBRARY: ScenarioLibrary
 
 function handleRequest(request: WorkerRequest): WorkerResult {
   switch (request.kind) {
-    case 'play':
-      return play(request.runSpec, LIBRARY)
+    case 'play': {
+      const { scenarioName, file } = request.runSpec
+      const isLesson = scenarioName === TWO_WORLDS.name && file === undefined
+      return (isLesson ? playTwoWorlds : play)(request.runSpec, LIBRARY)
+    }
     case 'save':
       return { kind: 'export', exported: exportRun(request.runSpec, LIBRARY, request.as) }
     case 'contacts': {

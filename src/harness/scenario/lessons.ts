@@ -1,15 +1,25 @@
 /** A group of related scenarios, in the recommended reading order. */
 export interface Lesson {
   readonly title: string
-  /** Names of built-in scenarios. */
+  /** Names of built-in scenarios, or the name of `TWO_WORLDS`. */
   readonly scenarios: readonly string[]
 }
+
+/** The one lesson that is not a scenario. It plays two scenarios that `machine` cannot tell apart. */
+export const TWO_WORLDS = {
+  name: 'two-worlds',
+  title: 'Two worlds: a dead cluster or a partition?',
+  etcdVersion: '0.4',
+  scenarios: ['stale-token', 'split-brain'] as readonly string[],
+  machine: 'm4',
+} as const
 
 /** The lessons of the course, in order. Each teaches its terms before a later one uses them. */
 export const COURSE: readonly string[] = [
   'new-cluster',
   'stale-token',
   'split-brain',
+  TWO_WORLDS.name,
   'ttl-expiry',
   'dead-cluster',
   'one-write',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
 import { builtinScenarios } from '../../../src/frontends/files/package.ts'
-import { findNextScenario, LESSONS } from '../../../src/harness/scenario/lessons.ts'
+import { findNextScenario, LESSONS, TWO_WORLDS } from '../../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 const lessonScenarios = LESSONS.flatMap(({ scenarios }) => scenarios)
@@ -9,8 +9,10 @@ const lessonScenarios = LESSONS.flatMap(({ scenarios }) => scenarios)
 /** These are for `etcdsim serve` users and etcd developers rather than learners. */
 const OUTSIDE_LESSONS = ['one-member', 'vote-lost-on-restart']
 
-test('the lessons contain only built-in scenarios, each once', () => {
-  expect(lessonScenarios.filter((name) => !builtinScenarios().includes(name))).toEqual([])
+test('the lessons contain only built-in scenarios and two-worlds, each once', () => {
+  expect(lessonScenarios.filter((name) => !builtinScenarios().includes(name))).toEqual([
+    TWO_WORLDS.name,
+  ])
   expect(new Set(lessonScenarios).size).toBe(lessonScenarios.length)
 })
 

@@ -15,7 +15,7 @@ export function clampWalkWidth(width: number): number {
  */
 export function renderTitle(
   layout: LineLayout,
-  narration: Narration,
+  narration: Pick<Narration, 'title' | 'steps'>,
   options: Pick<WalkOptions, 'etcdVersion' | 'seed'>,
 ): readonly string[] {
   const count = new Set(narration.steps.map(({ step }) => step)).size

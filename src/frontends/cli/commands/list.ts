@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { load } from 'js-yaml'
 import { truncateToWidth } from '../../../analysis/render/line.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import { LESSONS } from '../../../harness/scenario/lessons.ts'
+import { LESSONS, TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
 import { BUGS } from '../../../world/bugs/registry.ts'
 import { builtinPath, builtinScenarios } from '../../files/package.ts'
 import { type ExitCode, resolveOutputStyle, type Terminal } from '../terminal.ts'
@@ -57,6 +57,7 @@ export function listCommand(text: string | undefined, terminal: Terminal): ExitC
 
 /** Reads a built-in scenario without validating it, which would take several times as long. */
 function readEntry(name: string): Entry {
+  if (name === TWO_WORLDS.name) return { ...TWO_WORLDS, version: TWO_WORLDS.etcdVersion }
   const document = load(readFileSync(builtinPath(name), 'utf8')) as Record<string, string>
   const { title = '', 'etcd-version': version = DEFAULT_ETCD_VERSION } = document
   return { name, version, title }

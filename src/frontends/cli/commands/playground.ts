@@ -11,6 +11,7 @@ import { type CustomScenario, GUIDE_PATH } from '../../playground/embedded.ts'
 import { listen } from '../../serve/listeners.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
 import { loadTraceFile, type RunOverrides, readNdjsonFile } from '../saved-trace.ts'
+import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
@@ -86,6 +87,7 @@ export async function playgroundCommand(
  * the page already has.
  */
 function readArgument(name: string, overrides: RunOverrides): CustomScenario | undefined {
+  if (isTwoWorldsLesson(name)) return overrides.bug?.length ? throwNotAScenario('--bug') : undefined
   if (builtinScenarios().includes(name) || isGeneratedScenario(name)) return undefined
   const saved = loadTraceFile(name, overrides)
   if (saved === undefined) return readCustomScenario(name).custom

@@ -13,6 +13,7 @@ import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { loadDiagnoser } from '../load-diagnosis.ts'
 import { openScenario } from '../open-scenario.ts'
+import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 
 export interface WalkOptions extends StyleOptions {
@@ -43,6 +44,13 @@ export async function walkCommand(
 ): Promise<ExitCode> {
   const { explain = false, bug: bugs = [], module, without } = options
   findBugs(bugs)
+  if (isTwoWorldsLesson(file)) {
+    const used = { cast: options.cast, all: options.all, explain, without, bug: bugs[0], module }
+    const [option] =
+      Object.entries(used).find(([, value]) => value !== undefined && value !== false) ?? []
+    if (option !== undefined) throwNotAScenario(`--${option}`)
+    return (await import('./two-worlds.ts')).walkTwoWorlds(options, terminal)
+  }
   const style = {
     ...resolveOutputStyle(terminal, options),
     explain,

@@ -85,7 +85,7 @@ const toNoPauseCommand = (command: string, name: string): string =>
  * Returns the escape sequences that overwrite the screen without clearing it first, which would
  * flicker.
  */
-function redrawScreen(lines: readonly string[]): string {
+export function redrawScreen(lines: readonly string[]): string {
   const rows = lines.map((line) => `${line}\u001b[K`)
   return `\u001b[H${rows.join('\r\n')}\u001b[J`
 }

@@ -5,6 +5,7 @@
 // registry on the stage.
 
 import type { JSX } from 'preact'
+import { viewpoint } from '../stage/machine-view.ts'
 import {
   activeTab,
   baselineRun,
@@ -60,11 +61,15 @@ function hasRegistry(): boolean {
 
 const isTab = (name: string): name is Tab => name in PANELS
 
+/** The tabs that show only what one machine can know. */
+const MACHINE_TABS: readonly Tab[] = ['journal', 'messages', 'registry']
+
 /** Returns the visible tabs in display order. */
 export const visibleTabs = (): readonly Tab[] =>
   Object.keys(PANELS)
     .filter(isTab)
     .filter((name) => PANELS[name].isAvailable())
+    .filter((name) => viewpoint.value === null || MACHINE_TABS.includes(name))
 
 export function Dock() {
   const shown = visibleTabs()

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
-import { seek, toggleViewpoint } from '../player/player.ts'
+import { seek } from '../player/player.ts'
 import { viewpoint } from '../stage/machine-view.ts'
 import {
   currentRun,
@@ -72,6 +72,9 @@ function Lines({ lines, selectedKey, label, press = ({ at }) => seek(at) }: Line
 export function JournalPanel() {
   const { frames, unit } = playback.value
   const name = focusedMachine.value
+  const observer = viewpoint.value?.name ?? name
+  if (observer !== name)
+    return <p class="quiet">{`${observer} cannot read the journal of another machine.`}</p>
   const lines = journalSoFar.value.map((line) => ({
     key: line.seq,
     t: line.t,
@@ -87,15 +90,6 @@ export function JournalPanel() {
     <>
       <p class="command">
         {name} $ journalctl -u {unit}
-        <button
-          type="button"
-          class="link"
-          hidden={!currentRun.value.canRerun}
-          aria-pressed={viewpoint.value?.name === name}
-          onClick={() => void toggleViewpoint(name)}
-        >
-          view as {name}
-        </button>
       </p>
       <Lines
         key={name}

@@ -2,6 +2,7 @@ import { findNextScenario } from '../../../harness/scenario/lessons.ts'
 import { formatStep, isCommand } from '../added-step.ts'
 import { FailureCaption } from '../report/failure-view.tsx'
 import { currentFailure } from '../report/failures.ts'
+import { ViewAsOffer } from '../stage/view-as.tsx'
 import {
   activeTab,
   currentFrame,
@@ -178,6 +179,7 @@ function CaptionText({ text, clause, note, isLast }: CaptionTextProps) {
         {after.slice(punctuation.length)}
       </p>
       {note !== '' && <p class={isLast ? 'note last' : 'note'}>{note}</p>}
+      <ViewAsOffer />
     </div>
   )
 }

@@ -15,7 +15,7 @@ import type { RunDifference } from '../report/difference.ts'
 import type { RunSpec } from '../run-spec.ts'
 import { sandboxOf } from '../sandbox.ts'
 import type { ExportFormat } from '../save.ts'
-import { viewpoint } from '../stage/machine-view.ts'
+import { enterViewpoint, leaveViewpoint, viewpoint } from '../stage/machine-view.ts'
 import { chosenView, hasRaftView } from '../stage/raft/state.ts'
 import {
   baselineRun,
@@ -225,18 +225,19 @@ export async function diagnose(spec: RunSpec): Promise<readonly DiagnosisText[] 
   return response.kind === 'diagnoses' ? response.diagnoses : null
 }
 
-/** Switches the stage to a machine's point of view, or back to the global view. */
+/** Switches the page to a machine's point of view, or back to the view from outside. */
 export async function toggleViewpoint(name: string): Promise<void> {
   const spec = runSpec.value
-  if (viewpoint.value?.name === name) viewpoint.value = null
-  else if (currentRun.value.canRerun) {
+  seek(cursor.value)
+  if (viewpoint.value?.name === name) leaveViewpoint()
+  else if (viewpoint.value !== null || currentRun.value.canRerun) {
     isBusy.value = true
     const response = await callWorker({ kind: 'contacts', runSpec: spec })
     isBusy.value = false
     const isStillShown = runSpec.value === spec
     if (response.kind !== 'contacts' || !isStillShown) return
-    viewpoint.value = { name, contacts: response.contacts }
-    selectedMachine.value = name
+    quiz.value = null
+    enterViewpoint(name, response.contacts)
   }
 }
 
@@ -266,6 +267,7 @@ export async function load(
   queuedSteps = 0
   if (response.kind === 'invalid') issues.value = response.issues
   if (response.kind !== 'run') return
+  leaveViewpoint()
   const before = runSpec.value
   const baselineSpec = baselineSpecOf(spec)
   if (!isSameJson(baselineSpec, baselineSpecOf(before)))
@@ -273,7 +275,6 @@ export async function load(
   issues.value = []
   faultPreview.value = undefined
   quiz.value = null
-  viewpoint.value = null
   runSpec.value = spec
   currentRun.value = response.run
   if (isOther) chosenView.value = null

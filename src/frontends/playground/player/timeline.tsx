@@ -1,9 +1,9 @@
 import type { LaneSegment } from '../../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../../analysis/render/playback/playback.ts'
 import { useSize } from '../size.ts'
+import { countTimelineSteps, isUnknownYet, shownMachines } from '../stage/machine-view.ts'
 import {
   currentFrame,
-  currentRun,
   cursor,
   faultPreview,
   formatTime,
@@ -31,7 +31,7 @@ const axisOf = (width: number): Axis =>
  * step.
  */
 function xOf({ stops }: Playback, at: number, { left, right }: Axis): number {
-  const wide = (right - left) / Math.max(1, stops.length)
+  const wide = (right - left) / Math.max(1, countTimelineSteps(stops))
   const position = stops.findLastIndex(({ first }) => first <= at)
   const stop = stops[position]
   if (stop === undefined) return left
@@ -46,7 +46,9 @@ export function Timeline() {
   const axis = axisOf(width)
   const { frames, stops } = playback.value
   const isNarrow = width < 700
-  const wide = (axis.right - axis.left) / Math.max(1, stops.length - (isNarrow ? 1 : 0))
+  const wide =
+    (axis.right - axis.left) / Math.max(1, countTimelineSteps(stops) - (isNarrow ? 1 : 0))
+  const marked = stops.filter(({ first }) => !isUnknownYet(first))
   const { t } = currentFrame.value
   const pick = ({ clientX, currentTarget, buttons }: PointerEvent): void => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return
@@ -56,7 +58,7 @@ export function Timeline() {
   return (
     <div class="timeline" ref={element}>
       <ol class="steps" aria-label="Steps">
-        {stops.map(({ step, text, last, first }, position) => (
+        {marked.map(({ step, text, last, first }, position) => (
           <li key={step} style={{ left: `${axis.left + wide * position}px` }}>
             <button
               type="button"
@@ -88,7 +90,7 @@ export function Timeline() {
 
 function Lanes({ width, axis }: { width: number; axis: Axis }) {
   const shown = playback.value
-  const names = currentRun.value.machines.map(({ name }) => name)
+  const names = shownMachines.value.map(({ name }) => name)
   const pitch = Math.min(24, 72 / names.length)
   const now = xOf(shown, cursor.value, axis)
   const isChoosingFault = faultPreview.value !== undefined
@@ -205,7 +207,8 @@ interface BarProps {
 
 function Bar({ segment, ends: [a, b], place: { y, height }, now }: BarProps) {
   // Hide the future while the fault menu is open or a quiz is active.
-  const isLater = faultPreview.value === undefined && quiz.value === null && now < b
+  const isLater =
+    faultPreview.value === undefined && quiz.value === null && now < b && !isUnknownYet(segment.to)
   if (b <= a || (segment.status === 'off' && segment.state === 'off')) return null
   if (segment.state === 'leader')
     return <LeaderBar {...{ segment, a, b, y, height, now, isLater }} />

@@ -1,4 +1,5 @@
 import { chooseView, hasRaftView, stageView } from '../stage/raft/state.ts'
+import { ViewAsSelect } from '../stage/view-as.tsx'
 import { isPlaying, speed } from '../state.ts'
 import { togglePlayback } from './player.ts'
 
@@ -26,6 +27,7 @@ export function Transport() {
           ))}
         </div>
       )}
+      <ViewAsSelect />
       <button type="button" class="play" onClick={togglePlayback}>
         <svg width="12" height="12" aria-hidden="true">
           <path d={isPlaying.value ? 'M1 0h4v12h-4zM7 0h4v12h-4z' : 'M1 0l11 6l-11 6z'} />

@@ -1,5 +1,6 @@
 import { downloadFile, saveRun } from '../player/player.ts'
 import { currentRun } from '../state.ts'
+import { viewpoint } from './machine-view.ts'
 
 interface Export {
   readonly name: string
@@ -42,11 +43,14 @@ async function savePng(): Promise<void> {
 }
 
 export function ExportDialog() {
+  const run = viewpoint.value?.outside ?? currentRun.value
+  if ('twoWorlds' in run)
+    return <p>This lesson plays two scenarios. To save one, open stale-token or split-brain.</p>
   return (
     <>
       <h2>Save</h2>
       <ul class="exports">
-        {EXPORTS.filter(({ needsRerun }) => !needsRerun || currentRun.value.canRerun).map(
+        {EXPORTS.filter(({ needsRerun }) => !needsRerun || run.canRerun).map(
           ({ name, description, save }) => (
             <li key={name}>
               <button type="button" onClick={() => void save()}>

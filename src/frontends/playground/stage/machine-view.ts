@@ -1,59 +1,71 @@
-import { computed, signal } from '@preact/signals'
-import type { Frame } from '../../../analysis/render/playback/frames.ts'
-import type { Participant } from '../../../analysis/render/playback/scene.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { currentFrame, cursor, playback } from '../state.ts'
-import type { ContactIntervals } from './contact-intervals.ts'
+// "View as": replaces the current run with what one machine can know of it, so that no part of the
+// page can show more. `observe.ts` computes that playback, and `view-as.tsx` has the controls.
 
-/** The machine from whose point of view the stage is drawn, or null for the global view. */
+import { batch, computed, signal } from '@preact/signals'
+import type { Playback } from '../../../analysis/render/playback/playback.ts'
+import type { PlaygroundRun } from '../play.ts'
+import { currentFrame, currentRun, cursor, frameIndexOf, selectedMachine } from '../state.ts'
+import type { ContactIntervals } from './contact-intervals.ts'
+import { observePlayback } from './observe.ts'
+
+/** The machine as which the run is shown, or null for the view from outside. */
 export const viewpoint = signal<{
   readonly name: string
-  readonly contacts: ContactIntervals
+  /** The complete run. */
+  readonly outside: PlaygroundRun
+  /** The cursor in both runs when the view was opened. */
+  readonly openedAt: { readonly outside: number; readonly inside: number }
 } | null>(null)
 
-/**
- * A peer is shown as unreachable after this long without a packet. Matches `contact-intervals.ts`.
- */
-const CONTACT_TIMEOUT_US = 1_000_000
+/** The machines to draw. The viewpoint machine may not have heard of all of them. */
+export const shownMachines = computed(() =>
+  currentRun.value.machines.filter(({ name }) => name in currentFrame.value.actors),
+)
 
-/**
- * The frame to draw: the current frame, limited to what the viewpoint machine knows if one is set.
- */
-export const visibleFrame = computed((): Frame => {
-  const viewpointMachine = viewpoint.value
-  if (viewpointMachine === null) return currentFrame.value
-  const { name, contacts } = viewpointMachine
-  const { actors, t } = currentFrame.value
-  const before = playback.value.frames.slice(0, cursor.value + 1)
-  const intervals = contacts[name] ?? []
-  const observedState = (other: string, actor: Participant): Participant => {
-    if (other === name) return actor
-    const last = intervals.findLast(({ peer, from }) => peer === other && from <= t)
-    // The machine only knows the state that the peer had at their last contact.
-    const known = last && before.findLast((frame) => frame.t <= last.to)?.actors[other]
-    if (last !== undefined && t - last.to <= CONTACT_TIMEOUT_US) return known ?? actor
-    return { state: 'off', status: last === undefined ? 'no contact' : 'silent', term: null }
-  }
-  return {
-    ...currentFrame.value,
-    actors: Object.fromEntries(
-      Object.entries(actors).map(([other, actor]) => [other, observedState(other, actor)]),
-    ),
-    // Keep showing this machine's latest message, and ignore traffic between other machines.
-    message:
-      before.findLast(({ message }) => message?.from === name || message?.to === name)?.message ??
-      null,
-    registry: registryKnownTo(name, before),
-    // A machine cannot observe a partition, only missing responses.
-    isolatedGroups: [],
-    partitions: [],
-  }
-})
-
-/** Returns the discovery registry as of the machine's last response from the discovery service. */
-function registryKnownTo(name: string, before: readonly Frame[]): Frame['registry'] {
-  const read = before.findLast(
-    ({ message }) => message?.to === name && isDiscoveryHost(message.from) && !message.isLost,
-  )
-  return read?.registry ?? {}
+/** Shows the run as a machine, at the same moment. The run cannot be changed in this view. */
+export function enterViewpoint(name: string, contacts: ContactIntervals): void {
+  batch(() => {
+    leaveViewpoint()
+    const outside = currentRun.value
+    const playback = observePlayback(outside.playback, {
+      name,
+      machines: outside.machines,
+      contacts,
+    })
+    const inside = playback.frames.findLastIndex(({ seq }) => seq <= currentFrame.value.seq)
+    viewpoint.value = { name, outside, openedAt: { outside: cursor.value, inside } }
+    // As in a lesson, the verdict and the failures are not shown.
+    currentRun.value = {
+      ...outside,
+      playback,
+      description: '',
+      takeaway: '',
+      isLesson: true,
+      canRerun: false,
+    }
+    cursor.value = inside
+    selectedMachine.value = name
+  })
 }
+
+/** Returns to the view from outside, at the same moment. */
+export function leaveViewpoint(): void {
+  if (viewpoint.value === null) return
+  const { outside, openedAt } = viewpoint.value
+  const at = frameIndexOf(outside.playback.frames, currentFrame.value.seq)
+  batch(() => {
+    cursor.value = cursor.value === openedAt.inside ? openedAt.outside : at
+    currentRun.value = outside
+    viewpoint.value = null
+  })
+}
+
+/** A machine's timeline has room for this many steps, so its scale does not reveal the future. */
+const MIN_TIMELINE_STEPS = 10
+
+/** Returns the number of steps for which the timeline has room. */
+export const countTimelineSteps = (stops: Playback['stops']): number =>
+  Math.max(stops.length, viewpoint.value === null ? 0 : MIN_TIMELINE_STEPS)
+
+/** Whether a frame is in the future of the viewpoint machine, which cannot know it. */
+export const isUnknownYet = (at: number): boolean => viewpoint.value !== null && at > cursor.value

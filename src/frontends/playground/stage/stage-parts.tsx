@@ -13,7 +13,6 @@ import {
   selectedMachine,
 } from '../state.ts'
 import type { Point } from './layout.ts'
-import { viewpoint, visibleFrame } from './machine-view.ts'
 
 interface MachineButtonProps {
   readonly name: string
@@ -107,7 +106,7 @@ export function findBlockedLinks({ partitions, isolatedGroups }: Frame, names: r
 
 /** Returns a machine's state, including the effect of the fault being previewed. */
 export function participantWithPreview(name: string): Participant | undefined {
-  const actor = visibleFrame.value.actors[name]
+  const actor = currentFrame.value.actors[name]
   if (faultPreview.value?.crash !== name) return actor
   return { state: 'off', status: 'no power', term: null }
 }
@@ -116,9 +115,7 @@ export function formatMachineNote(name: string, ip: string, { status, term }: Pa
   const { t } = currentFrame.value
   const boot = playback.value.boots[name]?.find((at) => at >= t)
   if (status === 'off' && boot !== undefined) return `boots at ${formatRoundedTime(boot)}`
-  // A single machine cannot know whether other terms exist, so its view always shows terms.
-  const hasTerms = playback.value.hasTerms || viewpoint.value !== null
-  return hasTerms && term !== null ? `term ${term}` : ip
+  return playback.value.hasTerms && term !== null ? `term ${term}` : ip
 }
 
 function formatRoundedTime(t: number): string {

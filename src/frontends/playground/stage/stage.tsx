@@ -1,8 +1,18 @@
 import { computed } from '@preact/signals'
+import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import type { Participant } from '../../../analysis/render/playback/scene.ts'
 import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
 import { RegistryCard } from '../dock/registry-card.tsx'
+import type { PlaygroundRun } from '../play.ts'
 import { type Size, useSize } from '../size.ts'
-import { currentRun, formatQuorum, loadingScenario, playback, violations } from '../state.ts'
+import {
+  currentFrame,
+  currentRun,
+  formatQuorum,
+  loadingScenario,
+  playback,
+  violations,
+} from '../state.ts'
 import {
   arrowheadPath,
   layoutStage,
@@ -10,9 +20,10 @@ import {
   PHONE_WIDTH,
   roundedPath,
   routeMessage,
+  type StageInput,
   type StageLayout,
 } from './layout.ts'
-import { viewpoint, visibleFrame } from './machine-view.ts'
+import { shownMachines, viewpoint } from './machine-view.ts'
 import { Message } from './message.tsx'
 import { RaftStage } from './raft/raft-stage.tsx'
 import { stageView } from './raft/state.ts'
@@ -42,14 +53,39 @@ const rows = computed(
   () => new Set(playback.value.frames.flatMap(({ registry }) => Object.keys(registry))).size,
 )
 
-/** Draws the discovery registry, the machines, partitions and the current message. */
-function ClusterStage({ width, height }: Size) {
-  const { machines, service } = currentRun.value
+function ClusterStage(size: Size) {
+  const frame = currentFrame.value
+  // The size of the registry must not reveal entries that the viewpoint machine has yet to read.
+  const count =
+    viewpoint.value === null
+      ? rows.value
+      : rows.value && Math.max(5, Object.keys(frame.registry).length)
+  return (
+    <ClusterPicture
+      {...size}
+      frame={frame}
+      machines={shownMachines.value}
+      service={currentRun.value.service}
+      rows={count || null}
+    />
+  )
+}
+
+interface ClusterPictureProps
+  extends Size,
+    Pick<PlaygroundRun, 'machines' | 'service'>,
+    Pick<StageInput, 'rows'> {
+  readonly frame: Frame
+  /** True if the frame is not the current one of the playback. Its machines are then not buttons. */
+  readonly isStill?: boolean
+}
+
+/** Draws the discovery registry, the machines, partitions and the message of a frame. */
+export function ClusterPicture(props: ClusterPictureProps) {
+  const { width, height, frame: shown, machines, service, isStill = false } = props
   const names = machines.map(({ name }) => name)
-  const layout = layoutStage({ width, height, machines: names, rows: rows.value || null })
-  const shown = visibleFrame.value
-  // A single machine cannot observe an invariant violation.
-  const violation = viewpoint.value === null ? violations.value.at(-1) : undefined
+  const layout = layoutStage({ width, height, machines: names, rows: props.rows })
+  const violation = isStill ? undefined : violations.value.at(-1)
   return (
     <svg width={width} height={height} role="group" aria-label={describeFrame(shown)}>
       <defs>
@@ -72,14 +108,26 @@ function ClusterStage({ width, height }: Size) {
         />
       )}
       {isolatedGroupsWithPreview(shown).map((group) => (
-        <PartitionOutline key={group.join()} layout={layout} group={group} />
+        <PartitionOutline
+          key={group.join()}
+          layout={layout}
+          group={group}
+          votes={isStill ? '' : formatQuorum(group)}
+        />
       ))}
       {findBlockedLinks(shown, names).map((link) => (
         <BlockedLinkLine key={`${link.from} ${link.to}`} layout={layout} link={link} />
       ))}
       {violation !== undefined && <ViolationBracket layout={layout} violation={violation} />}
       {machines.map(({ name, ip }) => (
-        <Machine key={name} layout={layout} name={name} ip={ip} violation={violation} />
+        <Machine
+          key={name}
+          layout={layout}
+          name={name}
+          ip={ip}
+          violation={violation}
+          still={isStill ? shown.actors[name] : undefined}
+        />
       ))}
       {shown.message !== null && (
         <Message key={shown.seq} layout={layout} message={shown.message} />
@@ -101,7 +149,15 @@ function BlockedLinkLine({ layout, link }: { layout: StageLayout; link: BlockedL
   )
 }
 
-function PartitionOutline({ layout, group }: { layout: StageLayout; group: readonly string[] }) {
+function PartitionOutline({
+  layout,
+  group,
+  votes,
+}: {
+  layout: StageLayout
+  group: readonly string[]
+  votes: string
+}) {
   const centres = group.flatMap((name) => layout.at.get(name) ?? [])
   const { box, hasLabels, foot, card } = layout
   const around = hasLabels ? Math.min(40, (layout.cell - box) / 2 - 2) : 8
@@ -115,7 +171,6 @@ function PartitionOutline({ layout, group }: { layout: StageLayout; group: reado
         const side = box + around * 2
         return { x: at.x - side / 2, y: at.y - side / 2, width: side, height: side }
       })
-  const votes = formatQuorum(group)
   return (
     <g>
       {boxes.map((rect) => (
@@ -167,10 +222,12 @@ interface MachineProps {
   readonly name: string
   readonly ip: string
   readonly violation: PlaybackViolation | undefined
+  /** The state to draw in a still picture. */
+  readonly still: Participant | undefined
 }
 
-function Machine({ layout, name, ip, violation }: MachineProps) {
-  const actor = participantWithPreview(name)
+function Machine({ layout, name, ip, violation, still }: MachineProps) {
+  const actor = still ?? participantWithPreview(name)
   const centre = layout.at.get(name)
   if (actor === undefined || centre === undefined) return null
   const { box, hasLabels } = layout
@@ -179,9 +236,10 @@ function Machine({ layout, name, ip, violation }: MachineProps) {
     playback.value.hasTerms &&
     actor.state === 'leader' &&
     violation?.machines.includes(name) === true
-  const note = formatMachineNote(name, ip, actor)
+  const note = still === undefined ? formatMachineNote(name, ip, actor) : ip
+  const Group = still === undefined ? MachineButton : MachineFigure
   return (
-    <MachineButton name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
+    <Group name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
       <MachineBox layout={layout} name={name} />
       {hasLabels && (
         <text class={layout.cell < MIN_CELL_FOR_NOTE ? 'role tiny' : 'role'} y={half + 28}>
@@ -193,9 +251,15 @@ function Machine({ layout, name, ip, violation }: MachineProps) {
           {note}
         </text>
       )}
-    </MachineButton>
+    </Group>
   )
 }
+
+const MachineFigure: typeof MachineButton = ({ actor, centre, children }) => (
+  <g class={`machine ${actor.state}`} transform={`translate(${centre.x} ${centre.y})`}>
+    {children}
+  </g>
+)
 
 function MachineBox({ layout: { box, cell, width }, name }: Pick<MachineProps, 'layout' | 'name'>) {
   const [half, reach] = [box / 2, MIN_TOUCH_SIZE / 2]

@@ -15,8 +15,9 @@ longTest(
     const names = namesIn(out)
 
     expect(code).toBe(0)
-    expect(names.toSorted()).toEqual([...builtinScenarios(), ...BUG_SCENARIOS].sort())
-    for (const name of sampleCases(names)) {
+    expect(out).toMatch(/^ {2}two-worlds +0.4 {2}Two worlds/m)
+    expect(names.toSorted()).toEqual([...builtinScenarios(), 'two-worlds', ...BUG_SCENARIOS].sort())
+    for (const name of sampleCases(names.filter((one) => one !== 'two-worlds'))) {
       const { etcdVersion } = loadScenario(`scenarios/${name}.yaml`)
       expect(out).toMatch(new RegExp(`^ {2}${name} +${etcdVersion} {2}\\S`, 'm'))
     }

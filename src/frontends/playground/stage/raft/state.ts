@@ -4,7 +4,6 @@ import { isInFlight, memberAt } from '../../../../analysis/render/playback/raft-
 import type { StageView } from '../../../../analysis/render/playback/steps.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
 import { currentFrame, playback, stepIndex } from '../../state.ts'
-import { viewpoint } from '../machine-view.ts'
 
 /** The view that the user chose for all steps, or null to show each step in its default view. */
 export const chosenView = signal<StageView | null>(null)
@@ -17,7 +16,7 @@ const currentStep = computed(() => playback.value.stops[stepIndex.value])
  * Whether the Raft view is available. It shows all members at once, so it is disabled in a single
  * machine's viewpoint.
  */
-export const hasRaftView = computed(() => playback.value.raft !== null && viewpoint.value === null)
+export const hasRaftView = computed(() => playback.value.raft !== null)
 
 export const stageView = computed(() =>
   hasRaftView.value ? (chosenView.value ?? currentStep.value?.view ?? 'cluster') : 'cluster',

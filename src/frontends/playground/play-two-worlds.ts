@@ -1,0 +1,63 @@
+import { buildFrames, type Frame } from '../../analysis/render/playback/frames.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import {
+  computeTwoWorlds,
+  type TwoWorlds,
+  type WorldsStep,
+} from '../../harness/run/view/two-worlds.ts'
+import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
+import { buildScenario } from './build-scenario.ts'
+import { type PlaygroundRun, type PlayResult, play } from './play.ts'
+import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { computeContactIntervals } from './stage/contact-intervals.ts'
+import { createPlainStep, observeFrames } from './stage/observe.ts'
+
+/** One world at one moment, in both views. */
+export interface WorldPicture
+  extends Readonly<Record<WorldsStep<null>['view'], Frame | undefined>> {
+  readonly machines: PlaygroundRun['machines']
+}
+
+export interface TwoWorldsRun extends PlaygroundRun {
+  readonly twoWorlds: TwoWorlds<WorldPicture>
+}
+
+/**
+ * Computes the lesson `two-worlds`. Its playback has one frame for each step, for the question, for
+ * the result and for the takeaway, so that the keys and links work as in any other lesson.
+ */
+export function playTwoWorlds(spec: RunSpec, library: ScenarioLibrary): PlayResult {
+  const played = play({ ...spec, scenarioName: TWO_WORLDS.scenarios[0] ?? '' }, library)
+  if (played.kind !== 'run') return played
+  const load = (scenarioName: string) => buildScenario({ ...spec, scenarioName }, library)
+  const twoWorlds = computeTwoWorlds(load, drawWorld, spec.seed)
+  const { playback } = played.run
+  const frames = playback.frames
+    .slice(0, twoWorlds.steps.length + 3)
+    .map((frame, seq) => ({ ...frame, seq }))
+  const stops = frames.map((_, at) => createPlainStep(at, '', at, at))
+  const run: TwoWorldsRun = {
+    ...played.run,
+    title: TWO_WORLDS.title,
+    canRerun: false,
+    playback: { ...playback, frames, stops, raft: null },
+    twoWorlds,
+  }
+  return { kind: 'run', run }
+}
+
+function drawWorld(simulation: Simulation): WorldPicture {
+  const { scenario, trace, now } = simulation
+  const machines = scenario.machines.map(({ name, privateIpv4 }) => ({
+    name,
+    ip: privateIpv4 ?? '',
+  }))
+  const frames = buildFrames(trace.unrepeated(), machines, new Set(), [now])
+  const observer = {
+    name: TWO_WORLDS.machine,
+    machines,
+    contacts: computeContactIntervals(simulation),
+  }
+  const inside = observeFrames({ frames, journal: [], memberMachines: {} }, observer).at(-1)
+  return { machines, outside: frames.at(-1), inside }
+}

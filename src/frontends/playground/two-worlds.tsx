@@ -1,0 +1,149 @@
+// The page of the lesson `two-worlds`. `play-two-worlds.ts` computes its data in the worker.
+
+import { batch, useSignal } from '@preact/signals'
+import { useLayoutEffect } from 'preact/hooks'
+import type { WorldState, WorldsStep } from '../../harness/run/view/two-worlds.ts'
+import { findNextScenario, TWO_WORLDS } from '../../harness/scenario/lessons.ts'
+import type { PlaygroundRun } from './play.ts'
+import type { TwoWorldsRun, WorldPicture } from './play-two-worlds.ts'
+import { load, nextStep, previousStep, seek } from './player/player.ts'
+import { useSize } from './size.ts'
+import { ClusterPicture } from './stage/stage.tsx'
+import { cursor, defaultRunSpec, formatTime } from './state.ts'
+
+type View = WorldsStep<WorldPicture>['view']
+
+const VIEWS = [
+  ['inside', `As ${TWO_WORLDS.machine}`],
+  ['outside', 'From outside'],
+] as const
+
+export const isTwoWorlds = (run: PlaygroundRun): run is TwoWorldsRun => 'twoWorlds' in run
+
+export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
+  const { steps, question, choices, takeaway } = run.twoWorlds
+  const choice = useSignal(-1)
+  /** The view that the student chose for all steps, or null to show each step in its own view. */
+  const chosenView = useSignal<View | null>(null)
+  const asked = steps.length
+  const position = cursor.value
+  useLayoutEffect(() => {
+    if (position <= asked) choice.value = -1
+    else if (choice.value < 0) seek(asked)
+  }, [position])
+  const result = position > asked ? choices[choice.value] : undefined
+  const step = result ?? steps[Math.min(position, asked - 1)]
+  if (step === undefined) return null
+  const isQuestion = position >= asked && result === undefined
+  const isOver = result !== undefined && position > asked + 1
+  const view = chosenView.value ?? step.view
+  const choose = (index: number): void =>
+    batch(() => {
+      choice.value = index
+      chosenView.value = null
+      seek(asked + 1)
+    })
+  const openNextLesson = () => load(defaultRunSpec(findNextScenario(TWO_WORLDS.name) ?? ''))
+  return (
+    <>
+      <div class="worlds">
+        {step.worlds.map((world) => (
+          <World key={world.title} world={world} view={view} service={run.service} />
+        ))}
+      </div>
+      <section class="caption-bar" aria-label="Narration">
+        <div aria-live="polite">
+          <p class="caption long" data-testid="caption" tabIndex={-1}>
+            {isOver && <b>Takeaway: </b>}
+            {isOver ? takeaway : isQuestion ? question : step.text}
+          </p>
+          {position >= asked && (
+            <p class="faults">
+              {choices.map(({ label }, index) => (
+                <button
+                  type="button"
+                  key={label}
+                  aria-pressed={result === choices[index]}
+                  onClick={() => choose(index)}
+                >
+                  {label}
+                </button>
+              ))}
+            </p>
+          )}
+        </div>
+        <div class="controls">
+          <div class="views">
+            {VIEWS.map(([one, name]) => (
+              <button
+                type="button"
+                key={one}
+                aria-pressed={view === one}
+                onClick={() => (chosenView.value = one)}
+              >
+                {name}
+              </button>
+            ))}
+          </div>
+          <button
+            type="button"
+            class="back"
+            aria-label="Previous step"
+            disabled={position === 0}
+            onClick={previousStep}
+          >
+            ←
+          </button>
+          <button
+            type="button"
+            class="next"
+            disabled={isQuestion}
+            onClick={isOver ? openNextLesson : nextStep}
+          >
+            {isOver ? 'Next lesson' : 'Next step'} <span class="key">→</span>
+          </button>
+        </div>
+      </section>
+    </>
+  )
+}
+
+/** A lower picture has no room for the discovery registry. */
+const MIN_HEIGHT_FOR_REGISTRY = 380
+
+function World({
+  world,
+  view,
+  service,
+}: {
+  world: WorldState<WorldPicture>
+  view: View
+  service: string | null
+}) {
+  const [element, size] = useSize<HTMLDivElement>()
+  const { [view]: frame, machines } = world.picture
+  return (
+    <section class="world" aria-label={world.title}>
+      <h2>
+        {world.title} <time>{formatTime(world.t)}</time>
+      </h2>
+      <div class="stage" ref={element}>
+        {size.value !== null && frame !== undefined && (
+          <ClusterPicture
+            {...size.value}
+            frame={frame}
+            machines={machines.filter(({ name }) => name in frame.actors)}
+            service={service}
+            rows={
+              size.value.height < MIN_HEIGHT_FOR_REGISTRY
+                ? null
+                : Math.max(5, Object.keys(frame.registry).length)
+            }
+            isStill
+          />
+        )}
+      </div>
+      <p class={view}>{view === 'inside' ? world.inside.at(-1) : world.outside.join('\n')}</p>
+    </section>
+  )
+}
