@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import type { Keyboard } from '../../../src/frontends/cli/terminal.ts'
-import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, runCli } from './run-cli.ts'
 
 /** Returns the first screen and the screen after each key, and the text printed after quitting. */
@@ -19,14 +18,14 @@ async function walkWithKeys(...keys: readonly string[]) {
   return { after: screens.pop(), screens }
 }
 
-longTest('prints both worlds in columns, the question and both choices', async () => {
+test('prints both worlds in columns, the question and both choices', async () => {
   const { code, out } = await etcdsim('walk', 'two-worlds', '--no-pause')
 
   expect(code).toBe(0)
   expect(out).toMatchSnapshot()
 })
 
-longTest('stacks the worlds in a narrow terminal, and keeps to ASCII', async () => {
+test('stacks the worlds in a narrow terminal, and keeps to ASCII', async () => {
   const { out } = await etcdsim('walk', 'two-worlds', '--width', '40', '--ascii', '--seed', '5')
 
   expect(out).toMatch(/^ {4}World 2: network partition$/m)
@@ -34,7 +33,7 @@ longTest('stacks the worlds in a narrow terminal, and keeps to ASCII', async () 
   expect(out.split('\n').filter((line) => !/^[ -~]{0,40}$/.test(line))).toEqual([])
 })
 
-longTest('waits at the question until a choice is made, and allows the other choice', async () => {
+test('waits at the question until a choice is made, and allows the other choice', async () => {
   const { screens, after } = await walkWithKeys(
     '2',
     '\r',
