@@ -13,6 +13,7 @@
 // `state.ts` holds the UI state as signals, `player.ts` has the operations on it, and
 // `url-state.ts` mirrors it in the URL. The page consists of `header.tsx`, `stage.tsx` (the cluster
 // view, or the Raft view in `raft/`), `captions.tsx`, `timeline.tsx` and the side panel in `dock/`.
+// The lesson `two-worlds` has its own layout: `two-worlds.tsx`.
 
 import { effect } from '@preact/signals'
 import { render } from 'preact'
@@ -60,7 +61,7 @@ function Page() {
   if (isReportShown.value && embedded.report !== undefined)
     return <ReportPage report={embedded.report} />
   const run = currentRun.value
-  if (isTwoWorlds(run) && loadingScenario.value === null) {
+  if (isTwoWorlds(run)) {
     return (
       <main class="page two-worlds" aria-busy={isBusy.value}>
         <Header />

@@ -1,7 +1,12 @@
 import type { LaneSegment } from '../../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../../analysis/render/playback/playback.ts'
 import { useSize } from '../size.ts'
-import { countTimelineSteps, isUnknownYet, shownMachines } from '../stage/machine-view.ts'
+import {
+  countTimelineSteps,
+  findStepProgress,
+  isUnknownYet,
+  shownMachines,
+} from '../stage/machine-view.ts'
 import {
   currentFrame,
   cursor,
@@ -35,7 +40,7 @@ function xOf({ stops }: Playback, at: number, { left, right }: Axis): number {
   const position = stops.findLastIndex(({ first }) => first <= at)
   const stop = stops[position]
   if (stop === undefined) return left
-  const part = (at - stop.first) / (stop.last - stop.first + 1)
+  const part = findStepProgress(stop, at)
   return left + wide * (position + Math.min(1, part))
 }
 
@@ -209,6 +214,7 @@ function Bar({ segment, ends: [a, b], place: { y, height }, now }: BarProps) {
   // Hide the future while the fault menu is open or a quiz is active.
   const isLater =
     faultPreview.value === undefined && quiz.value === null && now < b && !isUnknownYet(segment.to)
+  if (isUnknownYet(segment.from)) return null
   if (b <= a || (segment.status === 'off' && segment.state === 'off')) return null
   if (segment.state === 'leader')
     return <LeaderBar {...{ segment, a, b, y, height, now, isLater }} />

@@ -67,5 +67,9 @@ const MIN_TIMELINE_STEPS = 10
 export const countTimelineSteps = (stops: Playback['stops']): number =>
   Math.max(stops.length, viewpoint.value === null ? 0 : MIN_TIMELINE_STEPS)
 
+/** Returns how far a frame is into its step, from 0 to 1. A machine cannot know the step's length. */
+export const findStepProgress = ({ first, last }: Playback['stops'][number], at: number): number =>
+  (at - first) / (viewpoint.value === null ? last - first + 1 : at - first + 4)
+
 /** Whether a frame is in the future of the viewpoint machine, which cannot know it. */
 export const isUnknownYet = (at: number): boolean => viewpoint.value !== null && at > cursor.value

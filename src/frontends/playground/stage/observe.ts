@@ -147,8 +147,11 @@ export function observeFrames(
       partitions: [],
       isolatedGroups: [],
     }
-    if (isNew || !isSameJson(next.actors, last?.actors) || lines.some((line) => line.t === t))
-      observed.push({ ...next, message: isNew ? message : t === last?.t ? last.message : null })
+    // Captions split an instant into several frames, which must not show here.
+    if (!isNew && t === last?.t && last.seq > 0)
+      observed[observed.length - 1] = { ...next, message: last.message }
+    else if (isNew || !isSameJson(next.actors, last?.actors) || lines.some((line) => line.t === t))
+      observed.push({ ...next, message: isNew ? message : null })
   }
   return observed
 }
