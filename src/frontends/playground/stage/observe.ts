@@ -14,7 +14,7 @@ import { formatNameList } from '../../../base/text/name-list.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { ContactIntervals } from './contact-intervals.ts'
 
-export interface Observer {
+interface Observer {
   readonly name: string
   readonly machines: readonly PlaybackMachine[]
   readonly contacts: ContactIntervals
