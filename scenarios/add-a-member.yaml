@@ -13,9 +13,9 @@ steps:
   - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: head, from: operator }, as: add }
   - { at: 14s, join: m4 }
   - { at: 20s, crash: other }
-  - { at: 21s, etcdctl: { run: put /colour green, to: head, from: operator }, as: three-of-four }
+  - { at: 21s, etcdctl: { run: put /owner alice, to: head, from: operator }, as: three-of-four }
   - { at: 22s, crash: m4 }
-  - { at: 23s, etcdctl: { run: put /colour red, to: head, from: operator }, as: two-of-four }
+  - { at: 23s, etcdctl: { run: put /owner bob, to: head, from: operator }, as: two-of-four }
 expect:
   - { at: 11s, leader: head, members: [m1, m2, m3] }
   - { at: 13s, response: add, output: { contains: added to cluster } }
@@ -41,7 +41,8 @@ narration:
     when: { kind: raft.appended, machine: others }
     replication: true
   - step: 4
-    text: The old quorum commits the entry. As each member applies it, its quorum becomes three of four, although m4 is not running yet.
+    ask: m4 is not running yet. How many members will a quorum need once this entry is applied?
+    text: The old quorum commits the entry. As each member applies it, its quorum becomes three of four, although m4 is not running yet. (In the Raft paper, this happens as soon as the entry is in its log.)
     when: { kind: member.added, machine: head }
     replication: true
     clauses:
@@ -64,6 +65,7 @@ narration:
     clauses:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: three-of-four, code: 0 } }
   - step: 8
+    ask: Two of the original three members are running. If m4 fails too, will a write succeed?
     text: Then m4 fails too. Two members were a quorum before the change, but now a write times out.
     when: { kind: action.applied, action.kind: crash, action.machine: m4 }
     clauses:

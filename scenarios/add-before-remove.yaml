@@ -1,46 +1,61 @@
 title: Adding a member while another is down
-description: One of three members has failed. What does it cost to add its replacement before removing it?
-source: etcd FAQ, "Should I add a member before removing an unhealthy member?"; etcd 3.6.14 as measured
+description: One of three members has failed, and its replacement is slow to start. Does it matter whether you remove or add first?
+source: etcd FAQ, "Should I add a member before removing an unhealthy member?"
 etcd-version: "3.6"
 seed: "9"
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 11s, crash: m3 }
-  - { at: 15s, etcdctl: { run: member add m4 --learner --peer-urls=http://10.10.10.4:2380, to: m1, from: operator }, as: add-learner }
-  - { at: 16s, etcdctl: { run: put /colour green, to: m1, from: operator }, as: with-learner }
-  - { at: 17s, etcdctl: { run: member remove $m4, to: m1, from: operator } }
-  - { at: 18s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1, from: operator }, as: add-voter }
-  - { at: 19s, join: m4 }
-  - { at: 25s, etcdctl: { run: put /colour red, to: m1, from: operator }, as: with-voter }
-  - { at: 50s, etcdctl: { run: member remove $m3, to: m1, from: operator }, as: remove }
+  - { at: 10s, crash: m3 }
+  - { at: 15s, etcdctl: { run: member remove $m3, to: m1, from: operator }, as: remove-first }
+  - { at: 16s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1, from: operator }, as: add-second }
+  - { at: 17s, etcdctl: { run: put /owner alice, to: m1, from: operator }, as: two-of-three }
+  - { at: 18s, join: m4 }
+  - { at: 28s, crash: m2 }
+  - { at: 33s, etcdctl: { run: member add m5 --peer-urls=http://10.10.10.5:2380, to: m1, from: operator }, as: add-first }
+  - { at: 37s, etcdctl: { run: put /owner bob, to: m1, from: operator, timeout: 2s }, as: two-of-four }
+  - { at: 40s, etcdctl: { run: member remove $m2, to: m1, from: operator, timeout: 2s }, as: remove-second }
 expect:
-  - { at: 17s, response: with-learner, output: OK }
-  - { at: 31s, response: with-voter, exit-code: 1, output: { contains: deadline exceeded } }
-  - { at: 52s, healthy: true, members: [m1, m2, m4], on: m4 }
+  - { at: 14.9s, healthy: false }
+  - { at: 18s, response: two-of-three, output: OK }
+  - { at: 27s, healthy: true, members: [m1, m2, m4], on: m4 }
+  - { at: 36s, response: add-first, output: { contains: added to cluster } }
+  - { at: 40s, response: two-of-four, exit-code: 1, output: { contains: deadline exceeded } }
+  - { at: 43s, response: remove-second, exit-code: 1, output: { contains: deadline exceeded } }
+  - { at: 43s, leader: none, healthy: false }
 narration:
   - step: 1
     text: m1, m2 and m3 form a cluster. A majority (the quorum) is two.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m3 loses power. Its connections stay open for minutes, so etcd still accepts new members.
+    text: m3 fails. The operator first removes it, and then adds its replacement, m4.
     when: { kind: action.applied, action.kind: crash }
+    clauses:
+      - { text: first removes it, when: { kind: etcdctl.exited, id: remove-first, code: 0 } }
+      - { text: then adds its replacement, when: { kind: etcdctl.exited, id: add-second, code: 0 } }
   - step: 3
-    text: An operator adds m4 as a learner, a member that does not vote. The quorum is still two, so a write succeeds.
-    when: { kind: action.applied, action.id: add-learner }
+    text: m1 and m2 are two of three, a quorum, so a write succeeds even before m4 starts. This is the safe order.
+    when: { kind: action.applied, action.id: two-of-three }
     clauses:
-      - { text: a write succeeds, when: { kind: etcdctl.exited, id: with-learner, code: 0 } }
+      - { text: a write succeeds, when: { kind: etcdctl.exited, id: two-of-three, code: 0 } }
+      - { text: m4 starts, when: { kind: server.listening, machine: m4 } }
   - step: 4
-    text: The operator has removed the learner, and adds m4 as a voter instead. The quorum is now three of four, but only two members are running.
-    when: { kind: action.applied, action.id: add-voter }
-  - step: 5
-    text: m4 boots, but first asks each member whether a downgrade is in progress. The answer needs a quorum, so m4 waits for 18 seconds in all, and a write times out.
-    when: { kind: machine.powered-on, machine: m4 }
+    text: Later m2 fails. This time the operator adds the replacement, m5, first. etcd accepts that, because it can take minutes to notice a loss of power.
+    when: { kind: action.applied, action.kind: crash }
     clauses:
-      - { text: a write times out, when: { kind: etcdctl.exited, id: with-voter, code: 1 } }
+      - { text: etcd accepts that, when: { kind: etcdctl.exited, id: add-first, code: 0 } }
+  - step: 5
+    ask: m5 does not start. Two members are running, as before. Will a write succeed?
+    text: The quorum is now three of four, but only m1 and m4 are running. The cluster has no leader, and the write times out.
+    when: { kind: action.applied, action.id: two-of-four }
+    clauses:
+      - { text: the write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }
   - step: 6
-    text: m4 has started and restored the quorum, so m3 can be removed. Had m3 been removed first, the quorum would have stayed at two.
-    when: { kind: action.applied, action.id: remove }
-takeaway: Remove a failed member first, and add its replacement as a learner. A new voter raises the quorum at once, but can take many seconds to start.
-duration: 52s
+    ask: Can the operator repair the mistake by removing m2 now?
+    text: Removing m2, or m5 again, is a log entry that needs the same quorum, so it times out too. The cluster is unavailable until m2 or m5 runs.
+    when: { kind: action.applied, action.id: remove-second }
+    clauses:
+      - { text: it times out too, when: { kind: etcdctl.exited, id: remove-second, code: 1 } }
+takeaway: Remove a failed member before you add its replacement. A new voting member raises the quorum at once, and without a quorum the change cannot be undone.
+duration: 43s

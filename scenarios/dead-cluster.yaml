@@ -1,4 +1,4 @@
-title: A dead cluster's discovery URL cannot be reused
+title: Reusing the discovery URL of a dead cluster
 description: A cluster is gone, and its discovery URL lists no peer addresses. It looks fresh. Can it be reused?
 source: CoreOS cluster discovery, "Existing Clusters"
 etcd-version: "0.4"
@@ -27,18 +27,20 @@ narration:
     text: A minute later m1 goes down permanently.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: After its TTL (time to live) of 7 days, m1's peer address expires. The _state key never expires.
+    text: After its TTL of 7 days, m1's peer address expires. The discovery URL now lists no address.
     when: { kind: store.expired, machine: discovery }
   - step: 4
     text: m2 boots with the old discovery URL. It starts by registering its own peer address.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 5
-    text: The _state key says that a cluster was bootstrapped, but no other peer is registered. m2 can neither join nor bootstrap, so it exits.
+    ask: No other peer is registered, so there is no cluster to join. Will m2 bootstrap one?
+    text: The _state key still says that a cluster was bootstrapped, but no other peer is registered. m2 can neither join nor bootstrap, so it exits.
     when: { kind: http.responded, machine: m2, status: 412 }
     claims: [coreos/dead-cluster]
     clauses:
       - { text: it exits, when: { kind: process.exited, machine: m2 } }
   - step: 6
+    ask: m3 boots next, and m2's address is registered now. Can the two form a cluster?
     text: m3 finds m2's peer address, cannot join through it, and exits too. Each failed machine leaves an address that misleads the next.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:

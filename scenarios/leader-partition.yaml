@@ -9,74 +9,77 @@ cluster: 3
 steps:
   - { at: 10s, select: { role: leader, as: old } }
   - { at: 10s, select: { role: followers, as: others } }
-  - { at: 10s, etcdctl: { run: put /colour green, from: operator, to: old }, as: green }
+  - { at: 10s, etcdctl: { run: put /owner alice, from: operator, to: old }, as: alice }
   - { at: 15s, partition: [[old], [others]] }
-  - { at: 15.1s, etcdctl: { run: put /colour red, from: operator, to: old, timeout: 10s }, as: red }
+  - { at: 15.1s, etcdctl: { run: put /owner bob, from: operator, to: old, timeout: 10s }, as: bob }
   - { at: 20s, select: { role: leader, as: new } }
-  - { at: 20s, etcdctl: { run: put /colour blue, from: operator, to: new }, as: blue }
+  - { at: 20s, etcdctl: { run: put /owner carol, from: operator, to: new }, as: carol }
   - { at: 25s, heal: true }
-  - { at: 35s, etcdctl: { run: get /colour, from: operator, to: old }, as: read }
+  - { at: 35s, etcdctl: { run: get /owner, from: operator, to: old }, as: read }
 expect:
   - { at: 14s, leader: old, followers: [others] }
   - { by: 16s, since: 15s, event: { kind: raft.appended, machine: old } }
   - { by: 17.1s, since: 15.1s, on: old, journal: stepped down to follower since quorum is not active }
   - { by: 20s, since: 15s, event: { kind: raft.became-leader, machine: others } }
-  - { at: 21s, response: blue, output: OK }
-  - { at: 24s, response: red, exit-code: 1, output: { contains: request timed out } }
-  - { always: { store: { /colour: green }, on: old }, since: 11s, until: 25s }
+  - { at: 21s, response: carol, output: OK }
+  - { at: 24s, response: bob, exit-code: 1, output: { contains: request timed out } }
+  - { always: { store: { /owner: alice }, on: old }, since: 11s, until: 25s }
   - { never: { event: { kind: raft.truncated } }, until: 25s }
   - { by: 34s, since: 25s, event: { kind: raft.truncated, machine: old } }
   # Pre-vote: the old leader never raises its term, so its return causes no election.
   - { never: { event: { kind: raft.became-candidate, machine: old } }, since: 15s }
   - { never: { event: { kind: raft.became-leader } }, since: 20s }
-  - { at: 36s, response: read, output: "/colour\nblue" }
-  - { at: 36s, store: { /colour: blue }, on: old }
+  - { at: 36s, response: read, output: "/owner\ncarol" }
+  - { at: 36s, store: { /owner: carol }, on: old }
 narration:
   - step: 1
-    text: $old is the leader, and $others are followers. A client writes green, and all three store it.
+    text: $old is the leader, and $others are followers. A client sets /owner to alice, and all three store it.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
     text: A network partition separates $old from the other two. Clients can still reach all three.
     when: { kind: action.applied, action.kind: partition }
   - step: 3
-    text: A client writes red through $old, which appends it to its log. No follower receives the entry, so it stays uncommitted. Without a majority (a quorum), $old will step down within two seconds.
-    when: { kind: action.applied, action.id: red }
+    ask: $old is still the leader, and a client asks it to set /owner to bob. Will the write be committed?
+    text: A client writes bob through $old, which appends it to its log. No follower receives the entry, so it stays uncommitted. Without a quorum, $old will step down to follower within two seconds.
+    when: { kind: action.applied, action.id: bob }
     replication: true
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: $others miss $old's heartbeats. A pre-candidate first asks whether it could win. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry.
+    text: $others miss $old's heartbeats. Each ignores pre-votes for a second after the last one. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry.
     when: { kind: raft.became-pre-candidate }
+    replication: true
     clauses:
       - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }
   - step: 5
-    text: A client writes blue through $new. A quorum stores the entry, so it is committed.
-    when: { kind: action.applied, action.id: blue }
+    text: A client writes carol through $new. A quorum stores the entry, so it is committed.
+    when: { kind: action.applied, action.id: carol }
     replication: true
     clauses:
-      - { text: it is committed, when: { kind: etcdctl.exited, id: blue, code: 0 } }
+      - { text: it is committed, when: { kind: etcdctl.exited, id: carol, code: 0 } }
   - step: 6
-    text: The write of red times out. Its entry is still in $old's log, so the client cannot know whether it will be committed.
+    text: The write of bob times out. Its entry is still in $old's log, so the client cannot know whether it will be committed.
     when: { kind: http.responded, machine: operator }
     clauses:
-      - { text: times out, when: { kind: etcdctl.exited, id: red, code: 1 } }
+      - { text: times out, when: { kind: etcdctl.exited, id: bob, code: 1 } }
   - step: 7
-    text: The partition heals, but TCP may take seconds to retransmit. Any append of red that still arrives has the old term and is ignored. $old sees the higher term and follows the new leader.
+    text: The partition heals, but the network may take seconds to resend lost messages. An append of bob has the old term and is ignored. $old sees the higher term and follows the new leader.
     when: { kind: action.applied, action.kind: heal }
     replication: true
     clauses:
       - { text: follows the new leader, when: { kind: raft.became-follower, machine: old } }
   - step: 8
-    text: The leader has its empty entry at the index of red. $old discards red, and the leader's entries overwrite it.
+    ask: $old can reach the others again, and bob is still in its log. Will bob be committed now?
+    text: The leader has its empty entry at the position (index) of bob. $old discards bob, and the leader's entries overwrite it.
     when: { kind: raft.truncated, machine: old }
     replication: true
     clauses:
       - { text: the leader's entries overwrite it, when: { kind: raft.appended, machine: old } }
   - step: 9
-    text: All three logs match again. A read through $old returns blue.
+    text: All three logs match again. A read through $old returns carol.
     when: { kind: action.applied, action.id: read }
     clauses:
-      - { text: returns blue, when: { kind: etcdctl.exited, id: read, code: 0 } }
+      - { text: returns carol, when: { kind: etcdctl.exited, id: read, code: 0 } }
 takeaway: Committed entries survive a change of leader. An uncommitted entry survives only if the next leader has it.
 duration: 36s

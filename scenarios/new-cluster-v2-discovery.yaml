@@ -1,5 +1,5 @@
 title: Three Flatcar machines bootstrap a cluster with v2 discovery
-description: etcd 3.5 uses a different discovery protocol from etcd 0.4. The first machine no longer becomes the leader automatically.
+description: Flatcar Linux is the successor of CoreOS, on which etcd 0.4 ran. Its etcd 3.5 uses a different discovery protocol, called v2 discovery.
 source: Flatcar cluster discovery, "New clusters"
 etcd-version: "3.5"
 seed: "1"
@@ -31,7 +31,8 @@ narration:
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits until all three members have registered.
+    ask: In etcd 0.4, the first machine became the leader at once. Will m1?
+    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits for more registrations.
     when: { kind: action.applied, action.id: too-early }
     claims: [flatcar/first-machine-leads]
   - step: 4
@@ -41,7 +42,8 @@ narration:
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m2 } }
   - step: 5
-    text: m2 also waits. Two of three is a majority (a quorum), but discovery needs all three registrations.
+    ask: Two of the three have registered, which is a quorum. Will they start the cluster?
+    text: m2 also waits. A quorum is not enough, because each member needs the whole member list to start.
     when: { kind: discovery.peers-listed, machine: m2 }
     claims: [flatcar/second-machine-follows]
   - step: 6

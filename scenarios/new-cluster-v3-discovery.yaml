@@ -1,5 +1,5 @@
 title: Three machines bootstrap a cluster with v3 discovery
-description: etcd 3.6 added v3 discovery, whose service is any etcd with the v3 API. It has no discovery URL, only a token and an endpoint.
+description: etcd 3.6 added v3 discovery, whose service is an ordinary etcd 3. A machine needs no discovery URL, only a token and the address of that service.
 source: etcd documentation, "Discovery service protocol"
 etcd-version: "3.6"
 seed: "1"
@@ -27,6 +27,7 @@ narration:
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
+    ask: m1 is running, but alone. Will it accept a client's write?
     text: Until discovery has finished, m1 accepts connections but does not respond to clients.
     when: { kind: action.applied, action.id: too-early }
   - step: 4

@@ -1,5 +1,5 @@
 title: Three machines bootstrap a cluster through a discovery URL
-description: etcd is a key-value store for configuration and locks. It runs on several machines, which must first find each other and form a cluster (bootstrap).
+description: etcd is a key-value store. It runs on several machines, the members of a cluster, which agree on their data with the Raft algorithm. First they must find each other and form the cluster (bootstrap).
 source: CoreOS cluster discovery, "New Clusters"
 etcd-version: "0.4"
 seed: "1"
@@ -40,17 +40,17 @@ expect:
   - { always: one-cluster-per-token }
 narration:
   - step: 1
-    text: Three machines boot with the same cloud-config. It names no leader, only a discovery URL with a unique token, where a service stores their addresses.
+    text: Three machines boot with the same cloud-config (settings file). It lists no members, only a discovery URL with a unique token, where a service stores their addresses.
     when: { kind: machine.powered-on, machine: m1 }
     claims: [coreos/sample-config]
   - step: 2
-    text: m1 starts first. It registers its peer address, 10.10.10.1 (.1 for short), where other members can reach it.
+    text: m1 starts first. It registers its peer address, 10.10.10.1 (.1 for short), where the other members (its peers) can reach it.
     when: { kind: process.started, machine: m1, program: etcd }
     claims: [coreos/reads-before-registering]
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: Only one machine per token can create the _state key. m1 succeeds, so it bootstraps the cluster and becomes the leader for the first term, term 0.
+    text: Only one machine per token can create the _state key. m1 succeeds, so it bootstraps the cluster and becomes the leader, which orders all changes. Its period as leader is term 0.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
     claims: [coreos/first-machine-leads, coreos/leader-is-recorded]
     clauses:
@@ -66,22 +66,23 @@ narration:
       - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    text: m2 asks to join. m1 appends the request to its Raft log, the numbered list of all changes, including etcd's own. An entry is final (committed) once a majority (the quorum) has it, so m1 commits it alone. m2 becomes a follower and receives the log.
+    text: m2 asks to join. m1 appends an entry to its log, the list of all changes. It is final (committed) once a majority of members (a quorum) has it, so far m1 alone. m2 becomes a follower and copies the log.
     when: { kind: http.requested, machine: m2, path: /join }
     replication: true
     claims: [coreos/second-machine-follows]
     clauses:
-      - { text: appends the request to its Raft log, when: { kind: raft.appended, machine: m1, command: "etcd:join" } }
-      - { text: commits it alone, when: { kind: member.added, machine: m1 } }
+      - { text: appends an entry to its log, when: { kind: raft.appended, machine: m1, command: "etcd:join" } }
+      - { text: m1 alone, when: { kind: member.added, machine: m1 } }
       - { text: m2 becomes a follower, when: { kind: raft.became-follower, machine: m2 } }
-      - { text: receives the log, when: { kind: raft.appended, machine: m2 } }
+      - { text: copies the log, when: { kind: raft.appended, machine: m2 } }
   - step: 6
-    text: m3 does the same, through any member. The quorum is now two, so m1 replicates the entry to m2 before it commits it. Then m3 learns the member list from the log.
+    ask: m3 will ask to join next. Can m1 commit that entry alone too?
+    text: m3 joins too. The quorum is now two, so m1 copies the entry to m2 before it commits it. m3 learns the member list from the log. (Unlike the Raft paper, etcd counts a member only after the commit.)
     when: { kind: machine.powered-on, machine: m3 }
     replication: true
     claims: [coreos/member-list-from-peer]
     clauses:
-      - { text: replicates the entry to m2, when: { kind: raft.appended, machine: m2, command: "etcd:join" } }
+      - { text: copies the entry to m2, when: { kind: raft.appended, machine: m2, command: "etcd:join" } }
       - { text: commits it, when: { kind: member.added, machine: m1 } }
       - { text: learns the member list from the log, when: { kind: member.added, machine: m3, peerUrl: "http://10.10.10.2:7001" } }
   - step: 7

@@ -32,7 +32,7 @@ steps:
       machine: m4
       env: *cluster
       flags: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 12s, etcdctl: { run: put /colour green, from: m1 }, as: before }
+  - { at: 12s, etcdctl: { run: put /owner alice, from: m1 }, as: before }
   - at: 15s
     curl: { url: "http://10.10.10.1:2379/v3/cluster/member/update", from: m1, method: POST, body: '{"ID": "5571709853545074917", "peerURLs": ["10.10.10.4:2380"]}' }
     as: move

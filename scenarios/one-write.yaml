@@ -1,5 +1,5 @@
 title: "Log replication: how a write is committed"
-description: A client writes a value and gets a success response. What happens in between?
+description: A client writes a value and gets a success response. What happens in between? From here on, the lessons use etcd 3. These members are given each other's addresses, and need no discovery.
 source: the Raft paper, section 5.3
 etcd-version: "3.6"
 # Any seed works. With this one, m1 wins the first election.
@@ -10,16 +10,16 @@ steps:
   - { at: 9s, select: { role: leader, as: head } }
   - { at: 9s, select: { role: followers, as: others } }
   - { at: 9s, select: { role: follower, as: other } }
-  - { at: 10s, etcdctl: { run: put /colour green, to: head, from: operator }, as: write }
-  - { at: 12s, etcdctl: { run: put /colour blue, to: other, from: operator }, as: forwarded }
-  - { at: 13s, etcdctl: { run: get /colour, to: other, from: operator }, as: read }
+  - { at: 10s, etcdctl: { run: put /owner alice, to: head, from: operator }, as: write }
+  - { at: 12s, etcdctl: { run: put /owner carol, to: other, from: operator }, as: forwarded }
+  - { at: 13s, etcdctl: { run: get /owner, to: other, from: operator }, as: read }
 expect:
   - { at: 9s, leader: head, followers: [others] }
   - { at: 11s, response: write, output: OK }
-  - { at: 11s, store: { /colour: green }, on: head }
-  - { at: 11s, store: { /colour: green }, on: followers }
+  - { at: 11s, store: { /owner: alice }, on: head }
+  - { at: 11s, store: { /owner: alice }, on: followers }
   - { at: 13s, response: forwarded, output: OK }
-  - { at: 14s, response: read, output: "/colour\nblue" }
+  - { at: 14s, response: read, output: "/owner\ncarol" }
 narration:
   - step: 1
     text: Three members agree on their data with the Raft algorithm. $head is the leader, and $others are followers. Each keeps a log, a numbered list of changes.
@@ -36,12 +36,14 @@ narration:
     when: { kind: raft.appended, machine: others }
     replication: true
   - step: 4
-    text: One acknowledgement is enough. With $head's own copy, a majority (the quorum) has the entry on disk, so it is committed. $head applies it to its key-value store and responds. The followers apply it when they learn of the commit.
+    ask: How many of the two acknowledgements does $head need before it responds to the client?
+    text: One acknowledgement is enough. With $head's own copy, a quorum has the entry, so it is committed. $head applies it (changes the key) and responds. The followers apply it when they learn of the commit.
     when: { kind: raft.applied, machine: head }
     replication: true
     clauses:
       - { text: responds, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 5
+    ask: The next client sends its write to $other, which is only a follower. What will $other do with it?
     text: A client can use any member. $other forwards a write to the leader as a proposal, and the leader replicates it in the same way.
     when: { kind: action.applied, action.id: forwarded }
     replication: true

@@ -10,7 +10,7 @@ steps:
   - { at: 9s, select: { role: leader, as: head } }
   - { at: 9s, select: { role: follower, as: lone } }
   - { at: 10s, partition: [[lone], [m1, m2, m3]] }
-  - { at: 14s, etcdctl: { run: put /colour blue, to: head, from: operator }, as: write }
+  - { at: 14s, etcdctl: { run: put /owner carol, to: head, from: operator }, as: write }
   - { at: 20s, heal: true }
 expect:
   - { always: { leaders: [head] }, since: 9s, until: 20s }
@@ -18,7 +18,7 @@ expect:
   - { by: 20s, event: { kind: raft.became-candidate, machine: lone, term: 6 } }
   - { by: 35s, since: 20s, leader: none }
   - { never: { event: { kind: raft.became-leader, machine: lone } } }
-  - { at: 45s, leader: any, followers: [lone], store: { /colour: blue }, on: lone }
+  - { at: 45s, leader: any, followers: [lone], store: { /owner: carol }, on: lone }
 narration:
   - step: 1
     text: $head is the leader. The members run with --pre-vote=false, which was the default up to etcd 3.4.

@@ -27,12 +27,12 @@ steps:
       machine: m3
       flags: &m3 [--name=m3, --initial-advertise-peer-urls=http://10.10.10.3:2380, --advertise-client-urls=http://10.10.10.3:2379]
       env: *cluster
-  - { at: 5s, etcdctl: { run: put colour green, from: m3 } }
+  - { at: 5s, etcdctl: { run: put owner alice, from: m3 } }
   - { at: 6s, etcdctl: { run: snapshot save backup.db, from: m3 }, as: save }
-  - { at: 7s, etcdctl: { run: put colour blue, from: m3 } }
+  - { at: 7s, etcdctl: { run: put owner carol, from: m3 } }
   - { at: 10s, crash: { machine: m1, disk: wiped } }
   - { at: 10s, crash: { machine: m2, disk: wiped } }
-  - { at: 15s, etcdctl: { run: put colour red, from: m3 }, as: refused }
+  - { at: 15s, etcdctl: { run: put owner bob, from: m3 }, as: refused }
   - { at: 25s, kill: m3 }
   - { at: 25s, boot: [m1, m2] }
   - at: 30s
@@ -66,21 +66,21 @@ steps:
         ETCD_DATA_DIR: restored
   - { at: 35s, start: { machine: m2, flags: *m2, env: *restored } }
   - { at: 35s, start: { machine: m3, flags: *m3, env: *restored } }
-  - { at: 40s, etcdctl: { run: get colour --print-value-only, from: m1 }, as: read }
-  - { at: 41s, etcdctl: { run: get colour --rev=3, from: m1 }, as: old-revision }
+  - { at: 40s, etcdctl: { run: get owner --print-value-only, from: m1 }, as: read }
+  - { at: 41s, etcdctl: { run: get owner --rev=3, from: m1 }, as: old-revision }
 expect:
   - { at: 21s, response: refused, exit-code: 1 }
   - { at: 40s, healthy: true, members: [m1, m2, m3], on: m3 }
-  - { at: 40s, store: { colour: green }, on: m3 }
-  - { at: 41s, response: read, output: green }
+  - { at: 40s, store: { owner: alice }, on: m3 }
+  - { at: 41s, response: read, output: alice }
   - { at: 42s, response: old-revision, exit-code: 1, output: { contains: has been compacted } }
 narration:
   - step: 1
-    text: Three members are running, and a client has set the colour to green.
+    text: Three members are running, and a client has set the owner to alice.
     when: { kind: process.started, machine: m1, program: etcd }
     collapse: true
   - step: 2
-    text: The operator saves a snapshot of the keys. After that, the colour changes to blue.
+    text: The operator saves a snapshot of the keys. After that, the owner changes to carol.
     when: { kind: action.applied, action.id: save }
   - step: 3
     text: m1 and m2 are lost with their disks. m3 alone is not a majority (a quorum), so writes fail.
@@ -94,7 +94,7 @@ narration:
     text: The members start on those directories and elect a leader.
     when: { kind: action.applied, action.kind: start, action.env.ETCD_DATA_DIR: restored }
   - step: 6
-    text: The colour is green again. Blue was written after the snapshot, and now exists only in the old data directory of m3.
+    text: The owner is alice again. The value carol was written after the snapshot, and now exists only in the old data directory of m3.
     when: { kind: action.applied, action.id: read }
   - step: 7
     text: Because of --bump-revision and --mark-compacted, a client that remembers an old revision gets an error and reads everything again.

@@ -13,11 +13,11 @@ steps:
   - { at: 9s, etcdctl: { run: lease grant 10, to: head, from: operator }, as: lease }
   - { at: 10s, etcdctl: { run: put /job mine --lease=$lease, to: head, from: operator } }
   - { at: 12s, crash: others }
-  - { at: 12.1s, etcdctl: { run: put /colour red, to: head, from: operator }, as: write }
+  - { at: 12.1s, etcdctl: { run: put /owner bob, to: head, from: operator }, as: write }
   - { at: 18s, etcdctl: { run: get /job, to: head, from: operator }, as: read }
   - { at: 25s, etcdctl: { run: get /job --consistency=s, to: head, from: operator }, as: overdue }
   - { at: 26s, boot: other }
-  - { at: 32s, etcdctl: { run: get /colour, to: other, from: operator }, as: committed }
+  - { at: 32s, etcdctl: { run: get /owner, to: other, from: operator }, as: committed }
   - { at: 33s, etcdctl: { run: watch /job, to: head, from: operator }, as: watch }
 expect:
   - { at: 11s, leader: head, followers: [others] }
@@ -25,8 +25,8 @@ expect:
   - { at: 18s, response: write, exit-code: 1, output: { contains: deadline exceeded } }
   - { at: 24s, response: read, exit-code: 1, output: { contains: deadline exceeded } }
   - { at: 26s, response: overdue, output: "/job\nmine" }
-  - { at: 26s, store: { /colour: null }, on: head }
-  - { at: 33s, response: committed, output: "/colour\nred" }
+  - { at: 26s, store: { /owner: null }, on: head }
+  - { at: 33s, response: committed, output: "/owner\nbob" }
   - { always: { store: { /job: mine }, on: head }, since: 11s, until: 37s }
   - { by: 42s, response: watch, output: { contains: DELETE } }
   - { at: 42s, healthy: false }
@@ -62,7 +62,7 @@ narration:
       - { text: replicates its uncommitted entry, when: { kind: raft.appended, machine: other } }
       - { text: is committed after all, when: { kind: raft.applied, machine: head } }
   - step: 7
-    text: A read returns red. A newly elected leader restarts every TTL, so /job is deleted only now.
+    text: A read returns bob. A newly elected leader restarts every TTL, so /job is deleted only now.
     when: { kind: action.applied, action.id: committed }
     clauses:
       - { text: /job is deleted, when: { kind: etcdctl.output, id: watch } }

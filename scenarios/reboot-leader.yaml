@@ -11,7 +11,7 @@ steps:
   - { at: 9s, select: { role: followers, as: others } }
   - { at: 10s, crash: old }
   - { at: 14s, select: { role: leader, as: new } }
-  - { at: 14s, etcdctl: { run: put /colour blue, to: new, from: operator }, as: meanwhile }
+  - { at: 14s, etcdctl: { run: put /owner carol, to: new, from: operator }, as: meanwhile }
   - { at: 16s, boot: old }
 expect:
   - { at: 9s, leader: old, followers: [others] }
@@ -19,33 +19,46 @@ expect:
   - { by: 14s, since: 10s, event: { kind: raft.became-leader } }
   - { at: 15s, response: meanwhile, output: OK }
   - { by: 20s, since: 16s, event: { kind: raft.became-follower, machine: old } }
-  - { at: 20s, followers: [old], store: { /colour: blue }, on: old }
+  - { at: 20s, followers: [old], store: { /owner: carol }, on: old }
   - { never: { event: { kind: raft.became-leader } }, since: 14s }
 narration:
   - step: 1
-    text: $old has won an election and is the leader. Each election starts a new, numbered term. Ten times a second, $old sends its followers a heartbeat.
+    text: $old is the leader because a quorum voted for it in an election. Each election starts a new term. Ten times a second, $old tells its followers that it is alive (a heartbeat).
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: $old loses power, and the heartbeats stop. Each follower waits for a random time between one and two seconds (the election timeout), and then asks whether it could win (a pre-vote).
+    text: $old loses power, and the heartbeats stop. Each follower waits for a random time of about one to two seconds (the election timeout).
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: A follower that could win starts the next term as a candidate, and the other follower votes for it.
-    when: { kind: raft.became-candidate }
-    clauses:
-      - { text: votes for it, when: { kind: raft.voted } }
+    text: A follower that times out becomes a pre-candidate, and asks whether it could win (a pre-vote). A member that had a heartbeat in the last second ignores it, so the first to ask does not always win.
+    when: { kind: raft.became-pre-candidate }
+    replication: true
   - step: 4
-    text: With its own vote, that is a majority (a quorum), so it becomes the leader. Writes succeed again.
+    text: A pre-candidate that gets a yes becomes a candidate. It starts the next term, votes for itself and asks for real votes. Each member gives only one vote per term.
+    when: { kind: raft.became-candidate }
+    replication: true
+    clauses:
+      - { text: gives only one vote, when: { kind: raft.voted } }
+  - step: 5
+    ask: $old cannot vote. Can a candidate win without it?
+    text: Two votes of three are a quorum, so the candidate becomes the leader. It begins its term with an empty entry.
     when: { kind: raft.became-leader }
+    replication: true
+    clauses:
+      - { text: an empty entry, when: { kind: raft.appended } }
+  - step: 6
+    text: Writes succeed again, now through $new.
+    when: { kind: action.applied, action.id: meanwhile }
     clauses:
       - { text: Writes succeed again, when: { kind: etcdctl.exited, id: meanwhile, code: 0 } }
-  - step: 5
+  - step: 7
+    ask: $old was the leader when it lost power. Will it lead again when it boots?
     text: $old boots and loads its old term from its disk. A member always starts as a follower.
     when: { kind: machine.powered-on, machine: old, boot: 2 }
     clauses:
       - { text: starts as a follower, when: { kind: raft.became-follower, machine: old } }
-  - step: 6
-    text: A heartbeat brings it the higher term. $old follows the new leader, which sends it the entries that it missed.
+  - step: 8
+    text: A message from the others brings it the higher term. $old follows the new leader, which sends it the entries that it missed.
     when: { kind: raft.became-follower, machine: old }
     clauses:
       - { text: the entries that it missed, when: { kind: raft.appended, machine: old } }

@@ -7,7 +7,7 @@ start: 2024-08-10T14:00:00Z
 cluster: { size: 3, flags: [--enable-v2] }
 steps:
   - { at: 8s, etcdctl: move-leader $m1 }
-  - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
+  - { at: 10s, put: { key: /owner, value: alice, from: m1, api: v2 }, as: before }
   # etcd rejects the removal until the members have been connected for 5 s, so leave a wide margin.
   - { at: 20s, etcdctl: { run: member remove $m3, from: m1 }, as: remove }
   - { at: 25s, reboot: m3 }
@@ -15,7 +15,7 @@ steps:
   - { at: 31s, reboot: { machine: m3, flags: [--initial-cluster-state=existing] } }
   - { at: 35s, wipe: m3 }
   - { at: 36s, reboot: m3 }
-  - { at: 45s, get: { key: /colour, from: m3, api: v2 }, as: served }
+  - { at: 45s, get: { key: /owner, from: m3, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { by: 21s, response: remove, output: { contains: removed from cluster } }
@@ -25,11 +25,11 @@ expect:
   - { by: 31s, response: add, output: { contains: added to cluster } }
   - { at: 34s, event: { kind: process.exited, machine: m3, program: etcd }, count: 3 }
   - { by: 40s, since: 36s, event: { kind: server.listening, machine: m3 } }
-  - { at: 46s, response: served, status: 200, body: { contains: green } }
+  - { at: 46s, response: served, status: 200, body: { contains: alice } }
   - { at: 49s, healthy: true, members: [m1, m2, m3], on: m1 }
 narration:
   - step: 1
-    text: m1 is the leader, and m2 and m3 are followers. All three store the colour green.
+    text: m1 is the leader, and m2 and m3 are followers. All three store /owner as alice.
     when: { kind: process.started, machine: m1, program: etcd }
     collapse: true
   - step: 2
@@ -54,6 +54,6 @@ narration:
     text: Its data directory is wiped. Now m3 starts as a new member and catches up with the leader.
     when: { kind: action.applied, action.kind: wipe }
     clauses:
-      - { text: catches up, when: { kind: client.responded, id: served, body: { contains: green } } }
+      - { text: catches up, when: { kind: client.responded, id: served, body: { contains: alice } } }
 takeaway: Removal is permanent. The machine can return only as a new member, with an empty data directory.
 duration: 50s

@@ -30,7 +30,7 @@ steps:
       flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   # Too early: a member must have been connected to all its peers for five seconds.
   - { at: 9s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: too-early }
-  - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
+  - { at: 10s, put: { key: /owner, value: alice, from: m1, api: v2 }, as: before }
   - { at: 15s, crash: { machine: m3, disk: wiped } }
   - { at: 20s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add-first }
   - { at: 21s, etcdctl: { run: member remove $m2, from: m1 }, as: remove-a-living-one }
@@ -47,7 +47,7 @@ steps:
   - { at: 30s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
   - { at: 31s, etcdctl: { run: member add m3 --peer-urls=http://10.10.10.3:2380, from: m1 }, as: add-another }
   - { at: 32s, start: *start-m4 }
-  - { at: 40s, put: { key: /colour, value: blue, from: m4, api: v2 }, as: after }
+  - { at: 40s, put: { key: /owner, value: carol, from: m4, api: v2 }, as: after }
   - { at: 42s, curl: { url: "http://10.10.10.4:2379/v2/members", from: m4 }, as: list }
 expect:
   - { at: 8.9s, leader: m1, followers: [m2, m3] }
@@ -67,10 +67,10 @@ expect:
   - { at: 32s, response: add-another, exit-code: 1, output: { contains: not enough started members } }
   - { by: 32s, on: m1, journal: "not enough started members, rejecting member add" }
   - { by: 33s, followers: [m2, m4] }
-  - { at: 41s, response: after, status: 200, body: { contains: '"value":"green"' } }
+  - { at: 41s, response: after, status: 200, body: { contains: '"value":"alice"' } }
   - { at: 43s, response: list, status: 200, body: { contains: '"name":"m4"' } }
   - { at: 49s, healthy: true, members: [m1, m2, m4], on: m4 }
-  - { at: 49s, store: { /colour: blue }, on: m1 }
+  - { at: 49s, store: { /owner: carol }, on: m1 }
   - { always: { leaders: [m1] }, since: 8s }
   - { always: membership-agrees }
 narration:

@@ -45,7 +45,7 @@ narration:
     text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug before systemd restarts etcd.
     when: { kind: action.applied, action.kind: bug }
   - step: 5
-    text: m4 bootstraps a second cluster with the same token. This is a split-brain. It violates two invariants, as this scenario expects.
+    text: m4 bootstraps a second cluster with the same token. This is a split-brain. It violates two invariants, rules that the simulator checks in every run.
     when: { kind: cluster.created, machine: m4 }
   - step: 6
     text: m5 boots on the same side, reaches only m4 and joins the second cluster.
@@ -53,12 +53,14 @@ narration:
     clauses:
       - { text: joins the second cluster, when: { kind: cluster.join-accepted, machine: m5 } }
   - step: 7
+    ask: Two clients set /owner to different values, one in each cluster. How many of the writes succeed?
     text: One client sets /owner to "old" in the first cluster, and another sets it to "new" in the second. Both writes succeed.
     when: { kind: action.applied, action.id: old }
   - step: 8
+    ask: The network is about to be repaired. Which value will /owner have then?
     text: The partition heals, but the clusters stay separate. /owner has two values.
     when: { kind: action.applied, action.kind: heal }
     clauses:
       - { text: /owner has two values, when: { kind: client.responded, id: read-new, body: { contains: new } } }
-takeaway: From the outside, a network partition looks exactly like a dead cluster. Bootstrapping again risks a split-brain.
+takeaway: Seen from m4, a network partition looks exactly like a dead cluster. Bootstrapping again risks a split-brain, which outlasts the partition.
 duration: 150s

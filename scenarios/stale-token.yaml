@@ -1,5 +1,5 @@
 title: "Stale token: new machines reuse an old discovery URL"
-description: A cloud-config is copied from an old cluster, including its discovery URL. The old machines are gone. Why does a new one not bootstrap a cluster?
+description: A cloud-config is copied from an old cluster, including its discovery URL. The old machines are gone. What does a new machine do with it?
 source: CoreOS cluster discovery, "Stale Tokens"
 etcd-version: "0.4"
 seed: "1"
@@ -32,19 +32,19 @@ narration:
     text: The _state key already exists, so m4 must join the old cluster instead of bootstrapping.
     when: { kind: http.responded, machine: m4, status: 412 }
   - step: 5
-    text: None of the old peers responds. m4 cannot tell whether they are down or behind a network partition, where a new cluster would be a split-brain.
+    text: m4 tries the old peers, and gets no response. It cannot tell whether they are down, or running where the network does not let it reach them (a partition).
     when: { kind: http.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
   - step: 6
-    text: After three rounds of attempts, etcd aborts discovery and exits.
+    text: After three rounds of attempts, etcd aborts discovery and exits. If the peers were running, bootstrapping would create a second cluster (a split-brain).
     when: { kind: discovery.failed, machine: m4 }
     claims: [coreos/stale-token, coreos/journal-has-clues]
     clauses:
       - { text: exits, when: { kind: process.exited, machine: m4 } }
   - step: 7
-    text: systemd restarts etcd ten seconds after each exit, with the same result.
+    text: systemd, the machine's service manager, restarts etcd ten seconds after each exit, with the same result.
     when: { kind: process.started, machine: m4, program: etcd }
     clauses:
       - { text: the same result, when: { kind: discovery.failed, machine: m4 } }
-takeaway: In etcd 0.4, machines with a stale token try to join the old cluster and never bootstrap a new one. Use a fresh token for each cluster.
+takeaway: A machine cannot tell a dead cluster from a partition, so etcd 0.4 never bootstraps twice with one token. Use a fresh token for each cluster.
 duration: 83s

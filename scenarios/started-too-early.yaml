@@ -7,9 +7,9 @@ fixed-seed: true
 start: 2014-08-10T14:00:00Z
 cluster: { size: 3, boot-at: [0s, 2s, 4s], user-data: user-data/enabled-unit.cloud-config.yaml }
 steps:
-  - { at: 15s, put: { key: /colour, value: green, from: m1 }, as: before }
+  - { at: 15s, put: { key: /owner, value: alice, from: m1 }, as: before }
   - { at: 20s, reboot: m3 }
-  - { at: 28s, put: { key: /colour, value: blue, from: m2, timeout: 8s }, as: after }
+  - { at: 28s, put: { key: /owner, value: carol, from: m2, timeout: 8s }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 25s, journal: "Rejoin with http://127.0.0.1:7001 instead of http://10.10.10.3:7001", on: m1 }

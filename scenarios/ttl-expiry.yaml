@@ -1,4 +1,4 @@
-title: A peer address expires after its TTL of 7 days
+title: How long a peer address stays registered
 description: Machines fail without unregistering. How is a stale peer address ever removed from the discovery URL?
 source: CoreOS cluster discovery, "Existing Clusters"
 etcd-version: "0.4"
@@ -15,7 +15,7 @@ expect:
   - { at: 7d1m, leader: m1, followers: [m2] }
 narration:
   - step: 1
-    text: m1, m2 and m3 form a cluster. Each registers its peer address at the discovery URL, with a TTL (time to live) of 7 days.
+    text: m1, m2 and m3 form a cluster. Each registers its peer address at the discovery URL with a TTL (time to live) of 7 days, after which the address expires.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
@@ -28,8 +28,9 @@ narration:
     text: Every 21 hours, each running member registers again, which resets the TTL of its own address. m3 cannot.
     when: { kind: discovery.heartbeat-sent, machine: m1 }
   - step: 5
+    ask: The three addresses and the _state key were all created a week ago. Which of them will remain?
     text: Seven days after m3 registered, its peer address expires. The other two addresses and the _state key remain.
     when: { kind: store.expired, machine: discovery }
     claims: [coreos/ttl]
-takeaway: In etcd 0.4, a peer address expires 7 days after its last refresh. The _state key has no TTL and never expires.
+takeaway: In etcd 0.4, a peer address expires 7 days after its last refresh, but _state never expires. The next lesson shows what that means once all members are gone.
 duration: 7d1m

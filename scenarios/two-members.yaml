@@ -6,12 +6,12 @@ seed: "1"
 start: 2025-06-02T09:00:00Z
 cluster: 2
 steps:
-  - { at: 10s, etcdctl: { run: put /colour green, to: m1, from: operator }, as: both }
+  - { at: 10s, etcdctl: { run: put /owner alice, to: m1, from: operator }, as: both }
   - { at: 12s, crash: m2 }
-  - { at: 16s, etcdctl: { run: put /colour blue, to: m1, from: operator }, as: stuck }
-  - { at: 22s, etcdctl: { run: get /colour, to: m1, from: operator }, as: read }
+  - { at: 16s, etcdctl: { run: put /owner carol, to: m1, from: operator }, as: stuck }
+  - { at: 22s, etcdctl: { run: get /owner, to: m1, from: operator }, as: read }
   - { at: 28s, boot: m2 }
-  - { at: 36s, etcdctl: { run: put /colour red, to: m1, from: operator }, as: after }
+  - { at: 36s, etcdctl: { run: put /owner bob, to: m1, from: operator }, as: after }
 expect:
   - { at: 11s, response: both, output: OK }
   - { always: { leader: none }, since: 15s, until: 28s }

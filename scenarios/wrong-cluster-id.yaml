@@ -7,17 +7,17 @@ start: 2024-08-10T14:00:00Z
 cluster: { size: 3, spares: 1, flags: [--enable-v2] }
 steps:
   - { at: 8s, etcdctl: move-leader $m1 }
-  - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
+  - { at: 10s, put: { key: /owner, value: alice, from: m1, api: v2 }, as: before }
   - { at: 14s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
   - { at: 15s, boot: { machine: m4, flags: [--initial-cluster-state=new] } }
-  - { at: 20s, get: { key: /colour, from: m4, api: v2 }, as: unserved }
-  - { at: 20s, put: { key: /colour, value: blue, from: m2, api: v2 }, as: others }
+  - { at: 20s, get: { key: /owner, from: m4, api: v2 }, as: unserved }
+  - { at: 20s, put: { key: /owner, value: carol, from: m2, api: v2 }, as: others }
   - { at: 28s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
   - { at: 30s, reboot: { machine: m4, flags: [--initial-cluster-state=existing] } }
-  - { at: 36s, get: { key: /colour, from: m4, api: v2 }, as: still-unserved }
+  - { at: 36s, get: { key: /owner, from: m4, api: v2 }, as: still-unserved }
   - { at: 42s, crash: { machine: m4, disk: wiped } }
   - { at: 43s, boot: m4 }
-  - { at: 50s, get: { key: /colour, from: m4, api: v2 }, as: served }
+  - { at: 50s, get: { key: /owner, from: m4, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { at: 15s, response: add, output: { contains: Member 5d0052c2276e8cc1 added to cluster } }
@@ -26,7 +26,7 @@ expect:
   - { by: 18s, on: m1, journal: "request cluster ID mismatch (got e1ad2debecb1a405 want d723b1469a0b120)" }
   - { by: 18s, on: m4, journal: "request sent was ignored (cluster ID mismatch: peer[311939a275fe5430]=d723b1469a0b120, local=e1ad2debecb1a405)" }
   - { by: 18s, on: m4, journal: "request cluster ID mismatch (got d723b1469a0b120 want e1ad2debecb1a405)" }
-  - { at: 21s, response: others, status: 200, body: { contains: blue } }
+  - { at: 21s, response: others, status: 200, body: { contains: carol } }
   - { at: 26s, response: unserved, failure: total-timeout }
   - { at: 29s, response: list, status: 200, body: { contains: '{"id":"5d0052c2276e8cc1","name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { by: 34s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
@@ -35,7 +35,7 @@ expect:
   - { always: { leaders: [m1] }, since: 9s }
   - { by: 46s, on: m4, journal: "starting member 5d0052c2276e8cc1 in cluster d723b1469a0b120" }
   - { by: 47s, followers: [m2, m3, m4] }
-  - { at: 51s, response: served, status: 200, body: { contains: blue } }
+  - { at: 51s, response: served, status: 200, body: { contains: carol } }
   - { never: { healthy: true }, since: 15s, until: 43s }
   - { at: 54s, healthy: true, members: [m1, m2, m3, m4], on: m4 }
 narration:
@@ -71,6 +71,6 @@ narration:
     text: m4 is now a member. A data directory from another cluster must always be wiped first.
     when: { kind: action.applied, action.id: served }
     clauses:
-      - { text: m4 is now a member, when: { kind: client.responded, id: served, body: { contains: blue } } }
+      - { text: m4 is now a member, when: { kind: client.responded, id: served, body: { contains: carol } } }
 takeaway: Start an added member with --initial-cluster-state=existing. After a wrong start, wipe its data directory.
 duration: 55s

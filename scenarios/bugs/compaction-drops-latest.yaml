@@ -8,9 +8,9 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
 steps:
   - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
-  - { at: 5s, etcdctl: { run: put colour red, from: operator, to: m1 } }
+  - { at: 5s, etcdctl: { run: put owner bob, from: operator, to: m1 } }
   - { at: 6s, etcdctl: compaction 2 }
-  - { at: 7s, etcdctl: { run: get colour, from: operator, to: m1 } }
+  - { at: 7s, etcdctl: { run: get owner, from: operator, to: m1 } }
 bugs:
   - compaction-drops-latest
 expect:

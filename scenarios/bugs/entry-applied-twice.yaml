@@ -8,8 +8,8 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
 steps:
   - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
-  - { at: 5s, etcdctl: put colour red }
-  - { at: 5.1s, etcdctl: put colour blue }
+  - { at: 5s, etcdctl: put owner bob }
+  - { at: 5.1s, etcdctl: put owner carol }
   - { at: 6s, kill: m1 }
   - { at: 6s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
 bugs:

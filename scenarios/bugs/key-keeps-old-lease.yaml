@@ -10,8 +10,8 @@ steps:
   - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
   - { at: 5s, etcdctl: lease grant 60, as: first }
   - { at: 5.1s, etcdctl: lease grant 60, as: second }
-  - { at: 5.2s, etcdctl: put colour red --lease=$first }
-  - { at: 5.3s, etcdctl: put colour red --lease=$second }
+  - { at: 5.2s, etcdctl: put owner bob --lease=$first }
+  - { at: 5.3s, etcdctl: put owner bob --lease=$second }
   - { at: 6s, etcdctl: lease revoke $second }
 bugs:
   - key-keeps-old-lease

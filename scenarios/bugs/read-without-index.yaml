@@ -13,8 +13,8 @@ steps:
   - { at: 0s, start: { machine: m2, program: etcd, env: {}, flags: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
   - { at: 0s, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
   - { at: 6s, partition: [ [ m1 ], [ m2, m3 ] ], duration: 4s }
-  - { at: 8s, etcdctl: { run: put colour red, from: operator, to: m2 } }
-  - { at: 9s, etcdctl: { run: get colour, from: operator, to: m1 } }
+  - { at: 8s, etcdctl: { run: put owner bob, from: operator, to: m2 } }
+  - { at: 9s, etcdctl: { run: get owner, from: operator, to: m1 } }
 bugs:
   - read-without-index
 expect:

@@ -9,8 +9,8 @@ machines:
 steps:
   - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
   - { at: 5s, slow-disk: { machine: m1, by: 300ms }, duration: 1s }
-  - { at: 5s, etcdctl: { run: txn, from: operator, to: m1, input: "create(\"lock\") = \"0\"\n\nput lock red\n\nget lock\n\n" } }
-  - { at: 5s, etcdctl: { run: txn, from: operator, to: m1, input: "create(\"lock\") = \"0\"\n\nput lock blue\n\nget lock\n\n" } }
+  - { at: 5s, etcdctl: { run: txn, from: operator, to: m1, input: "create(\"lock\") = \"0\"\n\nput lock bob\n\nget lock\n\n" } }
+  - { at: 5s, etcdctl: { run: txn, from: operator, to: m1, input: "create(\"lock\") = \"0\"\n\nput lock carol\n\nget lock\n\n" } }
 bugs:
   - txn-compare-before-apply
 expect:

@@ -8,10 +8,10 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
 steps:
   - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
-  - { at: 5s, etcdctl: put colour red }
-  - { at: 5.1s, etcdctl: put colour green }
-  - { at: 6s, etcdctl: watch colour --rev=2 }
-  - { at: 7s, etcdctl: put colour blue }
+  - { at: 5s, etcdctl: put owner bob }
+  - { at: 5.1s, etcdctl: put owner alice }
+  - { at: 6s, etcdctl: watch owner --rev=2 }
+  - { at: 7s, etcdctl: put owner carol }
 bugs:
   - watch-skips-history
 duration: 8s

@@ -6,8 +6,8 @@ expected-failure: snapshot-installed-again
 cluster: { size: 3, boot-at: [0s, 2s, 60s], flags: [-snapshot-count=100, -cluster-remove-delay=5] }
 limits: { catch-up-entries: 10 }
 steps:
-  - { at: 57s, put: { key: /colour, value: green, to: m1 } }
+  - { at: 57s, put: { key: /owner, value: alice, to: m1 } }
   - { at: 65s, crash: m3, duration: 10s }
 expect:
-  - { at: 80s, store: { /colour: green }, on: m3 }
+  - { at: 80s, store: { /owner: alice }, on: m3 }
 duration: 80s

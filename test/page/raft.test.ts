@@ -32,21 +32,21 @@ async function pressUntil(page: Page, key: string, selector: string): Promise<vo
   throw new Error(`The stage never shows ${selector}.`)
 }
 
-const RED = '.entry[aria-label*="put /colour red"]'
+const BOB = '.entry[aria-label*="put /owner bob"]'
 
 test("shows the old leader's uncommitted entry, the election, and the entry overwritten", async () => {
   const { page, errors } = await openPage(browser, '#s=leader-partition')
   const stage = page.locator('.stage')
 
-  await pressUntil(page, 'ArrowRight', RED)
-  const red = (await logOf(page, 'm1')).at(-1) ?? ''
-  const [, index, term] = /^Entry (\d+), term (\d+), put \/colour red, uncommitted$/.exec(red) ?? []
+  await pressUntil(page, 'ArrowRight', BOB)
+  const bob = (await logOf(page, 'm1')).at(-1) ?? ''
+  const [, index, term] = /^Entry (\d+), term (\d+), put \/owner bob, uncommitted$/.exec(bob) ?? []
   expect(index).toBeDefined()
-  expect((await logOf(page, 'm2')).at(-1)).toMatch(/put \/colour green, committed$/)
+  expect((await logOf(page, 'm2')).at(-1)).toMatch(/put \/owner alice, committed$/)
   expect(await page.locator('.indexes').allTextContents()).toContain(
     `commit ${Number(index) - 1} · match ${Number(index) - 1} · next ${Number(index) + 1}`,
   )
-  await stage.getByRole('img', { name: 'writes /colour: red, via m1, waiting' }).waitFor()
+  await stage.getByRole('img', { name: 'writes /owner: bob, via m1, waiting' }).waitFor()
   expect(await page.locator('.undelivered').count()).toBe(2)
   expect(await page.locator('.registry-card').count()).toBe(0)
 
@@ -56,9 +56,9 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
 
   await pressUntil(page, 'ArrowRight', '.overwritten[role=img]')
   const after = await logOf(page, 'm1')
-  expect(after).toContain(`Overwritten: entry ${index}, term ${term}, put /colour red`)
+  expect(after).toContain(`Overwritten: entry ${index}, term ${term}, put /owner bob`)
   expect(after.filter((entry) => !entry.startsWith('Overwritten'))).toEqual(await logOf(page, 'm2'))
-  await stage.getByRole('img', { name: /red, via m1, request timed out/ }).waitFor()
+  await stage.getByRole('img', { name: /bob, via m1, request timed out/ }).waitFor()
   expect(errors).toEqual([])
 })
 
@@ -196,7 +196,7 @@ test.each([
   ['dark', PHONE],
 ] as const)('has no axe violations in the Raft view: %s, %o', async (colorScheme, viewport) => {
   const { page } = await openPage(browser, '#s=leader-partition', { colorScheme, viewport })
-  await pressUntil(page, 'ArrowRight', RED)
+  await pressUntil(page, 'ArrowRight', BOB)
   const violations = [...(await findAxeViolations(page))]
 
   await page.keyboard.press('m')

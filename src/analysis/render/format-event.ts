@@ -29,7 +29,7 @@ export function formatDiscoveryFailure(reason: DiscoveryFailureReason): string {
     case 'no-peer-listed':
       return 'no peers registered'
     case 'no-peer-answers':
-      return 'no peer responds'
+      return 'no peer accepts the join'
     case 'service-unreachable':
       return 'discovery unreachable'
     case 'service-error':

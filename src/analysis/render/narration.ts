@@ -34,8 +34,8 @@ export interface NarrationStep {
   /** If true, the bootstrap rows under this step are collapsed into one line. Default: false. */
   readonly collapse?: boolean
   /**
-   * If true, the walkthrough shows how the log entries of this step are appended, acknowledged and
-   * committed, and how they change the member lists. Default: false.
+   * If true, the walkthrough shows the votes of this step, how its log entries are appended,
+   * acknowledged and committed, and how they change the member lists. Default: false.
    */
   readonly replication?: boolean
   /** IDs of the documented claims that this step demonstrates, as listed in docs/claims.md. */
@@ -61,12 +61,21 @@ export interface BoundStep extends NarrationStep {
   readonly clauseSeqs: readonly number[]
 }
 
+/** A narration step or clause for which no event was found. */
+export interface UnboundStep extends NarrationStep {
+  /** Set if events match, but all of them come too early. */
+  readonly earlier?: {
+    /** The number of the step that is bound to the last of them; null if no step is. */
+    readonly takenBy: number | null
+  }
+}
+
 /** The result of matching a narration against a trace. */
 export interface NarrationBindings {
   /** Matched steps in narration order, with strictly increasing `seq`. */
   readonly bound: readonly BoundStep[]
   /** Steps and clauses (as separate steps) that matched no event. Any entry fails the run. */
-  readonly unbound: readonly NarrationStep[]
+  readonly unbound: readonly UnboundStep[]
 }
 
 /** Returns the event kinds that `bindNarration` needs: those of the patterns and of aliases. */
@@ -91,13 +100,18 @@ export function bindNarration(
 ): NarrationBindings {
   const all = [...events]
   const bound: BoundStep[] = []
-  const unbound: NarrationStep[] = []
+  const unbound: UnboundStep[] = []
+  const addUnbound = (step: NarrationStep): void => {
+    const last = all.findLast((recorded) => matchesPattern(step.when, recorded))?.seq
+    const owner = bound.find(({ seq, clauseSeqs }) => [seq, ...clauseSeqs].some((s) => s === last))
+    unbound.push(last === undefined ? step : { ...step, earlier: { takenBy: owner?.step ?? null } })
+  }
   let from = 0
   for (const step of replaceAliases(narration.steps, all)) {
     const position = findFrom(all, from, step.when)
     const found = all[position]
     if (found === undefined) {
-      unbound.push(step)
+      addUnbound(step)
       continue
     }
     let last = position
@@ -105,7 +119,7 @@ export function bindNarration(
     for (const { text, when } of step.clauses ?? []) {
       const clauseIndex = findFrom(all, last, when)
       const shown = all[clauseIndex]
-      if (shown === undefined) unbound.push({ step: step.step, text, when })
+      if (shown === undefined) addUnbound({ step: step.step, text, when })
       else {
         clauseSeqs.push(shown.seq)
         last = clauseIndex
@@ -115,6 +129,14 @@ export function bindNarration(
     from = last + 1
   }
   return { bound, unbound }
+}
+
+/** Says why a step has no event, as the predicate of a sentence. `event` names its pattern. */
+export function explainUnbound({ earlier }: UnboundStep, event: string): string {
+  if (earlier === undefined) return `never happened: no ${event} event matches it`
+  return earlier.takenBy === null
+    ? `never happened at that point: every ${event} event that matches it comes earlier`
+    : `has no event of its own: step ${earlier.takenBy} has already taken the last ${event} event that matches it`
 }
 
 /** Replaces the aliases in texts and patterns with the machines that the run selected for them. */

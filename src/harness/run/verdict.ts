@@ -8,6 +8,7 @@ import { formatProperty } from '../../analysis/invariants/property.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import {
   bindNarration,
+  explainUnbound,
   type NarrationBindings,
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
@@ -357,10 +358,10 @@ function listNarrationFailures(simulation: Simulation): readonly FailureFacts[] 
   }
   // The narration describes the scenario as it is written.
   if (simulation.hasExternalActions) return []
-  return narration.unbound.map(({ step, text, when }) => ({
+  return narration.unbound.map((unbound) => ({
     kind: 'narration',
-    name: `step ${step}`,
-    message: `Narration step ${step} ("${text}") never happened: no ${when.kind} event matches it.`,
+    name: `step ${unbound.step}`,
+    message: `Narration step ${unbound.step} ("${unbound.text}") ${explainUnbound(unbound, unbound.when.kind)}.`,
     at: simulation.now,
     location: null,
   }))

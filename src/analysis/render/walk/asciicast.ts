@@ -20,7 +20,7 @@ const READING_SECONDS = 1
 /**
  * Renders a walkthrough as an asciicast v2 recording: a header, then one event per line. Timestamps
  * follow virtual time with pauses capped at two seconds, so the output is deterministic. Each
- * narration step becomes a marker.
+ * narration step becomes a marker, so a player that pauses at markers stops after a question.
  *
  * Source: docs.asciinema.org, "asciicast v2".
  */
@@ -48,11 +48,10 @@ export function* renderAsciicast(
     // Time may go backwards slightly, because steps and violations are placed next to their events.
     at += Math.min(MAX_IDLE_SECONDS, Math.max(0, t - before) / 1_000_000)
     before = Math.max(before, t)
-    if (kind === 'step') {
-      at += READING_SECONDS
-      yield formatEvent(at, 'm', toMarkerText(lines))
-    }
+    if (kind !== 'row') at += READING_SECONDS
+    if (kind === 'step') yield formatEvent(at, 'm', toMarkerText(lines))
     yield formatOutput(at, lines)
+    if (kind === 'question') at += READING_SECONDS
   }
   yield formatOutput(at + READING_SECONDS, sections.footer)
 }

@@ -6,7 +6,7 @@ import { formatPattern } from '../../../world/pattern.ts'
 import { renderDiagnosis } from '../format-diagnosis.ts'
 import { abbreviateHost } from '../format-http.ts'
 import { type LineLayout, packItems, wrapText } from '../line.ts'
-import type { NarrationStep } from '../narration.ts'
+import { explainUnbound, type UnboundStep } from '../narration.ts'
 import type { Observation, WalkRegistry, WalkSummary } from './options.ts'
 
 const INDENT = 14
@@ -19,7 +19,7 @@ const DIAGNOSIS_INDENT = 10
 export function renderFooter(
   layout: LineLayout,
   summary: WalkSummary,
-  unbound: readonly NarrationStep[],
+  unbound: readonly UnboundStep[],
 ): readonly string[] {
   return [
     ...unbound.flatMap((step) => renderUnboundStep(layout, step)),
@@ -93,11 +93,8 @@ const renderObservations = (
 const renderNextCommands = (layout: LineLayout, { next }: WalkSummary) =>
   renderList(layout, { label: 'try next', lines: next }, INDENT)
 
-function renderUnboundStep(
-  layout: LineLayout,
-  { step, text: stepText, when }: NarrationStep,
-): readonly string[] {
-  const text = `✗ step ${step} never happened: no event ${formatPattern(when)} ("${stepText}")`
+function renderUnboundStep(layout: LineLayout, unbound: UnboundStep): readonly string[] {
+  const text = `✗ step ${unbound.step} ("${unbound.text}") ${explainUnbound(unbound, formatPattern(unbound.when))}`
   return wrapText(layout, { first: ' narration', indent: INDENT, text, style: 'fault' })
 }
 

@@ -1,6 +1,7 @@
 // The arrows for Raft messages. The trace does not record these messages, so they come from a
 // `RaftObserver`. Each arrow carries the time at which its message arrives or is lost.
 
+import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { isPeriodic } from '../playback/raft-state.ts'
@@ -8,8 +9,8 @@ import { formatIndexes, type IndexRange } from './replication-rows.ts'
 import type { ArrowRow } from './row.ts'
 
 /**
- * Returns arrows, in order of time, for forwarded proposals, appends that carry entries, and the
- * responses to those appends. Heartbeats, votes and periodic entries are left out, and so are
+ * Returns arrows, in order of time, for elections, forwarded proposals, appends that carry entries,
+ * and the responses to those appends. Heartbeats and periodic entries are left out, and so are
  * repetitions: a leader sends an append again after each heartbeat until it is acknowledged, and
  * may resend a part of the previous append before the response to that append arrives. An append
  * names its term if the receiver is already in a later one.
@@ -23,9 +24,25 @@ export function createRaftArrows(
       ? { t, machine, term: event.term }
       : [],
   )
-  const formatOldTerm = ({ to, arrivesAt, fate, fields: { term } }: ObservedMessage): string => {
+  /** By how much the term of a message exceeds that of its receiver; 0 if it is not delivered. */
+  const termLead = ({ to, arrivesAt, fate, fields: { term } }: ObservedMessage): number => {
     const current = terms.findLast(({ t, machine }) => machine === to && t < arrivesAt)?.term ?? 0
-    return fate === 'delivered' && Number(term) < current ? ` (old term ${term})` : ''
+    return fate === 'delivered' ? Number(term) - current : 0
+  }
+  const formatOldTerm = (message: ObservedMessage): string =>
+    termLead(message) < 0 ? ` (old term ${message.fields.term})` : ''
+  const roles = events.filter(({ event }) => event.kind.startsWith('raft.became-'))
+  /** Returns the event that started the campaign in which a machine is at `time`, if any. */
+  const findCampaign = (name: string, time: SimTime): TraceRecord | undefined => {
+    const role = roles.findLast(({ t, machine }) => machine === name && t < time)
+    return role?.event.kind.endsWith('candidate') ? role : undefined
+  }
+  const formatBallot = (message: ObservedMessage): string => {
+    const { type, to, response, arrivesAt } = message
+    if (response !== null) return `${type} ${response === 'accepted' ? 'yes' : 'no'}`
+    // Only a member that still has a leader ignores a pre-vote, and only one for a later term.
+    const mayIgnore = type === 'pre-vote' && termLead(message) > 0 && !findCampaign(to, arrivesAt)
+    return mayIgnore && !hasResponse(message, messages) ? `${type}? (ignored)` : `${type}?`
   }
   /** For each link, the last indexes of the drawn appends that have not been acknowledged. */
   const unacknowledged = new Map<string, readonly number[]>()
@@ -33,8 +50,9 @@ export function createRaftArrows(
   const delivered = new Map<string, IndexRange>()
   const drawn = new Set<string>()
   const arrows: ArrowRow[] = []
-  const drawOnce = (message: ObservedMessage, text: string): boolean => {
-    const key = [message.from, message.to, message.fields.term, message.fate, text].join(' ')
+  const drawOnce = (message: ObservedMessage, text: string, round = 0): boolean => {
+    const { from, to, fields, fate } = message
+    const key = [from, to, fields.term, fate, text, round].join(' ')
     if (drawn.has(key)) return false
     drawn.add(key)
     arrows.push(toArrow(message, text))
@@ -45,7 +63,12 @@ export function createRaftArrows(
     const link = response === null ? `${from} ${to}` : `${to} ${from}`
     const awaited = unacknowledged.get(link) ?? []
     const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
-    if (acknowledged !== null && response === 'rejected') {
+    if (type === 'vote' || type === 'pre-vote') {
+      // A message that arrives after its campaign has ended, as after a partition, is left out.
+      const campaign = findCampaign(response === null ? from : to, message.arrivesAt)
+      if (campaign !== undefined)
+        drawOnce(message, formatBallot(message), fate === 'delivered' ? campaign.seq : 0)
+    } else if (acknowledged !== null && response === 'rejected') {
       if (awaited.length > 0) drawOnce(message, 'reject')
     } else if (acknowledged !== null) {
       const rest = awaited.filter((index) => index > acknowledged)
@@ -67,6 +90,16 @@ export function createRaftArrows(
     }
   }
   return arrows
+}
+
+/** Returns true if the receiver of a request responds before the sender repeats the request. */
+function hasResponse(request: ObservedMessage, messages: readonly ObservedMessage[]): boolean {
+  const next = messages.find(({ type, from, to, response, sentAt }) => {
+    const [sender, receiver] = response === null ? [from, to] : [to, from]
+    const isSameExchange = type === request.type && sender === request.from && receiver === request.to
+    return isSameExchange && sentAt >= request.arrivesAt
+  })
+  return next !== undefined && next.response !== null
 }
 
 function toArrow({ arrivesAt, from, to, response, fate }: ObservedMessage, text: string): ArrowRow {

@@ -44,10 +44,10 @@ export interface WalkSections {
   readonly footer: readonly string[]
 }
 
-/** The lines of one step heading or row. */
+/** The lines of one question, step heading or row. A question directly precedes its step. */
 export interface WalkthroughBlock {
-  readonly kind: 'step' | 'row'
-  /** For a step, the time of the event that it matched. */
+  readonly kind: 'question' | 'step' | 'row'
+  /** For a step and its question, the time of the event that the step matched. */
   readonly t: SimTime
   readonly lines: readonly string[]
 }
@@ -96,11 +96,15 @@ export function renderWalkSections(
   const timeOf = new Map(all.map(({ seq, t }) => [seq, t]))
   const drawing = { layout, lanes, maxTime, expandHint: options.expandHint }
   const shown = options.expandHint === null ? rows : collapseRetries(collapseBootstrap(rows))
-  const body = (lanes === undefined ? shown : abbreviateAddresses(shown, machines)).map(
-    (row): WalkthroughBlock => {
-      if (row.kind !== 'step') return { kind: 'row', t: row.t, lines: renderRow(drawing, row) }
-      const lines = stepLines(layout, row.step, options.explain)
-      return { kind: 'step', t: timeOf.get(row.step.seq) ?? 0, lines }
+  const body = (lanes === undefined ? shown : abbreviateAddresses(shown, machines)).flatMap(
+    (row): readonly WalkthroughBlock[] => {
+      if (row.kind !== 'step') return [{ kind: 'row', t: row.t, lines: renderRow(drawing, row) }]
+      const { seq, ask } = row.step
+      const t = timeOf.get(seq) ?? 0
+      const step = { kind: 'step', t, lines: stepLines(layout, row.step, options.explain) } as const
+      if (ask === undefined) return [step]
+      const lines = wrapText(layout, { first: ' ? ', indent: STEP_INDENT, text: ask, style: 'heading' })
+      return [{ kind: 'question', t, lines }, step]
     },
   )
   return {

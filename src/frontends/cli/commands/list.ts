@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { load } from 'js-yaml'
 import { truncateToWidth } from '../../../analysis/render/line.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import { LESSONS } from '../../../harness/scenario/lessons.ts'
+import { COURSE, LESSONS } from '../../../harness/scenario/lessons.ts'
 import { BUGS } from '../../../world/bugs/registry.ts'
 import { builtinPath, builtinScenarios } from '../../files/package.ts'
 import { type ExitCode, resolveOutputStyle, type Terminal } from '../terminal.ts'
@@ -39,7 +39,7 @@ export function listCommand(text: string | undefined, terminal: Terminal): ExitC
   )
   const lines = sections.flatMap(({ title: lesson, entries }) => {
     const rows = entries
-      .map(({ name, version, title }) => `  ${name.padEnd(nameWidth)} ${version}  ${title}`)
+      .map(({ name, version, title }) => `  ${name.padEnd(nameWidth)} ${version}  ${formatNumber(name)}${title}`)
       .filter((row) => `${lesson}\n${row}`.toLowerCase().includes(wanted))
     return rows.length === 0 ? [] : [lesson, ...rows]
   })
@@ -54,6 +54,9 @@ export function listCommand(text: string | undefined, terminal: Terminal): ExitC
   terminal.err(`Walk through one with \`${terminal.name} walk NAME\`.\n`)
   return 0
 }
+
+const formatNumber = (name: string): string =>
+  COURSE.includes(name) ? `${COURSE.indexOf(name) + 1}. ` : ''
 
 /** Reads a built-in scenario without validating it, which would take several times as long. */
 function readEntry(name: string): Entry {

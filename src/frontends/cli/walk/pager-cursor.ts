@@ -35,7 +35,7 @@ export const actionForKey = (key: string): PagerAction | undefined => KEYS.get(k
 
 /**
  * Returns the cursor after a move. The cursor is the number of visible sections, from 0 to
- * `body.length`. A step ends just before the next heading.
+ * `body.length`. A step ends just before the next heading. A question is a heading with no rows.
  */
 export function moveCursor(
   body: readonly WalkthroughBlock[],
@@ -59,8 +59,17 @@ export function moveCursor(
  * at the end.
  */
 function findStepEnds(body: readonly WalkthroughBlock[]): readonly number[] {
-  const stops = body.flatMap(({ kind }, index) => (kind === 'step' && index > 0 ? [index] : []))
+  const stops = body.flatMap(({ kind }, index) => (kind !== 'row' && index > 0 ? [index] : []))
   return [...stops, body.length]
+}
+
+/**
+ * Returns the time at which to show the machines: that of the last visible block, but before the
+ * event of any question that is still unanswered. It is negative if that event is at time 0.
+ */
+export function timeAtCursor(body: readonly WalkthroughBlock[], cursor: number): number {
+  const question = body.slice(Math.max(0, cursor - 1)).find(({ kind }) => kind === 'question')
+  return Math.min(body[cursor - 1]?.t ?? 0, (question?.t ?? Number.POSITIVE_INFINITY) - 1)
 }
 
 /** Maps a cursor to another rendering of the same run, keeping the step and the virtual time. */
@@ -69,9 +78,9 @@ export function translateCursor(
   cursor: number,
   to: readonly WalkthroughBlock[],
 ): number {
-  const headings = from.slice(0, cursor).filter(({ kind }) => kind === 'step').length
+  const headings = from.slice(0, cursor).filter(({ kind }) => kind !== 'row').length
   const t = from[cursor - 1]?.t ?? -1
-  const stops = [0, ...to.flatMap(({ kind }, at) => (kind === 'step' ? [at + 1] : [])), to.length]
+  const stops = [0, ...to.flatMap(({ kind }, at) => (kind !== 'row' ? [at + 1] : [])), to.length]
   const begin = stops[headings] ?? to.length
   const end = headings + 1 < stops.length - 1 ? (stops[headings + 1] ?? to.length) - 1 : to.length
   return begin + to.slice(begin, end).filter((section) => section.t <= t).length

@@ -4,7 +4,7 @@ import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts
 import { reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
-import { actionForKey, moveCursor, type PagerAction, translateCursor } from './pager-cursor.ts'
+import { actionForKey, moveCursor, type PagerAction, timeAtCursor, translateCursor } from './pager-cursor.ts'
 import { renderPagerFrame } from './pager-frame.ts'
 import {
   listExperimentCommand,
@@ -41,8 +41,9 @@ export async function runPager(
     const width = resolveOutputWidth(terminal, options.width)
     if (width !== renderedWidth) sections = renderAtWidth(width)
     renderedWidth = width
-    replay.seek(sections.body[cursor - 1]?.t ?? 0)
-    const machines = replay.machines()
+    const time = timeAtCursor(sections.body, cursor)
+    replay.seek(Math.max(0, time))
+    const machines = time < 0 ? [] : replay.machines()
     const members = replay.members()
     const height = terminal.rows ?? 24
     const view = { sections, cursor, width, height, machines, members, showMachines }

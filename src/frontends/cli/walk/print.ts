@@ -3,7 +3,7 @@ import { listRepeatCommand } from '../../../harness/run/explain/experiment.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { experimentFor, renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
-import { findNextScenario, findVersionCounterpart } from '../../../harness/scenario/lessons.ts'
+import { COURSE, findNextScenario, findVersionCounterpart } from '../../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { listReproCommand, reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
@@ -74,7 +74,7 @@ export function listExperimentCommand(
 /**
  * Returns the commands to suggest after a walkthrough: the next scenario in the lessons (or this
  * run again, if there is none), the same situation in another etcd version, and the command that
- * opens this run in the playground.
+ * opens this run in the playground. A lesson of the course is preceded by its number.
  */
 export function suggestNextCommands(
   run: Run,
@@ -87,11 +87,16 @@ export function suggestNextCommands(
     run.reproCommand.startsWith('etcdsim run ') && !/ --(bug|module) /.test(run.reproCommand)
   const playback = isCommand ? [run.reproCommand.replace('run', 'playground')] : []
   const counterpart = findVersionCounterpart(run.scenario.name)
-  const commands = [
-    ...first,
-    ...(next === undefined ? listReproCommand(run) : [`etcdsim walk ${next}`]),
-    ...(counterpart === undefined || counterpart === next ? [] : [`etcdsim walk ${counterpart}`]),
-    ...playback,
+  const named = (command: string): string => withProgramName(command, program)
+  const walk = (name: string): string => {
+    const number = COURSE.indexOf(name) + 1
+    const lesson = number === 0 ? '' : `lesson ${number} of ${COURSE.length}: `
+    return lesson + named(`etcdsim walk ${name}`)
+  }
+  return [
+    ...first.map(named),
+    ...(next === undefined ? listReproCommand(run).map(named) : [walk(next)]),
+    ...(counterpart === undefined || counterpart === next ? [] : [walk(counterpart)]),
+    ...playback.map(named),
   ]
-  return commands.map((command) => withProgramName(command, program))
 }

@@ -5,6 +5,7 @@
 
 import type { Diagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
+import type { Narration } from '../../../analysis/render/narration.ts'
 import type {
   Observation,
   WalkMachine,
@@ -38,7 +39,7 @@ import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
  * trailing newlines.
  */
 export function renderWalkthrough(run: Run, options: WalkthroughOptions = {}): readonly string[] {
-  return renderWalk(run.trace, run.scenario.narration, resolveOptions(run, options))
+  return renderWalk(run.trace, selectNarration(run), resolveOptions(run, options))
 }
 
 /** Like `renderWalkthrough`, but returns the sections separately for incremental display. */
@@ -46,7 +47,18 @@ export function renderWalkthroughSections(
   run: Run,
   options: WalkthroughOptions = {},
 ): WalkSections {
-  return renderWalkSections(run.trace, run.scenario.narration, resolveOptions(run, options))
+  return renderWalkSections(run.trace, selectNarration(run), resolveOptions(run, options))
+}
+
+/** No event checks the takeaway, so it is shown only after the run that it was written for. */
+function selectNarration(run: Run): Narration {
+  const isAsWritten =
+    run.verdict.kind !== 'failed' &&
+    run.bugs.length === 0 &&
+    run.endState()?.hasExternalActions !== true &&
+    run.narration?.unbound.length === 0 &&
+    run.expectations.every(({ holds }) => holds)
+  return isAsWritten ? run.scenario.narration : { ...run.scenario.narration, takeaway: '' }
 }
 
 function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkOptions {
