@@ -41,16 +41,15 @@ narration:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: two-of-three, code: 0 } }
       - { text: m4 starts, when: { kind: server.listening, machine: m4 } }
   - step: 4
-    text: Later m2 fails. This time the operator adds the replacement, m5, first. etcd accepts that, because it can take minutes to notice a loss of power.
+    text: Later, m2 fails too. Its replacement, m5, is not ready to start.
     when: { kind: action.applied, action.kind: crash }
-    clauses:
-      - { text: etcd accepts that, when: { kind: etcdctl.exited, id: add-first, code: 0 } }
   - step: 5
-    ask: m5 does not start. Two members are running, as before. Will a write succeed?
-    text: The quorum is now three of four, but only m1 and m4 are running. The cluster has no leader, and the write times out.
-    when: { kind: action.applied, action.id: two-of-four }
+    ask: This time the operator adds m5 before removing m2. Will a write succeed?
+    text: etcd accepts m5, because it can take minutes to notice that m2 is down. The quorum is now three of four, but only two members are running, so a write times out.
+    when: { kind: action.applied, action.id: add-first }
     clauses:
-      - { text: the write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }
+      - { text: etcd accepts m5, when: { kind: etcdctl.exited, id: add-first, code: 0 } }
+      - { text: a write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }
   - step: 6
     ask: Can the operator repair the mistake by removing m2 now?
     text: Removing m2, or m5 again, is a log entry that needs the same quorum, so it times out too. The cluster is unavailable until m2 or m5 runs.

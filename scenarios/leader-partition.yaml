@@ -64,7 +64,7 @@ narration:
     clauses:
       - { text: times out, when: { kind: etcdctl.exited, id: bob, code: 1 } }
   - step: 7
-    text: The partition heals, but the network may take seconds to resend lost messages. An append of bob has the old term and is ignored. $old sees the higher term and follows the new leader.
+    text: The partition heals, but messages may take seconds to flow again. Any append of bob that still arrives has the old term and is ignored. $old sees the higher term and follows the new leader.
     when: { kind: action.applied, action.kind: heal }
     replication: true
     clauses:

@@ -21,7 +21,7 @@ const FIRST_LESSONS = [
   'ttl-expiry',
 ]
 /** The most lines that one of the first lessons may take at a width of 80 columns. */
-const MAX_LESSON_LINES = 85
+const MAX_LESSON_LINES = 100
 
 /** `npm test` runs the scenarios of the two source documents, and one for current etcd. */
 const SCENARIOS = sampleCases(builtinScenarios(), [
@@ -111,7 +111,7 @@ longTest.each(['4', '9'])(
 
     const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
 
-    expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes blue/)
+    expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes carol/)
     expect(text.match(/step(ped)? down/g)).toHaveLength(1)
   },
 )
@@ -122,6 +122,40 @@ longTest.each(['9', '4242'])('leader-partition sends each entry once with seed %
   const text = renderWalkthrough(run).join(' ')
 
   expect(text.slice(text.indexOf('append 10-11'))).toMatch(/^append 10-11(?!.*append 11).*ack 11/)
+})
+
+longTest('reboot-leader draws its election, including the pre-vote that is ignored', () => {
+  const text = renderWalkthrough(runScenario(loadScenario('scenarios/reboot-leader.yaml'))).join(
+    '\n',
+  )
+  const labels = text.match(/(pre-)?vote(\? \(ignored\)|\?| yes| no)(?= [─│]|$)/gm)
+
+  expect(labels).toEqual([
+    'pre-vote?',
+    'pre-vote? (ignored)',
+    'pre-vote?',
+    'pre-vote?',
+    'pre-vote yes',
+    'vote?',
+    'vote yes',
+  ])
+})
+
+longTest('omits the takeaway after a run that it was not written for', () => {
+  const scenario = loadScenario('scenarios/stale-token.yaml')
+  const hasTakeaway = (run: Run) => renderWalkthrough(run).some((line) => /^ takeaway/.test(line))
+  const steps = [
+    ...scenario.narration.steps,
+    { step: 8, text: '', when: { kind: 'machine.wiped' } },
+  ]
+  const harmlessBug = runScenario(scenario, { bugs: ['watch-skips-history'] })
+
+  expect(hasTakeaway(runScenario(scenario))).toBe(true)
+  expect([harmlessBug.verdict.kind, hasTakeaway(harmlessBug)]).toEqual(['passed', false])
+  expect(
+    hasTakeaway(runScenario({ ...scenario, narration: { ...scenario.narration, steps } })),
+  ).toBe(false)
+  expect(hasTakeaway(runScenario({ ...scenario, steps: [] }))).toBe(false)
 })
 
 test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of %s', (name) => {

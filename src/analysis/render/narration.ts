@@ -131,8 +131,9 @@ export function bindNarration(
   return { bound, unbound }
 }
 
-/** Says why a step has no event, as the predicate of a sentence. `event` names its pattern. */
-export function explainUnbound({ earlier }: UnboundStep, event: string): string {
+/** Says why a step has no event, as the predicate of a sentence. */
+export function explainUnbound({ earlier, when }: UnboundStep): string {
+  const event = when.kind
   if (earlier === undefined) return `never happened: no ${event} event matches it`
   return earlier.takenBy === null
     ? `never happened at that point: every ${event} event that matches it comes earlier`

@@ -361,7 +361,7 @@ function listNarrationFailures(simulation: Simulation): readonly FailureFacts[] 
   return narration.unbound.map((unbound) => ({
     kind: 'narration',
     name: `step ${unbound.step}`,
-    message: `Narration step ${unbound.step} ("${unbound.text}") ${explainUnbound(unbound, unbound.when.kind)}.`,
+    message: `Narration step ${unbound.step} ("${unbound.text}") ${explainUnbound(unbound)}.`,
     at: simulation.now,
     location: null,
   }))

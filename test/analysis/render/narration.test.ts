@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { bindNarration, type Narration } from '../../../src/analysis/render/narration.ts'
+import {
+  bindNarration,
+  explainUnbound,
+  type Narration,
+} from '../../../src/analysis/render/narration.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 
 const RUN = runOf(
@@ -38,6 +42,22 @@ test('reports an unmatched step and searches for the next from the same position
     [3, 3],
   ])
   expect(unbound.map(({ step }) => step)).toEqual([2])
+})
+
+test.each([
+  [['paused', 'wiped'], 'never happened: no machine.wiped event matches it'],
+  [
+    ['resumed', 'resumed'],
+    'has no event of its own: step 1 has already taken the last machine.resumed event that matches it',
+  ],
+  [
+    ['paused', 'paused', 'resumed'],
+    'never happened at that point: every machine.resumed event that matches it comes earlier',
+  ],
+])('says why the last step of %j is unmatched', (kinds, reason) => {
+  const narration = createNarration(...kinds.map((kind) => ({ kind: `machine.${kind}` })))
+
+  expect(bindNarration(narration, RUN).unbound.map(explainUnbound)).toEqual([reason])
 })
 
 test('binds clauses from the event of their step onwards, and the next step after them', () => {

@@ -376,7 +376,7 @@ test('prints the walkthrough title before running the scenario', async () => {
   })
 
   expect(written[0]).toMatch(/^Three machines bootstrap a cluster [^│]* 7 steps\n[^│]*\n$/)
-  expect(written.join('')).toContain(' try next     npm start -- walk stale-token\n')
+  expect(written.join('')).toMatch(/ try next {5}lesson 2 of \d+: npm start -- walk stale-token\n/)
 })
 
 describe('detects the command that started the program', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Keyboard } from '../../../src/frontends/cli/terminal.ts'
 import { splitKeys } from '../../../src/frontends/cli/walk/pager-cursor.ts'
 import { longTest } from '../../support/long-suite.ts'
-import { etcdsim, type Outcome, runCli } from './run-cli.ts'
+import { etcdsim, type Outcome, runCli, writeTempFile } from './run-cli.ts'
 
 /**
  * Runs the pager with the given key presses. Returns the output and whether the keyboard was
@@ -100,8 +100,8 @@ longTest('prints the summary after quitting at the last step', async () => {
 
   expect(out.split('\n').slice(-8)).toEqual([
     expect.stringContaining(' fingerprint '),
-    ' try next     etcdsim walk stale-token',
-    '              etcdsim walk new-cluster-v2-discovery',
+    expect.stringMatching(/^ try next {5}lesson 2 of \d+: etcdsim walk stale-token$/),
+    expect.stringMatching(/^ {14}lesson \d+ of \d+: etcdsim walk new-cluster-v2-discovery$/),
     '              etcdsim playground new-cluster --seed 1',
     '',
     ' takeaway     The discovery URL only introduces the peers. In etcd 0.4, the',
@@ -118,6 +118,40 @@ longTest('o expands and collapses the bootstrap without changing the step', asyn
   expect(screens[2]).toContain('writes /kept: 1')
   expect(screens[2]?.split('\n').at(-2)).toBe(screens[1]?.split('\n').at(-2))
   expect(screens[3]).toBe(screens[1])
+})
+
+/** m1 is paused and loses power at the same instant, and the question comes between the two. */
+const ASKING = `cluster: 1
+steps: [{ at: 3s, pause: m1 }, { at: 3s, crash: m1 }]
+narration:
+  - { step: 1, ask: Who boots?, text: First., when: { kind: machine.powered-on } }
+  - { step: 2, ask: What next?, text: Second., when: { kind: machine.crashed } }
+duration: 4s
+`
+
+test('stops at a question, and shows no later text, event or state until Enter', async () => {
+  const file = writeTempFile('ask.yaml', ASKING)
+  const screens = splitScreens(await walkWithKeys(file, '\r', '\r', 'o', '\r', 'b', 'q'))
+  const [first, before, question, opened, answer, back] = screens
+
+  expect(first).toMatch(/ \? {2}Who boots\?\n+-- predict step 1 of 2 --/)
+  expect(before).not.toMatch(/What next|m1 off/)
+  expect(question).toMatch(/ \? {2}What next\?\n+-- predict step 2 of 2: m1 leader --/)
+  expect(question).not.toMatch(/Second|power lost/)
+  expect(answer).toMatch(/Second\.\n.*power lost[\s\S]*step 2 of 2: m1 off/)
+  expect([opened, back]).toEqual([question, question])
+})
+
+test('a recording shows a question two seconds before the marker of its answer', async () => {
+  const { out } = await etcdsim('walk', writeTempFile('ask.yaml', ASKING), '--cast', '-')
+  const events = out
+    .trimEnd()
+    .split('\n')
+    .slice(1)
+    .map((line) => JSON.parse(line))
+  const position = events.findIndex(([, , text]) => text.includes('What next?'))
+
+  expect(events[position + 1]).toEqual([expect.closeTo(events[position][0] + 2), 'm', '2 Second.'])
 })
 
 test('splits buffered input into individual keys', () => {

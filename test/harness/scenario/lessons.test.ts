@@ -1,7 +1,8 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
 import { builtinScenarios } from '../../../src/frontends/files/package.ts'
-import { findNextScenario, LESSONS } from '../../../src/harness/scenario/lessons.ts'
+import { COURSE, findNextScenario, LESSONS } from '../../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 const lessonScenarios = LESSONS.flatMap(({ scenarios }) => scenarios)
@@ -24,19 +25,21 @@ test('every other built-in scenario, except two, links to a lesson scenario', ()
 })
 
 test('the next scenario crosses lesson boundaries and is undefined after the last', () => {
-  expect(findNextScenario('ttl-expiry')).toBe('one-write')
+  expect(findNextScenario('ttl-expiry')).toBe('dead-cluster')
+  expect(findNextScenario(COURSE.at(-1) ?? '')).toBe('rolling-restart')
   expect(findNextScenario(lessonScenarios.at(-1) ?? '')).toBeUndefined()
   expect(findNextScenario('my-own')).toBeUndefined()
 })
 
-test('the lessons start with the timeline, stale token, split brain, partition and TTL expiry', () => {
-  expect(lessonScenarios.slice(0, 5)).toEqual([
-    'new-cluster',
-    'stale-token',
-    'split-brain',
-    'leader-partition',
-    'ttl-expiry',
-  ])
+test.each([
+  ['tutorials/walkthroughs.md', /(\d+) \| `([\w-]+)`/g, COURSE.length],
+  ['guide/lab.md', /(?<=[|,] )(\d+) `([\w-]+)`/g, COURSE.indexOf('add-a-member') + 1],
+])('%s numbers the lessons as the course does', (page, pattern, count) => {
+  const listed = [...readFileSync(`docs/${page}`, 'utf8').matchAll(pattern)]
+
+  expect(listed.map(([, number, name]) => `${number} ${name}`)).toEqual(
+    COURSE.slice(0, count).map((name, index) => `${index + 1} ${name}`),
+  )
 })
 
 const scenarios = builtinScenarios().map((name) => loadScenario(`scenarios/${name}.yaml`, name))
@@ -48,8 +51,31 @@ test.each(scenarios)('$name has a description and a takeaway of its own', (scena
   expect(scenarios.filter(({ narration }) => narration.takeaway === takeaway)).toHaveLength(1)
 })
 
+const courseScenarios = scenarios.filter(({ name }) => COURSE.includes(name))
+
+test.each(courseScenarios)('$name asks a question and has short paragraphs', ({ narration }) => {
+  const texts = narration.steps.map(({ text }) => text)
+
+  expect(narration.steps.map(({ ask }) => ask)).toContainEqual(expect.stringMatching(/\?$/))
+  expect(texts.filter(({ length }) => length > 205)).toEqual([])
+})
+
+// The playground shows the term of a log entry as a colour.
+test('no scenario uses a colour as a key or value', () => {
+  const hasColour = (name: string): boolean =>
+    /\b(colou?r|red|green|blue|yellow)\b/i.test(readFileSync(`scenarios/${name}.yaml`, 'utf8'))
+
+  expect(builtinScenarios().filter(hasColour)).toEqual([])
+})
+
 test('Raft is taught on the default version of etcd', () => {
-  const names = ['leader-partition', ...(LESSONS[1]?.scenarios ?? [])]
+  const names = [
+    'one-write',
+    'reboot-leader',
+    'leader-partition',
+    'add-a-member',
+    ...(LESSONS[1]?.scenarios ?? []),
+  ]
   const versions = scenarios
     .filter(({ name }) => names.includes(name))
     .map(({ etcdVersion }) => etcdVersion)

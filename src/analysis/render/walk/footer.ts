@@ -94,7 +94,11 @@ const renderNextCommands = (layout: LineLayout, { next }: WalkSummary) =>
   renderList(layout, { label: 'try next', lines: next }, INDENT)
 
 function renderUnboundStep(layout: LineLayout, unbound: UnboundStep): readonly string[] {
-  const text = `✗ step ${unbound.step} ("${unbound.text}") ${explainUnbound(unbound, formatPattern(unbound.when))}`
+  const { step, when, earlier } = unbound
+  const reason = earlier
+    ? explainUnbound(unbound)
+    : `never happened: no event ${formatPattern(when)}`
+  const text = `✗ step ${step} ${reason} ("${unbound.text}")`
   return wrapText(layout, { first: ' narration', indent: INDENT, text, style: 'fault' })
 }
 

@@ -96,7 +96,8 @@ export function createRaftArrows(
 function hasResponse(request: ObservedMessage, messages: readonly ObservedMessage[]): boolean {
   const next = messages.find(({ type, from, to, response, sentAt }) => {
     const [sender, receiver] = response === null ? [from, to] : [to, from]
-    const isSameExchange = type === request.type && sender === request.from && receiver === request.to
+    const isSameExchange =
+      type === request.type && sender === request.from && receiver === request.to
     return isSameExchange && sentAt >= request.arrivesAt
   })
   return next !== undefined && next.response !== null

@@ -103,7 +103,12 @@ export function renderWalkSections(
       const t = timeOf.get(seq) ?? 0
       const step = { kind: 'step', t, lines: stepLines(layout, row.step, options.explain) } as const
       if (ask === undefined) return [step]
-      const lines = wrapText(layout, { first: ' ? ', indent: STEP_INDENT, text: ask, style: 'heading' })
+      const lines = wrapText(layout, {
+        first: ' ? ',
+        indent: STEP_INDENT,
+        text: ask,
+        style: 'heading',
+      })
       return [{ kind: 'question', t, lines }, step]
     },
   )

@@ -39,7 +39,10 @@ export function listCommand(text: string | undefined, terminal: Terminal): ExitC
   )
   const lines = sections.flatMap(({ title: lesson, entries }) => {
     const rows = entries
-      .map(({ name, version, title }) => `  ${name.padEnd(nameWidth)} ${version}  ${formatNumber(name)}${title}`)
+      .map(
+        ({ name, version, title }) =>
+          `  ${name.padEnd(nameWidth)} ${version}  ${formatNumber(name)}${title}`,
+      )
       .filter((row) => `${lesson}\n${row}`.toLowerCase().includes(wanted))
     return rows.length === 0 ? [] : [lesson, ...rows]
   })

@@ -52,8 +52,7 @@ function formatStatusLine({
   const current = sections.body.slice(0, cursor).filter(isStep).length
   const isAsking = sections.body[cursor - 1]?.kind === 'question'
   const step = isAsking ? `predict step ${current + 1}` : `step ${current}`
-  const position =
-    total === 0 ? `line ${cursor} of ${sections.body.length}` : `${step} of ${total}`
+  const position = total === 0 ? `line ${cursor} of ${sections.body.length}` : `${step} of ${total}`
   const roles = showMachines
     ? ''
     : machines.map((machine) => formatMachineRole(machine, members)).join(', ')

@@ -4,7 +4,13 @@ import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts
 import { reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
-import { actionForKey, moveCursor, type PagerAction, timeAtCursor, translateCursor } from './pager-cursor.ts'
+import {
+  actionForKey,
+  moveCursor,
+  type PagerAction,
+  timeAtCursor,
+  translateCursor,
+} from './pager-cursor.ts'
 import { renderPagerFrame } from './pager-frame.ts'
 import {
   listExperimentCommand,

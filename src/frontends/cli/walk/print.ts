@@ -3,7 +3,11 @@ import { listRepeatCommand } from '../../../harness/run/explain/experiment.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { experimentFor, renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
-import { COURSE, findNextScenario, findVersionCounterpart } from '../../../harness/scenario/lessons.ts'
+import {
+  COURSE,
+  findNextScenario,
+  findVersionCounterpart,
+} from '../../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { listReproCommand, reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
