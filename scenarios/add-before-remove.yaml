@@ -1,6 +1,6 @@
 title: Adding a member while another is down
 description: One of three members has failed, and its replacement is slow to start. Does it matter whether you remove or add first?
-source: etcd FAQ, "Should I add a member before removing an unhealthy member?"
+source: etcd FAQ, "Should I add a member before removing an unhealthy member?"; etcd 3.6.14 as measured
 etcd-version: "3.6"
 seed: "9"
 start: 2025-06-02T09:00:00Z
