@@ -32,7 +32,7 @@ narration:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
     ask: In etcd 0.4, the first machine became the leader at once. Will m1?
-    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits for more registrations.
+    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits for more registrations (a watch).
     when: { kind: action.applied, action.id: too-early }
     claims: [flatcar/first-machine-leads]
   - step: 4

@@ -45,13 +45,13 @@ test('Enter shows the next step and q quits', async () => {
     "Three machines bootstrap a cluster through a discovery URL
     etcd 0.4 · seed 1 · 7 steps
              discovery         m1 .1           m2 .2           m3 .3
-     2  m1 starts first. It registers its peer address, 10.10.10.1 (.1 for short),
-        where other members can reach it.
+        where the other members (its peers) can reach it.
        1.032s    │               ● up            ┊               ┊
        1.033s    │◀─── PUT .1 ───│               ┊               ┊
        1.036s    │─ registered ─▶│               ┊               ┊
      3  Only one machine per token can create the _state key. m1 succeeds, so it
-        bootstraps the cluster and becomes the leader for the first term, term 0.
+        bootstraps the cluster and becomes the leader, which orders all changes. Its
+        period as leader is term 0.
        1.036s    │◀─ PUT _state ─│               ┊               ┊
        1.039s    │─── created ──▶│               ┊               ┊
        1.039s    │               ● bootstraps cluster            ┊
