@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
-import { COURSE, findVersionCounterpart } from '../../harness/scenario/lessons.ts'
+import { COURSE, findLessonNumber, findVersionCounterpart } from '../../harness/scenario/lessons.ts'
 import { formatStep, isCommand, timeOf } from './added-step.ts'
 import { GUIDE_PATH } from './embedded.ts'
 import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player/player.ts'
@@ -49,7 +49,7 @@ export function Header() {
   // The sandbox panel already lists the history, so a sandbox gets an undo chip only for its last
   // step.
   const isSandbox = sandbox.value !== undefined
-  const lesson = COURSE.indexOf(loading ?? runSpec.value.scenarioName) + 1
+  const lesson = findLessonNumber(loading ?? runSpec.value.scenarioName)
   const typed = isSandbox ? 0 : steps.filter(isCommand).length
   return (
     <header class="header">
@@ -62,7 +62,9 @@ export function Header() {
           aria-haspopup="dialog"
           onClick={() => (openDialog.value = 'scenarios')}
         >
-          <small>{lesson === 0 ? 'Lessons' : `Lessons (${lesson} of ${COURSE.length})`}</small>
+          <small>
+            {lesson === undefined ? 'Lessons' : `Lessons (${lesson} of ${COURSE.length})`}
+          </small>
           <span>
             {loading === null ? currentRun.value.title : (findScenario(loading)?.title ?? loading)}
           </span>

@@ -30,6 +30,16 @@ export const COURSE: readonly string[] = [
   'new-cluster-v3-discovery',
 ]
 
+/** Returns the position of a lesson in the course, from 1, or undefined for another scenario. */
+export const findLessonNumber = (name: string): number | undefined =>
+  COURSE.indexOf(name) + 1 || undefined
+
+/** Returns the command that walks through a scenario, preceded by its number if it is in the course. */
+export function formatWalkCommand(name: string, program: string): string {
+  const number = findLessonNumber(name)
+  return `${number === undefined ? '' : `lesson ${number} of ${COURSE.length}: `}${program} walk ${name}`
+}
+
 /** The course, and then the other built-in scenarios by topic. No two of them have the same takeaway. */
 export const LESSONS: readonly Lesson[] = [
   { title: 'The course', scenarios: COURSE },

@@ -9,7 +9,11 @@ import {
   type TwoWorlds,
   type WorldsStep,
 } from '../../../harness/run/view/two-worlds.ts'
-import { findNextScenario, TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
+import {
+  findNextScenario,
+  formatWalkCommand,
+  TWO_WORLDS,
+} from '../../../harness/scenario/lessons.ts'
 import { loadScenario } from '../../files/load-scenario.ts'
 import { builtinPath } from '../../files/package.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
@@ -37,11 +41,14 @@ export async function walkTwoWorlds(
   const { steps, results, takeaway } = renderSections(layout, lesson)
   const command = `${name} --seed ${shellQuote(seed)}`
   const footer = [
-    ...[`walk ${findNextScenario(name)}`, `playground ${command}`].flatMap((text, position) =>
+    ...[
+      formatWalkCommand(findNextScenario(name) ?? name, terminal.name),
+      `${terminal.name} playground ${command}`,
+    ].flatMap((text, position) =>
       wrapText(layout, {
         first: position === 0 ? ' try next' : '',
         indent: 14,
-        text: `${terminal.name} ${text}`,
+        text,
       }),
     ),
     '',
