@@ -1,21 +1,35 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
-import { type Issue, SimError } from '../../base/errors.ts'
+import { type Issue, SimError, unlessInvalid } from '../../base/errors.ts'
+import { isSameJson } from '../../base/json.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3MembersPrefix } from '../../etcd/discovery/v3/registry.ts'
+import {
+  describeDifference,
+  type RunOutcome,
+  readOutcome,
+} from '../../harness/run/explain/outcome.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { type ShellCommand, shellCommandToStep } from '../../harness/scenario/shell-command.ts'
 import { isV3Registry } from '../../world/config.ts'
-import { ADDED_STEPS_LABEL, isCommand, isWeekSkip, timeOf, type UntimedStep } from './added-step.ts'
+import {
+  ADDED_STEPS_LABEL,
+  isCommand,
+  isWeekSkip,
+  timeOf,
+  type UntimedStep,
+  WEEK_US,
+} from './added-step.ts'
 import { readScenarioText } from './build-scenario.ts'
 import { type CommandResult, collectCommands, collectResults, withJournalRows } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { type Execution, execute } from './execute.ts'
+import { type ChangedExpectation, describeChangedExpectations } from './report/changed-expectations.ts'
 import { createRunResult, type RunResult } from './report/result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 
@@ -30,9 +44,14 @@ export interface InvalidInput {
 /** A run's playback and the metadata that the UI shows with it. */
 export interface PlaygroundRun {
   readonly title: string
-  /** The narration's description and takeaway. Each is empty if absent. */
+  /** The narration's description and takeaway. Each is empty if it is absent or no longer true. */
   readonly description: string
   readonly takeaway: string
+  /**
+   * How the outcome differs from that of the original run. Null if there is no original run, or if
+   * one of the two did not reach its end.
+   */
+  readonly differences: readonly string[] | null
   readonly etcdVersion: EtcdVersion
   readonly seed: string
   readonly fingerprint: string
@@ -53,8 +72,14 @@ export interface PlaygroundRun {
   readonly isTruncated: boolean
   /** Sequence number of the response to the user's last command, or null if there is none. */
   readonly lastResponseSeq: number | null
-  readonly checks: readonly { readonly name: string; readonly description: string }[]
+  readonly checks: readonly {
+    readonly name: string
+    readonly description: string
+    readonly isExercised: boolean
+  }[]
   readonly result: RunResult
+  /** The failures of a lesson, in time order. Empty for any other run. */
+  readonly changedExpectations: readonly ChangedExpectation[]
   /**
    * Whether this is an unedited built-in scenario. Users inject faults or change the seed in order
    * to break its assertions, so its failures are listed but not highlighted.
@@ -81,10 +106,16 @@ export interface EditableFile {
   readonly machines: readonly string[]
 }
 
-/** Runs a scenario with the user's steps. Invalid input is returned as issues, not thrown. */
-export function play(spec: RunSpec, library: ScenarioLibrary): PlayResult {
+/**
+ * Runs a scenario with the user's steps. Invalid input is returned as issues, not thrown.
+ *
+ * @param originalSpec - The run that the user has changed to get `spec`, if there is one.
+ */
+export function play(spec: RunSpec, library: ScenarioLibrary, originalSpec?: RunSpec): PlayResult {
   try {
-    return { kind: 'run', run: toPlaygroundRun(execute(spec, library, true), spec, library) }
+    const execution = execute(spec, library, true)
+    const original = originalSpec && playOriginal(originalSpec, library)
+    return { kind: 'run', run: toPlaygroundRun(execution, spec, library, original) }
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
     const fileOf = ({ file }: Issue): string =>
@@ -92,6 +123,76 @@ export function play(spec: RunSpec, library: ScenarioLibrary): PlayResult {
     const issues = thrown.issues.map((issue) => ({ ...issue, file: fileOf(issue) }))
     return { kind: 'invalid', issues }
   }
+}
+
+/** What a changed run is compared with. */
+interface Original {
+  readonly playback: Playback
+  readonly outcome: RunOutcome | null
+  readonly narrationEnd: SimTime | null
+}
+
+/** The most recent original run. A user tries several changes on the same one. */
+let lastOriginal: { readonly spec: RunSpec; readonly original: Original | undefined } | undefined
+
+function playOriginal(spec: RunSpec, library: ScenarioLibrary): Original | undefined {
+  if (lastOriginal === undefined || !isSameJson(lastOriginal.spec, spec)) {
+    const original = unlessInvalid(() => {
+      const execution = execute(spec, library)
+      return {
+        playback: toPlaygroundRun(execution, spec, library).playback,
+        outcome: findOutcome(execution),
+        narrationEnd: findNarrationEnd(execution, spec, library, undefined, false),
+      }
+    })
+    lastOriginal = { spec, original }
+  }
+  return lastOriginal.original
+}
+
+const findOutcome = ({ simulation, isTruncated }: Execution): RunOutcome | null =>
+  simulation === null || isTruncated ? null : readOutcome(simulation)
+
+function findDifferences(execution: Execution, original: Original | undefined) {
+  const outcome = original?.outcome && findOutcome(execution)
+  if (!original?.outcome || !outcome) return null
+  // An added step prolongs the run, which by itself must not count as a longer outage.
+  return describeDifference({ ...original.outcome, endedAt: outcome.endedAt }, outcome)
+}
+
+/**
+ * Returns the time from which the narration no longer describes a run, or null if all of it does.
+ * Bugs, edits and faults always end it. Another seed or a command ends it if a check of the scenario
+ * fails, and a command also if it changes the outcome.
+ */
+function findNarrationEnd(
+  { run }: Execution,
+  spec: RunSpec,
+  library: ScenarioLibrary,
+  original: Original | undefined,
+  hasDifferences: boolean,
+): SimTime | null {
+  const { steps, seed, bugs = [] } = spec
+  if (bugs.length > 0 || hasEditedBuiltIn(spec, library)) return 0
+  const isBroken = run.verdict.kind === 'failed' || (run.narration?.unbound.length ?? 0) > 0
+  if (steps.length === 0) return isBroken && seed !== undefined ? 0 : null
+  if (original?.narrationEnd === 0) return 0
+  const change = steps.find((step) => isBroken || hasDifferences || !isCommand(step))
+  if (change === undefined) return null
+  // A step that the change interrupts would describe events that may no longer happen.
+  const { stops = [], frames = [] } = original?.playback ?? {}
+  const interrupted = stops.find(({ last }) => (frames[last]?.t ?? 0) >= timeOf(change))
+  return Math.min(timeOf(change), frames[interrupted?.first ?? -1]?.t ?? Number.POSITIVE_INFINITY)
+}
+
+/** Whether a built-in file was edited under narration that was not rewritten with it. */
+function hasEditedBuiltIn({ scenarioName, file, edits }: RunSpec, library: ScenarioLibrary) {
+  const builtIn = file === undefined ? library.scenarios[scenarioName] : undefined
+  const edited = edits[SCENARIO_FILE]
+  if (edited === undefined)
+    return Object.entries(edits).some(([name, text]) => text !== library.files[name])
+  const narrationOf = (text: string) => text.match(/^\s*(text|ask|takeaway):.*/gm)?.join()
+  return builtIn !== undefined && edited !== builtIn && narrationOf(edited) === narrationOf(builtIn)
 }
 
 /** Converts a line that was typed at the prompt to a step. */
@@ -111,9 +212,10 @@ function toPlaygroundRun(
   execution: Execution,
   spec: RunSpec,
   library: ScenarioLibrary,
+  original?: Original,
 ): PlaygroundRun {
   const { run, simulation, saved, isTruncated } = execution
-  const { steps, edits, bugs = [] } = spec
+  const { steps, bugs = [] } = spec
   const text = readScenarioText(spec, library)
   const isLesson =
     text === library.scenarios[spec.scenarioName] && spec.file === undefined && bugs.length === 0
@@ -121,12 +223,8 @@ function toPlaygroundRun(
   const isApplicationTest =
     applicationLog.length > 0 || run.failures.some(({ kind }) => kind === 'test')
   const result = createRunResult(execution, spec)
-  // Commands do not invalidate the narration, but all other steps do.
-  const change = steps.find((step) => !isCommand(step))
-  // The narration does not apply if the user-data was edited and the scenario was not.
-  const hasEditedUserData =
-    !(SCENARIO_FILE in edits) &&
-    Object.entries(edits).some(([file, text]) => text !== library.files[file])
+  const differences = findDifferences(execution, original)
+  const changedAt = findNarrationEnd(execution, spec, library, original, !!differences?.length)
   const { rows, responseSeqs } = collectCommands(run, steps)
   // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
   // has dropped that narration because of a fault.
@@ -138,16 +236,21 @@ function toPlaygroundRun(
       checkTimes: isLesson
         ? []
         : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
-      changedAt: hasEditedUserData ? 0 : change === undefined ? null : timeOf(change),
-      pauses: steps.filter(isWeekSkip).map((step) => timeOf(step) - 1),
+      changedAt,
+      pauses: steps
+        .filter(isWeekSkip)
+        .map((step) => timeOf(step) - 1 + WEEK_US)
+        .filter((t) => t <= run.end.at),
     },
   )
   const { scenario, fingerprint, seed } = run
   const { title, etcdVersion, machines, token, discovery, narration } = scenario
   return {
     title,
-    description: narration.description,
-    takeaway: hasEditedUserData ? '' : narration.takeaway,
+    description:
+      changedAt === 0 && source.scenario.narration.steps.length > 0 ? '' : narration.description,
+    takeaway: changedAt === null && result.outcome !== 'failed' ? narration.takeaway : '',
+    differences,
     etcdVersion,
     seed,
     fingerprint,
@@ -165,8 +268,13 @@ function toPlaygroundRun(
     playback: withJournalRows(playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
-    checks: INVARIANTS.map(({ name, description }) => ({ name, description })),
+    checks: INVARIANTS.map(({ name, description }) => ({
+      name,
+      description,
+      isExercised: run.checks.some((check) => check.name === name && check.checked > 0),
+    })),
     result,
+    changedExpectations: isLesson ? describeChangedExpectations(run, result.failures) : [],
     isLesson,
     canRerun: simulation !== null && !isApplicationTest,
     applicationLog,

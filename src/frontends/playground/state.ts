@@ -117,6 +117,22 @@ export const violations = computed(() =>
 export const highlightedFailures = computed(() =>
   currentRun.value.isLesson ? [] : currentRun.value.result.failures,
 )
+/**
+ * The next question, if the cursor has not passed them all: its text and the frame at which it is
+ * asked, which is the last one before its step. A run that opens at a failure has no questions.
+ */
+export const nextQuestion = computed(() => {
+  if (highlightedFailures.value.length > 0) return undefined
+  const { stops } = playback.value
+  return stops
+    .map(({ ask, last }, position) => ({ ask, last, at: stops[position - 1]?.last ?? 0 }))
+    .find(({ ask, last, at }) => ask !== '' && at >= cursor.value && at < last)
+})
+/**
+ * The index of the last frame of which the page may show anything. It depends only on the cursor,
+ * so rewinding to a question hides its answer again.
+ */
+export const knownUntil = computed(() => nextQuestion.value?.at ?? playback.value.frames.length - 1)
 /** The machine whose journal is shown. */
 export const focusedMachine = computed(() => selectedMachine.value ?? currentFrame.value.focus)
 
@@ -131,7 +147,7 @@ export const journalSoFar = computed(() => {
 })
 
 /** States in which a machine is a voting member. Clients, standbys and proxies never enter them. */
-export const VOTER_STATES: ReadonlySet<string> = new Set(['candidate', 'follower', 'leader'])
+const VOTER_STATES: ReadonlySet<string> = new Set(['candidate', 'follower', 'leader'])
 
 /** Whether a machine has been a voting member at any time up to the current frame. */
 export const isVoter = (name: string): boolean =>

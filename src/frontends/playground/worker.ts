@@ -7,13 +7,11 @@ import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { UntimedStep } from './added-step.ts'
 import { execute } from './execute.ts'
 import { lintFile, type PlayResult, parseCommand, play } from './play.ts'
-import { findRunDifference, type RunDifference } from './report/difference.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { type ExportedRun, type ExportFormat, exportRun } from './save.ts'
 import { type ContactIntervals, computeContactIntervals } from './stage/contact-intervals.ts'
 
 export type WorkerRequest =
-  | { readonly id: number; readonly kind: 'play'; readonly runSpec: RunSpec }
   | {
       readonly id: number
       readonly kind: 'save'
@@ -23,9 +21,9 @@ export type WorkerRequest =
   | { readonly id: number; readonly kind: 'contacts' | 'diagnose'; readonly runSpec: RunSpec }
   | {
       readonly id: number
-      readonly kind: 'compare'
+      readonly kind: 'play'
       readonly runSpec: RunSpec
-      readonly baselineSpec: RunSpec
+      readonly baselineSpec?: RunSpec | undefined
     }
   | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly text: string }
   | { readonly id: number; readonly kind: 'command'; readonly command: ShellCommand }
@@ -37,7 +35,6 @@ type WorkerResult =
   | { readonly kind: 'step'; readonly step: UntimedStep }
   | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
   | { readonly kind: 'contacts'; readonly contacts: ContactIntervals }
-  | { readonly kind: 'difference'; readonly difference: RunDifference | null }
   | { readonly kind: 'export'; readonly exported: ExportedRun }
   | { readonly kind: 'diagnoses'; readonly diagnoses: readonly DiagnosisText[] }
 
@@ -47,7 +44,7 @@ declare const LIBRARY: ScenarioLibrary
 function handleRequest(request: WorkerRequest): WorkerResult {
   switch (request.kind) {
     case 'play':
-      return play(request.runSpec, LIBRARY)
+      return play(request.runSpec, LIBRARY, request.baselineSpec)
     case 'save':
       return { kind: 'export', exported: exportRun(request.runSpec, LIBRARY, request.as) }
     case 'contacts': {
@@ -59,13 +56,6 @@ function handleRequest(request: WorkerRequest): WorkerResult {
     }
     case 'diagnose':
       return { kind: 'diagnoses', diagnoses: execute(request.runSpec, LIBRARY).run.explain() }
-    case 'compare': {
-      const [current, baseline] = [
-        execute(request.runSpec, LIBRARY).run,
-        execute(request.baselineSpec, LIBRARY).run,
-      ]
-      return { kind: 'difference', difference: findRunDifference(current, baseline) }
-    }
     case 'command':
       return parseCommand(request.command)
     case 'lint':

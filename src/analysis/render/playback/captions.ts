@@ -8,6 +8,8 @@ import { joinKeyEvents, type KeyEvent } from './key-events.ts'
 export interface Caption {
   readonly seq: number
   readonly text: string
+  /** A question that the reader answers before event `seq` is shown; may be empty. */
+  readonly ask: string
   /** How etcd differs from its documentation at this step; may be empty. */
   readonly note: string
   /** Parts of the text that are each tied to a separate event, in order. */
@@ -43,25 +45,35 @@ export function createCaptions(
     hasNarration && (end === undefined || seq < end)
   const steps = bindNarration(narration, events).bound.filter(isNarrated)
   const rest = keyEvents.filter((keyEvent) => keyEvent.shownAs !== 'cause' && !isNarrated(keyEvent))
+  // The last narration step must not stay on screen while the changed run plays.
+  const isCut = steps.length > 0 && end !== undefined && rest[0]?.seq !== end
   return [
     ...steps.map((step) => ({
       seq: step.seq,
       text: step.text,
+      ask: step.ask ?? '',
       note: findCorrection(step),
       clauses: toCaptionClauses(step),
       isCollapsed: step.collapse === true,
     })),
+    ...(isCut ? [createCaption(end, 'From here on, the run differs from the original.')] : []),
     ...mergeIntoCaptions(rest),
   ]
 }
 
-/** The longest note that fits on one line under the caption. */
-const MAX_NOTE_LENGTH = 90
+/** A longer correction does not fit under the caption, together with the claim that it answers. */
+const MAX_CORRECTION_LENGTH = 90
 
-const findCorrection = ({ claims }: BoundStep): string =>
-  findClaims(claims).find(
-    ({ verdict, actual }) => verdict !== 'yes' && actual.length <= MAX_NOTE_LENGTH,
-  )?.actual ?? ''
+function findCorrection({ claims }: BoundStep): string {
+  const claim = findClaims(claims).find(
+    ({ verdict, actual }) => verdict !== 'yes' && actual.length <= MAX_CORRECTION_LENGTH,
+  )
+  if (claim === undefined) return ''
+  const [said, actual] = [claim.statement.replace(/\.$/, ''), claim.actual].map(
+    (text) => text.charAt(0).toLowerCase() + text.slice(1),
+  )
+  return `The ${claim.guide === 'coreos' ? 'CoreOS' : 'Flatcar'} guide says that ${said}; in fact, ${actual}`
+}
 
 function toCaptionClauses({ clauses = [], clauseSeqs }: BoundStep): readonly CaptionClause[] {
   // After a fault, some clauses may never match, and `clauseSeqs` does not record which.
@@ -78,13 +90,11 @@ function mergeIntoCaptions(keyEvents: readonly KeyEvent[]): readonly Caption[] {
   for (let within = 200_000; steps.length > MAX_CAPTIONS && within < 1e13; within *= 4) {
     steps = groupsWithin(keyEvents, within)
   }
-  return steps.map((group) => ({
-    seq: group[0]?.seq ?? 0,
-    text: joinKeyEvents(group),
-    note: '',
-    clauses: [],
-    isCollapsed: false,
-  }))
+  return steps.map((group) => createCaption(group[0]?.seq ?? 0, joinKeyEvents(group)))
+}
+
+function createCaption(seq: number, text: string): Caption {
+  return { seq, text, ask: '', note: '', clauses: [], isCollapsed: false }
 }
 
 function groupsWithin(keyEvents: readonly KeyEvent[], within: number): KeyEvent[][] {

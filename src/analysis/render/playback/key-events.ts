@@ -1,20 +1,24 @@
+import { hostOf } from '../../../base/address.ts'
+import { isSameJson } from '../../../base/json.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
-import type { SimTime } from '../../../base/time.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
-import { isFault } from '../../../world/actions/action-properties.ts'
+import { isFault, isRequestAction } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
+import { describeEtcdctlCall, formatEtcdctlExit } from '../format-etcdctl.ts'
 import {
   formatConnectionFailure,
   formatDiscoveryFailure,
   formatExitStatus,
 } from '../format-event.ts'
 import { describeClientCall, formatCompletedCall, formatFailedCall } from '../format-http.ts'
+import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
 export interface KeyEvent {
@@ -31,18 +35,24 @@ export interface KeyEvent {
 }
 
 interface ScanState {
+  readonly machines: ReadonlySet<string>
   readonly learners: Learners
   /** For each current candidate, the event at which it started campaigning. */
   readonly campaigns: Map<string, TraceRecord>
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
-  /** Faults that have an ID, by that ID. */
-  readonly faults: Map<string, Fault>
+  /** The events at which the requests were sent, by their IDs. */
+  readonly sent: Map<string, TraceRecord>
+  /** The faults that have not ended. */
+  faults: readonly Fault[]
+  /** Whether a machine is powered on. A machine that has never booted has no entry. */
+  readonly isOn: Map<string, boolean>
 }
 
 /**
  * Finds the key events of a run, in order. They serve as captions where there is no narration.
+ * Requests are described by their results, and actions that have no effect are left out.
  * Repeated sentences are suppressed until the next action other than a client request.
  */
 export function findKeyEvents(
@@ -51,24 +61,41 @@ export function findKeyEvents(
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
   const state: ScanState = {
+    machines,
     learners: new Learners(),
     campaigns: new Map(),
     emitted: new Set(),
     outcomes: collectOutcomes(events),
-    faults: new Map(),
+    sent: new Map(),
+    faults: [],
+    isOn: new Map(),
   }
+  const tracker = new RegistryTracker()
+  let registry: Readonly<Record<string, RegistryRow>> = {}
   for (const recorded of events) {
     const { seq, t, machine, event } = recorded
-    if (machine !== null && !machines.has(machine)) continue
+    const before = registry
+    registry = tracker.next(before, recorded)
+    if (event.kind === 'store.expired' && registry !== before) {
+      const [, row] = Object.entries(before).find(([key]) => !(key in registry)) ?? []
+      const text = `The peer address ${hostOf(row?.value ?? '')} expires.`
+      keyEvents.push({ seq, t, machine, text, shownAs: 'step' })
+    }
+    const isResult = /^(client\.(responded|failed)|etcdctl\.exited)$/.test(event.kind)
+    if (machine !== null && !machines.has(machine) && !isResult) continue
     if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
+    if (event.kind === 'action.applied' && isRequestAction(event.action))
+      state.sent.set(event.action.id, recorded)
     const since = machine === null ? undefined : state.campaigns.get(machine)
     const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ seq, t, machine, text: cause, shownAs: 'cause' })
     const text = describeKeyEvent(state, recorded)
     if (text === undefined || state.emitted.has(text)) continue
     state.emitted.add(text)
-    const begin = event.kind === 'raft.became-leader' ? (since ?? recorded) : recorded
-    const shownAs = isStepOnly(event) ? 'step' : 'both'
+    const id = isResult && 'id' in event ? String(event.id) : ''
+    const sent = isPrompt(state.outcomes.get(id)) ? state.sent.get(id) : undefined
+    const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
+    const shownAs = chooseUse(event, state)
     keyEvents.push({ seq: begin.seq, t: begin.t, machine, text, shownAs, ...roleIn(event, state) })
   }
   for (const [machine, { seq, t }] of state.campaigns) {
@@ -78,6 +105,10 @@ export function findKeyEvents(
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
+/** Whether a request ends so soon that one caption covers it from its start to its result. */
+const isPrompt = (outcome: RequestOutcome | undefined): boolean =>
+  outcome !== undefined && outcome.endedAt !== null && outcome.endedAt - outcome.sentAt < seconds(1)
+
 function roleIn(event: TraceRecord['event'], { learners }: ScanState): Pick<KeyEvent, 'role'> {
   if (event.kind === 'raft.became-leader') return { role: 'leader' }
   return event.kind === 'raft.became-follower' && !learners.has(event.memberId)
@@ -86,13 +117,16 @@ function roleIn(event: TraceRecord['event'], { learners }: ScanState): Pick<KeyE
 }
 
 /**
- * Role changes, client requests and clock skew are left out of violation timelines, where votes
- * explain more.
+ * Role changes, results of requests and clock skew are left out of violation timelines, where votes
+ * explain more. The start of a command is a caption only if its result takes a while.
  */
-const isStepOnly = (event: TraceRecord['event']): boolean =>
-  event.kind.startsWith('raft.') ||
-  event.kind.startsWith('client.') ||
-  (event.kind === 'action.applied' && event.action.kind === 'clock-skew')
+function chooseUse(event: TraceRecord['event'], { outcomes }: ScanState): KeyEvent['shownAs'] {
+  if (event.kind !== 'action.applied')
+    return /^(raft|client|etcdctl)\./.test(event.kind) ? 'step' : 'both'
+  const { action } = event
+  if (action.kind === 'etcdctl' && isPrompt(outcomes.get(action.id))) return 'cause'
+  return action.kind === 'clock-skew' ? 'step' : 'both'
+}
 
 /** Describes votes and election results for violation timelines. */
 function describeElectionEvent({ machine, event }: TraceRecord): string | undefined {
@@ -104,7 +138,10 @@ function describeElectionEvent({ machine, event }: TraceRecord): string | undefi
 function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | undefined {
   const { machine, event } = recorded
   if (event.kind === 'action.applied') return handleAction(state, event.action)
-  if (event.kind === 'fault.healed') return describeHealing(event.action)
+  if (event.kind === 'fault.healed') {
+    endFaults(state, (fault) => isSameJson(fault, event.action))
+    return describeHealing(event.action)
+  }
   if (machine === null) return undefined
   const campaign = state.campaigns.get(machine)
   switch (event.kind) {
@@ -124,9 +161,14 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       return state.learners.observe(event)
         ? `${event.peerMachine || event.peerId} is promoted from learner to voter.`
         : undefined
+    case 'machine.powered-on':
+      state.isOn.set(machine, true)
+      endFaults(state, (fault) => isPowerCut(fault) && fault.machine === machine)
+      return undefined
     case 'machine.crashed':
     case 'machine.powered-off':
     case 'machine.paused':
+      state.isOn.set(machine, event.kind === 'machine.paused')
       state.campaigns.delete(machine)
       return undefined
     default:
@@ -166,7 +208,13 @@ function describeMemberEvent(
         event.kind === 'client.responded'
           ? formatCompletedCall(call, event)
           : formatFailedCall(call, formatConnectionFailure(event.failure))
-      return `Through ${machine}, a client ${result}.`
+      return `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}.`
+    }
+    case 'etcdctl.exited': {
+      const action = state.outcomes.get(event.id)?.action
+      if (action?.kind !== 'etcdctl') return undefined
+      const result = formatEtcdctlExit(describeEtcdctlCall(action), event)
+      return `A client ${result.startsWith('etcdctl') ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
     }
     default:
       return undefined
@@ -185,15 +233,36 @@ function formatErrorLocation({ line, message }: ConfigRejected): string {
 
 type AppliedAction = Extract<TraceRecord['event'], { readonly kind: 'action.applied' }>['action']
 
+const isPowerCut = (action: AppliedAction) => action.kind === 'stop' || action.kind === 'crash'
+
+/** Removes the matching faults from the state, and returns them. */
+function endFaults(state: ScanState, matches: (fault: Fault) => boolean): readonly Fault[] {
+  const ended = state.faults.filter(matches)
+  state.faults = state.faults.filter((fault) => !ended.includes(fault))
+  return ended
+}
+
 function handleAction(state: ScanState, action: AppliedAction): string | undefined {
-  if (action.kind === 'stop' || action.kind === 'crash') state.campaigns.delete(action.machine)
+  if (isPowerCut(action)) state.campaigns.delete(action.machine)
   if (action.kind === 'heal') {
-    const fault = action.id === undefined ? undefined : state.faults.get(action.id)
-    if (fault !== undefined) return describeHealing(fault)
+    const [fault] = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
+    return fault && (action.id === undefined ? 'All faults are healed.' : describeHealing(fault))
   }
-  if (!isFault(action)) return action.kind === 'request' ? undefined : describeAction(action)
-  if (action.id !== undefined) state.faults.set(action.id, action)
-  return describeAction(withoutId(action))
+  const isShown = hasEffect(state, action)
+  if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
+  if (isFault(action) && !(action.kind === 'discovery' && action.state === 'up'))
+    state.faults = [...state.faults, action]
+  return isShown ? describeAction(isFault(action) ? withoutId(action) : action) : undefined
+}
+
+/** Whether an action changes anything by itself. A request does so only through its result. */
+function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean {
+  if (isPowerCut(action)) return isOn.get(action.machine) === true
+  if (action.kind === 'boot') return isOn.get(action.machine) !== true
+  if (action.kind === 'wipe') return isOn.has(action.machine)
+  if (isFault(action))
+    return !faults.some((fault) => isSameJson(withoutId(fault), withoutId(action)))
+  return action.kind !== 'request' && action.kind !== 'select' && action.kind !== 'trigger'
 }
 
 /**
@@ -229,8 +298,6 @@ function describeAction(action: AppliedAction): string {
       return `${action.program} is killed on ${action.machine}.`
     case 'start':
       return `${action.program} is started on ${action.machine}.`
-    case 'heal':
-      return action.id === undefined ? 'All faults are healed.' : toSentence(formatAction(action))
     case 'partition-oneway':
       return `Packets from ${action.from} to ${action.to} are dropped${formatDurationSuffix(action.durationUs)}.`.replace(
         '*',

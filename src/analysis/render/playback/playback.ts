@@ -78,7 +78,7 @@ export interface PlaybackSource {
    * captions come from key events.
    */
   readonly changedAt: SimTime | null
-  /** Times at which the user skipped ahead seven days. The trace has no event for this. */
+  /** Times at which a skip of seven days was completed. The trace has no event for this. */
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
   readonly frameStarts: readonly number[]
@@ -93,8 +93,8 @@ export function createPlayback(source: PlaybackSource): Playback {
   const all = [...events]
   const names = new Set(machines.map(({ name }) => name))
   const keyEvents = [
+    ...pauses.map((t) => createSkipEvent(all, t)),
     ...findKeyEvents(all, names),
-    ...pauses.flatMap((t) => createSkipEvent(all, t)),
   ].sort((a, b) => a.seq - b.seq)
   const captions = createCaptions(all, { narration, keyEvents, changedAt })
   const boundaries = new Set([
@@ -103,7 +103,7 @@ export function createPlayback(source: PlaybackSource): Playback {
       ({ seq }) => seq,
     ),
   ])
-  const traced = buildFrames(all, machines, boundaries, source.checkTimes)
+  const traced = buildFrames(all, machines, boundaries, [...(source.checkTimes ?? []), ...pauses])
   const raft = Object.keys(source.raft?.members ?? {}).length > 0 ? source.raft : undefined
   const changed = changedAt === null ? undefined : all.find(({ t }) => t >= changedAt)
   const { stops, frames } = createSteps({
@@ -139,10 +139,10 @@ export function createPlayback(source: PlaybackSource): Playback {
   }
 }
 
-function createSkipEvent(events: readonly TraceRecord[], from: SimTime): readonly KeyEvent[] {
-  const next = events.find(({ t }) => t > from)
-  if (next === undefined) return []
-  return [{ seq: next.seq, t: next.t, machine: null, text: 'Seven days pass.', shownAs: 'both' }]
+/** The event precedes the first trace event after time `t`, so its step has the frame at `t`. */
+function createSkipEvent(events: readonly TraceRecord[], t: SimTime): KeyEvent {
+  const seq = events.find((event) => event.t > t)?.seq ?? (events.at(-1)?.seq ?? 0) + 1
+  return { seq, t, machine: null, text: 'Seven days have passed.', shownAs: 'both' }
 }
 
 function collectBootTimes(

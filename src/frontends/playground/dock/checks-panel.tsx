@@ -14,6 +14,7 @@ import {
   frameIndexOf,
   frameIndexOfPoint,
   highlightedFailures,
+  nextQuestion,
   playback,
   violations,
 } from '../state.ts'
@@ -30,8 +31,19 @@ export function ChecksPanel() {
   const held = checks.filter(
     ({ name }) => !isHighlighted(name) && !violated.some(({ invariant }) => invariant === name),
   )
+  const exercised = held.filter(({ isExercised }) => isExercised)
+  const idle = held.filter(({ isExercised }) => !isExercised)
+  if (nextQuestion.value !== undefined) {
+    return (
+      <>
+        {last !== undefined && <ViolationDetails violation={last} />}
+        <p class="quiet">The checks of the whole run appear after the last question.</p>
+      </>
+    )
+  }
   return (
     <>
+      <ChangedExpectations />
       {differsFromReport.value && (
         <p class="problem" role="alert">
           This is not the run in the report. The scenario or the version of etcdsim has changed
@@ -39,7 +51,7 @@ export function ChecksPanel() {
         </p>
       )}
       {!isLesson && result.remarks.map((remark) => <p key={remark}>{remark}</p>)}
-      <Failures failures={highlighted} fallback={highlighted[0]} />
+      <Failures failures={highlighted} />
       {last !== undefined && <ViolationDetails key={last.invariant} violation={last} />}
       {violated.length > 1 && <h3>Earlier violations</h3>}
       {violated.slice(0, -1).map(({ invariant, seq, short }) => (
@@ -51,35 +63,50 @@ export function ChecksPanel() {
       ))}
       <StepResults />
       <Diagnoses />
-      {isLesson && result.failures.length > 0 && (
-        <>
-          <h3>After your changes, the scenario fails</h3>
-          <Failures failures={result.failures} fallback={undefined} />
-        </>
-      )}
       <h3>
         {held.length === checks.length
-          ? 'All invariants hold'
-          : `The other ${held.length} invariants hold`}
+          ? `All ${exercised.length} exercised invariants hold`
+          : `The other ${exercised.length} exercised invariants hold`}
       </h3>
       <ul class="invariants">
-        {held.map(({ name, description }) => (
+        {exercised.map(({ name, description }) => (
           <li key={name}>{description}</li>
         ))}
       </ul>
+      <details class="idle-invariants">
+        <summary>Not exercised by this run: {idle.length}</summary>
+        {idle.map(({ name, description }) => (
+          <p key={name} class="quiet">
+            {description}
+          </p>
+        ))}
+      </details>
       <Reproduction />
     </>
   )
 }
 
-interface FailuresProps {
-  readonly failures: readonly ShownFailure[]
-  /** The failure that is expanded until the user chooses one. */
-  readonly fallback: ShownFailure | undefined
+/** Lists what a lesson expects but the changed run does not do, in one sentence each. */
+function ChangedExpectations() {
+  const changed = currentRun.value.changedExpectations
+  if (changed.length === 0) return null
+  return (
+    <>
+      <h3>What the lesson did not expect</h3>
+      <ol class="causes" data-testid="changed">
+        {changed.map(({ at, text }) => (
+          <li key={`${at} ${text}`}>
+            <time>{formatTimestamp(at)}</time>
+            <span>{text}</span>
+          </li>
+        ))}
+      </ol>
+    </>
+  )
 }
 
-function Failures({ failures, fallback }: FailuresProps) {
-  const expanded = failures.find((failure) => failure === selectedFailure.value) ?? fallback
+function Failures({ failures }: { failures: readonly ShownFailure[] }) {
+  const expanded = failures.find((failure) => failure === selectedFailure.value) ?? failures[0]
   return (
     <>
       {failures.map((failure) => (

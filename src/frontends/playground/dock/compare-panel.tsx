@@ -1,22 +1,26 @@
-import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import type { Participant } from '../../../analysis/render/playback/scene.ts'
 import { timeOf } from '../added-step.ts'
 import type { PlaygroundRun } from '../play.ts'
-import { findFirstDifference, seek } from '../player/player.ts'
-import type { RunDifference } from '../report/difference.ts'
+import { seek } from '../player/player.ts'
 import {
   baselineRun,
   currentFrame,
   currentRun,
   formatTimestamp,
-  frameIndexOf,
+  knownUntil,
+  nextQuestion,
   playback,
   runSpec,
 } from '../state.ts'
 
-/** Compares the current run with its baseline at the same virtual time. */
+/** Returns the differences, or a sentence that says that there are none. */
+export const summarizeDifferences = (differences: readonly string[]): readonly string[] =>
+  differences.length > 0
+    ? differences
+    : ['The results of the requests, the stored values and the members are as in the original run.']
+
+/** Compares the current run with its baseline: their outcomes, and their roles at the same time. */
 export function ComparePanel() {
   const other = baselineRun.value
   if (other === null) return <p class="quiet">Running the original scenario …</p>
@@ -33,9 +37,13 @@ export function ComparePanel() {
       frame.t !== frames[at + 1]?.t &&
       !isAlike(frame, frameAt(other, frame.t)),
   )
-  const at = frames[first]?.t
+  const at = first > knownUntil.value ? undefined : frames[first]?.t
+  const { differences } = currentRun.value
   return (
     <>
+      {differences !== null &&
+        nextQuestion.value === undefined &&
+        summarizeDifferences(differences).map((text) => <p key={text}>{text}</p>)}
       <table class="compare">
         <caption>At {formatTimestamp(t)}</caption>
         <thead>
@@ -61,7 +69,6 @@ export function ComparePanel() {
           })}
         </tbody>
       </table>
-      <FirstDifference />
       {at !== undefined && (
         <p>
           <button type="button" class="link" onClick={() => seek(first)}>
@@ -69,47 +76,6 @@ export function ComparePanel() {
           </button>
         </p>
       )}
-      <p class="quiet">
-        Fingerprints <span class="code">{other.fingerprint}</span> and{' '}
-        <span class="code">{currentRun.value.fingerprint}</span>.
-      </p>
-    </>
-  )
-}
-
-/** Shows the first trace event that differs, which may be long before any visible difference. */
-function FirstDifference() {
-  const found = useSignal<RunDifference | null>(null)
-  const spec = runSpec.value
-  useEffect(() => {
-    let isLatest = true
-    void findFirstDifference().then((difference) => {
-      if (isLatest) found.value = difference
-    })
-    return () => {
-      isLatest = false
-    }
-  }, [spec, found])
-  if (found.value === null) return null
-  const { seq, current, baseline } = found.value
-  return (
-    <>
-      <p>
-        <button
-          type="button"
-          class="link"
-          data-event={seq}
-          onClick={() => seek(frameIndexOf(playback.value.frames, seq))}
-        >
-          The traces diverge at event {seq}.
-        </button>
-      </p>
-      <dl class="difference">
-        <dt>Original run</dt>
-        <dd class="code">{baseline}</dd>
-        <dt>This run</dt>
-        <dd class="code">{current}</dd>
-      </dl>
     </>
   )
 }

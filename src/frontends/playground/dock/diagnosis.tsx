@@ -49,7 +49,7 @@ function Diagnosis({ diagnosis }: { diagnosis: DiagnosisText }) {
       {fix !== null && (
         <>
           <dt>Advice</dt>
-          <dd>{fix.text}</dd>
+          <dd>{fix.text.replace('with "etcdsim inspect journal"', 'in the Journal tab')}</dd>
         </>
       )}
     </dl>

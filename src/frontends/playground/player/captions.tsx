@@ -1,5 +1,7 @@
+import type { ComponentChildren } from 'preact'
 import { findNextScenario } from '../../../harness/scenario/lessons.ts'
-import { formatStep, isCommand } from '../added-step.ts'
+import { formatStep } from '../added-step.ts'
+import { summarizeDifferences } from '../dock/compare-panel.tsx'
 import { FailureCaption } from '../report/failure-view.tsx'
 import { currentFailure } from '../report/failures.ts'
 import {
@@ -14,14 +16,15 @@ import {
   isBusy,
   isDockOpen,
   loadingScenario,
+  nextQuestion,
   openDialog,
   playback,
   runSpec,
   stepIndex,
+  type Tab,
 } from '../state.ts'
 import { suggestFaults } from './fault-menu.ts'
 import { injectFault, load, nextStep, previousStep } from './player.ts'
-import { formatQuizResult, isQuizPending, type Quiz, quiz } from './quiz.ts'
 import { Transport } from './transport.tsx'
 
 /** Shows the current caption and the playback controls, or the fault menu while it is open. */
@@ -32,7 +35,14 @@ export function CaptionBar() {
       class={isChoosingFault ? 'caption-bar choosing-fault' : 'caption-bar'}
       aria-label="Narration"
     >
-      {isChoosingFault ? <FaultMenu /> : <Caption />}
+      {isChoosingFault ? (
+        <FaultMenu />
+      ) : (
+        <div aria-live="polite">
+          <Caption />
+          {loadingScenario.value === null && <Callout />}
+        </div>
+      )}
       <div class="controls">
         {isChoosingFault ? (
           <button type="button" class="inject" onClick={closeFaultMenu}>
@@ -78,7 +88,10 @@ function PlaybackControls() {
         </button>
       ) : (
         <button type="button" class="next" onClick={nextStep}>
-          Next step <span class="key">→</span>
+          {nextQuestion.value?.at === cursor.value && loadingScenario.value === null
+            ? 'Find out'
+            : 'Next step'}{' '}
+          <span class="key">→</span>
         </button>
       )}
       <Transport />
@@ -95,9 +108,9 @@ export function closeFaultMenu(): void {
   if (activeTab.value === 'network') activeTab.value = 'journal'
 }
 
-/** Opens the Network tab, which offers every fault. On narrow windows the dock starts closed. */
-function showAllFaults(): void {
-  activeTab.value = 'network'
+/** Opens a tab. On narrow windows the dock starts closed. */
+function showTab(tab: Tab): void {
+  activeTab.value = tab
   isDockOpen.value = true
 }
 
@@ -105,54 +118,67 @@ function Caption() {
   if (loadingScenario.value !== null) {
     return <CaptionText text={`Simulating ${loadingScenario.value} …`} note="" />
   }
-  const { title, description, takeaway, isTruncated } = currentRun.value
+  const { title, description } = currentRun.value
   const stop = playback.value.stops[stepIndex.value]
-  const isOver = cursor.value === playback.value.frames.length - 1
   const failure = currentFailure.value
-  if (failure !== undefined && !isQuizPending.value) return <FailureCaption failure={failure} />
+  if (failure !== undefined) return <FailureCaption failure={failure} />
   // The first frame shows the scenario's description.
-  if (stop === undefined || (cursor.value === 0 && description !== '')) {
+  const isStart = cursor.value === 0 && (description !== '' || stop?.ask !== '')
+  if (stop === undefined || isStart) {
     return <CaptionText text={description === '' ? title : description} note="" />
   }
   const { text: caption, note, clauses } = stop
   const clause = clauses.findLast(({ seq }) => seq <= currentFrame.value.seq)?.text
-  const isUnmodified = runSpec.value.steps.every(isCommand)
-  const question = quiz.value
-  if (question !== null && isQuizPending.value)
-    return <QuizPrompt caption={caption} quiz={question} />
-  const showsQuizResult = question !== null && (isOver || question.step === stepIndex.value)
-  const end = isTruncated
-    ? `Playback stops at ${formatTime(currentFrame.value.t)} because the run has too many events.`
-    : isUnmodified && takeaway
-  const last = (showsQuizResult && formatQuizResult(question, isOver)) || (isOver && end) || ''
-  const actualNote = note && `Actual behaviour: ${note}`
-  return (
-    <CaptionText text={caption} clause={clause} note={last || actualNote} isLast={last !== ''} />
-  )
+  return <CaptionText text={caption} clause={clause} note={note} />
 }
 
-/** Asks the quiz question in place of the caption. The user may continue without answering. */
-function QuizPrompt({ caption, quiz: question }: { caption: string; quiz: Quiz }) {
-  return (
-    <div>
-      <p class="caption" data-testid="caption" tabIndex={-1}>
-        {caption} Who becomes leader?
-      </p>
-      <p class="faults">
-        {question.choices.map((prediction) => (
-          <button
-            type="button"
-            key={prediction}
-            onClick={() => (quiz.value = { ...question, prediction })}
-          >
-            {prediction}
-          </button>
-        ))}
-        <button type="button" class="more" onClick={() => (quiz.value = null)}>
-          Skip
-        </button>
-      </p>
+/** The Compare tab lists the others. */
+const MAX_DIFFERENCES = 2
+
+/** Shows the question of this frame or, in the last frame, the takeaway or the answer to a what-if. */
+function Callout() {
+  const { takeaway, differences, isTruncated } = currentRun.value
+  const question = nextQuestion.value
+  const callout = (label: string, content: ComponentChildren) => (
+    <div class="callout" data-testid="callout">
+      <b>{label}</b>
+      {content}
     </div>
+  )
+  if (question?.at === cursor.value) return callout('Predict', <p>{question.ask}</p>)
+  if (cursor.value < playback.value.frames.length - 1) return null
+  if (isTruncated) {
+    const time = formatTime(currentFrame.value.t)
+    return callout(
+      'Incomplete',
+      <p>Playback stops at {time} because the run has too many events.</p>,
+    )
+  }
+  const answer = differences && summarizeDifferences(differences)
+  if (takeaway !== '')
+    return callout(
+      'Takeaway',
+      <>
+        <p>{takeaway}</p>
+        {answer && <small>{answer[0]}</small>}
+      </>,
+    )
+  if (answer === null) return null
+  const more = answer.length - MAX_DIFFERENCES
+  return callout(
+    'What changed',
+    <>
+      {answer.slice(0, MAX_DIFFERENCES).map((text) => (
+        <p key={text} class="answer">
+          {text}
+        </p>
+      ))}
+      {more > 0 && (
+        <button type="button" class="link" onClick={() => showTab('compare')}>
+          {more} more in Compare
+        </button>
+      )}
+    </>,
   )
 }
 
@@ -161,24 +187,22 @@ interface CaptionTextProps {
   /** The part of `text` that describes the current frame. It is highlighted. */
   readonly clause?: string | undefined
   readonly note: string
-  /** Whether the note stays visible in small windows. */
-  readonly isLast?: boolean
 }
 
-function CaptionText({ text, clause, note, isLast }: CaptionTextProps) {
+function CaptionText({ text, clause, note }: CaptionTextProps) {
   const [before = '', after = ''] = clause === undefined ? [text] : splitAt(text, clause)
   // The highlight is wider than its text, and would hide punctuation that it did not include.
   const [punctuation = ''] = /^\S*/.exec(after) ?? []
   const size = text.length > 160 ? 'caption longest' : text.length > 90 ? 'caption long' : 'caption'
   return (
-    <div aria-live="polite">
+    <>
       <p class={size} data-testid="caption">
         {before}
         {clause !== undefined && <mark key={clause}>{clause + punctuation}</mark>}
         {after.slice(punctuation.length)}
       </p>
-      {note !== '' && <p class={isLast ? 'note last' : 'note'}>{note}</p>}
-    </div>
+      {note !== '' && <p class="correction">{note}</p>}
+    </>
   )
 }
 
@@ -211,7 +235,7 @@ function FaultMenu() {
             {formatStep(choice)}
           </button>
         ))}
-        <button type="button" class="more" onClick={showAllFaults}>
+        <button type="button" class="more" onClick={() => showTab('network')}>
           More faults
         </button>
       </p>

@@ -5,9 +5,9 @@ import type { PlaygroundRun } from '../play.ts'
 
 const MAX_CHOICES = 4
 
-/** Suggests faults for a frame, most instructive first. The last choice always skips a week. */
+/** Suggests faults for a frame, most instructive first, and then a week's skip if that is possible. */
 export function suggestFaults(
-  { machines, service }: PlaygroundRun,
+  { machines, service, playback }: PlaygroundRun,
   frame: Frame,
 ): readonly UntimedStep[] {
   const { actors, isolatedGroups, partitions, focus } = frame
@@ -27,9 +27,21 @@ export function suggestFaults(
     cut !== undefined && { isolate: cut },
     service !== null && running.length < names.length && { discovery: 'silent' },
     off !== undefined && { boot: off },
-    off !== undefined && { wipe: off },
+    off !== undefined && playback.boots[off]?.some((t) => t <= frame.t) === true && { wipe: off },
     leader !== undefined && { isolate: leader },
   ]
   const fitting = choices.filter((choice) => choice !== false)
-  return [...fitting.slice(0, MAX_CHOICES - 1), { 'skip-week': true }]
+  // Only a periodic world is fast-forwarded: an idle cluster, or machines that restart without
+  // one. Elections, partitions and a mixture of the two would stop at the event limit.
+  const members = running.filter((name) => ['leader', 'follower'].includes(stateOf(name)))
+  const isPeriodic =
+    members.length === 0
+      ? !running.some((name) => stateOf(name) === 'candidate')
+      : members.length === running.length &&
+        partitions.length === 0 &&
+        (leader !== undefined || members.length > 1)
+  return [
+    ...fitting.slice(0, MAX_CHOICES - 1),
+    ...(isPeriodic ? [{ 'skip-week': true } as const] : []),
+  ]
 }

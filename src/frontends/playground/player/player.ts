@@ -11,7 +11,6 @@ import {
 } from '../added-step.ts'
 import { isGeneratedScenario, SCENARIO_FILE, scenarioNameOf } from '../documents.ts'
 import type { PlaygroundRun } from '../play.ts'
-import type { RunDifference } from '../report/difference.ts'
 import type { RunSpec } from '../run-spec.ts'
 import { sandboxOf } from '../sandbox.ts'
 import type { ExportFormat } from '../save.ts'
@@ -24,6 +23,7 @@ import {
   cursor,
   defaultRunSpec,
   faultPreview,
+  findScenario,
   frameIndexAt,
   frameIndexOf,
   frameIndexOfPoint,
@@ -33,6 +33,7 @@ import {
   isDockOpen,
   isPlaying,
   issues,
+  knownUntil,
   loadingScenario,
   playback,
   runSpec,
@@ -43,7 +44,6 @@ import {
   violations,
 } from '../state.ts'
 import type { WorkerRequest, WorkerResponse } from '../worker.ts'
-import { createQuiz, isQuizPending, quiz, resetQuizOnRewind } from './quiz.ts'
 
 /**
  * Durations at normal speed: the time per frame, the maximum time per narration step, and the pause
@@ -55,17 +55,18 @@ let timer = 0
 /** The number of times that the user has pressed "next step" while a scenario was loading. */
 let queuedSteps = 0
 
-/** Stops playback and shows the frame at an index, clamped to the valid range. */
+/** Stops playback and shows the frame at an index, clamped to the valid range. Passes questions. */
 export function seek(to: number): void {
   clearTimeout(timer)
   isPlaying.value = false
   selectedSeq.value = null
   // Keep the viewpoint machine selected, since it cannot see other machines' journals.
   selectedMachine.value = viewpoint.value?.name ?? null
-  const from = cursor.value
   cursor.value = Math.max(0, Math.min(playback.value.frames.length - 1, to))
-  resetQuizOnRewind(from)
 }
+
+/** Seeks to a frame, or to the next question if that comes first. */
+export const seekUpToQuestion = (to: number): void => seek(Math.min(to, knownUntil.value))
 
 /**
  * Plays to the end of the current step, or of the next step if the current one has ended. If
@@ -76,28 +77,25 @@ export function nextStep(): void {
   else advance(!isPlaying.value, () => seek(cursor.value))
 }
 
-/** Pauses, or plays step after step until the end of the run or an invariant violation. */
+/** Pauses, or plays step after step until a question, an invariant violation or the end. */
 export function togglePlayback(): void {
   if (loadingScenario.value !== null) return
-  const isOver = (): boolean => cursor.value === playback.value.frames.length - 1
   const playNextStep = (): void => {
     const known = violations.value.length
     advance(true, () => {
-      if (isOver() || violations.value.length > known) seek(cursor.value)
+      if (cursor.value === knownUntil.value || violations.value.length > known) seek(cursor.value)
       else timer = window.setTimeout(playNextStep, REST_MS / speed.value)
     })
   }
   if (isPlaying.value) seek(cursor.value)
   else {
-    if (isOver()) seek(0)
+    if (cursor.value === playback.value.frames.length - 1) seek(0)
     playNextStep()
   }
 }
 
 /** Moves to the next frame at which playback pauses, and then calls `onRest`. */
 function advance(mayAnimate: boolean, onRest: () => void): void {
-  // Continuing skips an unanswered quiz question.
-  if (isQuizPending.value) quiz.value = null
   const step = playback.value.stops.find(({ last }) => last > cursor.value)
   seek(cursor.value)
   if (step === undefined) return
@@ -258,7 +256,8 @@ export async function load(
   isBusy.value = true
   const isOther = spec.scenarioName !== runSpec.value.scenarioName
   loadingScenario.value = isOther ? spec.scenarioName : null
-  const response = await callWorker({ kind: 'play', runSpec: spec })
+  const baselineSpec = baselineSpecOf(spec)
+  const response = await callWorker({ kind: 'play', runSpec: spec, baselineSpec })
   if (loadId !== latestLoadId) return
   isBusy.value = false
   loadingScenario.value = null
@@ -267,12 +266,10 @@ export async function load(
   if (response.kind === 'invalid') issues.value = response.issues
   if (response.kind !== 'run') return
   const before = runSpec.value
-  const baselineSpec = baselineSpecOf(spec)
   if (!isSameJson(baselineSpec, baselineSpecOf(before)))
     baselineRun.value = isSameJson(baselineSpec, before) ? currentRun.value : null
   issues.value = []
   faultPreview.value = undefined
-  quiz.value = null
   viewpoint.value = null
   runSpec.value = spec
   currentRun.value = response.run
@@ -285,7 +282,7 @@ export async function load(
 
 /**
  * Returns the run to compare with. That is the same run without its added steps or, if it has none,
- * without its custom seed or else its edited user-data. Returns undefined for an unmodified
+ * without its custom seed or else its edits and bugs. Returns undefined for an unmodified
  * scenario.
  */
 function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
@@ -294,7 +291,10 @@ function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
   if (spec.steps.length === 0 && isGeneratedScenario(spec.scenarioName)) return undefined
   if (spec.steps.length === 0 && seed === undefined) {
     const unmodified = defaultRunSpec(spec.scenarioName)
-    const isCustom = SCENARIO_FILE in spec.edits || spec.trace !== undefined
+    const isCustom =
+      findScenario(spec.scenarioName) === undefined ||
+      spec.file !== unmodified.file ||
+      spec.trace !== undefined
     return isCustom || isSameJson(unmodified, spec) ? undefined : unmodified
   }
   if (spec.steps.length === 0) return spec
@@ -304,14 +304,6 @@ function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
 async function loadBaseline(baselineSpec: RunSpec, loadId: number): Promise<void> {
   const response = await callWorker({ kind: 'play', runSpec: baselineSpec })
   if (loadId === latestLoadId && response.kind === 'run') baselineRun.value = response.run
-}
-
-/** Finds the first event at which the current run diverges from its baseline, or null. */
-export async function findFirstDifference(): Promise<RunDifference | null> {
-  const from = baselineSpecOf(runSpec.value)
-  if (from === undefined) return null
-  const response = await callWorker({ kind: 'compare', runSpec: runSpec.value, baselineSpec: from })
-  return response.kind === 'difference' ? response.difference : null
 }
 
 /** Returns a selector for the last frame at or before time `t`. */
@@ -334,14 +326,11 @@ export function rerunWithSeed(seed?: string): void {
  */
 export async function injectFault(step: UntimedStep, t = injectionTime.value): Promise<void> {
   isDockOpen.value = false
-  const before = currentFrame.value
-  const spec = withStep(step, t)
-  await load(spec, ({ playback: { frames } }) =>
+  await load(withStep(step, t), ({ playback: { frames } }) =>
     isWeekSkip(step)
       ? frames.findLastIndex((frame) => frame.t <= t + WEEK_US)
       : frames.findIndex((frame) => frame.t > t),
   )
-  if (runSpec.value === spec) quiz.value = createQuiz(currentRun.value, before, step)
 }
 
 /** Returns the current spec with one more step, which follows time `t`, and without later steps. */

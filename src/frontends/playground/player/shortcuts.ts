@@ -10,11 +10,17 @@ import {
   focusedMachine,
   isDockOpen,
   openDialog,
-  playback,
   selectedMachine,
 } from '../state.ts'
 import { closeFaultMenu, openFaultMenu } from './captions.tsx'
-import { nextStep, previousStep, seek, togglePlayback, toggleViewpoint } from './player.ts'
+import {
+  nextStep,
+  previousStep,
+  seek,
+  seekUpToQuestion,
+  togglePlayback,
+  toggleViewpoint,
+} from './player.ts'
 
 const KEYS: Readonly<Record<string, () => void>> = {
   ArrowRight: nextStep,
@@ -23,7 +29,7 @@ const KEYS: Readonly<Record<string, () => void>> = {
   '.': () => seek(cursor.value + 1),
   ',': () => seek(cursor.value - 1),
   Home: () => seek(0),
-  End: () => seek(playback.value.frames.length - 1),
+  End: () => seekUpToQuestion(Number.POSITIVE_INFINITY),
   b: () => (faultPreview.value === undefined ? openFaultMenu() : closeFaultMenu()),
   v: () => chooseView(stageView.value === 'raft' ? 'cluster' : 'raft'),
   m: () => inspect(messagesInFlight.value[0]),

@@ -10,12 +10,12 @@ import {
   formatTimestamp,
   frameIndexOfPoint,
   highlightedFailures,
+  knownUntil,
   playback,
   stepIndex,
   violations,
 } from '../state.ts'
-import { seek } from './player.ts'
-import { quiz } from './quiz.ts'
+import { seek, seekUpToQuestion } from './player.ts'
 
 /** The x coordinates of the two ends of the time axis. */
 interface Axis {
@@ -51,24 +51,26 @@ export function Timeline() {
   const pick = ({ clientX, currentTarget, buttons }: PointerEvent): void => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return
     const pointerX = clientX - currentTarget.getBoundingClientRect().left
-    seek(frames.findLastIndex((_, at) => xOf(playback.value, at, axis) <= pointerX + 1))
+    seekUpToQuestion(frames.findLastIndex((_, at) => xOf(playback.value, at, axis) <= pointerX + 1))
   }
   return (
     <div class="timeline" ref={element}>
       <ol class="steps" aria-label="Steps">
-        {stops.map(({ step, text, last, first }, position) => (
-          <li key={step} style={{ left: `${axis.left + wide * position}px` }}>
-            <button
-              type="button"
-              title={text}
-              aria-label={`Step ${step}: ${text}`}
-              aria-current={position === stepIndex.value ? 'step' : undefined}
-              onClick={() => seek(position === 0 ? first : last)}
-            >
-              {step}
-            </button>
-          </li>
-        ))}
+        {stops
+          .filter(({ last }) => last <= knownUntil.value)
+          .map(({ step, text, last, first }, position) => (
+            <li key={step} style={{ left: `${axis.left + wide * position}px` }}>
+              <button
+                type="button"
+                title={text}
+                aria-label={`Step ${step}: ${text}`}
+                aria-current={position === stepIndex.value ? 'step' : undefined}
+                onClick={() => seek(position === 0 ? first : last)}
+              >
+                {step}
+              </button>
+            </li>
+          ))}
       </ol>
       <div class="lanes" onPointerDown={pick} onPointerMove={pick}>
         {width > 0 && <Lanes width={width} axis={axis} />}
@@ -76,7 +78,7 @@ export function Timeline() {
           type="range"
           aria-label="Playback position"
           min="0"
-          max={frames.length - 1}
+          max={knownUntil.value}
           value={cursor.value}
           aria-valuetext={`${formatTimestamp(t)} seconds, step ${stepIndex.value + 1}`}
           onInput={({ currentTarget }) => seek(Number(currentTarget.value))}
@@ -106,15 +108,20 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
                 {name}
               </text>
             )}
-            {shown.lanes[name]?.map((segment) => (
-              <Bar
-                key={segment.from}
-                segment={segment}
-                ends={[xOf(shown, segment.from, axis), xOf(shown, segment.to, axis)]}
-                place={{ y, height: Math.max(1, Math.min(16, pitch - 1)) }}
-                now={now}
-              />
-            ))}
+            {shown.lanes[name]
+              ?.filter(({ from }) => from <= knownUntil.value)
+              .map((segment) => (
+                <Bar
+                  key={segment.from}
+                  segment={segment}
+                  ends={[
+                    xOf(shown, segment.from, axis),
+                    xOf(shown, Math.min(segment.to, knownUntil.value + 1), axis),
+                  ]}
+                  place={{ y, height: Math.max(1, Math.min(16, pitch - 1)) }}
+                  now={now}
+                />
+              ))}
           </g>
         )
       })}
@@ -204,8 +211,8 @@ interface BarProps {
 }
 
 function Bar({ segment, ends: [a, b], place: { y, height }, now }: BarProps) {
-  // Hide the future while the fault menu is open or a quiz is active.
-  const isLater = faultPreview.value === undefined && quiz.value === null && now < b
+  // Hide the future while the fault menu is open.
+  const isLater = faultPreview.value === undefined && now < b
   if (b <= a || (segment.status === 'off' && segment.state === 'off')) return null
   if (segment.state === 'leader')
     return <LeaderBar {...{ segment, a, b, y, height, now, isLater }} />

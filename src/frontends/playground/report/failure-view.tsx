@@ -1,6 +1,13 @@
 import type { RunFailure } from '../../../harness/run/failure.ts'
 import { formatCause } from '../../../harness/run/format-failures.ts'
-import { activeTab, currentRun, highlightedFailures, isDockOpen, sandbox } from '../state.ts'
+import {
+  activeTab,
+  currentRun,
+  highlightedFailures,
+  isDockOpen,
+  nextQuestion,
+  sandbox,
+} from '../state.ts'
 import { showFailure } from './failures.ts'
 import type { RunResult, ShownFailure } from './result.ts'
 
@@ -90,7 +97,7 @@ function openDetails(): void {
 /** Replaces the caption in the frame in which a failure occurs. */
 export function FailureCaption({ failure }: { failure: ShownFailure }) {
   return (
-    <div aria-live="polite">
+    <div>
       <p class="caption long" data-testid="caption">
         <span class="bad">✕</span> {formatFailureTitle(failure)}.
       </p>
@@ -106,7 +113,12 @@ export function FailureCaption({ failure }: { failure: ShownFailure }) {
 export function Verdict() {
   const { isLesson, result } = currentRun.value
   const [first] = highlightedFailures.value
-  if (isLesson || (sandbox.value !== undefined && first === undefined)) return null
+  if (
+    isLesson ||
+    nextQuestion.value !== undefined ||
+    (sandbox.value !== undefined && first === undefined)
+  )
+    return null
   return (
     <button
       type="button"

@@ -9,6 +9,7 @@ import {
   hasSucceeded,
   REQUEST_EVENT_KINDS,
 } from '../../../analysis/requests/outcome.ts'
+import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { type Micros, ms, type SimTime } from '../../../base/time.ts'
@@ -39,6 +40,8 @@ interface RequestSummary {
   readonly id: string
   /** Such as `etcdctl put a 1 on m1`. */
   readonly request: string
+  /** The subject of a sentence about the request, such as `the write of a: 1`. */
+  readonly subject: string
   readonly sentAt: SimTime
   readonly endedAt: SimTime | null
   readonly state: 'succeeded' | 'failed' | 'pending'
@@ -78,13 +81,16 @@ export function readOutcome(simulation: Simulation): RunOutcome {
 function listRequests(simulation: Simulation): readonly RequestSummary[] {
   const events = [...simulation.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated')]
   const outcomes = collectOutcomes(events)
-  return findClientOperations(events, []).flatMap(({ id, states }) => {
+  return findClientOperations(events, []).flatMap(({ id, request: call, states }) => {
     const outcome = outcomes.get(id)
     if (outcome === undefined || outcome.action.kind === 'raw-request') return []
     const { action, sentAt, endedAt } = outcome
     const state = hasFailed(outcome) ? 'failed' : hasSucceeded(outcome) ? 'succeeded' : 'pending'
     const result = states.at(-1)?.text ?? ''
-    return { id, request: formatAction(action), sentAt, endedAt, state, result }
+    const request = formatAction(action)
+    const [, verb, target] = /^(write|read)s (.*)/.exec(call) ?? []
+    const subject = verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`
+    return { id, request, subject, sentAt, endedAt, state, result }
   })
 }
 
@@ -189,43 +195,54 @@ function listOutages(simulation: Simulation): readonly Outage[] {
 }
 
 /**
- * Describes how `outcome` differs from `original`, in one sentence for each difference: first the
- * requests that both runs have sent, then the clusters, the exits, the outages and the keys.
+ * Describes how `outcome` differs from `original`. Each item says what happened, and then what
+ * happened in the original run. The requests that both runs have sent come first, and then the
+ * keys, the clusters, the exits and the outages.
  */
 export function describeDifference(original: RunOutcome, outcome: RunOutcome): readonly string[] {
-  const compare = (subject: string, format: (one: RunOutcome) => string): readonly string[] =>
+  const compare = (start: string, format: (one: RunOutcome) => string, again = '') =>
     format(outcome) === format(original)
       ? []
-      : [`${subject} ${format(outcome)} instead of ${format(original)}.`]
+      : [`${start}${format(outcome)}. In the original run, ${again}${format(original)}.`]
   const sent = new Map(original.requests.map((request) => [request.id, request]))
   const keys = [original, outcome].flatMap(({ clusters }) => Object.keys(clusters[0]?.keys ?? {}))
   const hasStores = original.clusters.length > 0 && outcome.clusters.length > 0
   return [
-    ...outcome.requests.flatMap(({ id, request, sentAt, state, result }) => {
-      const before = sent.get(id)
-      if (before === undefined || (before.state === state && before.result === result)) return []
-      const subject = `The result of ${request} at ${formatTimeMs(sentAt)}`
-      const formatResult = (one: Pick<RequestSummary, 'state' | 'result'>) =>
-        one.result === before.result && result === before.result ? one.state : `"${one.result}"`
-      return `${subject} is ${formatResult({ state, result })} instead of ${formatResult(before)}.`
+    ...outcome.requests.flatMap((request) => {
+      const before = sent.get(request.id)
+      if (before === undefined || formatResult(before) === formatResult(request)) return []
+      const subject = `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)}`
+      return `${subject} ${formatResult(request)}. In the original run, it ${formatResult(before)}.`
     }),
-    ...compare('The run ends with', formatClusters),
-    ...compare(
-      'etcd exits with an error on',
-      ({ exits }) =>
-        formatNameList([...new Set(exits.map(({ machine }) => machine))]) || 'no machine',
-    ),
-    ...(Math.abs(sumOutages(outcome) - sumOutages(original)) < MIN_OUTAGE_DIFFERENCE_US
-      ? []
-      : compare('The lower bound of the time without a quorum is', (one) =>
-          sumOutages(one) === 0 ? '0s' : formatElapsed(sumOutages(one)),
-        )),
     ...(hasStores ? [...new Set(keys)].sort() : []).flatMap((key) =>
-      compare(`The key ${key} is`, ({ clusters: [{ keys: stored = {} } = {}] }) =>
-        Object.hasOwn(stored, key) ? JSON.stringify(truncateValue(stored[key] ?? '')) : 'missing',
+      compare('At the end, the key ', ({ clusters: [{ keys: stored = {} } = {}] }) =>
+        Object.hasOwn(stored, key)
+          ? `${key} is ${JSON.stringify(truncateValue(stored[key] ?? ''))}`
+          : `${key} does not exist`,
       ),
     ),
+    ...compare('At the end, ', formatClusters),
+    ...compare('', ({ exits }) => {
+      const names = [...new Set(exits.map(({ machine }) => machine))].sort()
+      return `etcd exited with an error on ${formatNameList(names) || 'no machine'}`
+    }),
+    ...(Math.abs(sumOutages(outcome) - sumOutages(original)) < MIN_OUTAGE_DIFFERENCE_US
+      ? []
+      : compare(
+          'The cluster had ',
+          (one) =>
+            sumOutages(one) === 0
+              ? 'no known loss of quorum'
+              : `at least ${formatElapsed(sumOutages(one))} without a quorum`,
+          'it had ',
+        )),
   ]
+}
+
+function formatResult({ state, result }: RequestSummary): string {
+  if (state === 'failed') return `failed (${result})`
+  if (state === 'pending') return result === 'waiting' ? 'got no response' : `printed "${result}"`
+  return result === 'OK' ? 'succeeded' : `returned "${result}"`
 }
 
 /** A smaller difference comes from the random timing of elections. */
@@ -236,5 +253,9 @@ const sumOutages = ({ outages, endedAt }: RunOutcome): Micros =>
 
 const formatClusters = ({ clusters }: RunOutcome): string =>
   clusters
-    .map(({ members, leader }) => `${formatNameList(members)} (leader: ${leader ?? 'none'})`)
-    .join(', and ') || 'no running member'
+    .map(({ members, leader }) => {
+      const others = formatNameList(members.filter((member) => member !== leader))
+      if (leader === null) return `${others} ${members.length > 1 ? 'have' : 'has'} no leader`
+      return others === '' ? `${leader} leads alone` : `${leader} leads ${others}`
+    })
+    .join(', and ') || 'no member is running'

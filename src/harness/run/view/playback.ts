@@ -7,7 +7,7 @@ import type { Run } from '../run.ts'
 export interface UserChanges {
   /** The time of the first change, or null if there is none. */
   readonly changedAt: SimTime | null
-  /** Times at which the user skipped ahead seven days. */
+  /** Times at which a skip of seven days was completed. */
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that need a frame, such as responses to the user's commands. */
   readonly frameStarts: readonly number[]
