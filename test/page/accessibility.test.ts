@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findAxeViolations } from './axe.ts'
-import { openPage, settled, startBrowser } from './browser.ts'
+import { goToEnd, openPage, settled, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -44,8 +44,8 @@ test.each([
 
 test('has no horizontal overflow or small touch targets on a phone', async () => {
   const { page } = await openPage(browser, '', { viewport: PHONE })
-  await page.keyboard.press('End')
-  expect(await page.locator('.note').isVisible()).toBe(true)
+  await goToEnd(page)
+  expect(await page.getByTestId('callout').isVisible()).toBe(true)
   await page.keyboard.press('b')
   await settled(page)
 

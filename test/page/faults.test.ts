@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { openPage, settled, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -21,17 +21,17 @@ test('previews, injects, compares and undoes a fault', async () => {
 
   await page.getByRole('button', { name: 'm1 loses power' }).click()
   await settled(page)
-  expect(await page.getByTestId('caption').textContent()).toBe(
-    'm1 loses power. Who becomes leader?',
-  )
+  expect(await page.getByTestId('caption').textContent()).toBe('m1 loses power.')
   const winner = await page.evaluate<string>(
     "etcdsim.currentRun.value.playback.frames.at(-1).actors.m2.state === 'leader' ? 'm2' : 'm3'",
   )
-  await page.getByRole('button', { name: winner, exact: true }).click()
-  await page.keyboard.press('End')
-  expect(await page.locator('.note').textContent()).toBe(`Correct: ${winner} is leader.`)
+  await goToEnd(page)
+  expect(await page.getByTestId('callout').textContent()).toMatch(
+    new RegExp(`^What changedAt the end, ${winner} leads m.\\. In the original run, m1 leads`),
+  )
 
   await page.getByRole('tab', { name: 'Compare' }).click()
+  expect(await page.getByRole('tabpanel').textContent()).toMatch(/^At the end, /)
   expect(await page.locator('.compare tr', { hasText: 'm1' }).textContent()).toBe('m1leaderoff')
 
   await page.getByRole('button', { name: 'Undo' }).click()

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { LESSONS } from '../../src/harness/scenario/lessons.ts'
-import { openPage, settled, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'))
@@ -41,9 +40,9 @@ test('matches the fingerprint of the CLI, before and after two faults', async ()
   const { page } = await openPage(browser, '#p=1&s=new-cluster&seed=7')
   expect((await shownRun(page)).fingerprint).toBe(fingerprintOf('new-cluster', '--seed', '7'))
 
-  await page.keyboard.press('End')
+  await goToEnd(page)
   await injectFault(page, 'm1 loses power')
-  await page.keyboard.press('End')
+  await goToEnd(page)
   await injectFault(page, 'Partition m2 from m3')
   await page.getByRole('button', { name: 'Save', exact: true }).click()
   const coming = page.waitForEvent('download')
@@ -57,7 +56,7 @@ test('matches the fingerprint of the CLI, before and after two faults', async ()
 
 test('fails to bootstrap with a stale token a week after the cluster died', async () => {
   const { page, errors } = await openPage(browser)
-  await page.keyboard.press('End')
+  await goToEnd(page)
   for (const name of ['m1', 'm2', 'm3']) await injectFault(page, `${name} loses power`)
   await injectFault(page, '7 days pass')
 
@@ -209,7 +208,7 @@ test('shows partitioned and crashed peers identically, and detects the injected 
 
   await page.keyboard.press('l')
   await injectFault(page, 'bug: assume-dead-means-new')
-  await page.keyboard.press('End')
+  await goToEnd(page)
   expect(await page.locator('.violation').count()).toBe(1)
   await page.getByRole('button', { name: 'The invariant one-bootstrap-' }).click()
   expect(await page.locator('.violation').count()).toBe(1)
@@ -217,77 +216,3 @@ test('shows partitioned and crashed peers identically, and detects the injected 
   expect(await page.locator('.violation').count()).toBe(0)
   expect(errors).toEqual([])
 })
-
-/** Page script: crashes the last leader of a scenario, then answers the quiz wrongly and correctly.
- * It runs entirely in the page for speed, because there are many scenarios. */
-const quizScript = (scenario: string): string => `(async () => {
-  const { currentRun, cursor, isBusy, seek, load } = etcdsim
-  const settled = async () => {
-    do await new Promise(requestAnimationFrame)
-    while (isBusy.value)
-  }
-  const answers = () => [...document.querySelectorAll('.caption-bar .faults button')]
-  const press = async (text) => {
-    answers().find(({ textContent }) => textContent === text).click()
-    await settled()
-  }
-  const leadersOf = ({ actors, isolatedGroups }) => Object.keys(actors).filter((name) =>
-    actors[name].state === 'leader' && !isolatedGroups.flat().includes(name))
-
-  await load({ scenarioName: '${scenario}', steps: [], edits: {} })
-  const { frames } = currentRun.value.playback
-  const led = frames.findLastIndex((frame) => leadersOf(frame).length === 1)
-  // There is no quiz with fewer than three or more than six machines.
-  if (led < 0 || currentRun.value.machines.length < 3 || currentRun.value.machines.length > 6) return null
-  seek(led)
-  document.querySelector('.controls .inject').click()
-  await settled()
-  await press(leadersOf(frames[led])[0] + ' loses power')
-  const offered = answers().map(({ textContent }) => textContent)
-  if (offered.length === 0) return null
-
-  const quizFrame = cursor.value
-  const end = async () => {
-    seek(Infinity)
-    await settled()
-    return document.querySelector('.note')?.textContent
-  }
-  await end()
-  const leader = document.querySelector('.machine.leader .name')?.textContent ?? 'no other member'
-  const verdicts = []
-  for (const prediction of [offered.find((name) => name !== leader), leader]) {
-    seek(quizFrame)
-    await settled()
-    await press(prediction)
-    verdicts.push(prediction, await end())
-  }
-  return { leader, verdicts, last: offered.at(-1) }
-})()`
-
-test('grades the leader quiz from the run in every lesson and offers to skip it', async () => {
-  const { page, errors } = await openPage(browser)
-  let quizCount = 0
-
-  for (const scenario of LESSONS.flatMap(({ scenarios }) => scenarios)) {
-    const outcome = await page.evaluate<QuizOutcome | null>(quizScript(scenario))
-    if (outcome === null) continue
-    const { leader, verdicts, last } = outcome
-    const [wrong] = verdicts
-    quizCount += 1
-    expect(last).toBe('Skip')
-    expect(verdicts, scenario).toEqual([
-      wrong,
-      `You predicted ${wrong}, but ${leader} is leader.`,
-      leader,
-      `Correct: ${leader} is leader.`,
-    ])
-  }
-  expect(quizCount).toBeGreaterThan(30)
-  expect(errors).toEqual([])
-}, 300_000)
-
-interface QuizOutcome {
-  readonly leader: string
-  readonly verdicts: readonly string[]
-  readonly last: string
-}

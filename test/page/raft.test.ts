@@ -3,7 +3,16 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { findAxeViolations } from './axe.ts'
-import { choose, openPage, PAGE, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import {
+  choose,
+  goToEnd,
+  openPage,
+  PAGE,
+  saveBy,
+  settled,
+  shownRun,
+  startBrowser,
+} from './browser.ts'
 
 let browser: Browser
 
@@ -64,7 +73,7 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
 
 test('shows both clusters of a split brain and the banner on a phone, without scrolling', async () => {
   const { page } = await openPage(browser, '#s=split-brain&w=raft', { viewport: PHONE })
-  await page.keyboard.press('End')
+  await goToEnd(page)
   const stage = page.locator('.stage')
 
   expect(await stage.getByRole('group', { name: /^cluster \d$/ }).count()).toBe(2)
@@ -127,6 +136,9 @@ test('inspects and drops a heartbeat by keyboard, which a link and a saved scena
 test('plays on through the steps at the chosen speed, until it is paused', async () => {
   const { page } = await openPage(browser)
   const step = page.locator('.steps [aria-current=step]')
+  // Playback would stop at a question, so the scenario is run without them.
+  await page.evaluate(`etcdsim.load({ ...etcdsim.runSpec.value, edits: {
+    scenario: etcdsim.currentRun.value.documents[0].text.replace(/^ +ask:.*\\n/gm, '') } })`)
   await page.clock.install({ time: 0 })
   await page.clock.pauseAt(600_000)
 
@@ -209,7 +221,7 @@ test.each([
 
 test('ends a split brain with both reads, the omitted entries and a legible full stop', async () => {
   const { page } = await openPage(browser, '#s=split-brain&w=raft', { viewport: PHONE })
-  await page.keyboard.press('End')
+  await goToEnd(page)
   const indexes = page.getByRole('group', { name: 'cluster 1' }).locator('> g').first()
 
   expect.soft(await page.locator('.operation .role').allTextContents()).toEqual(['✓ old', '✓ new'])

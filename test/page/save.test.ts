@@ -54,9 +54,7 @@ test('shows command responses in the journal and exports the run in every format
   await page.getByRole('button', { name: 'Inject a fault' }).click()
   await page.getByRole('button', { name: 'm1 loses power' }).click()
   await settled(page)
-  expect(await page.getByTestId('caption').textContent()).toBe(
-    'm1 loses power. Who becomes leader?',
-  )
+  expect(await page.getByTestId('caption').textContent()).toBe('m1 loses power.')
   await page.getByRole('button', { name: 'Undo: 2 commands' }).click()
   await settled(page)
   expect(await page.locator('.chip').allTextContents()).toEqual([

@@ -7,7 +7,7 @@ import { journalEntries } from '../../src/analysis/render/journal.ts'
 import { summarizeJsonLogLine } from '../../src/base/text/log-line.ts'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import { openPage, settled, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -139,6 +139,7 @@ test('renders a frame identically however it is reached', async () => {
     seed: 19,
     numRuns: 50,
   })) {
+    await goToEnd(page)
     if (isPointer && lanes !== null) {
       await page.mouse.click(lanes.x + (percent / 100) * (lanes.width - 1), lanes.y + 40)
     } else {
@@ -223,18 +224,18 @@ test('seeks to and highlights each journal line and message when clicked', async
   }
 
   for (const machine of ['1', '2', '3']) {
-    await press(page, 'End')
+    await goToEnd(page)
     await press(page, machine)
     expect(await follow()).toBeGreaterThan(5)
   }
-  await press(page, 'End')
+  await goToEnd(page)
   await page.getByRole('tab', { name: 'Messages' }).click()
   expect(await follow()).toBeGreaterThan(15)
 })
 
 test('names the machine beside a member ID, and has a legend and a link to its guide', async () => {
   const { page } = await openPage(browser, '#s=leader-partition')
-  await press(page, 'End')
+  await goToEnd(page)
   await press(page, '2')
   const ownId =
     "[...document.querySelectorAll('.journal li')].findLast((line) => / became leader/.test(line.textContent)).querySelector('.id')"
@@ -277,7 +278,7 @@ test('shows the same registry as a GET of the discovery URL, including TTLs and 
   const counts: number[] = []
 
   for (const { step } of simulation.scenario.narration.steps) {
-    await page.getByRole('button', { name: 'Next step' }).click()
+    await page.getByRole('button', { name: /^(Next step|Find out)/ }).click()
     const { t } = await currentFrame(page)
     simulation.runUntil(t)
     const shown = sorted((await page.getByTestId('registry').textContent()) ?? '')
@@ -304,7 +305,7 @@ test('keeps the step and the selected machine when switching the etcd version', 
   await settled(page)
   expect(await step.textContent()).toBe('3')
   expect(await m4.getAttribute('aria-pressed')).toBe('true')
-  await press(page, 'End')
+  await goToEnd(page)
   expect(await m4.getAttribute('aria-label')).toContain('follower')
 
   await page.getByRole('button', { name: 'Open 3.5 variant' }).click()

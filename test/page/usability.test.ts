@@ -1,10 +1,18 @@
 import type { Browser, Locator, Page } from 'playwright-core'
 import sharp from 'sharp'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { firstDivergence } from '../../src/analysis/render/divergence.ts'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import { choose, FOCUSED, openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import {
+  choose,
+  FOCUSED,
+  goToEnd,
+  openPage,
+  saveBy,
+  settled,
+  shownRun,
+  startBrowser,
+} from './browser.ts'
 
 let browser: Browser
 
@@ -269,11 +277,10 @@ test('reopens a saved run with the same fingerprint and exports a self-contained
   expect([...errors, ...other.errors]).toEqual([])
 })
 
-test('shows the first event at which two seeds diverge', async () => {
+test('compares the outcomes of two seeds', async () => {
   const { page } = await openPage(browser)
   const scenario = loadScenario('scenarios/new-cluster.yaml')
   const [baseline, reseeded] = [runScenario(scenario), runScenario({ ...scenario, seed: '2' })]
-  const { seq = 0 } = firstDivergence(baseline.trace, reseeded.trace) ?? {}
 
   await page.getByRole('button', { name: 'Inject a fault' }).click()
   await page.getByRole('button', { name: 'More faults', exact: true }).click()
@@ -282,11 +289,10 @@ test('shows the first event at which two seeds diverge', async () => {
   expect((await shownRun(page)).fingerprint).toBe(reseeded.fingerprint)
   await page.getByRole('tab', { name: 'Compare' }).click()
 
-  const first = page.getByRole('button', { name: 'The traces diverge at event' })
-  expect(Number(await first.getAttribute('data-event'))).toBe(seq)
-  const times = [baseline, reseeded].map((run) => ((run.trace.at(seq)?.t ?? 0) / 1e6).toFixed(6))
-  const lines = await page.locator('.difference dd').allTextContents()
-  expect(lines.map((line) => line.split(' ')[0])).toEqual(times)
+  await goToEnd(page)
+  expect(await page.getByRole('tabpanel').textContent()).toMatch(
+    /^The results .* are as in the original run\./,
+  )
 
   await page.getByRole('button', { name: 'Undo: seed 2' }).click()
   await settled(page)

@@ -13,7 +13,16 @@ import { loadScenario } from '../../src/node.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
 import { FAILING_SCENARIO } from '../frontends/playground/library.ts'
 import { findAxeViolations } from './axe.ts'
-import { choose, openPage, pickFile, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import {
+  choose,
+  goToEnd,
+  openPage,
+  pickFile,
+  saveBy,
+  settled,
+  shownRun,
+  startBrowser,
+} from './browser.ts'
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' } as const
 const MARKUP = '</script><img src=x onerror=alert(1)>'
@@ -143,6 +152,7 @@ test('shows the error and the log of a failed application test that is dropped o
 test('shows the diagnosis of a lesson, and opens a fuzz run at its failure', async () => {
   const { page, errors } = await openPage(browser, '#s=stale-token&v=checks')
   const [diagnosis] = runScenario(loadScenario('scenarios/stale-token.yaml')).explain()
+  await goToEnd(page)
   const shown = await diagnosisOf(page)
   for (const text of [diagnosis?.cause, diagnosis?.fix?.text]) expect(shown).toContain(text)
 

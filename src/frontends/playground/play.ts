@@ -29,7 +29,10 @@ import { readScenarioText } from './build-scenario.ts'
 import { type CommandResult, collectCommands, collectResults, withJournalRows } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { type Execution, execute } from './execute.ts'
-import { type ChangedExpectation, describeChangedExpectations } from './report/changed-expectations.ts'
+import {
+  type ChangedExpectation,
+  describeChangedExpectations,
+} from './report/changed-expectations.ts'
 import { createRunResult, type RunResult } from './report/result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 
@@ -113,9 +116,8 @@ export interface EditableFile {
  */
 export function play(spec: RunSpec, library: ScenarioLibrary, originalSpec?: RunSpec): PlayResult {
   try {
-    const execution = execute(spec, library, true)
-    const original = originalSpec && playOriginal(originalSpec, library)
-    return { kind: 'run', run: toPlaygroundRun(execution, spec, library, original) }
+    const original = originalSpec && findOriginal(originalSpec, library)
+    return { kind: 'run', run: playAgainst(spec, library, original) }
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
     const fileOf = ({ file }: Issue): string =>
@@ -132,22 +134,12 @@ interface Original {
   readonly narrationEnd: SimTime | null
 }
 
-/** The most recent original run. A user tries several changes on the same one. */
-let lastOriginal: { readonly spec: RunSpec; readonly original: Original | undefined } | undefined
+/** The most recent run without added steps. A user tries several changes on the same one. */
+let lastOriginal: (Original & { readonly key: readonly [RunSpec, ScenarioLibrary] }) | undefined
 
-function playOriginal(spec: RunSpec, library: ScenarioLibrary): Original | undefined {
-  if (lastOriginal === undefined || !isSameJson(lastOriginal.spec, spec)) {
-    const original = unlessInvalid(() => {
-      const execution = execute(spec, library)
-      return {
-        playback: toPlaygroundRun(execution, spec, library).playback,
-        outcome: findOutcome(execution),
-        narrationEnd: findNarrationEnd(execution, spec, library, undefined, false),
-      }
-    })
-    lastOriginal = { spec, original }
-  }
-  return lastOriginal.original
+function findOriginal(spec: RunSpec, library: ScenarioLibrary): Original | undefined {
+  if (lastOriginal?.key[1] === library && isSameJson(lastOriginal.key[0], spec)) return lastOriginal
+  return unlessInvalid(() => playAgainst(spec, library)) && lastOriginal
 }
 
 const findOutcome = ({ simulation, isTruncated }: Execution): RunOutcome | null =>
@@ -208,12 +200,8 @@ export function parseCommand(
   }
 }
 
-function toPlaygroundRun(
-  execution: Execution,
-  spec: RunSpec,
-  library: ScenarioLibrary,
-  original?: Original,
-): PlaygroundRun {
+function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Original): PlaygroundRun {
+  const execution = execute(spec, library, true)
   const { run, simulation, saved, isTruncated } = execution
   const { steps, bugs = [] } = spec
   const text = readScenarioText(spec, library)
@@ -243,6 +231,10 @@ function toPlaygroundRun(
         .filter((t) => t <= run.end.at),
     },
   )
+  if (steps.length === 0) {
+    const outcome = findOutcome(execution)
+    lastOriginal = { key: [spec, library], playback, outcome, narrationEnd: changedAt }
+  }
   const { scenario, fingerprint, seed } = run
   const { title, etcdVersion, machines, token, discovery, narration } = scenario
   return {

@@ -37,8 +37,8 @@ export const specOf = (spec: Partial<RunSpec>): RunSpec => ({
   ...spec,
 })
 
-export function playValid(spec: Partial<RunSpec>): PlaygroundRun {
-  const result = play(specOf(spec), LIBRARY)
+export function playValid(spec: Partial<RunSpec>, original?: Partial<RunSpec>): PlaygroundRun {
+  const result = play(specOf(spec), LIBRARY, original && specOf(original))
   if (result.kind !== 'run') throw new Error(JSON.stringify(result.issues))
   return result.run
 }

@@ -1,4 +1,5 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import { hours } from '../../../base/time.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { UntimedStep } from '../added-step.ts'
 import type { PlaygroundRun } from '../play.ts'
@@ -7,7 +8,7 @@ const MAX_CHOICES = 4
 
 /** Suggests faults for a frame, most instructive first, and then a week's skip if that is possible. */
 export function suggestFaults(
-  { machines, service, playback }: PlaygroundRun,
+  { machines, service, playback, endedAt }: PlaygroundRun,
   frame: Frame,
 ): readonly UntimedStep[] {
   const { actors, isolatedGroups, partitions, focus } = frame
@@ -21,13 +22,24 @@ export function suggestFaults(
   const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const victim = leader ?? running[0]
+  const hasBooted = off !== undefined && playback.boots[off]?.some((t) => t <= frame.t) === true
+  // If days are still to come, a fault must not lead to endless elections, which cannot be
+  // fast-forwarded. The scenario's own later faults may take away the rest of a quorum.
+  if (endedAt - frame.t > hours(1)) {
+    const safe: readonly (UntimedStep | false)[] = [
+      running.length === 1 && victim !== undefined && { crash: victim },
+      service !== null && { discovery: 'silent' },
+      hasBooted && { boot: off },
+    ]
+    return safe.filter((choice) => choice !== false)
+  }
   const choices: readonly (UntimedStep | false)[] = [
     partitions.length > 0 && { heal: true },
     victim !== undefined && { crash: victim },
     cut !== undefined && { isolate: cut },
     service !== null && running.length < names.length && { discovery: 'silent' },
     off !== undefined && { boot: off },
-    off !== undefined && playback.boots[off]?.some((t) => t <= frame.t) === true && { wipe: off },
+    hasBooted && { wipe: off },
     leader !== undefined && { isolate: leader },
   ]
   const fitting = choices.filter((choice) => choice !== false)

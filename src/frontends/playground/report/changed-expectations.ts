@@ -21,7 +21,10 @@ export function describeChangedExpectations(
       aliases.set(event.action.name, formatNameList(event.action.machines ?? []))
   }
   const resolve = (text: string): string =>
-    text.replace(/(?<=on |leader: |followers: \[)"([\w-]+)"/g, (_, name) => aliases.get(name) || name)
+    text.replace(
+      /(?<=on |leader: |followers: \[)"([\w-]+)"/g,
+      (_, name) => aliases.get(name) || name,
+    )
   return failures
     .filter(({ kind }) => kind !== 'narration')
     .map((failure) => ({ at: failure.at, text: resolve(describeFailure(failure)) }))

@@ -94,7 +94,7 @@ test('generated captions keep the case of names', () => {
 
   expect(findKeyEvents(trace, new Set(['m1'])).map(({ text }) => text)).toEqual(
     expect.arrayContaining([
-      'm1 is the leader.',
+      'A client reads /job: key not found.',
       'A client runs etcdctl get /job on m1.',
       'etcd 3.7 is installed on m1.',
       'Pause m1.',

@@ -80,10 +80,10 @@ duration: 20s
 
   test('names the requests, clusters, outages and keys', () => {
     expect(describeDifference(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
-      'The result of etcdctl put a 1 on m1 at 8s is "timeout" instead of "OK".',
-      'The run ends with m1 (leader: none) instead of m1 to m3 (leader: m2).',
-      'The lower bound of the time without a quorum is 13s instead of 0s.',
-      'The key a is missing instead of "1".',
+      'The write of a: 1 at 8s failed (timeout). In the original run, it succeeded.',
+      'At the end, the key a does not exist. In the original run, a is "1".',
+      'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
+      'The cluster had at least 13s without a quorum. In the original run, it had no known loss of quorum.',
     ])
   })
 
@@ -93,7 +93,9 @@ duration: 20s
         outcomeWith('heal: true'),
         outcomeWith('reboot: { machine: m3, flags: [--nonsense] }'),
       ),
-    ).toContain('etcd exits with an error on m3 instead of no machine.')
+    ).toContain(
+      'etcd exited with an error on m3. In the original run, etcd exited with an error on no machine.',
+    )
   })
 })
 
@@ -217,7 +219,7 @@ duration: 8s
     const { out } = await etcdsim('run', file)
 
     expect(out).toContain(
-      'Experiment: Without step 3 (at 7s: etcdctl put a 2 on operator), the run passes. The key a is "1" instead of "2".',
+      'Experiment: Without step 3 (at 7s: etcdctl put a 2 on operator), the run passes. At the end, the key a is "1". In the original run, a is "2".',
     )
     expect(out).toContain('  a is "2" on m1.')
     expect(out).toMatch(/Repeat it: etcdsim walk '.*a.yaml' --seed 1 --without 3/)
