@@ -20,6 +20,9 @@ test('says that a write succeeds once the partition has healed', () => {
   expect(captions.match(/All faults are healed/g)).toHaveLength(1)
   expect(captions).not.toMatch(/A client runs|m1 is the leader\./)
   expect(captionsOf(run).at(-1)).toMatch(/^A client reads \S+: \w+\.$/)
+  expect(run.changedExpectations[0]?.text).toMatch(
+    /on m1 since .*, but the lesson expects \S+ "\w+"\.$/,
+  )
   expect(run.changedExpectations.map(({ text }) => text)).toContain(
     'The event "raft became leader" did not occur on m2 and m3.',
   )
@@ -32,7 +35,6 @@ test('does not caption actions that have no effect, and finds no difference', ()
     { at: '11s', boot: 'm1' },
     { at: '12s', wipe: 'm4' },
     { at: '25s', crash: 'm2' },
-    { at: '80s', heal: 'm1-m2' },
   )
   const captions = captionsOf(run).join(' ')
 

@@ -21,10 +21,7 @@ export function describeChangedExpectations(
       aliases.set(event.action.name, formatNameList(event.action.machines ?? []))
   }
   const resolve = (text: string): string =>
-    text.replace(
-      /(?<=on |leader: |followers: \[)"([\w-]+)"/g,
-      (_, name) => aliases.get(name) || name,
-    )
+    text.replace(/(?<=on |leader |followers )"([\w-]+)"/g, (_, name) => aliases.get(name) || name)
   return failures
     .filter(({ kind }) => kind !== 'narration')
     .map((failure) => ({ at: failure.at, text: resolve(describeFailure(failure)) }))
@@ -39,6 +36,9 @@ function describeFailure({ message, expected }: RunFailure): string {
   const actual = formatCause({ message })
     .replace(/^"/, 'The request "')
     .replace(/(: \{.*|\n.*|\.)$/s, '')
-  const wanted = expected?.replace(/^response: ".*?", /, '')
+  // Turns `exit-code: 1, output: { contains: "a" }` into `exit code 1, output contains "a"`.
+  const wanted = expected
+    ?.replace(/^response: ".*?", |, on: ".*?"|store: |\{ | \}|[[\]]|:(?= )/g, '')
+    .replace('exit-code', 'exit code')
   return wanted === undefined ? `${actual}.` : `${actual}, but the lesson expects ${wanted}.`
 }

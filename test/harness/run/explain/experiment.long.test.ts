@@ -80,7 +80,7 @@ duration: 20s
 
   test('names the requests, clusters, outages and keys', () => {
     expect(describeDifference(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
-      'The write of a: 1 at 8s failed (timeout). In the original run, it succeeded.',
+      'The write of "a": 1 at 8s failed (timeout). In the original run, it succeeded.',
       'At the end, the key a does not exist. In the original run, a is "1".',
       'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
       'The cluster had at least 13s without a quorum. In the original run, it had no known loss of quorum.',

@@ -88,6 +88,6 @@ test('a failed `check` with a body says how the run without faults differs', asy
   })
 
   await expect(search).rejects.toThrow(
-    /^Without the faults: The write of a: 1 at \S+ succeeded\. In the original run, it failed/m,
+    /^Without the faults: The write of "a": 1 at \S+ succeeded\. In the original run, it failed/m,
   )
 })
