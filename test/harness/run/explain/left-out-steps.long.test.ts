@@ -58,7 +58,7 @@ duration: 8s
   expect(lines[0]).toMatch(/\(at 0s: 1s after raft.became-leader: power loss on m1, disk kept\)/)
 })
 
-const WITHOUT_FAULTS = /^ *Without the faults: .* instead of .*$/m
+const WITHOUT_FAULTS = /^ *Without the faults: .* In the original run, .*$/m
 
 test('a failed `fuzz` says how the run without faults differs', async () => {
   const file = writeTempFile(
