@@ -34,6 +34,7 @@ test('shows command responses in the journal and exports the run in every format
   await type(page, 'make coffee')
   expect(await page.getByRole('alert').textContent()).toContain('Unknown command "make"')
 
+  await page.getByRole('button', { name: 'Cluster', exact: true }).click()
   const { fingerprint } = await shownRun(page)
   await page.getByRole('button', { name: 'Save' }).click()
   const save = (name: RegExp): Promise<Buffer> => saveBy(page, name)

@@ -27,8 +27,12 @@ interface FrameInfo {
 const currentFrame = (page: Page): Promise<FrameInfo> =>
   page.evaluate('etcdsim.currentRun.value.playback.frames[etcdsim.cursor.value]')
 
+/** The stage adapts to the height of the caption one animation frame later. */
 const pageHtml = (page: Page): Promise<string> =>
-  page.evaluate("document.querySelector('main').innerHTML")
+  page.evaluate(`(async () => {
+    for (let frame = 0; frame < 2; frame += 1) await new Promise(requestAnimationFrame)
+    return document.querySelector('main').innerHTML
+  })()`)
 
 async function press(page: Page, key: string, times = 1): Promise<void> {
   for (let count = 0; count < times; count += 1) await page.keyboard.press(key)
