@@ -22,14 +22,16 @@ export function suggestFaults(
   const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const victim = leader ?? running[0]
-  const hasBooted = off !== undefined && playback.boots[off]?.some((t) => t <= frame.t) === true
+  const hasBooted = (name: string): boolean =>
+    playback.boots[name]?.some((t) => t <= frame.t) === true
+  const hasRun = off !== undefined && hasBooted(off)
   // If days are still to come, a fault must not lead to endless elections, which cannot be
   // fast-forwarded. The scenario's own later faults may take away the rest of a quorum.
   if (endedAt - frame.t > hours(1)) {
     const safe: readonly (UntimedStep | false)[] = [
       running.length === 1 && victim !== undefined && { crash: victim },
       service !== null && { discovery: 'silent' },
-      hasBooted && { boot: off },
+      hasRun && { boot: off },
     ]
     return safe.filter((choice) => choice !== false)
   }
@@ -39,16 +41,18 @@ export function suggestFaults(
     cut !== undefined && { isolate: cut },
     service !== null && running.length < names.length && { discovery: 'silent' },
     off !== undefined && { boot: off },
-    hasBooted && { wipe: off },
+    hasRun && { wipe: off },
     leader !== undefined && { isolate: leader },
   ]
   const fitting = choices.filter((choice) => choice !== false)
   // Only a periodic world is fast-forwarded: an idle cluster, or machines that restart without
-  // one. Elections, partitions and a mixture of the two would stop at the event limit.
+  // one. Elections, partitions and a mixture of the two would stop at the event limit, and so can a
+  // restart loop while another machine has yet to boot.
   const members = running.filter((name) => ['leader', 'follower'].includes(stateOf(name)))
   const isPeriodic =
     members.length === 0
-      ? !running.some((name) => stateOf(name) === 'candidate')
+      ? !running.some((name) => stateOf(name) === 'candidate') &&
+        (running.length === 0 || names.every(hasBooted))
       : members.length === running.length &&
         partitions.length === 0 &&
         (leader !== undefined || members.length > 1)
