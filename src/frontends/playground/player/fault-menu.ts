@@ -52,7 +52,7 @@ export function suggestFaults(
   const isPeriodic =
     members.length === 0
       ? !running.some((name) => stateOf(name) === 'candidate') &&
-        (running.length === 0 || names.every(hasBooted))
+        (names.every((name) => actors[name]?.status === 'off') || names.every(hasBooted))
       : members.length === running.length &&
         partitions.length === 0 &&
         (leader !== undefined || members.length > 1)
