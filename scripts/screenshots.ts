@@ -46,7 +46,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
   {
     name: 'playground/sandbox',
     hash: `#s=sandbox&steps=${JSON.stringify([
-      { at: '15s', put: { key: 'color', value: 'blue', from: 'm1' }, as: 'write' },
+      { at: '15s', put: { key: 'owner', value: 'alice', from: 'm1' }, as: 'write' },
       { at: '45s', join: 'm4' },
       { at: '75s', crash: 'm2' },
     ])}`,

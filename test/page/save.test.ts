@@ -34,6 +34,7 @@ test('shows command responses in the journal and exports the run in every format
   await type(page, 'make coffee')
   expect(await page.getByRole('alert').textContent()).toContain('Unknown command "make"')
 
+  await page.getByRole('button', { name: 'Cluster', exact: true }).click()
   const { fingerprint } = await shownRun(page)
   await page.getByRole('button', { name: 'Save' }).click()
   const save = (name: RegExp): Promise<Buffer> => saveBy(page, name)
@@ -54,9 +55,7 @@ test('shows command responses in the journal and exports the run in every format
   await page.getByRole('button', { name: 'Inject a fault' }).click()
   await page.getByRole('button', { name: 'm1 loses power' }).click()
   await settled(page)
-  expect(await page.getByTestId('caption').textContent()).toBe(
-    'm1 loses power. Who becomes leader?',
-  )
+  expect(await page.getByTestId('caption').textContent()).toBe('m1 loses power.')
   await page.getByRole('button', { name: 'Undo: 2 commands' }).click()
   await settled(page)
   expect(await page.locator('.chip').allTextContents()).toEqual([

@@ -9,13 +9,11 @@ import type { UntimedStep } from './added-step.ts'
 import { execute } from './execute.ts'
 import { lintFile, type PlayResult, parseCommand, play } from './play.ts'
 import { playTwoWorlds } from './play-two-worlds.ts'
-import { findRunDifference, type RunDifference } from './report/difference.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { type ExportedRun, type ExportFormat, exportRun } from './save.ts'
 import { type ContactIntervals, computeContactIntervals } from './stage/contact-intervals.ts'
 
 export type WorkerRequest =
-  | { readonly id: number; readonly kind: 'play'; readonly runSpec: RunSpec }
   | {
       readonly id: number
       readonly kind: 'save'
@@ -25,9 +23,9 @@ export type WorkerRequest =
   | { readonly id: number; readonly kind: 'contacts' | 'diagnose'; readonly runSpec: RunSpec }
   | {
       readonly id: number
-      readonly kind: 'compare'
+      readonly kind: 'play'
       readonly runSpec: RunSpec
-      readonly baselineSpec: RunSpec
+      readonly baselineSpec?: RunSpec | undefined
     }
   | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly text: string }
   | { readonly id: number; readonly kind: 'command'; readonly command: ShellCommand }
@@ -39,7 +37,6 @@ type WorkerResult =
   | { readonly kind: 'step'; readonly step: UntimedStep }
   | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
   | { readonly kind: 'contacts'; readonly contacts: ContactIntervals }
-  | { readonly kind: 'difference'; readonly difference: RunDifference | null }
   | { readonly kind: 'export'; readonly exported: ExportedRun }
   | { readonly kind: 'diagnoses'; readonly diagnoses: readonly DiagnosisText[] }
 
@@ -51,7 +48,9 @@ function handleRequest(request: WorkerRequest): WorkerResult {
     case 'play': {
       const { scenarioName, file } = request.runSpec
       const isLesson = scenarioName === TWO_WORLDS.name && file === undefined
-      return (isLesson ? playTwoWorlds : play)(request.runSpec, LIBRARY)
+      return isLesson
+        ? playTwoWorlds(request.runSpec, LIBRARY)
+        : play(request.runSpec, LIBRARY, request.baselineSpec)
     }
     case 'save':
       return { kind: 'export', exported: exportRun(request.runSpec, LIBRARY, request.as) }
@@ -64,13 +63,6 @@ function handleRequest(request: WorkerRequest): WorkerResult {
     }
     case 'diagnose':
       return { kind: 'diagnoses', diagnoses: execute(request.runSpec, LIBRARY).run.explain() }
-    case 'compare': {
-      const [current, baseline] = [
-        execute(request.runSpec, LIBRARY).run,
-        execute(request.baselineSpec, LIBRARY).run,
-      ]
-      return { kind: 'difference', difference: findRunDifference(current, baseline) }
-    }
     case 'command':
       return parseCommand(request.command)
     case 'lint':

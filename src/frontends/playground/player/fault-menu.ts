@@ -1,13 +1,14 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import { hours } from '../../../base/time.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { UntimedStep } from '../added-step.ts'
 import type { PlaygroundRun } from '../play.ts'
 
 const MAX_CHOICES = 4
 
-/** Suggests faults for a frame, most instructive first. The last choice always skips a week. */
+/** Suggests faults for a frame, most instructive first, and then a week's skip if that is possible. */
 export function suggestFaults(
-  { machines, service }: PlaygroundRun,
+  { machines, service, playback, endedAt }: PlaygroundRun,
   frame: Frame,
 ): readonly UntimedStep[] {
   const { actors, isolatedGroups, partitions, focus } = frame
@@ -21,15 +22,42 @@ export function suggestFaults(
   const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const victim = leader ?? running[0]
+  const hasBooted = (name: string): boolean =>
+    playback.boots[name]?.some((t) => t <= frame.t) === true
+  const hasRun = off !== undefined && hasBooted(off)
+  // If days are still to come, a fault must not lead to endless elections, which cannot be
+  // fast-forwarded. The scenario's own later faults may take away the rest of a quorum.
+  if (endedAt - frame.t > hours(1)) {
+    const safe: readonly (UntimedStep | false)[] = [
+      running.length === 1 && victim !== undefined && { crash: victim },
+      service !== null && { discovery: 'silent' },
+      hasRun && { boot: off },
+    ]
+    return safe.filter((choice) => choice !== false)
+  }
   const choices: readonly (UntimedStep | false)[] = [
     partitions.length > 0 && { heal: true },
     victim !== undefined && { crash: victim },
     cut !== undefined && { isolate: cut },
     service !== null && running.length < names.length && { discovery: 'silent' },
     off !== undefined && { boot: off },
-    off !== undefined && { wipe: off },
+    hasRun && { wipe: off },
     leader !== undefined && { isolate: leader },
   ]
   const fitting = choices.filter((choice) => choice !== false)
-  return [...fitting.slice(0, MAX_CHOICES - 1), { 'skip-week': true }]
+  // Only a periodic world is fast-forwarded: an idle cluster, or machines that restart without
+  // one. Elections, partitions and a mixture of the two would stop at the event limit, and so can a
+  // restart loop while another machine has yet to boot.
+  const members = running.filter((name) => ['leader', 'follower'].includes(stateOf(name)))
+  const isPeriodic =
+    members.length === 0
+      ? !running.some((name) => stateOf(name) === 'candidate') &&
+        (names.every((name) => actors[name]?.status === 'off') || names.every(hasBooted))
+      : members.length === running.length &&
+        partitions.length === 0 &&
+        (leader !== undefined || members.length > 1)
+  return [
+    ...fitting.slice(0, MAX_CHOICES - 1),
+    ...(isPeriodic ? [{ 'skip-week': true } as const] : []),
+  ]
 }

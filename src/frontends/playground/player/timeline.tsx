@@ -15,12 +15,12 @@ import {
   formatTimestamp,
   frameIndexOfPoint,
   highlightedFailures,
+  knownUntil,
   playback,
   stepIndex,
   violations,
 } from '../state.ts'
-import { seek } from './player.ts'
-import { quiz } from './quiz.ts'
+import { seek, seekUpToQuestion } from './player.ts'
 
 /** The x coordinates of the two ends of the time axis. */
 interface Axis {
@@ -53,12 +53,12 @@ export function Timeline() {
   const isNarrow = width < 700
   const wide =
     (axis.right - axis.left) / Math.max(1, countTimelineSteps(stops) - (isNarrow ? 1 : 0))
-  const marked = stops.filter(({ first }) => !isUnknownYet(first))
+  const marked = stops.filter(({ first, last }) => last <= knownUntil.value && !isUnknownYet(first))
   const { t } = currentFrame.value
   const pick = ({ clientX, currentTarget, buttons }: PointerEvent): void => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return
     const pointerX = clientX - currentTarget.getBoundingClientRect().left
-    seek(frames.findLastIndex((_, at) => xOf(playback.value, at, axis) <= pointerX + 1))
+    seekUpToQuestion(frames.findLastIndex((_, at) => xOf(playback.value, at, axis) <= pointerX + 1))
   }
   return (
     <div class="timeline" ref={element}>
@@ -83,7 +83,7 @@ export function Timeline() {
           type="range"
           aria-label="Playback position"
           min="0"
-          max={frames.length - 1}
+          max={knownUntil.value}
           value={cursor.value}
           aria-valuetext={`${formatTimestamp(t)} seconds, step ${stepIndex.value + 1}`}
           onInput={({ currentTarget }) => seek(Number(currentTarget.value))}
@@ -113,15 +113,20 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
                 {name}
               </text>
             )}
-            {shown.lanes[name]?.map((segment) => (
-              <Bar
-                key={segment.from}
-                segment={segment}
-                ends={[xOf(shown, segment.from, axis), xOf(shown, segment.to, axis)]}
-                place={{ y, height: Math.max(1, Math.min(16, pitch - 1)) }}
-                now={now}
-              />
-            ))}
+            {shown.lanes[name]
+              ?.filter(({ from }) => from <= knownUntil.value)
+              .map((segment) => (
+                <Bar
+                  key={segment.from}
+                  segment={segment}
+                  ends={[
+                    xOf(shown, segment.from, axis),
+                    xOf(shown, Math.min(segment.to, knownUntil.value + 1), axis),
+                  ]}
+                  place={{ y, height: Math.max(1, Math.min(16, pitch - 1)) }}
+                  now={now}
+                />
+              ))}
           </g>
         )
       })}
@@ -211,9 +216,8 @@ interface BarProps {
 }
 
 function Bar({ segment, ends: [a, b], place: { y, height }, now }: BarProps) {
-  // Hide the future while the fault menu is open or a quiz is active.
-  const isLater =
-    faultPreview.value === undefined && quiz.value === null && now < b && !isUnknownYet(segment.to)
+  // Hide the future while the fault menu is open, and in the view of one machine.
+  const isLater = faultPreview.value === undefined && now < b && !isUnknownYet(segment.to)
   if (isUnknownYet(segment.from)) return null
   if (b <= a || (segment.status === 'off' && segment.state === 'off')) return null
   if (segment.state === 'leader')

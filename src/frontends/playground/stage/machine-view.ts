@@ -40,6 +40,7 @@ export function enterViewpoint(name: string, contacts: ContactIntervals): void {
       playback,
       description: '',
       takeaway: '',
+      differences: null,
       isLesson: true,
       canRerun: false,
     }

@@ -67,6 +67,7 @@ export function createPlainStep(
   return {
     step: position + 1,
     text,
+    ask: '',
     first,
     last,
     note: '',

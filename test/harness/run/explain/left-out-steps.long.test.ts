@@ -75,7 +75,7 @@ duration: 80s
   expect(deciding).not.toContain(3)
 })
 
-const WITHOUT_FAULTS = /^ *Without the faults: .* instead of .*$/m
+const WITHOUT_FAULTS = /^ *Without the faults: .* In the original run, .*$/m
 
 test('a failed `fuzz` says how the run without faults differs', async () => {
   const file = writeTempFile(
@@ -105,6 +105,6 @@ test('a failed `check` with a body says how the run without faults differs', asy
   })
 
   await expect(search).rejects.toThrow(
-    /^Without the faults: The result of etcdctl put a 1 .* "OK"/m,
+    /^Without the faults: The write of "a": 1 at \S+ succeeded\. In the original run, it failed/m,
   )
 })
