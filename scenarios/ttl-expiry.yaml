@@ -32,5 +32,5 @@ narration:
     text: Seven days after m3 registered, its peer address expires. The other two addresses and the _state key remain.
     when: { kind: store.expired, machine: discovery }
     claims: [coreos/ttl]
-takeaway: In etcd 0.4, a peer address expires 7 days after its last refresh, but _state never expires. The next lesson shows what that means once all members are gone.
+takeaway: In etcd 0.4, a peer address expires 7 days after its last refresh, but _state never expires. The next lesson shows why that matters.
 duration: 7d1m

@@ -2,7 +2,7 @@
 
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { openPage, startBrowser } from './browser.ts'
+import { goToEnd, openPage, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -13,9 +13,6 @@ afterAll(() => browser.close())
 
 const PROJECTOR = { width: 1280, height: 720 }
 const SIZES = [PROJECTOR, { width: 1366, height: 657 }, { width: 390, height: 844 }]
-
-const showEnd = (page: Page) =>
-  page.evaluate('etcdsim.seek(etcdsim.currentRun.value.playback.frames.length - 1)')
 
 const isInWindow = (page: Page, selector: string) =>
   page.locator(selector).evaluate((element) => {
@@ -34,7 +31,7 @@ const isInWindow = (page: Page, selector: string) =>
 
 test.each(SIZES)('shows the time and the list of lessons at $width x $height', async (viewport) => {
   const { page } = await openPage(browser, '#s=stale-token', { viewport })
-  await showEnd(page)
+  await goToEnd(page)
 
   expect(await page.locator('.clock').textContent()).toMatch(/^[1-9]\d\.\d{3} s$/)
   expect(await isInWindow(page, '.clock')).toBe(true)
@@ -42,12 +39,15 @@ test.each(SIZES)('shows the time and the list of lessons at $width x $height', a
   expect(await isInWindow(page, '.title small')).toBe(true)
 })
 
-test('gives the stage the whole width while the side panel is hidden', async () => {
+test('hides the side panel of a lesson on a projector until it is asked for', async () => {
   const { page } = await openPage(browser, '', { viewport: PROJECTOR })
   const toggle = page.getByRole('button', { name: 'Side panel' })
 
-  await toggle.click()
   expect((await page.locator('.stage').boundingBox())?.width).toBe(PROJECTOR.width)
+  expect(await page.locator('.dock').isVisible()).toBe(false)
+  await page.getByTestId('m2').click()
+  expect(await page.locator('.dock').isVisible()).toBe(true)
+  await toggle.click()
   expect(await page.locator('.dock').isVisible()).toBe(false)
   await toggle.click()
   expect(await page.locator('.dock').isVisible()).toBe(true)
@@ -55,6 +55,7 @@ test('gives the stage the whole width while the side panel is hidden', async () 
 
 test('wraps the lines of a scenario, and keeps the button that runs it in view', async () => {
   const { page } = await openPage(browser, '#s=leader-partition', { viewport: PROJECTOR })
+  await page.getByRole('button', { name: 'Side panel' }).click()
   await page.getByRole('tab', { name: 'Config' }).click()
   const overflow = await page
     .locator('.editor textarea')
@@ -69,7 +70,8 @@ test('wraps the lines of a scenario, and keeps the button that runs it in view',
 
 test('crosses out an expired address on the stage, and omits it from the registry', async () => {
   const { page } = await openPage(browser, '#s=ttl-expiry', { viewport: PROJECTOR })
-  await showEnd(page)
+  await goToEnd(page)
+  await page.getByRole('button', { name: 'Side panel' }).click()
   await page.getByRole('tab', { name: 'Registry' }).click()
 
   expect(await page.locator('.stage .expired').allTextContents()).toEqual(['10.10.10.3:7001'])
@@ -79,9 +81,19 @@ test('crosses out an expired address on the stage, and omits it from the registr
 
 test('gives a candidate one dot for each voter, and says how many votes it needs', async () => {
   const { page } = await openPage(browser, '#s=add-a-member')
-  await showEnd(page)
+  await goToEnd(page)
   const candidate = page.locator('.machine.candidate').first()
 
   expect(await candidate.textContent()).toMatch(/[12] votes?, needs 3/)
   expect(await candidate.locator('.vote').count()).toBe(4)
+})
+
+test('has room for all five members in the last picture of split-brain on a projector', async () => {
+  const { page } = await openPage(browser, '#s=split-brain', { viewport: PROJECTOR })
+  await goToEnd(page)
+  const [member, caption] = await Promise.all(
+    ['[data-testid=m5]', '.caption-bar'].map((selector) => page.locator(selector).boundingBox()),
+  )
+
+  expect((member?.y ?? 0) + (member?.height ?? Infinity)).toBeLessThanOrEqual(caption?.y ?? 0)
 })

@@ -13,6 +13,7 @@ import { MessageInspector } from './stage/raft/inspector.tsx'
 import {
   currentFrame,
   currentRun,
+  dockChoice,
   findScenario,
   formatTime,
   isDockCollapsed,
@@ -39,7 +40,7 @@ export async function copyLink(): Promise<void> {
 
 function toggleDock(): void {
   isDockOpen.value = false
-  isDockCollapsed.value = !isDockCollapsed.value
+  dockChoice.value = isDockCollapsed.value ? 'shown' : 'hidden'
 }
 
 /** Shows the scenario title, a chip for each change that the user made, and the run's actions. */
@@ -108,7 +109,7 @@ export function Header() {
           aria-expanded={!isDockCollapsed.value}
           onClick={toggleDock}
         >
-          {isDockCollapsed.value ? '«' : '»'}
+          {isDockCollapsed.value ? '« Side panel' : '»'}
         </button>
       </span>
       <button

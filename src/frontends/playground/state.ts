@@ -2,6 +2,7 @@ import { computed, signal } from '@preact/signals'
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import type { Issue } from '../../base/errors.ts'
+import { COURSE } from '../../harness/scenario/lessons.ts'
 import type { UntimedStep } from './added-step.ts'
 import { EMBEDDED_ID, type EmbeddedContent } from './embedded.ts'
 import type { Lesson } from './lesson.ts'
@@ -90,11 +91,19 @@ export const faultPreview = signal<UntimedStep | null | undefined>(undefined)
 export const activeTab = signal<Tab>('journal')
 /** On narrow windows the dock is collapsed to one line until opened. */
 export const isDockOpen = signal(false)
-/** Whether the user has hidden the dock of a wide window. A control that opens the dock undoes that. */
-export const isDockCollapsed = signal(false)
+/** Whether the user has hidden or shown the dock of a wide window. A control that opens the dock shows it. */
+export const dockChoice = signal<'hidden' | 'shown' | null>(null)
 isDockOpen.subscribe((isOpen) => {
-  if (isOpen) isDockCollapsed.value = false
+  if (isOpen) dockChoice.value = 'shown'
 })
+/** Matches the rule for short windows in style.css. */
+const isShortWindow = matchMedia('(max-height: 800px)').matches
+/** In a short window, a lesson of the course needs the room of the dock until a machine is selected. */
+export const isDockCollapsed = computed(() =>
+  dockChoice.value === null
+    ? isShortWindow && COURSE.includes(runSpec.value.scenarioName) && selectedMachine.value === null
+    : dockChoice.value === 'hidden',
+)
 /** The machine that the user selected. Null follows the current frame's focus. */
 export const selectedMachine = signal<string | null>(null)
 

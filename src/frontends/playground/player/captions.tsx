@@ -85,7 +85,7 @@ function PlaybackControls() {
       </button>
       {isOver ? (
         <button type="button" class="next" onClick={openNextScenario}>
-          {following === undefined ? 'All scenarios' : 'Next scenario'} <span class="key">→</span>
+          {following === undefined ? 'All lessons' : 'Next lesson'} <span class="key">→</span>
         </button>
       ) : (
         <button type="button" class="next" onClick={nextStep}>

@@ -114,12 +114,13 @@ export function observeFrames(
     if (isNew && isDiscoveryHost(message.from)) {
       // The response to a write reveals only the key that was written.
       const [request = ''] = message.request ?? []
-      const written = Object.entries(frame.registry).filter(
+      const listed = Object.entries(frame.registry).filter(([, { isExpired }]) => !isExpired)
+      const written = listed.filter(
         ([key, { value }]) => request.includes(key) || value.includes(`/${ownIp}:`),
       )
       registry = request.startsWith('PUT')
         ? { ...registry, ...Object.fromEntries(written) }
-        : frame.registry
+        : Object.fromEntries(listed)
     }
     const lines = unread.splice(unread.findLastIndex((line) => line.seq > seq) + 1)
     const read = [
