@@ -4,6 +4,7 @@
 import { detectSymptoms, symptomsOfKind } from '../../../analysis/diagnosis/symptom.ts'
 import { selectEvents } from '../../../analysis/render/violation-timeline.ts'
 import { unlessInvalid } from '../../../base/errors.ts'
+import { InterruptedError } from '../../../base/interruption.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { formatTime } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
@@ -175,8 +176,14 @@ export function compareWithoutFaults(run: Run, faults: 'generated' | 'all'): rea
   const isFault = ({ isGenerated, actions }: ScenarioStep) =>
     faults === 'all' ? actions.map(withoutTrigger).some(isDisruptive) : isGenerated
   const numbers = original.scenario.steps.flatMap((step, index) => (isFault(step) ? index + 1 : []))
-  const rerun = numbers.length === 0 ? undefined : runWithout(original, numbers, MAX_EVENTS)
-  return rerun?.hasEnded ? describeWithoutFaults(original, rerun.other) : []
+  try {
+    const rerun = numbers.length === 0 ? undefined : runWithout(original, numbers, MAX_EVENTS)
+    return rerun?.hasEnded ? describeWithoutFaults(original, rerun.other) : []
+  } catch (thrown) {
+    // A signal must not cost the search a failure that it has already found.
+    if (thrown instanceof InterruptedError) return []
+    throw thrown
+  }
 }
 
 /** Returns the line of a search's report on the run without faults, unless the outcomes are equal. */
