@@ -100,10 +100,10 @@ function runInSlices(simulation: Simulation, { steps }: RunSpec): StopReason {
 }
 
 /**
- * Removes the narration if an injected fault has made it untrue, so that the narration does not
+ * Removes the narration if a fault or an edit has made it untrue, so that the narration does not
  * fail the run.
  */
-function withoutBrokenNarration(run: Run): Run {
+export function withoutBrokenNarration(run: Run): Run {
   const failures = run.failures.filter(({ kind }) => kind !== 'narration')
   if (failures.length === run.failures.length) return run
   const narration = { ...run.scenario.narration, steps: [], takeaway: '' }

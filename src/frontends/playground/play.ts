@@ -1,11 +1,15 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
+import { hostOf } from '../../base/address.ts'
 import { type Issue, SimError, unlessInvalid } from '../../base/errors.ts'
 import { isSameJson } from '../../base/json.ts'
+import { capitalize } from '../../base/text/capitalize.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3MembersPrefix } from '../../etcd/discovery/v3/registry.ts'
+import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import {
   describeDifference,
   type RunOutcome,
@@ -28,7 +32,7 @@ import {
 import { readScenarioText } from './build-scenario.ts'
 import { type CommandResult, collectCommands, collectResults, withJournalRows } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
-import { type Execution, execute } from './execute.ts'
+import { type Execution, execute, withoutBrokenNarration } from './execute.ts'
 import {
   type ChangedExpectation,
   describeChangedExpectations,
@@ -84,8 +88,9 @@ export interface PlaygroundRun {
   /** The failures of a lesson, in time order. Empty for any other run. */
   readonly changedExpectations: readonly ChangedExpectation[]
   /**
-   * Whether this is an unedited built-in scenario. Users inject faults or change the seed in order
-   * to break its assertions, so its failures are listed but not highlighted.
+   * Whether this is a built-in scenario with its own expectations and narration. Users inject
+   * faults, edit steps or change the seed in order to break its assertions, so its failures are
+   * listed but not highlighted.
    */
   readonly isLesson: boolean
   /**
@@ -149,7 +154,43 @@ function findDifferences(execution: Execution, original: Original | undefined) {
   const outcome = original?.outcome && findOutcome(execution)
   if (!original?.outcome || !outcome) return null
   // An added step prolongs the run, which by itself must not count as a longer outage.
-  return describeDifference({ ...original.outcome, endedAt: outcome.endedAt }, outcome)
+  const before = { ...original.outcome, endedAt: outcome.endedAt }
+  const compare = (part: Partial<RunOutcome>) =>
+    describeDifference({ ...outcome, ...part }, outcome)
+  const [led, ledBefore] = [countLeaders(outcome), countLeaders(before)]
+  const isSplitChanged = led !== ledBefore && Math.max(led, ledBefore) > 1
+  const sent = new Set(outcome.requests.map(({ id }) => id))
+  const unsent = before.requests.filter(({ id }) => !sent.has(id))
+  // Only the first differences are prominent. A sentence that occurs twice keeps its first place.
+  const sentences = new Set([
+    // The sentence about the members follows those about the keys.
+    ...(isSplitChanged ? compare({ clusters: before.clusters }).slice(-1) : []),
+    ...compare({ requests: before.requests }),
+    ...unsent.map(
+      ({ subject, sentAt }) =>
+        `${capitalize(subject)} was never sent. In the original run, it was sent at ${formatTimeMs(sentAt)}.`,
+    ),
+    ...compare(before),
+  ])
+  return [...sentences]
+}
+
+const countLeaders = ({ clusters }: RunOutcome): number =>
+  clusters.filter(({ leader }) => leader !== null).length
+
+/** Compares the peer addresses that are in the discovery registry at the end of two runs. */
+function compareRegistries(original: Playback, changed: Playback): readonly string[] {
+  const [before, after] = [original, changed].map(({ frames }) => {
+    const hosts = Object.values(frames.at(-1)?.registry ?? {})
+      .filter(({ value, isExpired }) => value !== '' && !isExpired)
+      .map(({ value }) => hostOf(value.replace(/^[^=]*=/, '')))
+    return formatNameList([...new Set(hosts)].sort()) || 'no address'
+  })
+  return before === after
+    ? []
+    : [
+        `At the end, the discovery registry lists ${after}. In the original run, it lists ${before}.`,
+      ]
 }
 
 /**
@@ -187,6 +228,10 @@ function hasEditedBuiltIn({ scenarioName, file, edits }: RunSpec, library: Scena
   return builtIn !== undefined && edited !== builtIn && narrationOf(edited) === narrationOf(builtIn)
 }
 
+/** Returns the `expect` section of a scenario file, without comment lines and white space. */
+const expectationsOf = (text: string): string | undefined =>
+  /^expect:.*(\n([ #-].*)?)*/m.exec(text)?.[0].replace(/^ *#.*|\s/gm, '')
+
 /** Converts a line that was typed at the prompt to a step. */
 export function parseCommand(
   command: ShellCommand,
@@ -205,8 +250,14 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   const { run, simulation, saved, isTruncated } = execution
   const { steps, bugs = [] } = spec
   const text = readScenarioText(spec, library)
-  const isLesson =
-    text === library.scenarios[spec.scenarioName] && spec.file === undefined && bugs.length === 0
+  const builtIn = library.scenarios[spec.scenarioName]
+  const isWhatIf =
+    builtIn !== undefined &&
+    SCENARIO_FILE in spec.edits &&
+    hasEditedBuiltIn(spec, library) &&
+    expectationsOf(text) === expectationsOf(builtIn)
+  const isLesson = (text === builtIn || isWhatIf) && spec.file === undefined && bugs.length === 0
+  if (isWhatIf) withoutBrokenNarration(run)
   const applicationLog = saved?.applicationLog ?? []
   const isApplicationTest =
     applicationLog.length > 0 || run.failures.some(({ kind }) => kind === 'test')
@@ -242,7 +293,10 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     description:
       changedAt === 0 && source.scenario.narration.steps.length > 0 ? '' : narration.description,
     takeaway: changedAt === null && result.outcome !== 'failed' ? narration.takeaway : '',
-    differences,
+    differences:
+      differences && original
+        ? [...differences, ...compareRegistries(original.playback, playback)]
+        : null,
     etcdVersion,
     seed,
     fingerprint,

@@ -7,6 +7,7 @@ import type { UntimedStep } from './added-step.ts'
 import { EMBEDDED_ID, type EmbeddedContent } from './embedded.ts'
 import type { Lesson } from './lesson.ts'
 import type { PlaygroundRun } from './play.ts'
+import { describeQuorum } from './quorum.ts'
 import type { RunSpec } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 
@@ -160,26 +161,9 @@ export const journalSoFar = computed(() => {
   return journal.filter(({ machine, seq }) => machine === focusedMachine.value && seq <= end)
 })
 
-/** States in which a machine is a voting member. Clients, standbys and proxies never enter them. */
-const VOTER_STATES: ReadonlySet<string> = new Set(['candidate', 'follower', 'leader'])
-
-/** Whether a machine has been a voting member at any time up to the current frame. */
-export const isVoter = (name: string): boolean =>
-  playback.value.lanes[name]?.some(
-    ({ state, from }) => from <= cursor.value && VOTER_STATES.has(state),
-  ) === true
-
-/**
- * Describes whether a connected group has a quorum, as in `quorum (2 of 3)`. Empty if it has no
- * voters.
- */
-export function formatQuorum(group: readonly string[]): string {
-  if (!group.some(isVoter)) return ''
-  const count = Object.keys(playback.value.lanes).filter(isVoter).length
-  const { actors } = currentFrame.value
-  const running = group.filter((name) => isVoter(name) && actors[name]?.term !== null).length
-  return `${running * 2 > count ? 'quorum' : 'no quorum'} (${running} of ${count})`
-}
+/** Describes whether a connected group has a quorum in the current frame. Empty if unknown. */
+export const formatQuorum = (group: readonly string[]): string =>
+  describeQuorum(playback.value, currentFrame.value, group)?.text ?? ''
 
 /**
  * The size and version of the current sandbox, or undefined if the current run is not a sandbox.

@@ -54,9 +54,14 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
       <section class="caption-bar" aria-label="Narration">
         <div aria-live="polite">
           <p class="caption long" data-testid="caption" tabIndex={-1}>
-            {isOver && <b>Takeaway: </b>}
-            {isOver ? takeaway : isQuestion ? question : step.text}
+            {isQuestion ? question : step.text}
           </p>
+          {isOver && (
+            <div class="callout" data-testid="callout">
+              <b>Takeaway</b>
+              <p>{takeaway}</p>
+            </div>
+          )}
           {position >= asked && (
             <p class="faults">
               {choices.map(({ label }, index) => (

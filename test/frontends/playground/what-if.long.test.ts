@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { isInFlight } from '../../../src/analysis/render/playback/raft-state.ts'
 import type { AddedStep } from '../../../src/frontends/playground/added-step.ts'
 import type { PlaygroundRun } from '../../../src/frontends/playground/play.ts'
+import { describeQuorum } from '../../../src/frontends/playground/quorum.ts'
 import { LIBRARY, playValid } from './library.ts'
 
 const whatIf = (scenarioName: string, ...steps: readonly AddedStep[]): PlaygroundRun =>
@@ -44,9 +45,64 @@ test('does not caption actions that have no effect, and finds no difference', ()
 })
 
 test('lets the addresses of a dead cluster expire in a week', () => {
-  const captions = captionsOf(whatIf('stale-token', { at: '48s', 'skip-week': true })).join(' ')
+  const run = whatIf('stale-token', { at: '48s', 'skip-week': true })
+  const captions = captionsOf(run).join(' ')
 
   expect(captions).toMatch(/10\.10\.10\.3 expires.*Seven days have passed/)
+  expect(run.differences?.[0]).toMatch(/^At the end, the discovery registry lists 10.10.10.4\. /)
+})
+
+test('treats an edited lesson as a what-if, until its expectations are edited', () => {
+  const scenarioName = 'leader-partition'
+  const scenario = (LIBRARY.scenarios[scenarioName] ?? '').replace('25s, heal', '15.5s, heal')
+  const run = playValid({ scenarioName, edits: { scenario } })
+  const edits = { scenario: scenario.replace('at: 14s, leader', 'at: 13s, leader') }
+
+  expect(run.isLesson).toBe(true)
+  expect(run.changedExpectations).not.toEqual([])
+  expect(run.result.failures.map(({ kind }) => kind)).not.toContain('narration')
+  expect(playValid({ scenarioName, edits }).isLesson).toBe(false)
+})
+
+function quorumAt({ playback, machines }: PlaygroundRun, t: number): string | undefined {
+  const frame = playback.frames.findLast((one) => one.t <= t)
+  const names = machines.map(({ name }) => name)
+  return frame && describeQuorum(playback, frame, names)?.text
+}
+
+test('counts a voter that has not started, and captions a join', () => {
+  const run = whatIf('add-a-member', { at: '13s', crash: 'm1' })
+
+  expect(quorumAt(run, 13_500_000)).toBe('no quorum (2 of 4)')
+  expect(captionsOf(run).join(' ')).toContain('m4 is told to join the cluster.')
+})
+
+test('does not show a machine without power as a client or as a running voter', () => {
+  const run = whatIf('new-cluster-v3-discovery', { at: '7s', crash: 'm1' })
+  const captions = captionsOf(run).join(' ')
+
+  expect(quorumAt(run, run.endedAt)).toBe('quorum (2 of 3)')
+  expect(captions).toContain('m1 is powered off, so its write of "message": hello fails.')
+  expect(captions).not.toMatch(/hello on m1|etcd on m1 exits/)
+  expect(run.playback.frames.at(-1)?.actors).toMatchObject({ m1: { status: 'off' } })
+})
+
+test('captions a late result as the end of its request', () => {
+  const run = whatIf('leader-partition', { at: '16s', crash: 'm3' })
+
+  expect(captionsOf(run).join(' ')).toContain('The write of /owner: bob times out.')
+})
+
+test('names a prevented split brain first', () => {
+  expect(whatIf('split-brain', { at: '25s', heal: true }).differences?.[0]).toMatch(
+    /^At the end, m1 leads .* In the original run, .*m4 leads m5/,
+  )
+})
+
+test('names a request that is never sent before the key that it would have written', () => {
+  const { differences } = whatIf('reboot-leader', { at: '10.5s', crash: ['m1', 'm2', 'm3'] })
+
+  expect(differences?.[0]).toMatch(/^The write of \/owner: carol was never sent\. .* at 14/)
 })
 
 describe('text that was written for the original run', () => {

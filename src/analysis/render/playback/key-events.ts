@@ -7,9 +7,10 @@ import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 import { isFault, isRequestAction } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
-import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
+import { collectOutcomes, hasFailed, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
 import { describeEtcdctlCall, formatEtcdctlExit } from '../format-etcdctl.ts'
 import {
@@ -17,7 +18,12 @@ import {
   formatDiscoveryFailure,
   formatExitStatus,
 } from '../format-event.ts'
-import { describeClientCall, formatCompletedCall, formatFailedCall } from '../format-http.ts'
+import {
+  type ClientCall,
+  describeClientCall,
+  formatCompletedCall,
+  formatFailedCall,
+} from '../format-http.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -118,13 +124,18 @@ function roleIn(event: TraceRecord['event'], { learners }: ScanState): Pick<KeyE
 
 /**
  * Role changes, results of requests and clock skew are left out of violation timelines, where votes
- * explain more. The start of a command is a caption only if its result takes a while.
+ * explain more. The start of a command is a caption only if its result takes a while, and its
+ * machine has power.
  */
-function chooseUse(event: TraceRecord['event'], { outcomes }: ScanState): KeyEvent['shownAs'] {
+function chooseUse(
+  event: TraceRecord['event'],
+  { outcomes, isOn }: ScanState,
+): KeyEvent['shownAs'] {
   if (event.kind !== 'action.applied')
     return /^(raft|client|etcdctl)\./.test(event.kind) ? 'step' : 'both'
   const { action } = event
   if (action.kind === 'etcdctl' && isPrompt(outcomes.get(action.id))) return 'cause'
+  if (action.kind === 'etcdctl' && isOn.get(action.from) === false) return 'cause'
   return action.kind === 'clock-skew' ? 'step' : 'both'
 }
 
@@ -184,7 +195,7 @@ function describeMemberEvent(
   switch (event.kind) {
     case 'process.exited':
       state.campaigns.delete(machine)
-      if (!event.program.startsWith('etcd') || !event.code) return undefined
+      if (!isEtcd(event.program) || !event.code) return undefined
       return `etcd on ${machine} exits (${formatExitStatus(event)}).`
     case 'config.rejected':
       return `The user-data of ${machine} is rejected${formatErrorLocation(event)}.`
@@ -208,17 +219,51 @@ function describeMemberEvent(
         event.kind === 'client.responded'
           ? formatCompletedCall(call, event)
           : formatFailedCall(call, formatConnectionFailure(event.failure))
-      return `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}.`
+      return (
+        describeLateResult(state, event.id, call, result) ??
+        `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}.`
+      )
     }
     case 'etcdctl.exited': {
       const action = state.outcomes.get(event.id)?.action
       if (action?.kind !== 'etcdctl') return undefined
-      const result = formatEtcdctlExit(describeEtcdctlCall(action), event)
-      return `A client ${result.startsWith('etcdctl') ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
+      const call = describeEtcdctlCall(action)
+      const result = formatEtcdctlExit(call, event)
+      return (
+        describeLateResult(state, event.id, call, result) ??
+        `A client ${result.startsWith('etcdctl') ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
+      )
     }
     default:
       return undefined
   }
+}
+
+/**
+ * Describes the end of a read, write or delete that was sent a while ago, so that it does not read
+ * as a new request. Also covers one that fails on a machine without power: the simulator runs a
+ * scenario's clients even there.
+ */
+function describeLateResult(
+  { outcomes, isOn }: ScanState,
+  id: string,
+  call: ClientCall,
+  result: string,
+): string | undefined {
+  const outcome = outcomes.get(id)
+  const [, verb, target] = /^(write|read|delete)s (.*)/.exec(call.description) ?? []
+  if (outcome === undefined || verb === undefined) return undefined
+  const request = `${verb} of ${target}${call.value === '' ? '' : `: ${call.value}`}`
+  const { from } = outcome.action
+  if (hasFailed(outcome) && isOn.get(from) === false)
+    return `${from} is powered off, so its ${request} fails.`
+  if (isPrompt(outcome)) return undefined
+  const prefix = formatFailedCall(call, '')
+  const answer = result.startsWith(prefix) ? result.slice(prefix.length) : ''
+  if (!hasFailed(outcome))
+    return `The ${request} ${answer === '' ? 'succeeds' : `returns "${answer}"`}.`
+  if (/timeout|timed out/.test(answer)) return `The ${request} times out.`
+  return `The ${request} fails${answer === '' ? '' : ` (${answer})`}.`
 }
 
 /**
@@ -286,6 +331,8 @@ function describeAction(action: AppliedAction): string {
       return `${action.machine} loses power${formatDurationSuffix(action.durationUs)}.`
     case 'boot':
       return `${action.machine} is powered on.`
+    case 'join':
+      return `${action.machine} is told to join the cluster${action.isLearner ? ' as a learner' : ''}.`
     case 'wipe':
       return `The disk of ${action.machine} is wiped.`
     case 'bug':

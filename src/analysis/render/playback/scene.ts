@@ -54,6 +54,8 @@ export class SceneBuilder {
   private readonly learners = new Learners()
   /** The state of each paused machine before the pause. */
   private readonly paused = new Map<string, Participant>()
+  /** The machines that have run etcd. A command does not make them client-only machines. */
+  private readonly servers = new Set<string>()
   /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
   private readonly lockStatuses = new Map<string, readonly [string, string]>()
 
@@ -106,6 +108,10 @@ export class SceneBuilder {
         const status = this.learners.has(event.memberId) ? LEARNER : 'follower'
         return reuseIfEqual(current, { state: 'follower', status, term: event.term })
       }
+      case 'process.started':
+        if (isEtcd(event.program)) this.servers.add(machine)
+        else if (this.servers.has(machine)) return current
+        return reuseIfEqual(current, applyEvent(current, event))
       case 'etcdctl.started':
       case 'etcdctl.output':
       case 'etcdctl.exited':

@@ -1,7 +1,8 @@
 import { findPartitionBetween } from '../../../analysis/render/playback/partitions.ts'
 import { linkFaultName } from '../added-step.ts'
 import { injectFault, rerunWithSeed } from '../player/player.ts'
-import { currentFrame, currentRun, formatQuorum, isVoter } from '../state.ts'
+import { describeQuorum } from '../quorum.ts'
+import { currentFrame, currentRun, playback } from '../state.ts'
 import { MachineActions } from './actions-panel.tsx'
 
 /** Column and row offsets for each arrow key. */
@@ -56,8 +57,10 @@ export function NetworkPanel() {
       </table>
       <ul aria-live="polite" data-testid="quorum">
         {[remaining, ...isolatedGroups].map((group) => {
-          const voters = group.filter(isVoter).join(', ')
-          return voters === '' ? null : <li key={voters}>{`${voters}: ${formatQuorum(group)}`}</li>
+          const quorum = describeQuorum(playback.value, currentFrame.value, group)
+          return (
+            quorum && <li key={group.join()}>{`${quorum.voters.join(', ')}: ${quorum.text}`}</li>
+          )
         })}
       </ul>
       <MachineActions />

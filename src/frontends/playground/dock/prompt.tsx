@@ -8,10 +8,10 @@ import { currentFrame, currentRun, focusedMachine, isBusy, issues } from '../sta
 const EXAMPLES = {
   v2: [
     'curl 127.0.0.1:4001/v2/leader',
-    'curl -L http://127.0.0.1:4001/v2/keys/color -XPUT -d value=blue',
-    'curl -L http://127.0.0.1:4001/v2/keys/color',
+    'curl -L http://127.0.0.1:4001/v2/keys/owner -XPUT -d value=alice',
+    'curl -L http://127.0.0.1:4001/v2/keys/owner',
   ],
-  v3: ['etcdctl put color blue', 'etcdctl get color', 'etcdctl member list'],
+  v3: ['etcdctl put /owner alice', 'etcdctl get /owner', 'etcdctl member list'],
 }
 
 /** A command line on the focused machine. Each command becomes a step of the scenario. */
