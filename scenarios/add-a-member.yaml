@@ -48,13 +48,13 @@ narration:
     clauses:
       - { text: As each member applies it, when: { kind: member.added, machine: others } }
   - step: 5
-    text: m4 boots with --initial-cluster-state=existing. It fetches the member list from a peer, finds its own member ID there, and proposes an entry that publishes its name.
+    text: m4 boots with --initial-cluster-state=existing (join, do not bootstrap). It gets its member ID from a peer and proposes an entry to publish its name. Its log is empty, so it rejects the first append.
     when: { kind: machine.powered-on, machine: m4 }
     replication: true
     clauses:
-      - { text: fetches the member list, when: { kind: http.requested, machine: m4, path: /members } }
+      - { text: gets its member ID from a peer, when: { kind: http.requested, machine: m4, path: /members } }
   - step: 6
-    text: m4 must reject any append that does not continue its empty log, so the leader sends all of it. From the log, m4 learns the member list, up to the entry that added m4 itself.
+    text: The leader goes back and sends m4 the whole log. From the log, m4 learns the member list, up to the entry that added m4 itself.
     when: { kind: raft.appended, machine: m4 }
     replication: true
     clauses:

@@ -33,16 +33,16 @@ narration:
     text: m2 boots with the old discovery URL. It starts by registering its own peer address.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 5
-    ask: No other peer is registered, so there is no cluster to join. Will m2 bootstrap one?
+    ask: No other peer is registered. Will m2 wait for one to appear, or exit?
     text: The _state key still says that a cluster was bootstrapped, but no other peer is registered. m2 can neither join nor bootstrap, so it exits.
     when: { kind: http.responded, machine: m2, status: 412 }
-    claims: [coreos/dead-cluster]
     clauses:
       - { text: it exits, when: { kind: process.exited, machine: m2 } }
   - step: 6
     ask: m3 boots next, and m2's address is registered now. Can the two form a cluster?
     text: m3 finds m2's peer address, cannot join through it, and exits too. Each failed machine leaves an address that misleads the next.
     when: { kind: machine.powered-on, machine: m3 }
+    claims: [coreos/dead-cluster]
     clauses:
       - { text: and exits too, when: { kind: process.exited, machine: m3 } }
 takeaway: In etcd 0.4, a discovery URL with no peer addresses left is not fresh. Its _state key remains, so generate a new URL.

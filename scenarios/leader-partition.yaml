@@ -64,14 +64,14 @@ narration:
     clauses:
       - { text: times out, when: { kind: etcdctl.exited, id: bob, code: 1 } }
   - step: 7
+    ask: The partition is about to heal. Will bob be committed then?
     text: The partition heals, but messages may take seconds to flow again. Any append of bob that still arrives has the old term and is ignored. $old sees the higher term and follows the new leader.
     when: { kind: action.applied, action.kind: heal }
     replication: true
     clauses:
       - { text: follows the new leader, when: { kind: raft.became-follower, machine: old } }
   - step: 8
-    ask: $old can reach the others again, and bob is still in its log. Will bob be committed now?
-    text: The leader has its empty entry at the position (index) of bob. $old discards bob, and the leader's entries overwrite it.
+    text: The leader has its empty entry (no-op) at the position (index) of bob. $old discards bob, and the leader's entries overwrite it.
     when: { kind: raft.truncated, machine: old }
     replication: true
     clauses:

@@ -32,20 +32,18 @@ narration:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
     ask: In etcd 0.4, the first machine became the leader at once. Will m1?
-    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits for more registrations (a watch).
+    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits for more registrations (a watch), and a client's request to m1 times out.
     when: { kind: action.applied, action.id: too-early }
-    claims: [flatcar/first-machine-leads]
   - step: 4
     text: m2 boots and registers its peer address too.
     when: { kind: machine.powered-on, machine: m2 }
-    claims: [flatcar/second-machine-connects]
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m2 } }
   - step: 5
     ask: Two of the three have registered, which is a quorum. Will they start the cluster?
     text: m2 also waits. A quorum is not enough, because each member needs the whole member list to start.
     when: { kind: discovery.peers-listed, machine: m2 }
-    claims: [flatcar/second-machine-follows]
+    claims: [flatcar/second-machine-follows, flatcar/second-machine-connects, flatcar/first-machine-leads]
   - step: 6
     text: m3 registers last. From the registrations, all three independently build the same member list.
     when: { kind: machine.powered-on, machine: m3 }

@@ -28,8 +28,10 @@ narration:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
     ask: m1 is running, but alone. Will it accept a client's write?
-    text: Until discovery has finished, m1 accepts connections but does not respond to clients.
+    text: Until discovery has finished, m1 only watches for registrations. It accepts a client's connection but does not respond, so the write times out.
     when: { kind: action.applied, action.id: too-early }
+    clauses:
+      - { text: the write times out, when: { kind: etcdctl.exited, id: too-early, code: 1 } }
   - step: 4
     text: m2 registers too. Two of three is a majority (a quorum), but discovery needs all three registrations.
     when: { kind: machine.powered-on, machine: m2 }

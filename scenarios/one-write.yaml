@@ -37,22 +37,23 @@ narration:
     replication: true
   - step: 4
     ask: How many of the two acknowledgements does $head need before it responds to the client?
-    text: One acknowledgement is enough. With $head's own copy, a quorum has the entry, so it is committed. $head applies it (changes the key) and responds. The followers apply it when they learn of the commit.
+    text: The first of the two is enough. With $head's own copy, a quorum has the entry, so it is committed. $head applies it (changes the key) and responds. The followers apply it when they learn of the commit.
     when: { kind: raft.applied, machine: head }
     replication: true
     clauses:
       - { text: responds, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 5
     ask: The next client sends its write to $other, which is only a follower. What will $other do with it?
-    text: A client can use any member. $other forwards a write to the leader as a proposal, and the leader replicates it in the same way.
+    text: A client can use any member. $other forwards the write to the leader as a proposal, and the leader replicates it in the same way. Once it is committed, $other responds to the client.
     when: { kind: action.applied, action.id: forwarded }
     replication: true
     clauses:
       - { text: the leader replicates it, when: { kind: raft.appended, machine: head } }
+      - { text: responds to the client, when: { kind: etcdctl.exited, id: forwarded, code: 0 } }
   - step: 6
     text: A read through $other returns the new value.
     when: { kind: action.applied, action.id: read }
     clauses:
       - { text: returns the new value, when: { kind: etcdctl.exited, id: read, code: 0 } }
-takeaway: A write is committed once the leader that appended it has it on the disks of a quorum, a majority of the voting members.
+takeaway: A write is committed once the leader that appended it has it on the disks of a quorum, a majority of the members.
 duration: 14s

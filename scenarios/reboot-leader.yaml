@@ -30,7 +30,8 @@ narration:
     text: $old loses power, and the heartbeats stop. Each follower waits for a random time of about one to two seconds (the election timeout).
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: A follower that times out becomes a pre-candidate, and asks whether it could win (a pre-vote). A member that had a heartbeat in the last second ignores it, so the first to ask does not always win.
+    ask: Will the follower that times out first always become the leader?
+    text: A follower that times out becomes a pre-candidate and asks whether it could win (a pre-vote). Members ignore this for a second after a heartbeat, so the first to ask may lose. After that, they grant it.
     when: { kind: raft.became-pre-candidate }
     replication: true
   - step: 4
@@ -40,8 +41,7 @@ narration:
     clauses:
       - { text: gives only one vote, when: { kind: raft.voted } }
   - step: 5
-    ask: $old cannot vote. Can a candidate win without it?
-    text: Two votes of three are a quorum, so the candidate becomes the leader. It begins its term with an empty entry.
+    text: Two votes of three are a quorum, so the candidate becomes the leader. It begins its term with an empty entry (a no-op).
     when: { kind: raft.became-leader }
     replication: true
     clauses:

@@ -31,7 +31,7 @@ expect:
   - { at: 150s, healthy: false }
 narration:
   - step: 1
-    text: m1, m2 and m3 form a healthy cluster through a discovery URL.
+    text: m1, m2 and m3 form a healthy cluster through a discovery URL. Then a partition separates them from m4 and m5, which have not booted yet.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2

@@ -19,10 +19,10 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m3 loses power for good. Its peer address stays registered.
+    text: m3 loses power for good. Its peer address stays registered. The leader waits for half an hour, then starts to remove m3.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: After half an hour, the leader removes m3 from the member list (only etcd 0.4 does this). The discovery service is not told, so the address is now stale.
+    text: The leader removes m3 from the member list (only etcd 0.4 does this). The discovery service is not told, so the address is now stale.
     when: { kind: member.removed, machine: m1 }
   - step: 4
     text: Every 21 hours, each running member registers again, which resets the TTL of its own address. m3 cannot.

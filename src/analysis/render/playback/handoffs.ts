@@ -12,6 +12,8 @@ export interface Handoff {
 
 export interface HandoffStage {
   readonly text: string
+  /** Replaces `text` until the stage is reached, if `text` states its result. */
+  readonly pendingText?: string
   /** When the stage was reached, or null if it never was. */
   readonly at: Moment | null
 }
@@ -86,14 +88,15 @@ function traceHandoff(
     (state) => state.isRunning && state.commitIndex >= index && listOf(state).includes(machine),
   )
   const [from, to] = [quorumOf(before), applied && quorumOf(applied)]
+  const quorum = from === to ? `quorum stays ${from}` : `quorum ${from} → ${to ?? '?'}`
   return {
     command,
     stages: [
       toStage(kind === 'add' ? 'join request' : 'request', request),
-      toStage(`appended at ${index}`, after),
+      toStage(`appended ${index}`, after),
       toStage('replicated', first(followers, hasEntry)),
       toStage('committed', first(names, isCommitted)),
-      toStage(from === to ? `quorum stays ${from}` : `quorum ${from} → ${to ?? '?'}`, applied),
+      { ...toStage(quorum, applied), pendingText: `quorum ${from} → ?` },
       ...(kind === 'add' ? [toStage(`${machine} has the member list`, received)] : []),
     ],
   }

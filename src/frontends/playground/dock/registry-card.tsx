@@ -1,6 +1,7 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import { hours } from '../../../base/time.ts'
 import type { RegistryLayout } from '../stage/layout.ts'
+import { truncate } from '../stage/raft/layout.ts'
 
 interface RegistryCardProps {
   readonly card: RegistryLayout
@@ -21,15 +22,16 @@ export function RegistryCard({ card, registry, t, service }: RegistryCardProps) 
   const count = rows.filter(([, { isExpired }]) => !isExpired).length
   const name = isShort || width >= 400 ? 'Discovery registry' : 'Registry'
   const title = isShort && '_state' in registry ? `${name}, started` : name
+  const heading = columns === 0 ? `${title}: ${count} peers` : title
   return (
     <g>
       <rect class="registry-card" x={x} y={y} width={width} height={height} rx="8" />
       <text class="start role" x={x + 20} y={y + 28}>
-        {columns === 0 ? `${title}: ${count} peers` : title}
+        {heading}
       </text>
       {(!isShort || width > 400) && (
         <text class="end quiet small" x={x + width - 20} y={y + 28}>
-          {service}
+          {truncate(service, width - 48 - heading.length * 8.7, 6.9)}
         </text>
       )}
       {columns > 0 && <path class="rule" d={`M${x} ${y + 44}H${x + width}`} />}

@@ -49,13 +49,14 @@ function HandoffStages({ layout, handoff }: { layout: RaftLayout; handoff: Hando
           Membership change: {command}
         </text>
       )}
-      {stages.map(({ text, at }, position) => {
+      {stages.map(({ text: doneText, pendingText = doneText, at }, position) => {
         const isDone = at !== null && hasReached(currentFrame.value, at)
+        const text = isDone ? doneText : pendingText
         const [row, column] = [Math.floor(position / perRow), position % perRow]
         const room = column === perRow - 1 ? pitch + 30 : pitch - 6
         return (
           <g
-            key={text}
+            key={doneText}
             class={isDone ? 'done' : ''}
             transform={`translate(${margin + column * pitch} ${row * 26 - (isPhone ? 24 : 6)})`}
             role="img"
@@ -78,7 +79,7 @@ function Legend({ layout: { width, margin, isPhone, logX } }: { layout: RaftLayo
   )
   const cell = <rect class="cell" y="-10" width="16" height="12" rx="3" />
   const items = [
-    { name: 'committed (colour: term)', look: 'term-2', symbol: cell },
+    { name: isPhone ? 'committed' : 'committed (colour: term)', look: 'term-2', symbol: cell },
     { name: 'uncommitted', look: 'uncommitted', symbol: cell },
     ...(hasOverwritten
       ? [
@@ -92,10 +93,7 @@ function Legend({ layout: { width, margin, isPhone, logX } }: { layout: RaftLayo
     { name: 'election timer', look: '', symbol: <path class="timer" d="M9 -10a6 6 0 1 1 -6 6" /> },
   ].slice(0, isPhone ? 3 : 4)
   const widthOf = (shown: typeof items): number =>
-    shown.reduce(
-      (sum, { name }) => sum + name.length * (isPhone ? 5.8 : 6.6) + (isPhone ? 30 : 44),
-      0,
-    )
+    shown.reduce((sum, { name }) => sum + name.length * 6.6 + (isPhone ? 34 : 44), 0)
   const left = isPhone
     ? (width - widthOf(items)) / 2
     : Math.min(logX, width - margin - widthOf(items))

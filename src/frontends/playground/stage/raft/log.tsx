@@ -192,6 +192,10 @@ interface SummaryProps extends Omit<LogProps, 'columns'> {
   readonly member: ObservedMember
 }
 
+const INDEXES_HELP = `commit: the last entry that this member knows to be committed
+match: the last entry that the leader knows this member to have
+next: the next entry that the leader will send it`
+
 function Summary({ layout, name, member, peers }: SummaryProps) {
   const { cell, columns, isPhone, logX } = layout
   const y = isPhone ? 38 : cell.height / 2 + 16
@@ -216,7 +220,8 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
     frameBeforeStep.value !== undefined &&
     [before?.voters, before?.learners].join(';') !== [voters, learners].join(';')
   return (
-    <>
+    <g>
+      <title>{INDEXES_HELP}</title>
       <text class="start quiet tiny indexes" y={y}>
         {indexes}
       </text>
@@ -225,7 +230,7 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
           {membership}
         </text>
       )}
-    </>
+    </g>
   )
 }
 
