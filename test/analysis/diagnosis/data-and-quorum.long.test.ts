@@ -1,7 +1,6 @@
 // What a diagnosis says about missing members, and about the writes that its advice gives up.
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
 
 type Step = NonNullable<ScenarioInput['steps']>[number]
 
@@ -26,7 +25,7 @@ for (const bump of ['', ' --bump-revision=1000 --mark-compacted']) {
   })
 }
 
-longTest('a write after the snapshot is not taken as saved because of its low revision', () => {
+test('a write after the snapshot is not taken as saved because of its low revision', () => {
   const steps: Step[] = [
     { at: '3s', etcdctl: 'put a 1' },
     { at: '4s', etcdctl: 'snapshot save a.db' },
@@ -39,7 +38,7 @@ longTest('a write after the snapshot is not taken as saved because of its low re
   )
 })
 
-longTest('each partitioned member has its own time, and needs only the network', () => {
+test('each partitioned member has its own time, and needs only the network', () => {
   const steps: Step[] = [
     { at: '5s', isolate: 'm1' },
     { at: '9s', isolate: 'm2' },
@@ -53,7 +52,7 @@ longTest('each partitioned member has its own time, and needs only the network',
   ])
 })
 
-longTest('a crash loop is dated by its first exit', () => {
+test('a crash loop is dated by its first exit', () => {
   const steps: Step[] = [
     { at: '10s', crash: ['m2', 'm3'], duration: '3s' },
     { at: '11s', 'corrupt-disk': 'm2' },
@@ -65,7 +64,7 @@ longTest('a crash loop is dated by its first exit', () => {
   )
 })
 
-longTest('a cluster that never formed has no time of a last commit', () => {
+test('a cluster that never formed has no time of a last commit', () => {
   const steps: Step[] = [{ at: '0s', 'full-disk': ['m1', 'm2'] }]
 
   expect(
@@ -73,7 +72,7 @@ longTest('a cluster that never formed has no time of a last commit', () => {
   ).toContainEqual(matching(/has been committed since 0 s$/))
 })
 
-longTest('every member that a forced start removed has to rejoin', () => {
+test('every member that a forced start removed has to rejoin', () => {
   const steps: Step[] = [
     { at: '5s', stop: ['m2', 'm3'] },
     { at: '6s', reboot: { machine: 'm1', flags: ['--force-new-cluster'] } },
@@ -85,23 +84,20 @@ longTest('every member that a forced start removed has to rejoin', () => {
   )
 })
 
-longTest(
-  'a corrupt directory that is no longer used is not said to keep etcd from starting',
-  () => {
-    const steps: Step[] = [
-      { at: '3s', etcdctl: 'put a 1' },
-      { at: '4s', crash: 'm1' },
-      { at: '5s', 'corrupt-disk': 'm1' },
-      { at: '6s', boot: { machine: 'm1', flags: ['--data-dir=/other'] } },
-    ]
+test('a corrupt directory that is no longer used is not said to keep etcd from starting', () => {
+  const steps: Step[] = [
+    { at: '3s', etcdctl: 'put a 1' },
+    { at: '4s', crash: 'm1' },
+    { at: '5s', 'corrupt-disk': 'm1' },
+    { at: '6s', boot: { machine: 'm1', flags: ['--data-dir=/other'] } },
+  ]
 
-    expect(explain({ cluster: 1, steps, duration: '12s' })).toMatchObject([
-      { name: 'wrong-data-dir' },
-    ])
-  },
-)
+  expect(explain({ cluster: 1, steps, duration: '12s' })).toMatchObject([
+    { name: 'wrong-data-dir' },
+  ])
+})
 
-longTest('a rejected removal names every member that was missing', () => {
+test('a rejected removal names every member that was missing', () => {
   const steps: Step[] = [
     { at: '9s', stop: ['m4', 'm5'] },
     { at: '16s', etcdctl: { run: 'member remove $m3', to: 'm1' } },

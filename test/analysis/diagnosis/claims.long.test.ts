@@ -1,8 +1,7 @@
 // An explanation claims only what the run shows, for every machine that it names.
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { describeOutages } from '../../../src/harness/run/explain/summary.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
 
 type Step = NonNullable<ScenarioInput['steps']>[number]
 
@@ -10,7 +9,7 @@ const explain = (input: ScenarioInput) => runScenario(scenario(input)).explain()
 const matching = (pattern: RegExp) => expect.stringMatching(pattern)
 const TINY_QUOTA = ['--quota-backend-bytes=1']
 
-longTest('a problem is not resolved while one of its machines still has it', () => {
+test('a problem is not resolved while one of its machines still has it', () => {
   const steps: Step[] = [
     { at: '5s', upgrade: { machine: 'm1', to: '3.6' } },
     { at: '10s', upgrade: { machine: 'm2', to: '3.6' } },
@@ -26,7 +25,7 @@ const misspell = (machine: string[]): Step[] => [
   { at: '0.2s', boot: { machine, etcd: { env: { ETCD_QUOTA_BACKEND_BYTES: '4GB' } } } },
 ]
 
-longTest('a problem of several machines ends when the last of them goes down', () => {
+test('a problem of several machines ends when the last of them goes down', () => {
   const steps: Step[] = [
     ...misspell(['m1', 'm2']),
     { at: '3s', crash: 'm1' },
@@ -38,7 +37,7 @@ longTest('a problem of several machines ends when the last of them goes down', (
   ])
 })
 
-longTest('a failed command is neither dated by a later one nor called resolved', () => {
+test('a failed command is neither dated by a later one nor called resolved', () => {
   const steps: Step[] = [
     { at: '3s', etcdctl: 'get a --rev=9', 'allow-failure': true },
     { at: '4s', etcdctl: 'get b' },
@@ -63,7 +62,7 @@ for (const version of ['3.4', '3.6'] as const) {
   })
 }
 
-longTest('advice includes the defragmentation until every member has had one', () => {
+test('advice includes the defragmentation until every member has had one', () => {
   const steps: Step[] = [
     { at: '5s', etcdctl: 'put a 1' },
     { at: '6s', etcdctl: 'compaction 1' },
@@ -75,7 +74,7 @@ longTest('advice includes the defragmentation until every member has had one', (
   )
 })
 
-longTest('machines that cannot register come before the one that waits for them', () => {
+test('machines that cannot register come before the one that waits for them', () => {
   const steps: Step[] = [{ at: '0s', firewall: { from: ['m2', 'm3'], to: 'discovery' } }]
   const cluster = { size: 3, bootstrap: 'discovery' } as const
 
@@ -85,7 +84,7 @@ longTest('machines that cannot register come before the one that waits for them'
   ])
 })
 
-longTest('a request of a workload is not called by its generated ID', () => {
+test('a request of a workload is not called by its generated ID', () => {
   const steps: Step[] = [
     { at: '8s', workload: { for: '10s', clients: 1, pause: '500ms' } },
     { at: '10s', 'slow-disk': { machine: 'leader', by: '3s' }, duration: '6s' },
@@ -95,7 +94,7 @@ longTest('a request of a workload is not called by its generated ID', () => {
   expect(diagnosis?.effects).toEqual([expect.not.stringContaining('step-')])
 })
 
-longTest('advice for a cluster that uses discovery does not name --initial-cluster', () => {
+test('advice for a cluster that uses discovery does not name --initial-cluster', () => {
   const machines = [1, 2].map((n) => ({
     name: `m${n}`,
     etcd: { flags: [`--initial-advertise-peer-urls=http://10.10.10.${n}:2379`] },
@@ -107,7 +106,7 @@ longTest('advice for a cluster that uses discovery does not name --initial-clust
   )
 })
 
-longTest('packet loss between a client and a member is not blamed for slow members', () => {
+test('packet loss between a client and a member is not blamed for slow members', () => {
   const steps: Step[] = [
     { at: '4s', 'packet-loss': { from: 'operator', to: 'm1', rate: '10%' } },
     { at: '5s', 'slow-disk': { machine: ['m1', 'm2', 'm3'], by: '6s' } },
@@ -119,7 +118,7 @@ longTest('packet loss between a client and a member is not blamed for slow membe
   )
 })
 
-longTest('an outage that has ended mentions a later one that has not', () => {
+test('an outage that has ended mentions a later one that has not', () => {
   const steps: Step[] = [
     { at: '3s', crash: 'm1', duration: '6s' },
     { at: '14s', crash: 'm1' },
