@@ -88,12 +88,15 @@ test('gives a candidate one dot for each voter, and says how many votes it needs
   expect(await candidate.locator('.vote').count()).toBe(4)
 })
 
-test('has room for all five members in the last picture of split-brain on a projector', async () => {
-  const { page } = await openPage(browser, '#s=split-brain', { viewport: PROJECTOR })
-  await goToEnd(page)
-  const [member, caption] = await Promise.all(
-    ['[data-testid=m5]', '.caption-bar'].map((selector) => page.locator(selector).boundingBox()),
-  )
+test.each([PROJECTOR, { width: 1440, height: 900 }])(
+  'has room for the last picture of split-brain at $width x $height',
+  async (viewport) => {
+    const { page } = await openPage(browser, '#s=split-brain', { viewport })
+    await goToEnd(page)
+    const hidden = await page
+      .locator('.stage')
+      .evaluate((stage) => stage.scrollHeight - stage.clientHeight)
 
-  expect((member?.y ?? 0) + (member?.height ?? Infinity)).toBeLessThanOrEqual(caption?.y ?? 0)
-})
+    expect(hidden).toBeLessThanOrEqual(1)
+  },
+)

@@ -49,7 +49,7 @@ test('a failed command is neither dated by a later one nor called resolved', () 
 })
 
 for (const version of ['3.4', '3.6'] as const) {
-  longTest(`the member of etcd ${version} that reached its quota is named`, () => {
+  test(`the member of etcd ${version} that reached its quota is named`, () => {
     const machines = [{ name: 'm2', etcd: { flags: TINY_QUOTA } }]
     const steps: Step[] = [
       { at: '5s', etcdctl: { run: 'put a 1', to: 'm2' } },

@@ -9,7 +9,7 @@ const matching = (pattern: RegExp) => expect.stringMatching(pattern)
 const URL = 'http://10.10.10.1:2380'
 
 for (const bump of ['', ' --bump-revision=1000 --mark-compacted']) {
-  longTest(`a restored member does not keep a write from after the snapshot${bump}`, () => {
+  test(`a restored member does not keep a write from after the snapshot${bump}`, () => {
     const run = `snapshot restore a.db --data-dir=/r --name=m1 --initial-cluster=m1=${URL} --initial-advertise-peer-urls=${URL}${bump}`
     const steps: Step[] = [
       { at: '4s', etcdctl: 'put a 1' },
