@@ -15,7 +15,7 @@ longTest(
     const names = namesIn(out)
 
     expect(code).toBe(0)
-    expect(out).toMatch(/^ {2}two-worlds +0.4 {2}Two worlds/m)
+    expect(out).toMatch(/^ {2}two-worlds +0.4 {2}4\. Two worlds/m)
     expect(names.toSorted()).toEqual([...builtinScenarios(), 'two-worlds', ...BUG_SCENARIOS].sort())
     for (const name of sampleCases(names.filter((one) => one !== 'two-worlds'))) {
       const { etcdVersion } = loadScenario(`scenarios/${name}.yaml`)
