@@ -101,7 +101,7 @@ function formatEnding(incident: Omit<Incident, 'first'>, end: Fact): string {
     return ` This ended when ${stoppedBy.machine} went down at ${formatTime(stoppedBy.at)}.`
   // A command that succeeds does not show that the failed one would succeed now.
   if (isUnconfirmed || isAboutCommand(incident))
-    return ` This was no longer observed ${resolvedAt < end.at ? `at ${formatTime(resolvedAt)}` : 'at the end of the run'}.`
+    return ` This was no longer observed ${resolvedAt < end.at ? `by ${formatTime(resolvedAt)}` : 'at the end of the run'}.`
   // The last evaluation of the rules does not show when the problem ended.
   return ` This was resolved ${resolvedAt < end.at ? `by ${formatTime(resolvedAt)}` : 'later in the run'}.`
 }
