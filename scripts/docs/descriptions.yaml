@@ -260,6 +260,7 @@ diagnoses:
   not-in-srv-records: No SRV record matches the member's own peer URL.
   not-running: A request was sent to a machine on which etcd has never been started.
   not-simulated: A unit starts a program that etcdsim does not simulate. It may work on a real machine.
+  outdated-snapshot: The members were restored from different snapshots, or from one that lacks committed writes.
   partitioned: A network partition cuts off a member.
   peer-address-changed: A member is no longer reachable at its peer URL in the member list.
   peer-port-mismatch: A member listens for peers on one port but advertises another.

@@ -86,9 +86,13 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
     ({ isNote = false, machines, explains }) =>
       isNote && explains.length === 0 && !machines.some((machine) => unhealthy.has(machine)),
   )
+  const specific = notes.filter(({ isGeneral }) => isGeneral !== true)
   return [
     ...[...chosen, ...unknownCauses].sort((a, b) => rankOf(a) - rankOf(b)),
-    ...notes.map((cause) => ({ cause: withCaveats(facts, cause), effects: [] })),
+    ...(specific.length > 0 ? specific : notes).map((cause) => ({
+      cause: withCaveats(facts, cause),
+      effects: [],
+    })),
   ]
 }
 

@@ -72,6 +72,7 @@ export const DIAGNOSIS_NAMES = [
   'not-in-srv-records',
   'not-running',
   'not-simulated',
+  'outdated-snapshot',
   'partitioned',
   'peer-address-changed',
   'peer-port-mismatch',

@@ -40,7 +40,8 @@ export interface Finding {
   readonly isProven?: boolean
   /**
    * Whether the finding says little more than the error message. If a more specific, proven finding
-   * explains one of its symptoms, that symptom is removed from this finding.
+   * explains one of its symptoms, that symptom is removed from this finding. A general note gives
+   * way to any other note.
    */
   readonly isGeneral?: boolean
   /** Whether the finding only states a symptom whose cause is not known. */

@@ -36,4 +36,7 @@ export type SnapshotEvent =
       readonly dataDir: string
       readonly clusterId: string
       readonly revision: number
+      readonly memberIds: readonly string[]
+      /** The first peer URL of each member, in the order of `memberIds`. */
+      readonly peerUrls: readonly string[]
     }

@@ -128,8 +128,7 @@ function restore(invocation: Invocation, system: ToolSystem): Task {
   }
   const result = restoreDataDir(source.snapshot, options, disk, system)
   if (result.kind === 'error') return exitWithError(result.message)
-  const { clusterId, revision } = result
-  system.emit<SnapshotEvent>({ kind: 'snapshot.restored', file, dataDir, clusterId, revision })
+  system.emit<SnapshotEvent>({ ...result, kind: 'snapshot.restored', file, dataDir })
   return exitOk()
 }
 

@@ -517,6 +517,8 @@ const TABLE: FieldTable = {
     dataDir: SETTING,
     clusterId: ID,
     revision: 'number',
+    memberIds: ['texts', 'id'],
+    peerUrls: URLS,
   },
   'app.requested': {
     needs: [],

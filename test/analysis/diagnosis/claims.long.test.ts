@@ -62,6 +62,15 @@ for (const version of ['3.4', '3.6'] as const) {
   })
 }
 
+test('advice starts again with a compaction if the alarm returns after it was disarmed', () => {
+  const steps: Step[] = ['put a 1', 'compaction 1', 'defrag', 'alarm disarm', 'put a 2'].map(
+    (etcdctl, index) => ({ at: `${5 + index}s`, etcdctl }),
+  )
+  const [last] = explain({ cluster: { size: 1, flags: TINY_QUOTA }, steps, duration: '12s' })
+
+  expect(last?.fix?.text).toMatch(/^Run "etcdctl compaction/)
+})
+
 test('advice includes the defragmentation until every member has had one', () => {
   const steps: Step[] = [
     { at: '5s', etcdctl: 'put a 1' },

@@ -96,6 +96,13 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'etcdctl: { run: "member add m2 --peer-urls=http://10.10.10.2:2380 --learner", to: m1 }',
     'boot: m2',
   ),
+  'outdated-snapshot': scenario(
+    cluster(1),
+    'etcdctl: { run: snapshot save a.db, from: m1 }',
+    'etcdctl: put a 1',
+    'etcdutl: { run: snapshot restore a.db --data-dir=/r, from: m1 }',
+    'reboot: { machine: m1, flags: [--data-dir=/r] }',
+  ),
   'clock-skew': scenario(
     V2_CLUSTER,
     'put: { key: /a, value: "1", ttl: 60, to: m1, api: v2 }',

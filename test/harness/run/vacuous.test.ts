@@ -193,7 +193,7 @@ cluster:
   size: 2
   user-data: "#cloud-config\\ncoreos: { units: [{ name: etcd.service, command: start }] }"`,
   [
-    ['never: { journal: { contains: panic } }', /^failed.*never came up/],
+    ['never: { journal: { contains: panic } }', /^failed.*was never healthy/],
     ['at: 20s, leader: any', /^failed.*no single leader/],
     ['at: 20s, leaders: [m1, m2], healthy: false', PASSED],
   ],

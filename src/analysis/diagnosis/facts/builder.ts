@@ -68,6 +68,8 @@ export interface FactsBuilder extends MutableFacts {
   readonly addedFlags: Map<string, readonly string[]>
   /** The sequence number of each machine's latest disk backup. */
   readonly backups: Map<string, number>
+  /** The last restore of a snapshot on each machine, until etcd starts from it. */
+  readonly restores: Map<string, EventOf<'snapshot.restored'>>
   /** When each machine last resumed from a pause. */
   readonly resumed: Map<string, SimTime>
   /** The new addresses of machines that booted with different ones. */
@@ -138,6 +140,7 @@ export function createFactsBuilder({
     blocked: new Map(),
     overloaded: new Map(),
     backups: new Map(),
+    restores: new Map(),
     resumed: new Map(),
     moved: new Map(),
     clusterIdOverrides: new Map(),

@@ -301,6 +301,29 @@ function handleJoined(
   return own
 }
 
+function handleBootstrapped(
+  builder: FactsBuilder,
+  { clusterId, name, memberId }: EventOf<'cluster.bootstrapped'>,
+  origin: MachineFact,
+): void {
+  const own = handleJoined(builder, clusterId, origin, name)
+  if (own === null) return
+  Object.assign(own, { id: memberId, bootstrapped: true })
+  // The initial members of a restored cluster are in its snapshot, so no log entry adds them.
+  const { machine, at, seq } = origin
+  const restore = builder.restores.get(machine)
+  if (restore?.dataDir !== own.config.dataDir) return
+  builder.restores.delete(machine)
+  // A restore with the original settings gives the new cluster the ID of the old one.
+  const isShared = (other: EtcdStart) => other.clusterId === clusterId && other.exit === null
+  if (builder.starts.filter(isShared).length === 1) {
+    builder.memberLists.delete(clusterId)
+    builder.commits.delete(clusterId)
+  }
+  for (const [index, id] of restore.memberIds.entries())
+    recordMemberAdded(builder, own, { at, seq }, [id, restore.peerUrls[index] ?? ''])
+}
+
 function handleBecameLeader(
   builder: FactsBuilder,
   event: EventOf<'raft.became-leader'>,
@@ -443,10 +466,8 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     const own = handleJoined(builder, clusterId, origin, name)
     if (own !== null) own.bootstrapped = true
   },
-  'cluster.bootstrapped': (builder, { clusterId, name, memberId }, origin) => {
-    const own = handleJoined(builder, clusterId, origin, name)
-    if (own !== null) Object.assign(own, { id: memberId, bootstrapped: true })
-  },
+  'cluster.bootstrapped': handleBootstrapped,
+  'snapshot.restored': (builder, event, { machine }) => void builder.restores.set(machine, event),
   'cluster.id-learned': (builder, { clusterId, name }, origin) =>
     void handleJoined(builder, clusterId, origin, name),
   'member.added': (builder, { name, peerId, peerUrl }, { at, seq, machine }) => {

@@ -125,6 +125,25 @@ function listInUse(facts: RunFacts, machine: string): readonly Stored[] {
     )
 }
 
+/** Returns the restore that created the data directory with which a machine was last in a cluster. */
+export const findRestoreInUse = (facts: RunFacts, machine: string) =>
+  listInUse(facts, machine).find(
+    (one): one is EventFact<'snapshot.restored'> => one.event.kind === 'snapshot.restored',
+  )
+
+/** Returns the writes that were committed before a restored cluster began, and that it lacks. */
+export function findRolledBackWrites(
+  facts: RunFacts,
+  restore: EventFact<'snapshot.restored'>,
+): readonly Write[] {
+  const isSaved = createSnapshotTest(facts, restore)
+  const start = facts.starts.find(
+    ({ seq, clusterId, bootstrapped }) =>
+      bootstrapped && seq > restore.seq && clusterId === restore.event.clusterId,
+  )
+  return listWrites(facts).filter((write) => write.seq < (start?.seq ?? 0) && !isSaved(write))
+}
+
 /** Returns a test of whether these events stored a write, as a log entry or in a snapshot. */
 function createStoredTest(facts: RunFacts, stored: readonly Stored[]): WriteTest {
   const log = new Set(stored.flatMap(({ event }) => ('digest' in event ? entryKey(event) : [])))

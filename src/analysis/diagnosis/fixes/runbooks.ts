@@ -19,7 +19,7 @@ import {
 import { computeQuorum, type MissingMember } from '../facts/quorum.ts'
 import { eventsOf } from '../facts/records.ts'
 import { isOneOf } from '../one-of.ts'
-import { advice, bootstrapAdvice, type Fix, type RunbookFix } from './fix.ts'
+import { advice, bootstrapAdvice, discardingAdvice, type Fix, type RunbookFix } from './fix.ts'
 
 /** The title of each page in `docs/runbooks`, and the role that `RunbookFix.machine` has in it. */
 export const RUNBOOKS: Readonly<
@@ -168,9 +168,21 @@ export function withQuorumPrecondition(facts: RunFacts, fix: Fix): Fix {
       machine !== fix.machine && view.leader !== '' && !facts.down.has(machine),
   )
   if (hasLeader) return fix
-  const absent = computeQuorum(facts, mainClusterId(facts)).missing.filter(
+  const { present, missing, needed } = computeQuorum(facts, mainClusterId(facts))
+  const absent = missing.filter(
     (member) => member.machine !== fix.machine && canReturn(facts, member),
   )
+  if (present.length + absent.length < needed) {
+    const isAdded = missing.some(
+      ({ machine, reason }) => machine === fix.machine && reason === 'never-started',
+    )
+    return isAdded && present.length + 1 >= needed
+      ? discardingAdvice(
+          [fix.machine],
+          `The cluster needs the vote of the member that was added for ${fix.machine}. Start etcd there on an empty data directory, with the settings that "member add" printed.`,
+        )
+      : chooseRunbook(facts, fix.machine)
+  }
   const first = absent.length === 0 ? 'Let the cluster elect a leader' : formatReturn(facts, absent)
   return advice(
     `${first} first, and keep every data directory: ${fix.machine} cannot be removed or added again without a quorum.`,

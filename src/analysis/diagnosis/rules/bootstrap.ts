@@ -8,6 +8,7 @@ import type { EtcdStart, MemberEntry, RunFacts } from '../facts/facts.ts'
 import { flagValue, formatInitialCluster, parseInitialCluster } from '../facts/flags.ts'
 import { findIntendedClusters, intendedWith, launchOf } from '../facts/intended.ts'
 import {
+  etcdMachines,
   findLostDisk,
   findMachineByUrl,
   hasServed,
@@ -73,6 +74,40 @@ export const bootstrapMismatch: DiagnosisRule = (facts, symptoms) => {
       isProven: true,
     }
   })
+}
+
+/** Every machine runs a cluster of its own. This is only a note, because it may be intended. */
+export const singleMemberLists: DiagnosisRule = (facts) => {
+  const origins = etcdMachines(facts).map((machine) =>
+    facts.starts.findLast((start) => start.machine === machine && start.bootstrapped),
+  )
+  const isAlone = (start?: EtcdStart): start is EtcdStart =>
+    start?.config.discovery === '' &&
+    parseInitialClusterUrls(start.config.cluster).length === 1 &&
+    facts.memberLists.get(start.clusterId)?.size === 1 &&
+    !isRestored(facts, start.clusterId)
+  if (!hasV3Api(facts.etcdVersion) || !origins.every(isAlone)) return []
+  const [first, ...others] = origins.sort((a, b) => (a.machine < b.machine ? -1 : 1))
+  if (first === undefined || others.length === 0) return []
+  const machines = machinesOf(origins)
+  return [
+    {
+      name: 'bootstrap-mismatch',
+      machine: first.machine,
+      otherMachines: machines,
+      cause: cite(
+        first,
+        ...others,
+      )`${formatNameList(machines)} each bootstrapped a cluster of one member, because their --initial-cluster named no other member.`,
+      fix: bootstrapAdvice(
+        facts,
+        'If they are meant to be one cluster, start them on empty data directories, with the same --initial-cluster that lists them all.',
+      ),
+      explains: [],
+      isNote: true,
+      isGeneral: true,
+    },
+  ]
 }
 
 const groupByCluster = (starts: readonly EtcdStart[]): (readonly EtcdStart[])[] =>

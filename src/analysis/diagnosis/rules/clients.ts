@@ -284,9 +284,10 @@ function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Descrip
     [...latest.values()].reduce((sum, size) => sum + size, 0) * 2 > all &&
     !eventsOf(facts, 'action.applied').some(({ event }) => event.action.kind === 'workload')
   // A compaction counts only after the last write, and a defragmentation only after that compaction.
+  // Neither has freed enough if the alarm is back after it was disarmed.
   const lastRun = (...names: readonly string[]) =>
     facts.succeededCommands.findLastIndex(({ name }) => names.includes(name))
-  const isCompacted = lastRun('compaction') > lastRun('put', 'del', 'txn')
+  const isCompacted = lastRun('compaction') > lastRun('put', 'del', 'txn', 'alarm disarm')
   const defragmented = facts.succeededCommands
     .slice(lastRun('compaction'))
     .flatMap(({ output, via }) =>
@@ -302,7 +303,7 @@ function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Descrip
   )
   const raiserId = ALARM_RAISED.exec(alarm?.event.text ?? '')?.[1]
   const raiser = facts.starts.findLast(({ id }) => id === raiserId)?.machine
-  const commands = ['compaction REVISION', 'defrag --cluster', 'alarm disarm']
+  const commands = ['compaction CURRENT_REVISION', 'defrag --cluster', 'alarm disarm']
     .slice(Number(isCompacted) + Number(isDefragmented))
     .map((args) => `"etcdctl ${args}"`)
   return {

@@ -26,7 +26,7 @@ import { parseAddedPeerUrl, parseRemovedMember } from '../facts/rejected-request
 import { advice, discardingAdvice } from '../fixes/fix.ts'
 import { chooseRunbook, runbook } from '../fixes/runbooks.ts'
 import { isOneOf } from '../one-of.ts'
-import { type DiagnosisRule, type Finding, perSymptom } from '../rule.ts'
+import { type Description, type DiagnosisRule, type Finding, perSymptom } from '../rule.ts'
 import { cite, type Statement, withVerb } from '../statement.ts'
 import { symptomsOfKind, symptomsOn } from '../symptom.ts'
 
@@ -201,7 +201,7 @@ export const removedMember = perSymptom(['exited'], (symptom, facts) => {
       ? chooseRunbook(facts, machine)
       : discardingAdvice(
           [machine],
-          `Keep etcd on ${machine} stopped, and send requests to the other members. To bring it back, use "member add" and an empty data directory.`,
+          `Keep etcd on ${machine} stopped. To bring it back, use "member add" and an empty data directory.`,
         ),
     isProven: true,
   }
@@ -239,8 +239,6 @@ export const initialClusterMismatch = perSymptom(['exited'], (symptom, facts, sy
       isProven: true,
     }
   }
-  // The trace does not list the initial members of a restored cluster.
-  if (restore !== undefined) return undefined
   const differences = [
     ...(extra.length === 0 ? [] : [`${withVerb(extra, 'is', 'are')} not in the member list`]),
     ...(left.length === 0 ? [] : [`${withVerb(left, 'is', 'are')} missing`]),
@@ -260,7 +258,8 @@ export const initialClusterMismatch = perSymptom(['exited'], (symptom, facts, sy
 export const memberNotAdded = perSymptom(['exited'], ({ machine, start }, facts) => {
   const clusterId = mainClusterId(facts)
   const isJoiner = hasV3Api(facts.etcdVersion) && start.config.bootstrapMode === 'existing'
-  if (!isJoiner || clusterId === '' || isListed(facts, clusterId, start)) return undefined
+  if (!isJoiner || clusterId === '') return undefined
+  if (isListed(facts, clusterId, start)) return describeEarlyJoin(facts, clusterId, machine)
   const entries = [...(facts.memberLists.get(clusterId)?.values() ?? [])]
   const removed = entries.findLast(({ url }) => start.config.peerUrls.includes(url))?.removed
   // If it was still a member when it last tried, that attempt failed for another reason.
@@ -294,6 +293,26 @@ export const memberNotAdded = perSymptom(['exited'], ({ machine, start }, facts)
     ),
   }
 })
+
+/** Describes a machine that was added only after its last attempt to join. */
+function describeEarlyJoin(
+  facts: RunFacts,
+  clusterId: string,
+  machine: string,
+): Description | undefined {
+  const last = lastEtcdOn(facts, machine)
+  if (last?.exit == null) return undefined
+  const isOwn = ({ url }: MemberEntry) => last.config.peerUrls.includes(url)
+  const added = membersOf(facts, clusterId).find(isOwn)
+  if (added === undefined || membersAt(facts, clusterId, last.exit).some(isOwn)) return undefined
+  return {
+    name: 'member-not-added',
+    cause: cite(
+      last,
+    )`${machine} last tried to join at ${last}, when it was not in the member list. It was added at ${added}, and etcd has not been started there since.`,
+    fix: advice(`Start etcd on ${machine} again.`),
+  }
+}
 
 /** etcd 0.4: a machine rejoins with a new name, but the member list has its address under the old one. */
 export const memberNameChanged = perSymptom(['exited'], ({ machine, start }, facts) => {

@@ -3,7 +3,12 @@
 import { hasV3Api } from '../../../base/version.ts'
 import type { MachineFact } from '../facts/builder.ts'
 import type { AlteredDisk, EtcdStart, Fact, RunFacts } from '../facts/facts.ts'
-import { findNewestLog } from '../facts/logs.ts'
+import {
+  findNewestLog,
+  findRestoreInUse,
+  findRolledBackWrites,
+  formatWrites,
+} from '../facts/logs.ts'
 import {
   etcdAt,
   findLostDisk,
@@ -163,6 +168,55 @@ function describeAlteredDisk(disk: AlteredDisk & MachineFact): Pick<Finding, 'na
     disk,
   )`${machine} was started with a copy of the disk of ${of}. The data directory holds the member ID, so ${machine} claims to be ${of}.`
   return { name: 'copied-data-dir', cause }
+}
+
+/** A cluster was restored from snapshots that differ, or from one that lacks committed writes. */
+export const restoredSnapshots: DiagnosisRule = (facts, symptoms) => {
+  const clusterId = mainClusterId(facts)
+  const restores = runningEtcdsIn(facts, clusterId).flatMap(
+    ({ machine }) => findRestoreInUse(facts, machine) ?? [],
+  )
+  const [first] = restores.sort((a, b) => a.seq - b.seq)
+  if (first === undefined) return []
+  const common = { name: 'outdated-snapshot', otherMachines: machinesOf(restores) } as const
+  const [oldest = first, ...newer] = restores.toSorted(
+    (a, b) => a.event.revision - b.event.revision,
+  )
+  const newest = newer.at(-1) ?? oldest
+  if (newest.event.revision > oldest.event.revision) {
+    return [
+      {
+        ...common,
+        machine: oldest.machine,
+        cause: cite(
+          first,
+        )`${oldest.machine} was restored at ${oldest} from a snapshot of revision ${oldest.event.revision}, and ${newest.machine} at ${newest} from one of revision ${newest.event.revision}. Raft does not compare snapshots, so they form one cluster with different data.`,
+        fix: runbook('restore-snapshot', newest.machine),
+        explains: [
+          ...symptomsOfKind(symptoms, 'violated'),
+          ...symptomsOfKind(symptoms, 'unhealthy').filter(
+            ({ problem }) => problem.kind === 'diverged',
+          ),
+        ],
+        isProven: true,
+      },
+    ]
+  }
+  const lost = findRolledBackWrites(facts, first)
+  if (lost.length === 0) return []
+  return [
+    {
+      ...common,
+      machine: first.machine,
+      cause: cite(
+        first,
+        ...lost.slice(-1),
+      )`The cluster runs from the snapshot that was restored on ${first.machine} at ${first}, which lacks ${formatWrites(lost)}.`,
+      fix: advice('Write again what you need, and keep the old data directories until then.'),
+      explains: [],
+      isNote: true,
+    },
+  ]
 }
 
 /** Two etcd processes use the same data directory. */

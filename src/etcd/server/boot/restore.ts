@@ -34,7 +34,14 @@ export interface RestoreOptions {
 }
 
 export type RestoreResult =
-  | { readonly kind: 'restored'; readonly clusterId: HexId; readonly revision: number }
+  | {
+      readonly kind: 'restored'
+      readonly clusterId: HexId
+      readonly revision: number
+      readonly memberIds: readonly HexId[]
+      /** The first peer URL of each member, in the order of `memberIds`. */
+      readonly peerUrls: readonly string[]
+    }
   | { readonly kind: 'error'; readonly message: string }
 
 /**
@@ -83,5 +90,7 @@ export function restoreDataDir(
     data: encodeSnapshotState(store, backend),
   }
   writeRestoredMember(options, { id, clusterId }, { snapshot, compacted: keys.compacted }, disk)
-  return { kind: 'restored', clusterId, revision: keys.revision }
+  const memberIds = members.map((member) => member.id)
+  const peerUrls = members.map((member) => member.peerUrls[0] ?? '')
+  return { kind: 'restored', clusterId, revision: keys.revision, memberIds, peerUrls }
 }

@@ -284,7 +284,7 @@ function listAssertedOutages({
 const describeNeverUp = (reason: string, at: SimTime): FailureFacts => ({
   kind: 'system',
   name: 'no-cluster',
-  message: 'The cluster never came up, although the run had no fault.',
+  message: 'The cluster was never healthy, although the run had no fault.',
   expected: 'a healthy cluster',
   received: reason,
   hint: `If that is intended, assert \`healthy: false\` at the end, ${ALLOW}`,

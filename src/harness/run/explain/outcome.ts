@@ -54,8 +54,12 @@ interface ClusterSummary {
   /** Null for members of one cluster that follow no running leader. */
   readonly leader: string | null
   /** The keys on the member that has applied the most entries. */
-  readonly keys: Readonly<Record<string, string>>
+  readonly keys: Keys
+  /** The keys on each member, in the order of `members`. */
+  readonly stores: readonly Keys[]
 }
+
+type Keys = Readonly<Record<string, string>>
 
 /** A period in which the cluster had no leader with a quorum. */
 export interface Outage {
@@ -101,10 +105,12 @@ function listClusters(members: readonly RunningMember[]): readonly ClusterSummar
     : notFollowing.filter(({ view }) => view.clusterId === notFollowing[0]?.view.clusterId)
   const newest = findNewestMember(group)
   if (newest === undefined) return []
+  const stores = group.map(({ view }) => Object.fromEntries(readKeys(view)))
   const cluster = {
     members: group.map(({ machine }) => machine),
     leader: leader?.machine ?? null,
-    keys: Object.fromEntries(readKeys(newest.view)),
+    keys: stores[group.indexOf(newest)] ?? {},
+    stores,
   }
   return [cluster, ...listClusters(notFollowing.filter((member) => !group.includes(member)))]
 }
@@ -214,18 +220,12 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
       const subject = `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)}`
       return `${subject} ${formatResult(request)}. In the original run, it ${formatResult(before)}.`
     }),
-    ...(hasStores ? [...new Set(keys)].sort() : []).flatMap((key) =>
-      compare('At the end, the key ', ({ clusters: [{ keys: stored = {} } = {}] }) =>
-        Object.hasOwn(stored, key)
-          ? `${key} is ${JSON.stringify(truncateValue(stored[key] ?? ''))}`
-          : `${key} does not exist`,
-      ),
-    ),
+    ...(hasStores ? [...new Set(keys)].sort() : [])
+      .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
+      .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
     ...compare('At the end, ', formatClusters),
-    ...compare('', ({ exits }) => {
-      const names = [...new Set(exits.map(({ machine }) => machine))].sort()
-      return `etcd exited with an error on ${formatNameList(names) || 'no machine'}`
-    }),
+    ...describeOwnExits(outcome, original, 'this run'),
+    ...describeOwnExits(original, outcome, 'the original run'),
     ...(Math.abs(sumOutages(outcome) - sumOutages(original)) < MIN_OUTAGE_DIFFERENCE_US
       ? []
       : compare(
@@ -237,6 +237,36 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
           'it had ',
         )),
   ]
+}
+
+const lookUp = (keys: Keys, key: string) => (Object.hasOwn(keys, key) ? keys[key] : undefined)
+
+/** Reads the newest copy in the largest cluster, because a member that lags does not change a key. */
+const readNewest = ({ clusters }: RunOutcome, key: string) => lookUp(clusters[0]?.keys ?? {}, key)
+
+/** Formats a key on the running members. A member that is not running may have another value. */
+function formatKey({ clusters }: RunOutcome, key: string): string {
+  const holders = new Map<string | undefined, readonly string[]>()
+  for (const { members, stores } of clusters) {
+    for (const [index, member] of members.entries()) {
+      const value = lookUp(stores[index] ?? {}, key)
+      holders.set(value, [...(holders.get(value) ?? []), member])
+    }
+  }
+  const clauses = [...holders].map(([value, members]) => {
+    const text = value === undefined ? 'missing' : JSON.stringify(truncateValue(value))
+    return `${text} on ${formatNameList(members)}`
+  })
+  return `${key} is ${clauses.join(', and ')}`
+}
+
+function describeOwnExits(own: RunOutcome, other: RunOutcome, run: string): readonly string[] {
+  const names = [...new Set(own.exits.map(({ machine }) => machine))]
+    .filter((name) => !other.exits.some(({ machine }) => machine === name))
+    .sort()
+  return names.length === 0
+    ? []
+    : [`Only in ${run}, etcd exited with an error on ${formatNameList(names)}.`]
 }
 
 function formatResult({ state, result }: RequestSummary): string {

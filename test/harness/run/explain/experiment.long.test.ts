@@ -81,10 +81,21 @@ duration: 20s
   test('names the requests, clusters, outages and keys', () => {
     expect(describeDifference(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
       'The write of "a": 1 at 8s failed (timeout). In the original run, it succeeded.',
-      'At the end, the key a does not exist. In the original run, a is "1".',
+      'At the end, the key a is missing on m1. In the original run, a is "1" on m1 to m3.',
       'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
       'The cluster had at least 13s without a quorum. In the original run, it had no known loss of quorum.',
     ])
+  })
+
+  test('says which members have a key if they disagree', () => {
+    expect(
+      describeDifference(
+        outcomeWith('crash: [m2, m3]'),
+        outcomeWith('partition: [[m3], [m1, m2]]'),
+      ),
+    ).toContain(
+      'At the end, the key a is "1" on m1 and m2, and missing on m3. In the original run, a is missing on m1.',
+    )
   })
 
   test('names the machines on which etcd exits', () => {
@@ -93,9 +104,7 @@ duration: 20s
         outcomeWith('heal: true'),
         outcomeWith('reboot: { machine: m3, flags: [--nonsense] }'),
       ),
-    ).toContain(
-      'etcd exited with an error on m3. In the original run, etcd exited with an error on no machine.',
-    )
+    ).toContain('Only in this run, etcd exited with an error on m3.')
   })
 })
 
@@ -219,7 +228,7 @@ duration: 8s
     const { out } = await etcdsim('run', file)
 
     expect(out).toContain(
-      'Experiment: Without step 3 (at 7s: etcdctl put a 2 on operator), the run passes. At the end, the key a is "1". In the original run, a is "2".',
+      'Experiment: Without step 3 (at 7s: etcdctl put a 2 on operator), the run passes. At the end, the key a is "1" on m1. In the original run, a is "2" on m1.',
     )
     expect(out).toContain('  a is "2" on m1.')
     expect(out).toMatch(/Repeat it: etcdsim walk '.*a.yaml' --seed 1 --without 3/)
