@@ -197,6 +197,7 @@ diagnoses:
   bad-peer-url: A member was updated with an invalid peer URL, on which its peers panic at every start.
   bootstrap-mismatch: Members disagree on `--initial-cluster` or `--initial-cluster-token`.
   bootstrapped-separately: A member that should have joined a cluster bootstrapped or resumed another one, or only some members were restored from a snapshot.
+  client-scheme-mismatch: A client connects without TLS to a port that has it, or the reverse.
   clock-skew: v2 keys expire early because the leader's clock is ahead.
   compacted-revision: A client asked for a revision that has been compacted.
   config-not-applied: coreos-cloudinit failed before it started any unit.

@@ -9,6 +9,7 @@ export const DIAGNOSIS_NAMES = [
   'bad-peer-url',
   'bootstrap-mismatch',
   'bootstrapped-separately',
+  'client-scheme-mismatch',
   'clock-skew',
   'compacted-revision',
   'config-not-applied',

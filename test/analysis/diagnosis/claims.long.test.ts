@@ -71,6 +71,17 @@ test('advice starts again with a compaction if the alarm returns after it was di
   expect(last?.fix?.text).toMatch(/^Run "etcdctl compaction/)
 })
 
+test('a compaction without a defragmentation is said not to have shrunk the database', () => {
+  const steps: Step[] = ['put a 1', 'compaction 1', 'put a 2'].map((etcdctl, index) => ({
+    at: `${5 + index}s`,
+    etcdctl,
+  }))
+
+  expect(explain({ cluster: { size: 1, flags: TINY_QUOTA }, steps, duration: '9s' })).toMatchObject(
+    [{ cause: matching(/The compaction at 6 s did not shrink/) }],
+  )
+})
+
 test('advice includes the defragmentation until every member has had one', () => {
   const steps: Step[] = [
     { at: '5s', etcdctl: 'put a 1' },
@@ -136,5 +147,37 @@ test('an outage that has ended mentions a later one that has not', () => {
 
   expect(describeOutages(run.endState())).toEqual([
     matching(/Another outage began at 14\.000s, and lasts to the end of the run\.$/),
+  ])
+})
+
+test('a sole member of etcd 0.4 that was renamed is not said to have joined on loopback', () => {
+  const named = (name: string) => ({ flags: [`-name=${name}`, '-data-dir=/var/lib/etcd'] })
+  const machines = [{ name: 'm1', 'private-ipv4': '10.10.10.1', etcd: named('a') }]
+  const steps: Step[] = [{ at: '15s', reboot: { machine: 'm1', etcd: named('b') } }]
+
+  expect(explain({ 'etcd-version': '0.4', machines, steps, duration: '30s' })).toMatchObject([
+    { name: 'member-name-changed' },
+  ])
+})
+
+test('a removal that is rejected just after the start names the 5 s', () => {
+  const steps: Step[] = [
+    { at: '5s', crash: 'm3' },
+    { at: '5.5s', etcdctl: { run: 'member remove $m3', to: 'm1' } },
+  ]
+
+  expect(explain({ 'etcd-version': '3.5', cluster: 3, steps, duration: '8s' })).toMatchObject([
+    { cause: matching(/had been connected for 5 s\.$/) },
+  ])
+})
+
+test('a local etcdctl is told that etcd does not listen on loopback', () => {
+  const cluster = { size: 1, flags: ['--listen-client-urls=http://10.10.10.1:2379'] }
+  const steps: Step[] = [
+    { at: '5s', etcdctl: { run: '--endpoints=127.0.0.1:2379 member list', from: 'm1' } },
+  ]
+
+  expect(explain({ cluster, steps, duration: '12s' })).toMatchObject([
+    { name: 'listen-address-mismatch' },
   ])
 })

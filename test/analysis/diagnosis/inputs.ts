@@ -103,6 +103,10 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'etcdutl: { run: snapshot restore a.db --data-dir=/r, from: m1 }',
     'reboot: { machine: m1, flags: [--data-dir=/r] }',
   ),
+  'client-scheme-mismatch': scenario(
+    cluster(1, '--auto-tls', '--listen-client-urls=https://0.0.0.0:2379'),
+    'etcdctl: { run: --endpoints=10.10.10.1:2379 member list, from: m1 }',
+  ),
   'clock-skew': scenario(
     V2_CLUSTER,
     'put: { key: /a, value: "1", ttl: 60, to: m1, api: v2 }',

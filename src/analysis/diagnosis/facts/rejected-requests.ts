@@ -1,10 +1,11 @@
-import { hostPortOf, isLoopbackAddress } from '../../../base/address.ts'
+import { hostPortOf, isLocalAddress, isLoopbackAddress } from '../../../base/address.ts'
 import { REDACTED, redactText } from '../../../base/text/redact.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import type { ClientRequest, EtcdctlCommand, Fact, RunFacts } from './facts.ts'
 import { etcdAt, findMachineByUrl, lastEtcdOn, mainClusterId, membersOf } from './members.ts'
 import { computeQuorum } from './quorum.ts'
 import { hasPort } from './reachability.ts'
+import { eventsOf } from './records.ts'
 
 /** The only error that etcdctl prints when no endpoint responds. */
 export const ETCDCTL_TIMEOUT = /context deadline exceeded/
@@ -39,17 +40,34 @@ export const findUnreachableCommands = (facts: RunFacts): readonly ClientRequest
     const [url = ''] = endpoints
     const machine = findMachineByUrl(facts, url) ?? via
     const start = etcdAt(facts, machine, command)
-    const listeners = start?.config.clientListen.filter(
-      (address) => via === machine || !isLoopbackAddress(address),
+    const listeners = start?.config.clientListen.filter((address) =>
+      isLocalAddress(url)
+        ? isLocalAddress(address)
+        : via === machine || !isLoopbackAddress(address),
     )
     const isBlocked = facts.blocked.get(via)?.has(hostPortOf(url)) === true
     const isClosed =
       listeners === undefined ? lastEtcdOn(facts, machine) === undefined : !hasPort(listeners, url)
+    const isRefused = isClosed || findSchemeMismatch(facts, { ...command, url }) !== undefined
     // A command that chooses its own endpoints names none.
-    if (!ETCDCTL_TIMEOUT.test(output) || url === '' || !(isBlocked || isClosed)) return []
+    if (!ETCDCTL_TIMEOUT.test(output) || url === '' || !(isBlocked || isRefused)) return []
     const failure = isBlocked ? 'dial-timeout' : 'refused'
     return [{ at, seq, id, label, via, method: 'GET', url, requestBody: '', status: null, failure }]
   })
+
+/** Returns a dial of a request that failed because only one side used TLS. */
+export const findSchemeMismatch = (
+  facts: RunFacts,
+  { id, via, url, at }: Pick<ClientRequest, 'id' | 'via' | 'url' | 'at'>,
+) =>
+  eventsOf(facts, 'dial.tls-failed').find(
+    (dial) =>
+      dial.machine === via &&
+      dial.event.failure === 'scheme-mismatch' &&
+      dial.event.address === hostPortOf(url) &&
+      dial.at >= (facts.outcomes.get(id)?.sentAt ?? at) &&
+      dial.at <= at,
+  )
 
 /** Returns the peer URL in a member-add request, or undefined for other requests. */
 export const parseAddedPeerUrl = ({

@@ -23,7 +23,7 @@ import {
 import { parseV2KeyRequest } from '../facts/parse-request.ts'
 import { findBlockedAddress, hasPort } from '../facts/reachability.ts'
 import { eventsOf } from '../facts/records.ts'
-import { formatCommand } from '../facts/rejected-requests.ts'
+import { findSchemeMismatch, formatCommand } from '../facts/rejected-requests.ts'
 import { advice } from '../fixes/fix.ts'
 import { type Description, perSymptom } from '../rule.ts'
 import { cite, joinStatements, type Statement } from '../statement.ts'
@@ -48,6 +48,21 @@ export const wrongEndpoint = perSymptom(['request-failed'], ({ machine, request 
       )`"${request.label}" was sent to port ${port || '80'}${isPeer ? ' (the peer port)' : ''} on ${machine}, but etcd listens for clients on ${clientListen.join(', ')}.`,
       fix: advice(`Use ${usable.join(' or ') || `port ${portOf(clientListen[0] ?? '')}`} instead.`),
       problemKey: port,
+    }
+  }
+  const dial = findSchemeMismatch(facts, request)
+  if (dial !== undefined) {
+    const isPlain = dial.event.scheme === 'http'
+    return {
+      name: 'client-scheme-mismatch',
+      cause: cite(
+        dial,
+        request,
+      )`"${request.label}" connected to ${dial.event.address} ${isPlain ? 'without' : 'with'} TLS, but etcd on ${machine} listens there ${isPlain ? 'with' : 'without'} it.`,
+      fix: advice(
+        isPlain ? 'Use an https:// endpoint, with --cacert.' : 'Use an http:// endpoint.',
+      ),
+      isProven: true,
     }
   }
   const [scheme, own] = [schemeOf(clientUrls[0] ?? ''), `${addressOf(facts, machine)}:${port}`]
@@ -303,6 +318,13 @@ function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Descrip
   )
   const raiserId = ALARM_RAISED.exec(alarm?.event.text ?? '')?.[1]
   const raiser = facts.starts.findLast(({ id }) => id === raiserId)?.machine
+  const compaction = facts.succeededCommands[lastRun('compaction')]
+  const unfreed =
+    compaction !== undefined && compaction.seq < command.seq && defragmented.length === 0
+      ? cite(
+          compaction,
+        )` The compaction at ${compaction} did not shrink the database, because no defragmentation followed.`
+      : ''
   const commands = ['compaction CURRENT_REVISION', 'defrag --cluster', 'alarm disarm']
     .slice(Number(isCompacted) + Number(isDefragmented))
     .map((args) => `"etcdctl ${args}"`)
@@ -312,7 +334,7 @@ function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): Descrip
     cause: cite(
       alarm ?? command,
       command,
-    )`The database${raiser === undefined ? '' : ` of ${raiser}`} has reached its space quota${isLive ? ', mostly with live keys rather than old revisions' : ', and etcd keeps every revision of every key until compaction'}. The NOSPACE alarm rejects every put until it is disarmed, even if there is room again.`,
+    )`The database${raiser === undefined ? '' : ` of ${raiser}`} has reached its space quota${isLive ? ', mostly with live keys rather than old revisions' : ', and etcd keeps every revision of every key until compaction'}.${unfreed} The NOSPACE alarm rejects every put until it is disarmed, even if there is room again.`,
     problemKey: isLive ? 'live-keys' : 'old-versions',
     fix: advice(
       isLive

@@ -1,6 +1,6 @@
 // Rules for changes of the member list, and for members that disagree with it.
 
-import { hostOf, isLocalAddress } from '../../../base/address.ts'
+import { hostOf } from '../../../base/address.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
@@ -321,8 +321,8 @@ export const memberNameChanged = perSymptom(['exited'], ({ machine, start }, fac
     ({ url, id }) =>
       peerUrls.includes(url) &&
       id !== name &&
-      facts.addresses.get(machine)?.includes(hostOf(url)) &&
-      !isLocalAddress(url),
+      (findMachineByUrl(facts, url) === machine ||
+        facts.starts.some((earlier) => earlier.machine === machine && earlier.id === id)),
   )
   // If the listed member is still running here, this is a second etcd and not a renamed one.
   if (
@@ -490,11 +490,11 @@ export const memberRemoveRejected = perSymptom(
       ...common,
       cause: cite(
         request,
-      )`${intro}, because ${wasLast ? 'it was the only member' : 'too few active members would have remained for quorum'}.`,
+      )`${intro}, because ${wasLast ? 'it was the only member' : 'too few of the remaining members had started and had been connected for 5 s'}.`,
       fix: advice(
         wasLast
           ? 'Stop etcd instead, or "member add" another machine first.'
-          : 'Retry when all members are active.',
+          : 'Retry once a majority of the remaining members has been connected for 5 s.',
       ),
     }
   },

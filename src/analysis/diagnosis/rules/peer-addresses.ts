@@ -43,13 +43,14 @@ const LOOPBACK = { name: 'unreachable-peer-address', isProven: true } as const
 /** etcd 0.4: a member joined with a loopback peer address, so the leader dials itself and exits. */
 const findLoopbackJoiners: DiagnosisRule = (facts, symptoms) =>
   facts.starts.flatMap((start) => {
-    const { machine, config, bootstrapped, at } = start
+    const { machine, config, at } = start
     const [url = ''] = config.peerUrls
-    const hasJoined = [...facts.memberLists.values()].some(
-      (list) => list.get(config.name)?.url === url,
+    if (hasV3Api(facts.etcdVersion) || !reachesDialer(facts, url)) return []
+    const isAddedByPeer = eventsOf(facts, 'member.added').some(
+      ({ event, machine: by, seq }) =>
+        by !== machine && seq > start.seq && event.peerId === config.name && event.peerUrl === url,
     )
-    if (hasV3Api(facts.etcdVersion) || bootstrapped || !hasJoined || !reachesDialer(facts, url))
-      return []
+    if (!isAddedByPeer) return []
     return {
       ...LOOPBACK,
       machine,

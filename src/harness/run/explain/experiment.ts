@@ -126,9 +126,12 @@ function leaveOutEachStep(
       )
       continue
     }
+    const exits = describeRemainingExits(original, other)
     const differences = describeDifference(outcome, otherOutcome).slice(0, MAX_DIFFERENCES)
-    const text = [sentence, ...describeRemainingExits(original, other), ...differences].join(' ')
-    found.push({ number, text })
+    const text = [sentence, ...exits, ...differences].join(' ')
+    // A step does not decide anything if it only changes whether a member that exits is counted.
+    if (exits.length > 0 && differences.length === 0) inconclusive.push(text)
+    else found.push({ number, text })
   }
   const texts = [...found.map(({ text }) => text), ...inconclusive]
   const others = found.slice(MAX_DESCRIBED).map(({ number }) => number)
@@ -234,7 +237,8 @@ function findProblem(
       // A request that was never sent has not recovered.
       const isSent = ({ id }: { readonly id: string }) => id === name
       if (outcome.requests.some(isSent) && !requests.some(isSent)) return undefined
-      return `the failure at ${formatTimeMs(at)} does not occur, but another does`
+      const instead = truncate(remaining[0]?.message.replace(/\.$/, '') ?? '', MAX_STEP_LENGTH)
+      return `the failure at ${formatTimeMs(at)} does not occur, but another does (${instead})`
     }
     return { at, subject: `The failure at ${formatTimeMs(at)} remains`, failure, describeAbsence }
   }

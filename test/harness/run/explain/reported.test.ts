@@ -347,7 +347,9 @@ describe('publicly reported problems', () => {
     // The members have not yet been connected for 5 s.
     const world = bareWorld(3, [...THREE, [3, etcdctl('member remove $m2')], ...later])
 
-    expect(JSON.stringify(runScenario(world).explain())).toContain('too few active members')
+    expect(JSON.stringify(runScenario(world).explain())).toContain(
+      'too few of the remaining members',
+    )
   })
 
   test('diagnoses invalid flag values', () => {
