@@ -130,7 +130,7 @@ function leaveOutEachStep(
     const differences = describeDifference(outcome, otherOutcome).slice(0, MAX_DIFFERENCES)
     const text = [sentence, ...exits, ...differences].join(' ')
     // A step does not decide anything if it only changes whether a member that exits is counted.
-    if (exits.length > 0 && differences.length === 0) inconclusive.push(text)
+    if (!problem.failure && exits.length > 0 && differences.length === 0) inconclusive.push(text)
     else found.push({ number, text })
   }
   const texts = [...found.map(({ text }) => text), ...inconclusive]
