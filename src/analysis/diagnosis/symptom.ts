@@ -314,6 +314,7 @@ function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Sym
   }
   const lostBy = missing[members.length - needed]
   if (lostBy === undefined || now - lostBy.at < GRACE_PERIOD_US) return []
+  if (hasCommittedSince(facts, clusterId, missing.at(-1) ?? lostBy)) return []
   // If every member is down, the lost quorum is a symptom only once a client request fails.
   const isTarget = ({ at, urls: [url = ''] }: RunFacts['failures'][number]): boolean => {
     const owner = findMachineByUrl(facts, url) ?? ''
@@ -347,6 +348,14 @@ function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Sym
     ? [{ kind: 'no-quorum', machine, clusterId, at, seq, idleSince, isAnotherActive }]
     : []
 }
+
+/**
+ * Whether a leader has committed an entry long after an event. That refutes a lost quorum, which is
+ * only computed from the state of the machines.
+ */
+const hasCommittedSince = ({ commits, leaders }: RunFacts, clusterId: string, { at }: Fact) =>
+  leaders.get(clusterId)?.machine != null &&
+  (commits.get(clusterId)?.at ?? 0) > at + GRACE_PERIOD_US
 
 /** Detects a failed request to a member after it became unavailable. */
 function detectUnavailableMember(

@@ -8,7 +8,9 @@ export const formatTime = (at: Micros): string =>
 
 /** Elides the middle of a long error: Go errors start with the operation and end with the cause. */
 export const elide = (text: string): string =>
-  text.length <= 200 ? text : `${text.slice(0, 70)} … ${text.slice(-100)}`
+  text.length <= 200
+    ? text
+    : `${text.slice(0, 70).replace(/ \S*$/, '')} … ${text.slice(-100).replace(/^\S* /, '')}`
 
 /** Describes an action that can cut off a client or a member. Returns undefined for any other. */
 export function formatFault(action: Action): string | undefined {

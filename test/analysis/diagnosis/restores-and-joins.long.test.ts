@@ -99,3 +99,16 @@ test('advice does not wait for an election that needs the failing member', () =>
     /needs the vote .* m2\. Start etcd there on an empty data directory/,
   )
 })
+
+test('a member that joins without --initial-advertise-peer-urls counts towards the quorum', () => {
+  const flags = [
+    listOf(['m1', 'm2']),
+    '--name=m2',
+    '--initial-cluster-state=existing',
+    '--listen-peer-urls=http://0.0.0.0:2380',
+  ]
+  const machines = [{ name: 'm2', 'private-ipv4': '10.10.10.2', 'boot-at': '10s', etcd: { flags } }]
+  const steps: Step[] = [{ at: '8s', etcdctl: `member add m2 --peer-urls=${urlOf('m2')}` }]
+
+  expect(explain({ cluster: 1, machines, steps, duration: '40s' })).toEqual([])
+})

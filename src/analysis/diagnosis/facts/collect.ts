@@ -329,7 +329,7 @@ function handleBecameLeader(
   event: EventOf<'raft.became-leader'>,
   { at, seq, machine }: MachineFact,
 ): void {
-  recordClusterId(builder, event, machine)
+  recordIdentity(builder, event, machine)
   const elections = builder.leaders.get(event.clusterId)?.elections ?? []
   builder.leaders.set(event.clusterId, { at, seq, machine, elections })
 }
@@ -339,7 +339,7 @@ function handleStepDown(
   event: EventOf<'raft.became-follower' | 'raft.became-candidate'>,
   { at, seq, machine }: MachineFact,
 ): void {
-  recordClusterId(builder, event, machine)
+  recordIdentity(builder, event, machine)
   const { clusterId, kind } = event
   const known = builder.leaders.get(clusterId)
   const elections = [
@@ -353,17 +353,20 @@ function handleStepDown(
 
 interface ClusterEvent {
   readonly name: string
+  readonly memberId: string
   readonly clusterId: string
 }
 
-/** Records a member's cluster ID from any event that carries it. */
-function recordClusterId(
+/** Records a member's own ID and its cluster ID from any event that carries them. */
+function recordIdentity(
   builder: FactsBuilder,
-  { name, clusterId }: ClusterEvent,
+  { name, memberId, clusterId }: ClusterEvent,
   machine: string,
 ): void {
   const own = findRunningMember(builder, machine, name)
-  if (own !== undefined && clusterId !== '') own.clusterId = clusterId
+  if (own === undefined) return
+  if (clusterId !== '') own.clusterId = clusterId
+  if (hasV3Api(builder.etcdVersion)) own.id = memberId
 }
 
 function handleServing(
@@ -472,12 +475,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     void handleJoined(builder, clusterId, origin, name),
   'member.added': (builder, { name, peerId, peerUrl }, { at, seq, machine }) => {
     const own = findRunningMember(builder, machine, name)
-    if (own === undefined) return
-    recordMemberAdded(builder, own, { at, seq }, [peerId, peerUrl])
-    // A joining member has the last ID added with its peer URL; earlier ones belong to removed
-    // members.
-    if (own.config.bootstrapMode === 'existing' && own.config.peerUrls.includes(peerUrl))
-      own.id = peerId
+    if (own !== undefined) recordMemberAdded(builder, own, { at, seq }, [peerId, peerUrl])
   },
   'member.learner-added': (builder, event) => void builder.learners.observe(event),
   'member.promoted': (builder, event) => void builder.learners.observe(event),
@@ -491,7 +489,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
   'member.removed': (builder, { name, peerId }, origin) =>
     recordMemberRemoved(builder, peerId, origin, name),
   'raft.heartbeat-late': (builder, _, origin) => handleLateHeartbeat(builder, origin),
-  'raft.appended': (builder, event, { machine }) => recordClusterId(builder, event, machine),
+  'raft.appended': (builder, event, { machine }) => recordIdentity(builder, event, machine),
   'raft.applied': ({ commits }, { clusterId, index }, { at, seq }) => {
     if (index > (commits.get(clusterId)?.index ?? 0)) commits.set(clusterId, { at, seq, index })
   },

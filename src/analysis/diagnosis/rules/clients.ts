@@ -349,7 +349,7 @@ export const lifetime = perSymptom(['lifetime'], ({ machine, anomaly }, facts) =
   const { subject, ttlSeconds, renewal } = anomaly
   const intro = cite(
     renewal,
-  )`The TTL of ${subject} is ${ttlSeconds} s, and ${machine} last saw it renewed at ${renewal}.`
+  )`The TTL of ${subject} is ${ttlSeconds} s, and ${machine} last saw it granted or renewed at ${renewal}.`
   if (anomaly.kind === 'extended') {
     const elections = eventsOf(facts, 'raft.became-leader').filter(
       ({ seq, machine }) => seq > renewal.seq && seq < anomaly.seq && !isDiscoveryHost(machine),

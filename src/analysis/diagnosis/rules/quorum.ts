@@ -1,7 +1,7 @@
 // Rules for members that are missing: a lost quorum, a request to an absent member, and the problems
 // that only the health check finds.
 
-import { hostOf, portOf, schemeOf } from '../../../base/address.ts'
+import { hostOf, isIpAddress, portOf, schemeOf } from '../../../base/address.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { findFailedDiscoveries } from '../facts/discovery.ts'
@@ -13,6 +13,7 @@ import {
   machinesOf,
   mainClusterId,
   membersOf,
+  reachesDialer,
 } from '../facts/members.ts'
 import {
   computeQuorum,
@@ -185,8 +186,13 @@ function describeAbsence(facts: RunFacts, member: MissingMember, isPlural: boole
       return say`${has} run another cluster since ${member}`
     case 'partitioned':
       return say`${has} been partitioned from the cluster since ${member}`
-    case 'moved':
-      return say`${has} been unreachable at the peer URL in the member list since ${member}`
+    case 'moved': {
+      const hasOtherAddress =
+        isIpAddress(hostOf(listed.url)) &&
+        !reachesDialer(facts, listed.url) &&
+        findMachineByUrl(facts, listed.url) !== machine
+      return say`${has} been unreachable at the peer URL in the member list since ${member}${hasOtherAddress ? `, because that is not ${its} present address` : ''}`
+    }
     case 'paused':
       return say`${has} been paused since ${member}`
     case 'removed':

@@ -224,8 +224,8 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
       .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
       .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
     ...compare('At the end, ', formatClusters),
-    ...describeOwnExits(outcome, original, 'this run'),
-    ...describeOwnExits(original, outcome, 'the original run'),
+    ...describeOwnExits(outcome, original, 'exited'),
+    ...describeOwnExits(original, outcome, 'did not exit'),
     ...(Math.abs(sumOutages(outcome) - sumOutages(original)) < MIN_OUTAGE_DIFFERENCE_US
       ? []
       : compare(
@@ -260,19 +260,21 @@ function formatKey({ clusters }: RunOutcome, key: string): string {
   return `${key} is ${clauses.join(', and ')}`
 }
 
-function describeOwnExits(own: RunOutcome, other: RunOutcome, run: string): readonly string[] {
+function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): readonly string[] {
   const names = [...new Set(own.exits.map(({ machine }) => machine))]
     .filter((name) => !other.exits.some(({ machine }) => machine === name))
     .sort()
   return names.length === 0
     ? []
-    : [`Only in ${run}, etcd exited with an error on ${formatNameList(names)}.`]
+    : [`Unlike in the original run, etcd ${verb} with an error on ${formatNameList(names)}.`]
 }
 
-function formatResult({ state, result }: RequestSummary): string {
+function formatResult({ subject, state, result }: RequestSummary): string {
   if (state === 'failed') return `failed (${result})`
-  if (state === 'pending') return result === 'waiting' ? 'got no response' : `printed "${result}"`
-  return result === 'OK' ? 'succeeded' : `returned "${result}"`
+  if (state === 'pending')
+    return result === 'waiting' ? 'got no response' : `was still running (${result})`
+  if (result === 'OK') return 'succeeded'
+  return subject.startsWith('the request') ? `ended (${result})` : `returned "${result}"`
 }
 
 /** A smaller difference comes from the random timing of elections. */

@@ -104,7 +104,7 @@ duration: 20s
         outcomeWith('heal: true'),
         outcomeWith('reboot: { machine: m3, flags: [--nonsense] }'),
       ),
-    ).toContain('Only in this run, etcd exited with an error on m3.')
+    ).toContain('Unlike in the original run, etcd exited with an error on m3.')
   })
 })
 

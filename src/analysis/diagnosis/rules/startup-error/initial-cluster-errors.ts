@@ -1,4 +1,4 @@
-import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
+import { hostOf, isLocalAddress, portOf, schemeOf } from '../../../../base/address.ts'
 import { addressOf, findMachineByUrl, lastEtcdOn, mainClusterId } from '../../facts/members.ts'
 import {
   configuredValue,
@@ -96,7 +96,8 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           fixText: `Use ${advertised} for ${machine} in --initial-cluster.`,
         }
       }
-      const causeText = `--initial-cluster lists ${machine} as ${listed}, but its --initial-advertise-peer-urls is ${advertised}.`
+      const isDefault = configuredValue(failure, 'initial-cluster') === '' && isLocalAddress(listed)
+      const causeText = `--initial-cluster ${isDefault ? 'is not set, and its default ' : ''}lists ${machine} as ${listed}, but its --initial-advertise-peer-urls is ${advertised}.`
       const addresses = facts.addresses.get(machine) ?? []
       if (!addresses.includes(hostOf(listed)) && addresses.includes(hostOf(advertised))) {
         return {
