@@ -139,6 +139,13 @@ longTest('reboot-leader draws its election, including the pre-vote that is ignor
     'vote?',
     'vote yes',
   ])
+  // The last heartbeat to each follower, and the one that tells the old leader of the new term.
+  expect(
+    text
+      .match(/^ +\S+s .*heartbeat/gm)
+      ?.map(Number.parseFloat)
+      .map(Math.floor),
+  ).toEqual([9, 9, 17])
 })
 
 longTest('omits the takeaway after a run that it was not written for', () => {

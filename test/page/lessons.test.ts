@@ -199,6 +199,9 @@ test('shows partitioned and crashed peers identically, and detects the injected 
     return { stages, journal, pixels }
   }
 
+  await page.getByRole('tab', { name: 'Config' }).click()
+  await page.getByRole('combobox', { name: 'File' }).selectOption('Scenario')
+  await page.getByRole('button', { name: 'Show it now' }).click()
   const dead = await seenBy('m4', 'crash: [m1, m2, m3]')
   const partitioned = await seenBy('m4', 'partition: [[m1, m2, m3], [m4]]')
   expect(partitioned.journal).toContain('cannot connect to existing peers')

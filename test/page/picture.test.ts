@@ -57,6 +57,9 @@ test('wraps the lines of a scenario, and keeps the button that runs it in view',
   const { page } = await openPage(browser, '#s=leader-partition', { viewport: PROJECTOR })
   await page.getByRole('button', { name: 'Side panel' }).click()
   await page.getByRole('tab', { name: 'Config' }).click()
+  expect(await page.locator('.dock').innerHTML()).not.toContain('narration:')
+  await page.getByRole('button', { name: 'Show it now' }).click()
+  expect(await page.getByRole('textbox').inputValue()).toContain('narration:')
   const overflow = await page
     .locator('.editor textarea')
     .evaluate((area) => [
@@ -66,6 +69,19 @@ test('wraps the lines of a scenario, and keeps the button that runs it in view',
 
   expect(overflow).toEqual([0, 0])
   expect(await isInWindow(page, '.boot')).toBe(true)
+})
+
+test('folds similar journal lines until they are asked for', async () => {
+  const { page } = await openPage(browser, '#s=ttl-expiry')
+  await goToEnd(page)
+  await page.getByTestId('m1').click()
+  const snapshots = page.locator('.journal li', { hasText: /snapshot of \d+ events/ })
+  const fold = page.getByRole('button', { name: /similar lines/ }).last()
+  const hidden = Number(/Show (\d+)/.exec(await fold.innerText())?.[1])
+
+  expect(await snapshots.count()).toBe(2)
+  await fold.click()
+  expect(await snapshots.count()).toBe(2 + hidden)
 })
 
 test('crosses out an expired address on the stage, and omits it from the registry', async () => {

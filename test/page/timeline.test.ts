@@ -95,6 +95,8 @@ test.each(['new-cluster', 'reboot-leader'])(
       const printed = journalEntries(run.trace, { startUs, machine: focus, match })
       const isLast = step === scenario.narration.steps.length
       const lines = printed.filter((line) => isLast || line.seq <= seq)
+      const folds = page.getByRole('button', { name: /similar lines/ })
+      for (const fold of (await folds.all()).toReversed()) await fold.dispatchEvent('click')
       const pastLines = page.locator('.journal li button > span')
       const texts = await pastLines.allTextContents()
       expect(texts, `journal at step ${step}`).toHaveLength(lines.length)

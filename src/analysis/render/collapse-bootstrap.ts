@@ -42,9 +42,10 @@ function findBootstrapRows(rows: readonly WalkRow[], from: number): readonly Col
 const isRegistration = (row: CollapsibleRow): boolean =>
   row.kind === 'arrow' && row.isRegistration === true
 
-/** Client activity, etcd exits and power-offs are never collapsed. */
+/** Client activity, heartbeats, etcd exits and power-offs are never collapsed. */
 const endsCollapse = (row: CollapsibleRow): boolean =>
-  row.isClient === true || (row.kind === 'marker' && (row.lane === 'end' || row.attempt === 'end'))
+  row.isClient === true ||
+  (row.kind === 'arrow' ? row.isHeartbeat === true : row.lane === 'end' || row.attempt === 'end')
 
 const hasRole = ({ role }: MarkerRow): boolean => role !== undefined
 

@@ -24,8 +24,11 @@ test('says that a write succeeds once the partition has healed', () => {
   expect(run.changedExpectations[0]?.text).toMatch(
     /on m1 since .*, but the lesson expects \S+ "\w+"\.$/,
   )
-  expect(run.changedExpectations.map(({ text }) => text)).toContain(
-    'The event "raft became leader" did not occur on m2 and m3.',
+  expect(run.changedExpectations.map(({ text }) => text)).toEqual(
+    expect.arrayContaining([
+      'The lesson expects m2 or m3 to become leader, but that did not happen.',
+      'The lesson expects m1 to discard uncommitted entries from its log, but that did not happen.',
+    ]),
   )
 })
 

@@ -1,7 +1,7 @@
 // The arrows for Raft messages. The trace does not record these messages, so they come from a
 // `RaftObserver`. Each arrow carries the time at which its message arrives or is lost.
 
-import type { SimTime } from '../../../base/time.ts'
+import { ms, type SimTime } from '../../../base/time.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { isPeriodic } from '../playback/raft-state.ts'
@@ -10,10 +10,13 @@ import type { ArrowRow } from './row.ts'
 
 /**
  * Returns arrows, in order of time, for elections, forwarded proposals, appends that carry entries,
- * and the responses to those appends. Heartbeats and periodic entries are left out, and so are
+ * and the responses to those appends. Periodic entries are left out, and so are
  * repetitions: a leader sends an append again after each heartbeat until it is acknowledged, and
  * may resend a part of the previous append before the response to that append arrives. An append
  * names its term if the receiver is already in a later one.
+ *
+ * A heartbeat is drawn only if it explains a change of role: the last one that a member receives
+ * before it campaigns, and one that brings it a later term.
  */
 export function createRaftArrows(
   messages: readonly ObservedMessage[],
@@ -44,6 +47,19 @@ export function createRaftArrows(
     const mayIgnore = type === 'pre-vote' && termLead(message) > 0 && !findCampaign(to, arrivesAt)
     return mayIgnore && !hasResponse(message, messages) ? `${type}? (ignored)` : `${type}?`
   }
+  const byArrival = messages.toSorted((a, b) => a.arrivesAt - b.arrivesAt)
+  const heartbeats = byArrival.filter(
+    ({ type, response, fate }) => type === 'heartbeat' && response === null && fate === 'delivered',
+  )
+  /** The heartbeats to draw, each with the time of its row. */
+  const causes = new Map<ObservedMessage, SimTime>()
+  for (const { t, machine, event } of roles) {
+    const last = heartbeats.findLast(({ to, arrivesAt }) => to === machine && arrivesAt <= t)
+    if (last === undefined) continue
+    if (event.kind.endsWith('candidate')) causes.set(last, causes.get(last) ?? last.arrivesAt)
+    // At the time of its effect, it falls in the narration step that this effect starts.
+    else if (termLead(last) > 0 && t - last.arrivesAt < ms(1)) causes.set(last, t)
+  }
   /** For each link, the last indexes of the drawn appends that have not been acknowledged. */
   const unacknowledged = new Map<string, readonly number[]>()
   /** For each link and term, the entries of the last drawn append that was delivered. */
@@ -58,7 +74,7 @@ export function createRaftArrows(
     arrows.push(toArrow(message, text))
     return true
   }
-  for (const message of messages.toSorted((a, b) => a.arrivesAt - b.arrivesAt)) {
+  for (const message of byArrival) {
     const { type, from, to, entries, response, acknowledged, fate } = message
     const link = response === null ? `${from} ${to}` : `${to} ${from}`
     const awaited = unacknowledged.get(link) ?? []
@@ -89,7 +105,9 @@ export function createRaftArrows(
       }
     }
   }
-  return arrows
+  for (const [message, t] of causes)
+    arrows.push({ ...toArrow(message, 'heartbeat'), t, isHeartbeat: true })
+  return arrows.sort((a, b) => a.t - b.t)
 }
 
 /** Returns true if the receiver of a request responds before the sender repeats the request. */

@@ -55,6 +55,8 @@ export interface ArrowRow {
   readonly style: Style
   /** True if the request registers a peer address at the discovery URL. */
   readonly isRegistration?: boolean
+  /** True for a heartbeat that explains a change of role. It is shown in any step. */
+  readonly isHeartbeat?: boolean
   /** True if a client sent the request. */
   readonly isClient?: boolean
   /** True if the request failed or the message was lost. */

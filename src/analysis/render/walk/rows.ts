@@ -96,7 +96,7 @@ const ENTRY_KINDS: ReadonlySet<string> = new Set(['raft.appended', 'store.change
 /**
  * Builds the rows of a walkthrough. Each narration step precedes the event that it matched, and
  * each violation follows the event at which it was detected. `raftMessages` are drawn in the steps
- * that show replication.
+ * that show replication, and heartbeats in any step.
  */
 export function buildWalkRows(
   events: readonly TraceRecord[],
@@ -144,7 +144,7 @@ export function buildWalkRows(
   const addArrowsBefore = (time: SimTime): void => {
     while ((pendingArrows.at(-1)?.t ?? time) < time) {
       const row = pendingArrows.pop()
-      if (state.isReplicationShown) add(row)
+      if (state.isReplicationShown || row?.isHeartbeat) add(row)
     }
   }
   const pendingLog = createApplicationRows(applicationLog).toReversed()

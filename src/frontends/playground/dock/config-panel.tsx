@@ -1,12 +1,16 @@
-import { useSignal } from '@preact/signals'
+import { signal, useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Issue } from '../../../base/errors.ts'
 import { SCENARIO_FILE } from '../documents.ts'
 import { lintText, load } from '../player/player.ts'
-import { currentRun, isBusy, issues, runSpec } from '../state.ts'
+import { currentRun, isBusy, issues, nextQuestion, runSpec } from '../state.ts'
 
 /** Delay between the last keystroke and validation. */
 const LINT_DELAY_MS = 250
+
+/** The scenario whose file the user has asked for or begun to edit, so that no question hides it. */
+const revealed = signal<string | null>(null)
+const reveal = () => (revealed.value = runSpec.value.scenarioName)
 
 /** An editor for the scenario file and the machines' user-data. */
 export function ConfigPanel() {
@@ -14,6 +18,8 @@ export function ConfigPanel() {
   const shown = useSignal(documents[1]?.file ?? SCENARIO_FILE)
   const document = documents.find(({ file }) => file === shown.value) ?? documents[0]
   if (document === undefined) return <p class="quiet">There is nothing to edit.</p>
+  const { scenarioName } = runSpec.value
+  const hasAnswers = document.file === SCENARIO_FILE && nextQuestion.value !== undefined
   return (
     <>
       <label class="file">
@@ -31,7 +37,16 @@ export function ConfigPanel() {
           ))}
         </select>
       </label>
-      <Editor key={`${runSpec.value.scenarioName} ${document.file}`} {...document} />
+      {hasAnswers && revealed.value !== scenarioName ? (
+        <p class="quiet">
+          This file has the answers, so it appears after the last question.{' '}
+          <button type="button" class="link" onClick={reveal}>
+            Show it now
+          </button>
+        </p>
+      ) : (
+        <Editor key={`${scenarioName} ${document.file}`} {...document} />
+      )}
     </>
   )
 }
@@ -70,6 +85,7 @@ function Editor({ file, text }: { file: string; text: string }) {
           aria-describedby="issues"
           spellcheck={false}
           value={written}
+          onFocus={file === SCENARIO_FILE ? reveal : undefined}
           onInput={({ currentTarget }) => (draft.value = currentTarget.value)}
         />
       </div>

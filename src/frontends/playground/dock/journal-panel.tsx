@@ -1,3 +1,4 @@
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
@@ -26,10 +27,35 @@ interface Line {
   readonly text: JSX.Element | string
   /** Frame index. */
   readonly at: number
+  /** The text without its numbers. Consecutive lines that agree in it are folded. */
+  readonly template?: string
 }
 
 /** Only the latest lines are rendered. */
 const MAX_LINES = 240
+
+const MIN_FOLDED_LINES = 4
+
+/**
+ * Replaces the lines between the first and the last of a series of similar ones with a line that
+ * counts them. That line has the key of the first one that it hides.
+ */
+function foldLines(lines: readonly Line[], isOpen: (key: number) => boolean) {
+  const series: Line[][] = []
+  for (const line of lines) {
+    const last = series.at(-1)
+    if (line.template !== undefined && last?.[0]?.template === line.template) last.push(line)
+    else series.push([line])
+  }
+  return series.flatMap((all): readonly (Line & { readonly isFold?: true })[] => {
+    const [first, second] = all
+    const hidden = all.slice(1, -1)
+    if (!first || !second || hidden.length < MIN_FOLDED_LINES) return all
+    if (hidden.some(({ key }) => isOpen(key))) return all
+    const text = <span class="link quiet">Show {hidden.length} similar lines</span>
+    return [first, { ...second, text, isFold: true }, ...all.slice(-1)]
+  })
+}
 
 interface LinesProps {
   readonly lines: readonly Line[]
@@ -42,7 +68,12 @@ interface LinesProps {
 
 /** Renders the lines up to the current frame. */
 function Lines({ lines, selectedKey, label, press = ({ at }) => seek(at) }: LinesProps) {
-  const shown = lines.filter(({ at }) => at <= cursor.value).slice(-MAX_LINES)
+  const opened = useSignal<readonly number[]>([])
+  const shown = foldLines(
+    lines.filter(({ at }) => at <= cursor.value),
+    (key) => key === selectedKey || opened.value.includes(key),
+  ).slice(-MAX_LINES)
+  const open = ({ key }: Line) => (opened.value = [...opened.value, key])
   const currentKey = (shown.find(({ key }) => key === selectedKey) ?? shown.at(-1))?.key
   const current = useRef<HTMLLIElement>(null)
   useLayoutEffect(() => {
@@ -58,7 +89,11 @@ function Lines({ lines, selectedKey, label, press = ({ at }) => seek(at) }: Line
           ref={line.key === currentKey ? current : null}
           aria-current={line.key === currentKey ? 'step' : undefined}
         >
-          <button type="button" data-event={line.key} onClick={() => press(line)}>
+          <button
+            type="button"
+            data-event={line.key}
+            onClick={() => (line.isFold ? open : press)(line)}
+          >
             <time>{formatTimestamp(line.t)}</time>
             <span>{line.text}</span>
           </button>
@@ -80,6 +115,7 @@ export function JournalPanel() {
     t: line.t,
     text: <JournalText text={line.text} />,
     at: frameIndexOf(frames, line.seq),
+    template: line.text.replace(/\b\d+/g, ''),
   }))
   const press = ({ key, at }: Line): void => {
     seek(at)

@@ -24,12 +24,37 @@ export function describeChangedExpectations(
     text.replace(/(?<=on |leader |followers )"([\w-]+)"/g, (_, name) => aliases.get(name) || name)
   return failures
     .filter(({ kind }) => kind !== 'narration')
-    .map((failure) => ({ at: failure.at, text: resolve(describeFailure(failure)) }))
+    .map((failure) => ({ at: failure.at, text: resolve(describeFailure(failure, aliases)) }))
 }
 
-function describeFailure({ message, expected }: RunFailure): string {
-  const [, kind, where] = /^there was no (\w+\.[\w-]+)(.*)\.$/.exec(message) ?? []
-  if (kind !== undefined) return `The event "${kind.replace(/[.-]/g, ' ')}" did not occur${where}.`
+/** What a machine does in an event, other than a change of its role. */
+const EVENT_VERBS: Readonly<Record<string, string>> = {
+  'raft.appended': 'append an entry to its log',
+  'raft.truncated': 'discard uncommitted entries from its log',
+  'member.added': 'add a member',
+  'member.removed': 'remove a member',
+  'cluster.created': 'bootstrap a cluster',
+  'discovery.failed': 'fail discovery',
+}
+
+const EVENT_FAILURE = /^(there was(?: no)?|the count of) (\w+\.[\w-]+)(?: on "([\w-]+)")?(.*)\.$/
+
+function describeFailure(
+  { message, expected }: RunFailure,
+  aliases: ReadonlyMap<string, string>,
+): string {
+  const [, finding, kind, name = 'a machine', rest = ''] = EVENT_FAILURE.exec(message) ?? []
+  if (kind !== undefined) {
+    const who = aliases.get(name)?.replace(' and ', ' or ') || name
+    const role = /^raft\.became-(.*)/.exec(kind)?.[1]
+    const verb = role ? `become ${role}` : (EVENT_VERBS[kind] ?? `report the event ${kind}`)
+    if (finding === 'there was')
+      return `The lesson does not expect ${who} to ${verb} here, but that happened.`
+    const wanted = `The lesson expects ${who} to ${verb}`
+    return finding === 'there was no'
+      ? `${wanted}${rest}, but that did not happen.`
+      : `${wanted}, but the number of times${rest}, and not ${/count: (\d+)/.exec(expected ?? '')?.[1]}.`
+  }
   const [, line] = /\bjournal: (".*?")/.exec(expected ?? '') ?? []
   if (line !== undefined) return `The line ${line} did not appear in the journal.`
   // The body of a response is too long for a sentence.
