@@ -159,7 +159,8 @@ export function buildWalkRows(
       state.isReplicationShown = step.replication === true
     }
     // A message that arrives at the time of an event belongs to the step that this event starts.
-    addArrowsBefore(recorded.t + 1)
+    // A journal line may precede the event that it reports.
+    if (recorded.event.kind !== 'journal.line') addArrowsBefore(recorded.t + 1)
     const details = replication?.next(recorded) ?? []
     const isDetailed =
       state.isReplicationShown && recorded.machine !== null && !isDiscoveryHost(recorded.machine)
