@@ -15,7 +15,7 @@ import {
   formatCompletedCall,
   isErrorResponse,
 } from '../format-http.ts'
-import type { PlaybackMachine } from './messages.ts'
+import { extractResult, type PlaybackMachine } from './messages.ts'
 
 /** A request or an etcdctl command, as its client sees it. */
 export interface ClientOperation {
@@ -105,12 +105,5 @@ function toOperationState(
   return toResult(call, formatEtcdctlExit(call, event), isUnsuccessfulExit(call, event))
 }
 
-/**
- * Extracts the result from the text of a finished call, by removing the part that describes the
- * request.
- */
-function toResult({ description, value }: ClientCall, text: string, isFailure: boolean) {
-  const rest = text.replace(description, '').replace(/^: /, '')
-  const result = rest === value ? '' : rest.replace(value && `${value}, `, '')
-  return { kind: isFailure ? 'failed' : 'succeeded', text: result || 'OK' } as const
-}
+const toResult = (call: ClientCall, text: string, isFailure: boolean) =>
+  ({ kind: isFailure ? 'failed' : 'succeeded', text: extractResult(call, text) }) as const

@@ -1,7 +1,9 @@
-import { hostOf } from '../../../base/address.ts'
+import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { ClientEvent, ClientResponded } from '../../../etcd/client/event.ts'
+import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { describeEtcdctlCall, type EtcdctlCall, formatEtcdctlExit } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
   type ClientCall,
@@ -49,6 +51,8 @@ export class MessageTracker {
   private readonly requests = new Map<number, HttpRequested>()
   /** Requests that clients sent to their own machine, by request ID. */
   private readonly calls = new Map<string, ClientCall>()
+  /** etcdctl commands that contact only their own machine, by ID. */
+  private readonly commands = new Map<string, EtcdctlCall>()
   /** Leaders, keyed by cluster ID and term. */
   private readonly leaders = new Map<string, string>()
 
@@ -71,6 +75,12 @@ export class MessageTracker {
     { machine, event }: TraceRecord,
     isFollower: boolean,
   ): MessageFields | undefined {
+    if (event.kind === 'action.applied' && event.action.kind === 'etcdctl') {
+      const { id, from, endpoints } = event.action
+      const isLocal = (host: string) => isLocalAddress(host) || this.names.get(host) === from
+      if (endpoints.map(hostOf).every(isLocal))
+        this.commands.set(id, describeEtcdctlCall(event.action))
+    }
     if (machine === null) return undefined
     switch (event.kind) {
       case 'http.requested':
@@ -92,6 +102,9 @@ export class MessageTracker {
       case 'client.responded':
       case 'client.failed':
         return this.client(machine, event)
+      case 'etcdctl.started':
+      case 'etcdctl.exited':
+        return this.command(machine, event)
       // Raft messages are not recorded in the trace, so infer them from their effects.
       case 'raft.voted':
         return createMessage(
@@ -116,6 +129,16 @@ export class MessageTracker {
       default:
         return undefined
     }
+  }
+
+  private command(machine: string, event: EtcdctlEvent): MessageFields | undefined {
+    const call = this.commands.get(event.id)
+    if (call === undefined) return undefined
+    const request: Label = [call.description, call.name]
+    if (event.kind !== 'etcdctl.exited') return createMessage(CLIENT, machine, request)
+    const result = extractResult(call, formatEtcdctlExit(call, event))
+    const label: Label = [result, event.code === 0 ? 'OK' : 'failed']
+    return createMessage(machine, CLIENT, label, { request, isLost: result === 'timeout' })
   }
 
   /**
@@ -164,3 +187,13 @@ function createMessage(
 /** Formats only the result of a request: the value or the error. */
 const formatResult = (call: ClientCall, response: ClientResponded): string =>
   formatCompletedCall(call, response).replace(`${call.description}: `, '')
+
+/**
+ * Extracts the result from the text of a finished call, by removing the part that describes the
+ * request.
+ */
+export function extractResult({ description, value }: ClientCall, text: string): string {
+  const rest = text.replace(description, '').replace(/^: /, '')
+  const result = rest === value ? '' : rest.replace(value && `${value}, `, '')
+  return result || 'OK'
+}

@@ -12,7 +12,7 @@
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
-import type { RaftHistory } from '../../../world/raft-history.ts'
+import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { matchesJournalFilter } from '../journal-match.ts'
@@ -26,6 +26,7 @@ import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { addRaftFrames, keepShown } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
+import { findTracelessMessages } from './raft-state.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
 import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
@@ -57,6 +58,8 @@ export interface Playback {
 export interface RaftPlayback extends RaftHistory {
   readonly clusterChanges: readonly ClusterChange[]
   readonly handoffs: readonly Handoff[]
+  /** Messages that stay in the picture until their step ends, as nothing else shows them. */
+  readonly traceless: readonly ObservedMessage[]
   readonly operations: readonly ClientOperation[]
 }
 
@@ -134,6 +137,7 @@ export function createPlayback(source: PlaybackSource): Playback {
             ...keepShown(raft, frames),
             clusterChanges: findClusterChanges(all),
             handoffs: findHandoffs(raft, all),
+            traceless: findTracelessMessages(raft),
             operations: findClientOperations(all, machines),
           },
   }

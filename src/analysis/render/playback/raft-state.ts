@@ -43,6 +43,28 @@ export const isInFlight = ({ sentAt, arrivesAt, fate }: ObservedMessage, t: SimT
 export const isPeriodic = ({ type, entries }: ObservedMessage): boolean =>
   type === 'heartbeat' || (entries.length > 0 && entries.every(({ kind }) => kind === 'periodic'))
 
+/** A member that responds to a vote request does so within this time, including its disk write. */
+const RESPONSE_US = 100_000
+
+/**
+ * Finds the delivered messages whose effect cannot be seen in any member's state afterwards:
+ * forwarded proposals, rejections, and vote requests that get no response. Newest first.
+ */
+export function findTracelessMessages({ messages }: RaftHistory): readonly ObservedMessage[] {
+  /** When the next response is sent, by type, requester and responder. */
+  const responses = new Map<string, SimTime>()
+  return messages.toReversed().filter((message) => {
+    const { type, from, to, sentAt, arrivesAt, response, fate } = message
+    if (response !== null) responses.set(`${type} ${to} ${from}`, sentAt)
+    if (fate !== 'delivered' || isPeriodic(message)) return false
+    if (response !== null) return response === 'rejected'
+    if (type !== 'vote' && type !== 'pre-vote') return type === 'proposal'
+    return (
+      (responses.get(`${type} ${from} ${to}`) ?? Number.POSITIVE_INFINITY) > arrivesAt + RESPONSE_US
+    )
+  })
+}
+
 /** Returns the number of votes that form a majority. */
 export const quorumOf = ({ voters }: Pick<ObservedMember, 'voters'>): number =>
   Math.floor(voters.length / 2) + 1

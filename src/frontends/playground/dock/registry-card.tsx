@@ -31,7 +31,7 @@ export function RegistryCard({ card, registry, t, service }: RegistryCardProps) 
       </text>
       {(!isShort || width > 400) && (
         <text class="end quiet small" x={x + width - 20} y={y + 28}>
-          {truncate(service, width - 48 - heading.length * 8.7, 7.2)}
+          {truncate(service, width - 60 - heading.length * 8.7, 7.2)}
         </text>
       )}
       {columns > 0 && <path class="rule" d={`M${x} ${y + 44}H${x + width}`} />}

@@ -72,7 +72,7 @@ export function layoutStage({ width, height, machines, rows }: StageInput): Stag
   const usual = hasLabels && !isCrowded ? (isPhone ? 72 : 88) : columnCount > 5 && isPhone ? 36 : 56
   const box = isDense ? Math.min(36, cell - 5) : usual
   const between = isDense && isPhone ? 5 : 24
-  const foot = box / 2 + (!hasLabels ? between / 6 : cell < MIN_CELL_FOR_NOTE ? 36 : 56)
+  const foot = box / 2 + (!hasLabels ? between / 6 : cell < MIN_CELL_FOR_NOTE ? 42 : 56)
   const pitch = box + between
   const tall = box / 2 + foot + (lines - 1) * pitch
   const room = height - tall - BOTTOM_MARGIN - MIN_GAP
@@ -233,10 +233,24 @@ function routeFromOutside(layout: StageLayout, machine: Point): MessageRoute {
   const top = machine.y + layout.foot + 4
   const low = top + (!layout.hasLabels ? 10 : layout.card === null ? 56 : 40)
   const points = [
-    { x: machine.x, y: low },
+    { x: machine.x, y: layout.hasLabels ? low - 16 : low },
     { x: machine.x, y: top },
   ]
   return { points, label: { x: machine.x, y: low }, side: machine.x > layout.width * 0.7 ? -1 : 1 }
+}
+
+/** Returns the centre of a label: on its arrow, or beside it if it would hide most of the arrow. */
+export function placeLabel(layout: StageLayout, route: MessageRoute, width: number): Point {
+  const { points, label, side } = route
+  const [start = label, end = label] = [points[0], points.at(-1)]
+  const clamp = (x: number): number =>
+    Math.max(width / 2 + 8, Math.min(layout.width - width / 2 - 8, x))
+  if (layout.hasLabels && start.y === end.y && distance(start, end) < width + 32)
+    return { x: clamp(label.x), y: Math.min(label.y + 24, layout.height - 17) }
+  if (label.y >= Math.max(start.y, end.y) || distance(start, end) >= 60)
+    return { x: clamp(label.x), y: label.y }
+  const beside = [side, -side].map((sign) => label.x + sign * (width / 2 + 12))
+  return { x: beside.find((x) => x === clamp(x)) ?? clamp(label.x), y: label.y }
 }
 
 /** Returns SVG path data through `points` with rounded corners, ending `short` pixels early. */

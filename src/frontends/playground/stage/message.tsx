@@ -4,6 +4,7 @@ import { isPlaying } from '../state.ts'
 import {
   arrowheadPath,
   type MessageRoute,
+  placeLabel,
   roundedPath,
   routeMessage,
   type StageLayout,
@@ -24,8 +25,8 @@ export function Message({ layout, message }: MessageProps) {
     message.request === null || !hasRoom ? undefined : routeMessage(layout, back, true)
   const label = pickMessageLabel(layout, message)
   const width = label.length * 7.6 + 32
-  const x = Math.max(width / 2 + 8, Math.min(layout.width - width / 2 - 8, route.label.x))
-  const { y } = route.label
+  const { x, y } = placeLabel(layout, route, width)
+  const crossX = y === route.label.y ? lostMarkerX(route, { x, width }) : route.label.x - 10
   return (
     <g class={isPlaying.value ? 'message plays' : 'message'} data-testid="message">
       {requestRoute !== undefined && hasSeparateRoutes(layout, message) && (
@@ -40,7 +41,7 @@ export function Message({ layout, message }: MessageProps) {
         {label}
       </text>
       {message.isLost && (
-        <path class="lost" d={`M${lostMarkerX(route, { x, width })} ${y - 5}l10 10m0 -10l-10 10`} />
+        <path class="lost" d={`M${crossX} ${route.label.y - 5}l10 10m0 -10l-10 10`} />
       )}
     </g>
   )
@@ -67,7 +68,7 @@ function pickMessageLabel(layout: StageLayout, { from, to, label }: PlaybackMess
   const maxLength = Math.min(layout.width < 700 ? 20 : 24, room / 7.6)
   const text = label.find((candidate) => candidate.length <= maxLength) ?? label.at(-1) ?? ''
   const offStageHost = [from, to].find(
-    (host) => !layout.at.has(host) && !/^(discovery|client)/.test(host),
+    (host) => !layout.at.has(host) && !host.startsWith('discovery'),
   )
   return offStageHost === undefined || offStageHost === 'operator'
     ? text

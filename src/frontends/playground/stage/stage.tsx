@@ -241,17 +241,42 @@ function Machine({ layout, name, ip, violation, still }: MachineProps) {
   return (
     <Group name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
       <MachineBox layout={layout} name={name} />
-      {hasLabels && (
-        <text class={layout.cell < MIN_CELL_FOR_NOTE ? 'role tiny' : 'role'} y={half + 28}>
-          {truncateWords(actor.status, layout.cell, layout.cell < MIN_CELL_FOR_NOTE ? 6.8 : 8)}
-        </text>
-      )}
+      {hasLabels && <Status layout={layout} status={actor.status} />}
       {hasLabels && layout.cell >= MIN_CELL_FOR_NOTE && (
         <text class={`${isViolating ? 'fault' : 'quiet'} small`} y={half + 50}>
           {note}
         </text>
       )}
     </Group>
+  )
+}
+
+/** A narrow cell has no note, so its status takes two lines, condensed to stay clear of a border. */
+function Status({ layout: { box, cell }, status }: { layout: StageLayout; status: string }) {
+  if (cell >= MIN_CELL_FOR_NOTE) {
+    return (
+      <text class="role" y={box / 2 + 28}>
+        {truncateWords(status, cell, 8)}
+      </text>
+    )
+  }
+  const room = cell - 14
+  const first = truncateWords(status, room, 7)
+  const lines = [first, truncateWords(status.slice(first.length + 1), cell, 7)]
+  return (
+    <text class="role tiny">
+      {lines.filter(Boolean).map((line, at) => (
+        <tspan
+          key={line}
+          x="0"
+          y={box / 2 + 22 + at * 14}
+          textLength={line.length * 7 > room ? room : undefined}
+          lengthAdjust="spacingAndGlyphs"
+        >
+          {line}
+        </tspan>
+      ))}
+    </text>
   )
 }
 

@@ -10,7 +10,7 @@ export interface RaftLayout {
   /** The height of the drawing. It exceeds the height of the stage if the rows do not fit. */
   readonly height: number
   readonly isPhone: boolean
-  /** Whether the rows omit the indexes and the member list, so that more of them fit on a phone. */
+  /** Whether the rows omit the indexes, so that more of them fit on a phone. */
   readonly isCompact: boolean
   readonly margin: number
   /** Side length and horizontal centre of a machine's box. */

@@ -99,7 +99,7 @@ export function Log({ layout, name, columns, peers }: LogProps) {
           </g>
         )
       })}
-      {!layout.isCompact && <Summary layout={layout} name={name} member={member} peers={peers} />}
+      {layout.pitch >= 60 && <Summary layout={layout} name={name} member={member} peers={peers} />}
     </g>
   )
 }
@@ -197,8 +197,8 @@ match: the last entry that the leader knows this member to have
 next: the next entry that the leader will send it`
 
 function Summary({ layout, name, member, peers }: SummaryProps) {
-  const { cell, columns, isPhone, logX } = layout
-  const y = isPhone ? 38 : cell.height / 2 + 16
+  const { cell, columns, isPhone, isCompact, logX } = layout
+  const y = isCompact ? 35 : isPhone ? 38 : cell.height / 2 + 16
   const right = columns * cell.width - GAP
   const { isRunning, commitIndex, voters, learners } = member
   const progress = findProgress(name, member, peers)
@@ -222,9 +222,11 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
   return (
     <g>
       <title>{INDEXES_HELP}</title>
-      <text class="start quiet tiny indexes" y={y}>
-        {indexes}
-      </text>
+      {!isCompact && (
+        <text class="start quiet tiny indexes" y={y}>
+          {indexes}
+        </text>
+      )}
       {isRunning && voters.length > 0 && (
         <text class={`end tiny members ${isChanged ? 'role' : 'quiet'}`} x={end} y={y}>
           {membership}

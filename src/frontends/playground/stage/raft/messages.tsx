@@ -4,7 +4,7 @@ import { cursor, isPlaying, playback } from '../../state.ts'
 import { arrowheadPath, type Point, roundedPath } from '../layout.ts'
 import { describeMessage, inspect } from './inspector.tsx'
 import { type RaftLayout, routeBetweenRows, truncate } from './layout.ts'
-import { messagesInFlight } from './state.ts'
+import { arrivedMessages, messagesInFlight } from './state.ts'
 
 /** A message to draw. */
 interface Arrow {
@@ -14,27 +14,30 @@ interface Arrow {
   /** Alternative labels, longest first. */
   readonly labels: readonly string[]
   /**
-   * The Raft message. Undefined for a message from a client or a joining member, which cannot be
-   * inspected.
+   * The Raft message. Undefined for a message that cannot be inspected: one that has arrived, or is
+   * from a client or a joining member.
    */
-  readonly raft?: ObservedMessage
+  readonly raft?: ObservedMessage | undefined
 }
 
 /**
- * Draws the messages in flight. A row has room for the labels of one request and one response, so
- * additional messages are only counted. The inspector lists them all.
+ * Draws the messages in flight, and the traceless ones that have arrived during the step. A row has
+ * room for the labels of one request and one response, so additional messages are only counted. The
+ * inspector lists all that are in flight.
  */
 export function Messages({ layout }: { layout: RaftLayout }) {
-  const raft = messagesInFlight.value
+  const raft = [...messagesInFlight.value, ...arrivedMessages.value]
     .toSorted((a, b) => Number(isPeriodic(a)) - Number(isPeriodic(b)))
     .map((message): Arrow => {
-      const { from, to, response, fate } = message
+      const { type, from, to, response, fate } = message
+      const hasArrived = arrivedMessages.value.includes(message)
+      const isIgnored = hasArrived && response === null && type !== 'proposal'
       return {
         ends: [layout.rows.get(from) ?? 0, layout.rows.get(to) ?? 0],
         isResponse: response !== null,
         isLost: fate !== 'delivered',
-        labels: labelMessage(message),
-        raft: message,
+        labels: isIgnored ? [`${type} ignored`, 'ignored'] : labelMessage(message),
+        raft: hasArrived ? undefined : message,
       }
     })
   const slots = new Map<number, readonly Arrow[]>()
@@ -79,7 +82,7 @@ function findOtherMessage({ rows, clientY }: RaftLayout): readonly Arrow[] {
 function labelMessage(message: ObservedMessage): readonly string[] {
   const { type, name, response, acknowledged, entries } = message
   if (type === 'other') return [name.replace(/^Msg/, '')]
-  if (response === 'rejected') return [`${type} rejected`, 'no']
+  if (response === 'rejected') return [`${type} rejected`, type === 'append' ? 'reject' : 'no']
   if (response !== null) {
     if (acknowledged !== null) return [`ack ${acknowledged}`, 'ack']
     return type === 'vote' || type === 'pre-vote'
@@ -88,6 +91,7 @@ function labelMessage(message: ObservedMessage): readonly string[] {
   }
   if (type === 'vote' || type === 'pre-vote') return [`request ${type}`, 'vote?']
   if (type === 'heartbeat') return [type, 'beat']
+  if (type === 'proposal') return [type, 'forward']
   if (type !== 'append') return [type, type.slice(0, 4)]
   const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
   if (first === undefined) return [`commit ${message.fields.commit}`, 'commit']
@@ -119,7 +123,7 @@ interface PillProps {
 }
 
 function Pill({ layout: { isPhone, nodeX }, arrow: { labels, raft }, more, centre }: PillProps) {
-  const room = isPhone ? 42 : nodeX - 106
+  const room = isPhone ? 46 : nodeX - 106
   const fitting = labels.find((label) => label.length * 6.4 <= room) ?? labels.at(-1) ?? ''
   const text = truncate(fitting, room, 6.4)
   const width = Math.max(36, text.length * 6.4 + (isPhone ? 6 : 20))

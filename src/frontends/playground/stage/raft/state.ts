@@ -54,6 +54,13 @@ function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember
 export const members = computed(() => membersIn(currentFrame.value))
 export const membersBeforeStep = computed(() => membersIn(frameBeforeStep.value))
 
+/** The traceless messages that have arrived during the current step, newest first. */
+export const arrivedMessages = computed(() => {
+  const [since, { t }] = [frameBeforeStep.value?.t, currentFrame.value]
+  const all = playback.value.raft?.traceless ?? []
+  return all.filter(({ arrivesAt }) => arrivesAt > (since ?? t) && arrivesAt <= t)
+})
+
 /** The Raft messages in flight, newest first. */
 export const messagesInFlight = computed(() => {
   const { t } = currentFrame.value

@@ -1,0 +1,29 @@
+import type { Browser } from 'playwright-core'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { goToStep, openPage, startBrowser } from './browser.ts'
+
+let browser: Browser
+
+beforeAll(async () => {
+  browser = await startBrowser()
+})
+afterAll(() => browser.close())
+
+const [LAPTOP, PHONE] = [
+  { width: 1280, height: 720 },
+  { width: 390, height: 844 },
+]
+
+test.each([
+  ['new-cluster-v3-discovery', 3, 'client: timeout', PHONE],
+  ['add-a-member', 5, 'append rejected', LAPTOP],
+  ['add-a-member', 8, 'quorum 3 of 4', PHONE],
+  ['reboot-leader', 3, 'pre-vote ignored', LAPTOP],
+  ['one-write', 5, 'proposal', LAPTOP],
+  ['split-brain', 3, 'exited', PHONE],
+])('%s stops in step %i on a picture with "%s"', async (name, step, text, viewport) => {
+  const { page } = await openPage(browser, `#s=${name}`, { viewport })
+  await goToStep(page, step)
+  expect(await page.locator('.stage').textContent()).toContain(text)
+  await page.context().close()
+})
