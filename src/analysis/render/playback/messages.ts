@@ -138,7 +138,9 @@ export class MessageTracker {
     if (event.kind !== 'etcdctl.exited') return createMessage(CLIENT, machine, request)
     const result = extractResult(call, formatEtcdctlExit(call, event))
     const label: Label = [result, event.code === 0 ? 'OK' : 'failed']
-    return createMessage(machine, CLIENT, label, { request, isLost: result === 'timeout' })
+    // A timeout is not a response, so it is drawn as a request that fails.
+    if (result === 'timeout') return createMessage(CLIENT, machine, label, { isLost: true })
+    return createMessage(machine, CLIENT, label, { request })
   }
 
   /**

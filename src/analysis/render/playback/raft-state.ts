@@ -48,7 +48,7 @@ const RESPONSE_US = 100_000
 
 /**
  * Finds the delivered messages whose effect cannot be seen in any member's state afterwards:
- * forwarded proposals, rejections, and vote requests that get no response. Newest first.
+ * forwarded proposals, rejected appends, and vote requests that get no response. Newest first.
  */
 export function findTracelessMessages({ messages }: RaftHistory): readonly ObservedMessage[] {
   /** When the next response is sent, by type, requester and responder. */
@@ -57,7 +57,7 @@ export function findTracelessMessages({ messages }: RaftHistory): readonly Obser
     const { type, from, to, sentAt, arrivesAt, response, fate } = message
     if (response !== null) responses.set(`${type} ${to} ${from}`, sentAt)
     if (fate !== 'delivered' || isPeriodic(message)) return false
-    if (response !== null) return response === 'rejected'
+    if (response !== null) return response === 'rejected' && type === 'append'
     if (type !== 'vote' && type !== 'pre-vote') return type === 'proposal'
     return (
       (responses.get(`${type} ${from} ${to}`) ?? Number.POSITIVE_INFINITY) > arrivesAt + RESPONSE_US

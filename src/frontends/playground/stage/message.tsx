@@ -32,7 +32,7 @@ export function Message({ layout, message }: MessageProps) {
       {requestRoute !== undefined && hasSeparateRoutes(layout, message) && (
         <Arrow route={requestRoute} isNow={false} isLost={false} />
       )}
-      <Arrow route={route} isNow isLost={message.isLost} />
+      <Arrow route={route} isNow isLost={message.isLost && hasSeparateRoutes(layout, message)} />
       {requestRoute !== undefined && message.request !== null && (
         <RequestLabel route={requestRoute} label={message.request} responseLabel={{ x, width }} />
       )}
@@ -70,9 +70,8 @@ function pickMessageLabel(layout: StageLayout, { from, to, label }: PlaybackMess
   const offStageHost = [from, to].find(
     (host) => !layout.at.has(host) && !host.startsWith('discovery'),
   )
-  return offStageHost === undefined || offStageHost === 'operator'
-    ? text
-    : `${offStageHost}: ${text}`
+  if (offStageHost === undefined) return text
+  return `${offStageHost === 'operator' ? 'client' : offStageHost}: ${text}`
 }
 
 function Arrow({ route, isNow, isLost }: { route: MessageRoute; isNow: boolean; isLost: boolean }) {
