@@ -4,6 +4,7 @@ import { isPlaying } from '../state.ts'
 import {
   arrowheadPath,
   type MessageRoute,
+  placeLabel,
   roundedPath,
   routeMessage,
   type StageLayout,
@@ -24,14 +25,14 @@ export function Message({ layout, message }: MessageProps) {
     message.request === null || !hasRoom ? undefined : routeMessage(layout, back, true)
   const label = pickMessageLabel(layout, message)
   const width = label.length * 7.6 + 32
-  const x = Math.max(width / 2 + 8, Math.min(layout.width - width / 2 - 8, route.label.x))
-  const { y } = route.label
+  const { x, y } = placeLabel(layout, route, width)
+  const crossX = y === route.label.y ? lostMarkerX(route, { x, width }) : route.label.x - 10
   return (
     <g class={isPlaying.value ? 'message plays' : 'message'} data-testid="message">
       {requestRoute !== undefined && hasSeparateRoutes(layout, message) && (
         <Arrow route={requestRoute} isNow={false} isLost={false} />
       )}
-      <Arrow route={route} isNow isLost={message.isLost} />
+      <Arrow route={route} isNow isLost={message.isLost && hasSeparateRoutes(layout, message)} />
       {requestRoute !== undefined && message.request !== null && (
         <RequestLabel route={requestRoute} label={message.request} responseLabel={{ x, width }} />
       )}
@@ -40,7 +41,7 @@ export function Message({ layout, message }: MessageProps) {
         {label}
       </text>
       {message.isLost && (
-        <path class="lost" d={`M${lostMarkerX(route, { x, width })} ${y - 5}l10 10m0 -10l-10 10`} />
+        <path class="lost" d={`M${crossX} ${route.label.y - 5}l10 10m0 -10l-10 10`} />
       )}
     </g>
   )
@@ -67,11 +68,10 @@ function pickMessageLabel(layout: StageLayout, { from, to, label }: PlaybackMess
   const maxLength = Math.min(layout.width < 700 ? 20 : 24, room / 7.6)
   const text = label.find((candidate) => candidate.length <= maxLength) ?? label.at(-1) ?? ''
   const offStageHost = [from, to].find(
-    (host) => !layout.at.has(host) && !/^(discovery|client)/.test(host),
+    (host) => !layout.at.has(host) && !host.startsWith('discovery'),
   )
-  return offStageHost === undefined || offStageHost === 'operator'
-    ? text
-    : `${offStageHost}: ${text}`
+  if (offStageHost === undefined) return text
+  return `${offStageHost === 'operator' ? 'client' : offStageHost}: ${text}`
 }
 
 function Arrow({ route, isNow, isLost }: { route: MessageRoute; isNow: boolean; isLost: boolean }) {
