@@ -45,11 +45,11 @@ narration:
     when: { kind: discovery.peers-listed, machine: m2 }
     claims: [flatcar/second-machine-follows, flatcar/second-machine-connects, flatcar/first-machine-leads]
   - step: 6
-    text: m3 registers last. From the registrations, all three independently build the same member list.
+    text: m3 registers last. Each machine takes the three addresses in the registry as its member list, and starts Raft.
     when: { kind: machine.powered-on, machine: m3 }
     claims: [flatcar/member-list-from-peer, flatcar/one-initial-leader]
     clauses:
-      - { text: build the same member list, when: { kind: cluster.bootstrapped } }
+      - { text: starts Raft, when: { kind: cluster.bootstrapped } }
   - step: 7
     text: Then they hold a Raft election. Any member can become the leader.
     when: { kind: raft.became-candidate }

@@ -36,10 +36,10 @@ narration:
     text: m2 registers too. Two of three is a majority (a quorum), but discovery needs all three registrations.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 5
-    text: m3 registers last. From the first three registrations, all of them build the same member list.
+    text: m3 registers last. Each machine takes the first three addresses in the registry as its member list.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: build the same member list, when: { kind: discovery.peers-listed, machine: m1 } }
+      - { text: the first three addresses, when: { kind: discovery.peers-listed, machine: m1 } }
   - step: 6
     text: m1, like the others, starts Raft. They elect a leader, serve clients and never contact the discovery service again.
     when: { kind: cluster.bootstrapped, machine: m1 }

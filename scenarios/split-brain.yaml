@@ -45,17 +45,20 @@ narration:
     text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug before systemd restarts etcd.
     when: { kind: action.applied, action.kind: bug }
   - step: 5
-    text: m4 bootstraps a second cluster with the same token. This is a split-brain. It violates two invariants, rules that the simulator checks in every run.
+    text: m4 bootstraps a second cluster with the same token. This split-brain violates two invariants (rules checked in every run), one-bootstrap-per-token and one-cluster-per-token.
     when: { kind: cluster.created, machine: m4 }
   - step: 6
-    text: m5 boots on the same side, reaches only m4 and joins the second cluster.
+    text: m5 boots on the same side and registers. It reaches only m4, and joins the second cluster.
     when: { kind: machine.powered-on, machine: m5 }
     clauses:
+      - { text: registers, when: { kind: discovery.registered, machine: m5 } }
       - { text: joins the second cluster, when: { kind: cluster.join-accepted, machine: m5 } }
   - step: 7
     ask: Two clients set /owner to different values, one in each cluster. How many of the writes succeed?
     text: One client sets /owner to "old" in the first cluster, and another sets it to "new" in the second. Both writes succeed.
     when: { kind: action.applied, action.id: old }
+    clauses:
+      - { text: Both writes succeed, when: { kind: client.responded, id: new } }
   - step: 8
     ask: The network is about to be repaired. Which value will /owner have then?
     text: The partition heals, but the clusters stay separate. /owner has two values.

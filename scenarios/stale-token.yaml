@@ -31,8 +31,10 @@ narration:
     ask: The old machines are gone. Will m4 bootstrap a new cluster?
     text: The _state key already exists, so m4 must join the old cluster instead of bootstrapping.
     when: { kind: http.responded, machine: m4, status: 412 }
+    clauses:
+      - { text: already exists, when: { kind: http.responded, machine: m4, status: 412 } }
   - step: 5
-    text: m4 tries the old peers, and gets no response. It cannot tell whether they are down, or running where the network does not let it reach them (a partition).
+    text: m4 tries the old peers, and none lets it join. It cannot tell whether a silent peer is down, or running but cut off by the network (a partition).
     when: { kind: http.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
   - step: 6

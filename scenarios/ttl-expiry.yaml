@@ -22,10 +22,10 @@ narration:
     text: m3 loses power for good. Its peer address stays registered. The leader waits for half an hour, then starts to remove m3.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: The leader removes m3 from the member list (only etcd 0.4 does this). The discovery service is not told, so the address is now stale.
+    text: The leader removes m3 from the member list (only etcd 0.4 does this). It does not tell the discovery service.
     when: { kind: member.removed, machine: m1 }
   - step: 4
-    text: Every 21 hours, each running member registers again, which resets the TTL of its own address. m3 cannot.
+    text: The address of m3 is still registered, but stale. Every 21 hours, each running member registers again, which resets the TTL of its own address. m3 cannot.
     when: { kind: discovery.heartbeat-sent, machine: m1 }
   - step: 5
     ask: The three addresses and the _state key were all created a week ago. Which of them will remain?

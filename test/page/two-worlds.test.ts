@@ -63,6 +63,11 @@ test.each([
     const size =
       "['Width', 'Height'].map((side) => document.querySelector('main')['scroll' + side])"
     expect(await page.evaluate(size)).toEqual([viewport.width, viewport.height])
+
+    await press(page, 'Next step')
+    // A trial click fails if another element covers the button.
+    await page.getByRole('button', { name: 'Give up' }).click({ trial: true })
+    expect(await page.evaluate(size)).toEqual([viewport.width, viewport.height])
   },
 )
 

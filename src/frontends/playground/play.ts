@@ -69,6 +69,8 @@ export interface PlaygroundRun {
    * written.
    */
   readonly directory: { readonly key: string; readonly index: number } | null
+  /** The cluster size that is stored under the token. Null unless it is there for the whole run. */
+  readonly clusterSize: string | null
   /** The key prefix of the registrations if the scenario uses v3 discovery, otherwise null. */
   readonly v3Prefix: string | null
   /** Wall-clock time at the start of the run, in microseconds since the Unix epoch. */
@@ -305,6 +307,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         ? null
         : `${discovery?.names[0] ?? discovery?.ip ?? 'token'}/${token.slice(0, 8)}…`,
     directory: findRegistryDirectory(run),
+    clusterSize: findClusterSize(run),
     v3Prefix: token !== null && isV3Registry(discovery) ? v3MembersPrefix(token) : null,
     startUs: scenario.startUs,
     machines: machines.map(({ name, privateIpv4, publicIpv4 }) => ({
@@ -331,6 +334,14 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         ? []
         : [{ file: SCENARIO_FILE, text, machines: [] }, ...collectUserData(scenario)],
   }
+}
+
+function findClusterSize({ registry, trace, scenario }: Run): string | null {
+  if (!registry || !scenario.discovery?.tokens.includes(registry.token)) return null
+  const isChanged = [...trace.of(new Set(['store.changed']))].some(
+    ({ event }) => event.kind === 'store.changed' && event.key.includes(`${registry.token}/_config`),
+  )
+  return isChanged ? null : registry.size
 }
 
 function findRegistryDirectory({ registry, trace, scenario }: Run): PlaygroundRun['directory'] {

@@ -54,7 +54,7 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
       <section class="caption-bar" aria-label="Narration">
         <div aria-live="polite">
           <p class="caption long" data-testid="caption" tabIndex={-1}>
-            {isQuestion ? question : step.text}
+            {isQuestion ? question : !isOver && step.text}
           </p>
           {isOver && (
             <div class="callout" data-testid="callout">

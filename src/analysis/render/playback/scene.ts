@@ -85,7 +85,10 @@ export class SceneBuilder {
     const isSame =
       updated === actor && registry === before.registry && partitions === before.partitions
     if (isSame && message === undefined) return before
-    const kept = t - before.t > STALE_US ? null : before.message
+    // A machine that becomes the leader is no longer trying the peer that it failed to reach.
+    const isOvertaken =
+      event.kind === 'raft.became-leader' && before.message?.isLost && before.message.from === machine
+    const kept = t - before.t > STALE_US || isOvertaken ? null : before.message
     const actors =
       machine === null || updated === undefined || updated === actor
         ? before.actors

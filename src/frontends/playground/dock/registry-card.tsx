@@ -8,20 +8,22 @@ interface RegistryCardProps {
   readonly registry: Frame['registry']
   readonly t: number
   readonly service: string
+  readonly size: string | null
 }
 
 /** A running member refreshes its TTL of 7 days every 21 hours, so a lower TTL is running out. */
 const LOW_TTL_US = hours(6 * 24)
 
 /** Draws the discovery registry on the stage. A TTL that is running out is highlighted. */
-export function RegistryCard({ card, registry, t, service }: RegistryCardProps) {
+export function RegistryCard({ card, registry, t, service, size }: RegistryCardProps) {
   const { x, y, width, height, columns, pitch } = card
   const cell = (width - 40) / columns
   const isShort = columns !== 1
   const rows = Object.entries(registry).filter(([key]) => !isShort || key !== '_state')
   const count = rows.filter(([, { isExpired }]) => !isExpired).length
   const name = isShort || width >= 400 ? 'Discovery registry' : 'Registry'
-  const title = isShort && '_state' in registry ? `${name}, started` : name
+  const sized = size === null ? name : `${name}, size ${size}`
+  const title = isShort && '_state' in registry ? `${sized}, started` : sized
   const heading = columns === 0 ? `${title}: ${count} peers` : title
   return (
     <g>

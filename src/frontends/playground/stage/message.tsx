@@ -26,7 +26,10 @@ export function Message({ layout, message }: MessageProps) {
   const label = pickMessageLabel(layout, message)
   const width = label.length * 7.6 + 32
   const { x, y } = placeLabel(layout, route, width)
-  const crossX = y === route.label.y ? lostMarkerX(route, { x, width }) : route.label.x - 10
+  // A cross replaces the arrowhead. A client's arrow is too short, so its cross follows the label.
+  const cross = hasSeparateRoutes(layout, message)
+    ? route.points.at(-1)
+    : { x: x + width / 2 + 11, y }
   return (
     <g class={isPlaying.value ? 'message plays' : 'message'} data-testid="message">
       {requestRoute !== undefined && hasSeparateRoutes(layout, message) && (
@@ -40,17 +43,11 @@ export function Message({ layout, message }: MessageProps) {
       <text class="on-now" x={x} y={y + 5}>
         {label}
       </text>
-      {message.isLost && (
-        <path class="lost" d={`M${crossX} ${route.label.y - 5}l10 10m0 -10l-10 10`} />
+      {message.isLost && cross !== undefined && (
+        <path class="lost" d={`M${cross.x - 5} ${cross.y - 5}l10 10m0 -10l-10 10`} />
       )}
     </g>
   )
-}
-
-/** Returns the x coordinate of the cross that marks a lost message, just past its label. */
-function lostMarkerX({ points }: MessageRoute, { x, width }: { x: number; width: number }): number {
-  const isLeftwards = (points.at(-1)?.x ?? 0) < (points[0]?.x ?? 0)
-  return isLeftwards ? x - width / 2 - 16 : x + width / 2 + 6
 }
 
 /** Whether request and response have separate routes. Client messages share one. */
@@ -79,7 +76,7 @@ function Arrow({ route, isNow, isLost }: { route: MessageRoute; isNow: boolean; 
   return (
     <g>
       <path
-        class={`path${now}${isLost ? ' half' : ''}`}
+        class={`path${now}`}
         d={roundedPath(route.points, 20, 10)}
         pathLength="1"
       />

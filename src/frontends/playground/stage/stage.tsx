@@ -67,6 +67,7 @@ function ClusterStage(size: Size) {
       machines={shownMachines.value}
       service={currentRun.value.service}
       rows={count || null}
+      clusterSize={viewpoint.value === null ? currentRun.value.clusterSize : null}
     />
   )
 }
@@ -76,6 +77,7 @@ interface ClusterPictureProps
     Pick<PlaygroundRun, 'machines' | 'service'>,
     Pick<StageInput, 'rows'> {
   readonly frame: Frame
+  readonly clusterSize?: string | null
   /** True if the frame is not the current one of the playback. Its machines are then not buttons. */
   readonly isStill?: boolean
 }
@@ -105,6 +107,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
           registry={shown.registry}
           t={shown.t}
           service={service ?? ''}
+          size={props.clusterSize ?? null}
         />
       )}
       {isolatedGroupsWithPreview(shown).map((group) => (
