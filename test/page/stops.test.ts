@@ -21,9 +21,14 @@ test.each([
   ['reboot-leader', 3, 'pre-vote ignored', LAPTOP],
   ['one-write', 5, 'proposal', LAPTOP],
   ['split-brain', 3, 'exited', PHONE],
+  ['stale-token', 4, '_state exists', PHONE],
+  ['split-brain', 5, /^(?!.*timeout).*two clusters/, PHONE],
+  ['split-brain', 7, /owner: old.*OK.*owner: new.*OK/, LAPTOP],
+  ['new-cluster-v2-discovery', 1, 'size 3', LAPTOP],
+  ['new-cluster-v3-discovery', 1, 'size 3', PHONE],
 ])('%s stops in step %i on a picture with "%s"', async (name, step, text, viewport) => {
   const { page } = await openPage(browser, `#s=${name}`, { viewport })
   await goToStep(page, step)
-  expect(await page.locator('.stage').textContent()).toContain(text)
+  expect(await page.locator('.stage').textContent()).toMatch(text)
   await page.context().close()
 })

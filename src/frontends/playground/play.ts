@@ -339,7 +339,8 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
 function findClusterSize({ registry, trace, scenario }: Run): string | null {
   if (!registry || !scenario.discovery?.tokens.includes(registry.token)) return null
   const isChanged = [...trace.of(new Set(['store.changed']))].some(
-    ({ event }) => event.kind === 'store.changed' && event.key.includes(`${registry.token}/_config`),
+    ({ event }) =>
+      event.kind === 'store.changed' && event.key.includes(`${registry.token}/_config`),
   )
   return isChanged ? null : registry.size
 }

@@ -87,7 +87,9 @@ export class SceneBuilder {
     if (isSame && message === undefined) return before
     // A machine that becomes the leader is no longer trying the peer that it failed to reach.
     const isOvertaken =
-      event.kind === 'raft.became-leader' && before.message?.isLost && before.message.from === machine
+      event.kind === 'raft.became-leader' &&
+      before.message?.isLost &&
+      before.message.from === machine
     const kept = t - before.t > STALE_US || isOvertaken ? null : before.message
     const actors =
       machine === null || updated === undefined || updated === actor

@@ -75,11 +75,7 @@ function Arrow({ route, isNow, isLost }: { route: MessageRoute; isNow: boolean; 
   const now = isNow ? ' now' : ''
   return (
     <g>
-      <path
-        class={`path${now}`}
-        d={roundedPath(route.points, 20, 10)}
-        pathLength="1"
-      />
+      <path class={`path${now}`} d={roundedPath(route.points, 20, 10)} pathLength="1" />
       {!isLost && <path class={`tip${now}`} d={arrowheadPath(route.points)} />}
     </g>
   )
