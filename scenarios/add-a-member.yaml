@@ -51,8 +51,6 @@ narration:
     text: m4 boots with --initial-cluster-state=existing (join, do not bootstrap). It gets its member ID from a peer and proposes an entry to publish its name. Its log is empty, so it rejects the first append.
     when: { kind: machine.powered-on, machine: m4 }
     replication: true
-    clauses:
-      - { text: gets its member ID from a peer, when: { kind: http.requested, machine: m4, path: /members } }
   - step: 6
     text: The leader goes back and sends m4 the whole log. From the log, m4 learns the member list, up to the entry that added m4 itself.
     when: { kind: raft.appended, machine: m4 }

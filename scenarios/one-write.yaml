@@ -22,7 +22,7 @@ expect:
   - { at: 14s, response: read, output: "/owner\ncarol" }
 narration:
   - step: 1
-    text: Three members agree on their data with the Raft algorithm. $head is the leader, and $others are followers. Each keeps a log, a numbered list of changes.
+    text: Three members agree on their data with Raft. They voted for $head as the leader for a period (a term), and it sends heartbeats to its followers. Each keeps a log, a numbered list of changes.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2

@@ -53,12 +53,12 @@ narration:
       - { text: Writes succeed again, when: { kind: etcdctl.exited, id: meanwhile, code: 0 } }
   - step: 7
     ask: $old was the leader when it lost power. Will it lead again when it boots?
-    text: $old boots and loads its old term from its disk. A member always starts as a follower.
+    text: $old boots and loads its log and its old term from its disk. It may not remember that its last entries were committed. A member always starts as a follower.
     when: { kind: machine.powered-on, machine: old, boot: 2 }
     clauses:
       - { text: starts as a follower, when: { kind: raft.became-follower, machine: old } }
   - step: 8
-    text: A message from the others brings it the higher term. $old follows the new leader, which sends it the entries that it missed.
+    text: A message from the others brings it the higher term. $old follows the new leader, which sends it the entries that it missed. As at every start, $old publishes its name in a new entry.
     when: { kind: raft.became-follower, machine: old }
     clauses:
       - { text: the entries that it missed, when: { kind: raft.appended, machine: old } }

@@ -20,6 +20,11 @@ test.each([
   ['add-a-member', 8, 'quorum 3 of 4', PHONE],
   ['reboot-leader', 3, 'pre-vote ignored', LAPTOP],
   ['one-write', 5, 'proposal', LAPTOP],
+  ['one-write', 3, 'append 9', LAPTOP],
+  ['reboot-leader', 1, 'heartbeat', LAPTOP],
+  ['reboot-leader', 3, 'prevote', PHONE],
+  ['leader-partition', 4, 'vote granted', LAPTOP],
+  ['leader-partition', 7, 'append ignored', LAPTOP],
   ['split-brain', 3, 'exited', PHONE],
 ])('%s stops in step %i on a picture with "%s"', async (name, step, text, viewport) => {
   const { page } = await openPage(browser, `#s=${name}`, { viewport })

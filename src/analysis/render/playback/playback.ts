@@ -12,7 +12,7 @@
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
-import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
+import type { RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { matchesJournalFilter } from '../journal-match.ts'
@@ -26,7 +26,7 @@ import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { addRaftFrames, keepShown } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
-import { findTracelessMessages } from './raft-state.ts'
+import { type ArrivedMessage, findStepMessages } from './raft-state.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
 import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
@@ -58,8 +58,8 @@ export interface Playback {
 export interface RaftPlayback extends RaftHistory {
   readonly clusterChanges: readonly ClusterChange[]
   readonly handoffs: readonly Handoff[]
-  /** Messages that stay in the picture until their step ends, as nothing else shows them. */
-  readonly traceless: readonly ObservedMessage[]
+  /** For each step, the messages that its last frame shows although they have arrived. */
+  readonly stepMessages: readonly (readonly ArrivedMessage[])[]
   readonly operations: readonly ClientOperation[]
 }
 
@@ -137,7 +137,10 @@ export function createPlayback(source: PlaybackSource): Playback {
             ...keepShown(raft, frames),
             clusterChanges: findClusterChanges(all),
             handoffs: findHandoffs(raft, all),
-            traceless: findTracelessMessages(raft),
+            stepMessages: stops.map(({ first, last, isCollapsed }) => {
+              const [before, end] = [frames[first - 1], frames[last]]
+              return before && end && !isCollapsed ? findStepMessages(raft, before, end) : []
+            }),
             operations: findClientOperations(all, machines),
           },
   }

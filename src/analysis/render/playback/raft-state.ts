@@ -8,8 +8,10 @@ export interface Moment {
   readonly seq: number
 }
 
+type FrameTime = Pick<Frame, 't' | 'seq' | 'source'>
+
 /** Returns true if the frame shows this moment or a later one. */
-export const hasReached = (frame: Frame, { t, seq }: Moment): boolean =>
+export const hasReached = (frame: FrameTime, { t, seq }: Moment): boolean =>
   t < frame.t || (t === frame.t && (seq <= frame.seq || frame.source !== 'trace'))
 
 /**
@@ -19,7 +21,7 @@ export const hasReached = (frame: Frame, { t, seq }: Moment): boolean =>
 export function memberAt(
   { members, until }: RaftHistory,
   machine: string,
-  frame: Frame,
+  frame: FrameTime,
 ): ObservedMember | undefined {
   const states = frame.t > until ? [] : (members[machine] ?? [])
   let [low, high] = [0, states.length]
@@ -46,23 +48,52 @@ export const isPeriodic = ({ type, entries }: ObservedMessage): boolean =>
 /** A member that responds to a vote request does so within this time, including its disk write. */
 const RESPONSE_US = 100_000
 
+export type ArrivedMessage = ObservedMessage & { readonly isIgnored: boolean }
+
 /**
- * Finds the delivered messages whose effect cannot be seen in any member's state afterwards:
- * forwarded proposals, rejected appends, and vote requests that get no response. Newest first.
+ * Finds the messages that arrived between two frames and explain the second, most significant
+ * first. A message is omitted once it is superseded, for example by a change of its sender's role.
  */
-export function findTracelessMessages({ messages }: RaftHistory): readonly ObservedMessage[] {
+export function findStepMessages(history: RaftHistory, before: Frame, last: Frame) {
+  const recent = history.messages.filter(
+    (one) => one.arrivesAt > before.t && one.sentAt <= last.t + RESPONSE_US && !isPeriodic(one),
+  )
   /** When the next response is sent, by type, requester and responder. */
   const responses = new Map<string, SimTime>()
-  return messages.toReversed().filter((message) => {
-    const { type, from, to, sentAt, arrivesAt, response, fate } = message
+  const found = recent.reverse().flatMap((message): ArrivedMessage[] => {
+    const { type, from, to, sentAt, arrivesAt: t, response, fate, entries, fields } = message
     if (response !== null) responses.set(`${type} ${to} ${from}`, sentAt)
-    if (fate !== 'delivered' || isPeriodic(message)) return false
-    if (response !== null) return response === 'rejected' && type === 'append'
-    if (type !== 'vote' && type !== 'pre-vote') return type === 'proposal'
-    return (
-      (responses.get(`${type} ${from} ${to}`) ?? Number.POSITIVE_INFINITY) > arrivesAt + RESPONSE_US
-    )
+    const [sender, receiver] = [from, to].map((name) => memberAt(history, name, last))
+    if (fate !== 'delivered' || t > last.t || !sender?.isRunning || !receiver?.isRunning) return []
+    const keepIf = (isKept: boolean, isIgnored = false) =>
+      isKept ? [{ ...message, isIgnored }] : []
+    const earlier = memberAt(history, to, before)
+    if (response !== null) {
+      const hasGrown = sender.lastIndex !== memberAt(history, from, before)?.lastIndex
+      const hasElected = type === 'vote' && earlier?.role !== 'leader'
+      const isNews = type === 'append' ? hasGrown || response === 'rejected' : hasElected
+      return keepIf(isNews && receiver.role === 'leader')
+    }
+    if (type === 'proposal') {
+      const isOfClient = entries.some(({ kind }) => kind !== 'internal')
+      return keepIf(
+        isOfClient ? earlier?.role === 'leader' : earlier?.commitIndex === receiver.commitIndex,
+      )
+    }
+    if (type === 'append' && entries.length > 0) {
+      const { term = 0 } = memberAt(history, to, { t, seq: 0, source: 'raft' }) ?? {}
+      const isStale = Number(fields.term) < term
+      return keepIf(isStale || sender.role === 'leader', isStale)
+    }
+    const isAnswered =
+      (responses.get(`${type} ${from} ${to}`) ?? Number.POSITIVE_INFINITY) <= t + RESPONSE_US
+    return keepIf(type.endsWith('vote') && !isAnswered && sender.role.endsWith('candidate'), true)
   })
+  const rank = ({ type, entries }: ObservedMessage) =>
+    type === 'vote' ? Number.MAX_SAFE_INTEGER : (entries.at(-1)?.index ?? 0)
+  found.sort((a, b) => rank(b) - rank(a) || b.entries.length - a.entries.length)
+  const links = found.map(({ from, to, response }) => `${from} ${to} ${response === null}`)
+  return [...new Set(links)].flatMap((link) => found[links.indexOf(link)] ?? [])
 }
 
 /** Returns the number of votes that form a majority. */

@@ -54,7 +54,8 @@ export function createSteps(source: StepSource) {
     const range = ranges[position] ?? []
     const view = views[position] ?? 'cluster'
     const isLast = position === captions.length - 1
-    const end = (starts[position] ?? 0) + (isLast ? range.length : countOwnFrames(range))
+    const isSummary = caption.isCollapsed && view === 'raft'
+    const end = (starts[position] ?? 0) + (isLast ? range.length : countOwnFrames(range, isSummary))
     // A step that has no frames of its own shows the last frame of the previous step.
     const first = end > taken ? frames.length : Math.max(0, frames.length - 1)
     for (const frame of all.slice(taken, end)) frames.push(frame)
@@ -69,16 +70,16 @@ export function createSteps(source: StepSource) {
 /**
  * Returns how many frames of `range` belong to its step: those up to the last trace event, plus the
  * exchange of Raft messages that this event starts. The heartbeats and timeouts after that belong
- * to the next step.
+ * to the next step, except that a summary ends on the first heartbeat of the idle cluster.
  */
-function countOwnFrames(range: readonly Frame[]): number {
+function countOwnFrames(range: readonly Frame[], isSummary: boolean): number {
   const lastTraced = range.findLastIndex(({ source }) => source === 'trace')
   const end = range.findIndex(
     ({ t, source }, at) =>
       at > Math.max(0, lastTraced) &&
       (source !== 'raft' || t - (range[at - 1]?.t ?? 0) > EXCHANGE_GAP_US),
   )
-  return end < 0 ? range.length : end
+  return end < 0 ? range.length : end + Number(isSummary && range[end]?.source === 'heartbeat')
 }
 
 /**

@@ -21,7 +21,7 @@ interface Arrow {
 }
 
 /**
- * Draws the messages in flight, and the traceless ones that have arrived during the step. A row has
+ * Draws the messages in flight, and at the end of a step those that brought it about. A row has
  * room for the labels of one request and one response, so additional messages are only counted. The
  * inspector lists all that are in flight.
  */
@@ -30,14 +30,13 @@ export function Messages({ layout }: { layout: RaftLayout }) {
     .toSorted((a, b) => Number(isPeriodic(a)) - Number(isPeriodic(b)))
     .map((message): Arrow => {
       const { type, from, to, response, fate } = message
-      const hasArrived = arrivedMessages.value.includes(message)
-      const isIgnored = hasArrived && response === null && type !== 'proposal'
+      const arrived = arrivedMessages.value.find((one) => one === message)
       return {
         ends: [layout.rows.get(from) ?? 0, layout.rows.get(to) ?? 0],
         isResponse: response !== null,
         isLost: fate !== 'delivered',
-        labels: isIgnored ? [`${type} ignored`, 'ignored'] : labelMessage(message),
-        raft: hasArrived ? undefined : message,
+        labels: arrived?.isIgnored ? [`${type} ignored`, 'ignored'] : labelMessage(message),
+        raft: arrived ? undefined : message,
       }
     })
   const slots = new Map<number, readonly Arrow[]>()
@@ -48,7 +47,8 @@ export function Messages({ layout }: { layout: RaftLayout }) {
   const shown = [...slots.values()].flatMap(([arrow, ...more]) => {
     if (arrow === undefined) return []
     const route = routeBetweenRows(layout, arrow.ends, arrow.isResponse)
-    return [{ arrow, more: more.length, ...route, key: `${route.label.y} ${arrow.raft?.sentAt}` }]
+    const count = more.filter(({ raft }) => raft !== undefined).length
+    return [{ arrow, more: count, ...route, key: `${route.label.y} ${arrow.raft?.sentAt}` }]
   })
   return (
     <g class={isPlaying.value ? 'plays' : ''}>
@@ -84,12 +84,15 @@ function labelMessage(message: ObservedMessage): readonly string[] {
   if (type === 'other') return [name.replace(/^Msg/, '')]
   if (response === 'rejected') return [`${type} rejected`, type === 'append' ? 'reject' : 'no']
   if (response !== null) {
+    // The response to an append of an old term acknowledges nothing, and only reports the term.
+    if (acknowledged === 0) return [`term ${message.fields.term}`]
     if (acknowledged !== null) return [`ack ${acknowledged}`, 'ack']
     return type === 'vote' || type === 'pre-vote'
       ? [`${type} granted`, 'yes']
       : [`${type} ack`, 'ack']
   }
-  if (type === 'vote' || type === 'pre-vote') return [`request ${type}`, 'vote?']
+  if (type === 'vote' || type === 'pre-vote')
+    return [`request ${type}`, type === 'vote' ? 'vote?' : 'prevote']
   if (type === 'heartbeat') return [type, 'beat']
   if (type === 'proposal') return [type, 'forward']
   if (type !== 'append') return [type, type.slice(0, 4)]

@@ -3,7 +3,7 @@ import type { Frame } from '../../../../analysis/render/playback/frames.ts'
 import { isInFlight, memberAt } from '../../../../analysis/render/playback/raft-state.ts'
 import type { StageView } from '../../../../analysis/render/playback/steps.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
-import { currentFrame, playback, stepIndex } from '../../state.ts'
+import { currentFrame, cursor, playback, stepIndex } from '../../state.ts'
 
 /** The view that the user chose for all steps, or null to show each step in its default view. */
 export const chosenView = signal<StageView | null>(null)
@@ -54,11 +54,10 @@ function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember
 export const members = computed(() => membersIn(currentFrame.value))
 export const membersBeforeStep = computed(() => membersIn(frameBeforeStep.value))
 
-/** The traceless messages that have arrived during the current step, newest first. */
+/** On the last frame of a step, the messages that brought it about. */
 export const arrivedMessages = computed(() => {
-  const [since, { t }] = [frameBeforeStep.value?.t, currentFrame.value]
-  const all = playback.value.raft?.traceless ?? []
-  return all.filter(({ arrivesAt }) => arrivesAt > (since ?? t) && arrivesAt <= t)
+  const isStop = cursor.value === currentStep.value?.last
+  return (isStop && playback.value.raft?.stepMessages[stepIndex.value]) || []
 })
 
 /** The Raft messages in flight, newest first. */
