@@ -12,6 +12,8 @@ export interface RaftLayout {
   readonly isPhone: boolean
   /** Whether the rows omit the indexes, so that more of them fit on a phone. */
   readonly isCompact: boolean
+  /** Whether there is room below each row for its quorum, clear of the outline of its cluster. */
+  readonly hasSummaries: boolean
   readonly margin: number
   /** Side length and horizontal centre of a machine's box. */
   readonly box: number
@@ -99,6 +101,7 @@ export function layoutRaft(input: RaftStageInput): RaftLayout {
     height: Math.max(height, used),
     isPhone,
     isCompact,
+    hasSummaries: !isCompact || (pitch >= 60 && groups.length === 1),
     margin,
     box,
     nodeX,

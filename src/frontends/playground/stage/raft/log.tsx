@@ -99,7 +99,7 @@ export function Log({ layout, name, columns, peers }: LogProps) {
           </g>
         )
       })}
-      {layout.pitch >= 60 && <Summary layout={layout} name={name} member={member} peers={peers} />}
+      {layout.hasSummaries && <Summary layout={layout} name={name} member={member} peers={peers} />}
     </g>
   )
 }

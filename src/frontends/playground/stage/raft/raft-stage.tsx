@@ -50,13 +50,13 @@ export function RaftStage({ width, height }: Size) {
       aria-label={describeFrame(frame)}
     >
       <ClientLane layout={layout} />
-      <PartitionLines layout={layout} sides={isolatedGroupsWithPreview(frame)} />
       {findBlockedLinks(frame, names).map(({ from, to }) => (
         <BlockedLink key={`${from} ${to}`} layout={layout} from={from} to={to} />
       ))}
       {layout.groups.map((group) => (
         <Group key={group.label} layout={layout} group={group} />
       ))}
+      <PartitionLines layout={layout} sides={isolatedGroupsWithPreview(frame)} />
       <Messages layout={layout} />
       <Footer layout={layout} />
     </svg>
