@@ -83,6 +83,13 @@ Membership and bootstrap:
     etcd: Waits until TCP gives up retransmitting. A removed leader was still running 178 s after the peer had lost power
     simulator: Gives up after 165 s, as TCP keep-alive would, and a leader that was removed or got SIGTERM then exits
     evidence: measured
+  version-request-phase:
+    direction: safer
+    releases: ["3.4", "3.5"]
+    when: A member leads for less than 4 s after a peer has fallen silent, as an isolated leader does, and is stopped or removed
+    etcd: Does not exit if its request for that peer's version, which it sends every 4 s, fell into that time
+    simulator: Applies the same rule, but the phase of the requests follows from the start times, so every seed can give the same outcome
+    evidence: measured
   lost-publish:
     direction: safer
     when: A joining member receives a snapshot while it publishes its name and client URLs
@@ -91,7 +98,7 @@ Membership and bootstrap:
     evidence: measured
   exit-code-before-ready:
     direction: safer
-    releases: ["3.5"]
+    releases: ["3.5", "3.6", "3.7"]
     when: A server stops before it was ready, such as a removed member that is started again
     etcd: Exits with code 0, or with code 1 and `listener failed`, depending on a race
     simulator: Exits with code 0
@@ -238,6 +245,12 @@ Peer transport:
       If the packets were lost on the way, every connection resumes at its next TCP retransmission. If a filter on the sender
       dropped them, every connection resumes at its next write
     simulator: The peer streams of 3.5 and later wait for the retransmission. Client connections and the streams of 3.4 resume at the next write
+    evidence: measured
+  one-way-partition:
+    direction: safer
+    when: A link is cut in one direction for more than about a second
+    etcd: TCP gets no acknowledgements, so the other direction soon stops too. A member lost its new leader after 5 s, and never learned that it was removed
+    simulator: Open connections keep delivering in the other direction, so that member applies its removal and exits
     evidence: measured
   tls-certificates:
     direction: safer

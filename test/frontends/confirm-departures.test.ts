@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import { isKnownDeparture } from '../../scripts/docs/departures.ts'
+import { seconds } from '../../src/base/time.ts'
 import type { Row } from '../../src/frontends/confirm/compare.ts'
+import { conclude } from '../../src/frontends/confirm/confirm.ts'
 import { DEPARTURES, nameDepartures } from '../../src/frontends/confirm/departures.ts'
+import type { Plan, PlannedProcess } from '../../src/frontends/confirm/plan.ts'
 import { scenario } from '../../src/index.ts'
 
 const row = (label: string, simulated: string, real: string): Row => ({
@@ -23,15 +26,38 @@ test.for(Object.entries(DEPARTURES))(
   },
 )
 
-const startWith = (version: '3.4' | '3.5', flags: string[]) =>
-  scenario({
+const startWith = (version: '3.4' | '3.5', flags: string[]): Plan => ({
+  options: {},
+  endsAt: seconds(30),
+  skipped: [],
+  hosts: [],
+  names: new Map(),
+  operations: [],
+  subjects: [],
+  scenario: scenario({
     'etcd-version': version,
     machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
     steps: [{ at: '0s', start: { machine: 'm1', flags } }],
     duration: '1s',
-  })
+  }),
+})
 
-const STOP = row('etcd on m2, started at 0.0s', 'exit code 0', 'exit code 1: server is stopping')
+const etcd = (fields: Partial<PlannedProcess> = {}): PlannedProcess => ({
+  kind: 'process',
+  key: '',
+  label: '',
+  host: 1,
+  version: '3.5',
+  options: { args: [], env: new Map() },
+  startedAt: 0,
+  log: '',
+  ...fields,
+})
+
+const STOP = {
+  ...row('etcd on m2, started at 0.0s', 'exit code 0', 'exit code 1: server is stopping'),
+  subject: etcd(),
+}
 const FULL = row('2.0s etcdctl put a 2 on m1', 'OK', 'Error: database space exceeded')
 const KEYS = row('keys on m1', 'a\n2', 'a\n1')
 const ALARM = 'memberID: ID alarm:NOSPACE'
@@ -65,7 +91,7 @@ test('missing keys are excused only on 3.4, after --force-new-cluster', () => {
 })
 
 test('a late start is excused only by one timeout of the publish request', () => {
-  const timeout = 'publish error: etcdserver: request timed out'
+  const timeout = 'applying snapshot at index 9\npublish error: etcdserver: request timed out'
   const departureOf = (real: string, realLog: string) =>
     nameDepartures(
       [{ ...row('time until ready of m1', '0.1s', real), realLog }],
@@ -75,4 +101,106 @@ test('a late start is excused only by one timeout of the publish request', () =>
   expect(departureOf('7.0s', timeout)).toBe('lost-publish')
   expect(departureOf('7.0s', '')).toBeUndefined()
   expect(departureOf('14.0s', timeout)).toBeUndefined()
+})
+
+const at = (time: number, fields: Row, more: Partial<Row> = {}): Row => ({
+  ...fields,
+  at: seconds(time),
+  ...more,
+})
+const PAUSE = { kind: 'signal-host', host: 2, signal: 'SIGSTOP', at: seconds(10) } as const
+const PAUSED = { operations: [PAUSE] }
+const RESUMED = { operations: [PAUSE, { ...PAUSE, signal: 'SIGCONT', at: seconds(11) } as const] }
+const cut = (...rules: string[]) => ({
+  operations: [{ kind: 'network', rules, at: seconds(10) } as const],
+})
+const OUTBOUND = 'iifname host1 oifname host2 drop'
+const CUT = cut(OUTBOUND, 'iifname host2 oifname host1 drop')
+const ADD = row(
+  'etcdctl member add m4',
+  'Member ID added to cluster ID',
+  'Error: unhealthy cluster',
+)
+const CLOSED = row('etcdctl put a 1', 'code = Unavailable desc = transport is closing', 'timed out')
+const SIGNAL = 'received terminated signal, shutting down...'
+const hang = (ledUntil: number): Row => ({
+  ...row('etcd on m1', 'ended by SIGTERM', 'still running'),
+  subject: etcd({ log: SIGNAL, ledUntil: seconds(ledUntil) }),
+  realLog: SIGNAL,
+})
+const lateExit = (real: string, realLog: string): Row =>
+  at(20, row('duration of etcd on m1', '20.0s', real), {
+    subject: etcd({ version: '3.6' }),
+    realLog,
+  })
+const LATE = row('time until ready of m4', '0.1s', '7.1s')
+const TIMEOUT = 'publish error: etcdserver: request timed out'
+const JOINER = etcd({ options: { args: ['--initial-cluster-state=existing'], env: new Map() } })
+const EARLY = { ...row('time until ready of m4', 'more than 20.0s', '0.3s'), subject: JOINER }
+const REJOIN = { ...EARLY, subject: etcd({ version: '3.6', startedAt: seconds(12) }) }
+const WIPED = { operations: [PAUSE, { kind: 'wipe', host: 1, at: seconds(11) } as const] }
+
+test.for<[string, string, Row[], Partial<Plan>?]>([
+  ['confirmed', 'either exit code before a member is ready', [STOP]],
+  ['differs', 'that exit code of a ready member', [{ ...STOP, subject: etcd({ readyAt: 1 }) }]],
+  ['differs', 'that exit code on 3.4', [{ ...STOP, subject: etcd({ version: '3.4' }) }]],
+  ['differs', 'another error before a member is ready', [{ ...STOP, real: 'exit code 1: a' }]],
+  ['differs', 'other keys after a race that cannot change them', [STOP, KEYS]],
+  ['inconclusive', 'a limit of the simulator', [FULL]],
+  ['differs', 'a limit and an unrelated exit', [FULL, EXIT]],
+  ['confirmed', 'a refused change 4 s after a pause', [at(14, ADD)], PAUSED],
+  ['confirmed', 'a refused change 4 s after a cut', [at(14, ADD)], CUT],
+  ['differs', 'a refused change 2 s after a pause', [at(12, ADD)], PAUSED],
+  ['differs', 'a refused change 6 s after a pause', [at(16, ADD)], PAUSED],
+  ['differs', 'a refused change after a pause that ended', [at(14, ADD)], RESUMED],
+  ['differs', 'a change that times out', [at(14, ADD, { real: 'timed out' })], PAUSED],
+  ['inconclusive', 'what follows a refused change', [at(14, ADD), at(20, KEYS)], PAUSED],
+  ['differs', 'what precedes a refused change', [at(9, KEYS), at(14, ADD)], PAUSED],
+  [
+    'confirmed',
+    'a call that waits while a member stops',
+    [CLOSED],
+    { subjects: [etcd({ endedAt: 0 })] },
+  ],
+  ['differs', 'a call that waits while no member stops', [CLOSED], { subjects: [etcd()] }],
+  ['confirmed', 'no exit after leading for 2 s of a cut', [hang(12)], CUT],
+  ['differs', 'no exit after leading for 6 s of a cut', [hang(16)], CUT],
+  ['differs', 'no exit after leading before a cut', [hang(8)], CUT],
+  [
+    'confirmed',
+    'a removed member that exits 4 s late',
+    [lateExit('24.0s', 'permanently removed')],
+    PAUSED,
+  ],
+  [
+    'differs',
+    'a removed member that exits 9 s late',
+    [lateExit('29.0s', 'permanently removed')],
+    PAUSED,
+  ],
+  ['differs', 'a late exit without a silent peer', [lateExit('24.0s', 'permanently removed')]],
+  ['differs', 'a late exit without a removal', [lateExit('24.0s', '')], PAUSED],
+  [
+    'confirmed',
+    'a publish lost by a snapshot',
+    [{ ...LATE, realLog: `applying snapshot\n${TIMEOUT}` }],
+  ],
+  ['inconclusive', 'a publish lost otherwise', [{ ...LATE, realLog: TIMEOUT }]],
+  ['confirmed', 'two joiners that do not wait', [EARLY], { subjects: [JOINER, JOINER] }],
+  ['differs', 'one joiner that does not wait', [EARLY], { subjects: [JOINER] }],
+  ['inconclusive', 'an early rejoin without a quorum', [REJOIN], WIPED],
+  ['inconclusive', 'other keys after a one-way cut', [at(12, KEYS)], cut(OUTBOUND)],
+  ['differs', 'other keys as a one-way cut begins', [at(10.5, KEYS)], cut(OUTBOUND)],
+  ['differs', 'other keys after a cut of both directions', [at(12, KEYS)], CUT],
+  [
+    'differs',
+    'other keys after a cut to a host that is off',
+    [at(12, KEYS)],
+    cut(OUTBOUND, 'iifname host2 drop'),
+  ],
+  ['differs', 'an early restart with data', [REJOIN], PAUSED],
+])('the answer is "%s" for %s', ([answer, , rows, fields]) => {
+  const plan = { ...startWith('3.5', []), ...fields }
+
+  expect(conclude([nameDepartures(rows, plan)]).answer).toBe(answer)
 })

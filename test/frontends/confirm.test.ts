@@ -258,6 +258,48 @@ longTest('another seed explains the outcomes of a race, and no other', () => {
   expect(rows.filter(({ withOwnSeed }) => withOwnSeed !== undefined)).toHaveLength(1)
 })
 
+longTest.for<[string, TimedStep[], number[]]>([
+  ['never on a machine that stays paused', [{ at: '6s', pause: 'm3' }], []],
+  ['when its machine resumes', [{ at: '6s', pause: 'm3', duration: '3s' }], [9e6]],
+  [
+    'never if its paused machine crashes',
+    [
+      { at: '6s', pause: 'm3' },
+      { at: '8s', crash: 'm3' },
+    ],
+    [],
+  ],
+  ['at once on a machine that is off', [{ at: '6s', crash: 'm3' }], [7e6]],
+])('a real command starts %s, as the simulated one does', ([, faults, times]) => {
+  const put: TimedStep = { at: '7s', etcdctl: { run: 'put a 1', to: 'm3' }, 'allow-failure': true }
+  const { operations } = planSteps(...faults, put)
+
+  const own = operations.filter((one) => 'subject' in one && one.subject.label.includes('put a'))
+
+  expect(own.filter(({ kind }) => kind === 'start').map(({ at }) => at)).toEqual(times)
+  expect(own.filter(({ kind }) => kind === 'await-end')).toHaveLength(times.length)
+})
+
+longTest.for([
+  ['inconclusive', 'isolate'],
+  ['differs', 'crash'],
+] as const)(
+  'a timeout is "%s" if the step "%s" hit the last of five endpoints',
+  ([answer, fault]) => {
+    const steps = [
+      { at: '6s', [fault]: 'm5' },
+      { at: '10s', etcdctl: { run: 'put a 1', timeout: '1s' } },
+    ]
+    const plan = createPlan(scenario({ cluster: 5, steps, duration: '12s' }))
+    if ('reason' in plan) throw new Error(plan.reason)
+    const response = { status: 1, text: 'Error: context deadline exceeded' }
+    const puts = plan.subjects.filter(({ label }) => label.includes('put a'))
+    const run = { ...EMPTY_RUN, responses: new Map(puts.map((put) => [put, response])) }
+
+    expect(conclude([explainRun(plan, run)]).answer).toBe(answer)
+  },
+)
+
 describe('the answer', () => {
   const SAME: Row = { label: 'put', at: 0, simulated: 'OK', real: 'OK', caveat: undefined }
   const OTHER: Row = { ...SAME, real: 'timed out' }
@@ -299,6 +341,7 @@ describe('the answer', () => {
 test.for(
   sampleCases([
     ['inconclusive', 'crash', true],
+    ['inconclusive', 'isolate', true],
     ['differs', 'crash', false],
     ['differs', 'kill', true],
   ] as const),

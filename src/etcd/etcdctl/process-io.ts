@@ -192,7 +192,7 @@ export function exitIfEnded(state: EtcdctlState, task: Task, system: System): vo
 }
 
 /** Measured: etcdctl never began with the last two of five endpoints, which it dials later. */
-const MAX_RACING_ENDPOINTS = 3
+export const MAX_RACING_ENDPOINTS = 3
 
 /**
  * Returns the endpoint for the next attempt. etcdctl dials all endpoints at once, and begins with

@@ -6,7 +6,7 @@ import { readOutput } from '../../analysis/requests/outcome.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { Response } from './clients.ts'
 import { findExitReason } from './exit-reason.ts'
-import { formatTime, type Plan, type PlannedRequest, type Subject } from './plan.ts'
+import { formatTime, listSilences, type Plan, type PlannedRequest, type Subject } from './plan.ts'
 import type { Measurement, RealRun } from './replay.ts'
 
 /** Durations that are closer together agree. An election with a split vote can take this much longer. */
@@ -23,7 +23,9 @@ export interface Row {
   readonly real: string
   /** Why a difference would prove nothing, such as a race that a real run cannot repeat. */
   readonly caveat: string | undefined
-  /** For a duration, the output of the real process. */
+  /** The simulated request or process. */
+  readonly subject?: Subject | undefined
+  /** The output of the real process. */
   readonly realLog?: string | undefined
   /** The ID of the known departure that explains the difference. */
   readonly departure?: string
@@ -45,6 +47,8 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
     at: subject.endedAt ?? plan.endsAt,
     simulated: describe(subject, simulatedResponse(others.get(subject.key) ?? subject), mask),
     real: describe(subject, real, mask),
+    subject: others.get(subject.key) ?? subject,
+    realLog: real.text,
     caveat: subject.race ?? real.caveat ?? describeBlockedExit(subject, plan, run),
   }))
   const durations = run.measurements.flatMap((measurement) => {
@@ -53,23 +57,29 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
     const other = subject && others.get(subject.key)
     if (!differs(planned)) return []
     const row = other === undefined ? planned : compareDuration(measurement, other, variant)
-    return { ...row, realLog: subject && run.responses.get(subject)?.text }
+    return {
+      ...row,
+      subject: other ?? subject,
+      realLog: subject && run.responses.get(subject)?.text,
+    }
   })
   return [...outcomes, ...durations].sort((a, b) => a.at - b.at)
 }
 
 /**
  * A former leader keeps the connections on which it requested its peers' versions. If it leads again
- * after a peer has lost power, it waits on that connection and cannot exit. The simulator does the
+ * after a peer has fallen silent, it waits on that connection and cannot exit. The simulator does the
  * same, but only for a member that has led in the simulated run.
  */
 function describeBlockedExit(subject: Subject, plan: Plan, run: RealRun): string | undefined {
   const mayBeBlocked =
+    (subject.version === '3.4' || subject.version === '3.5') &&
     run.deposed.has(subject) &&
     run.responses.get(subject)?.status === 'running' &&
-    plan.operations.some(({ kind }) => kind === 'power-off')
+    (plan.operations.some(({ kind }) => kind === 'power-off') ||
+      listSilences(plan, subject.endedAt ?? plan.endsAt).length > 0)
   return mayBeBlocked
-    ? 'this member won an election only in the real run, and may be waiting for a peer that lost power'
+    ? 'this member won an election only in the real run, and may be waiting for a silent peer'
     : undefined
 }
 

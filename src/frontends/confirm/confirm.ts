@@ -11,6 +11,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { differs, type Row } from './compare.ts'
+import { isListedRace, isUnlisted } from './departures.ts'
 import type { Installation } from './installations.ts'
 import { explainRun } from './other-seeds.ts'
 import { type CannotRun, createPlan, type Plan, type PlanOptions } from './plan.ts'
@@ -76,6 +77,8 @@ export type Confirmation = {
     }
 )
 
+export const isUnaccepted = (row: Row): boolean => differs(row) && !isListedRace(row)
+
 /** @throws {SimError} CONFIRM_NO_SANDBOX. */
 export async function confirm(
   { plan, installations }: Prepared,
@@ -83,7 +86,7 @@ export async function confirm(
 ): Promise<Confirmation> {
   requireSandbox()
   const runs: (readonly Row[])[] = []
-  while (runs.length < (repeat ?? (runs[0]?.some(differs) ? 2 : 1))) {
+  while (runs.length < (repeat ?? (runs[0]?.some(isUnaccepted) ? 2 : 1))) {
     const number = runs.length + 1
     const report = (at: SimTime) => onProgress?.(number, at)
     const result = await replay(plan, { installations, hasExactTimeouts, onProgress: report })
@@ -95,13 +98,19 @@ export async function confirm(
 
 /**
  * A run is evidence of a difference unless its first difference has a caveat, because all later ones
- * may follow from that. Runs that agree do not outweigh such evidence.
+ * may follow from that. Runs that agree do not outweigh such evidence. A listed race is no
+ * difference, and any other known departure neither confirms a run nor counts against it.
  */
 export function conclude(runs: Confirmation['runs']): Confirmation {
-  const differences = runs.map((rows) => rows.filter(differs))
+  const differences = runs.map((rows) => rows.filter(isUnlisted))
   const firsts = differences.flatMap(([row]) => row ?? [])
   const first = firsts.find(({ caveat }) => caveat === undefined) ?? firsts[0]
-  if (first === undefined) return { answer: 'confirmed', runs }
+  if (first === undefined) {
+    const difference = runs.flat().find(isUnaccepted)
+    if (difference === undefined) return { answer: 'confirmed', runs }
+    const reason = `the simulator has the known limit ${difference.departure}`
+    return { answer: 'inconclusive', runs, difference, reason }
+  }
   if (first.caveat !== undefined)
     return { answer: 'inconclusive', runs, difference: first, reason: first.caveat }
   const countRuns = ({ label }: Row) =>

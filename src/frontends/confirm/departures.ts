@@ -1,14 +1,22 @@
 // Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach.
 
+import { getLifetime } from '../../analysis/requests/outcome.ts'
+import { seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { differs, type Row } from './compare.ts'
+import { isOneWay } from './network-rules.ts'
+import { listSilences, MEMBER_CHANGE, type Plan, RESOLUTION_US, SHUTDOWN } from './plan.ts'
 
 interface Departure {
   /** Default: all. */
   readonly releases?: readonly EtcdVersion[]
+  /** True if etcd gives the simulated outcome in some runs, so that either one is accepted. */
+  readonly isRace?: true
+  /** True if any later outcome can differ as a result. */
+  readonly divertsRun?: true
   /** Returns true if a row that differs shows the departure itself. */
-  readonly isShownBy: (row: Row, scenario: Scenario) => boolean
+  readonly isShownBy: (row: Row, plan: Plan) => boolean
   /** Returns true if the departure can make a later row differ too. Default: no row. */
   readonly affects?: (row: Row) => boolean
 }
@@ -29,32 +37,130 @@ const lacksKeys = ({ label, simulated, real }: Row): boolean =>
 const listsSpaceAlarms = ({ simulated, real }: Row): boolean =>
   `${simulated}\n${real}`.split('\n').every((line) => line.includes('alarm:NOSPACE'))
 
+/** Returns true if a row has the given duration, and the real one is longer by less than `maxS`. */
+function isDelayed({ label, simulated, real }: Row, duration: string, maxS: number): boolean {
+  const delay = Number.parseFloat(real) - Number.parseFloat(simulated)
+  return label.startsWith(duration) && delay > 0 && delay < maxS
+}
+
+/** Returns true if a real start took one request timeout of 7 s longer, and perhaps an election. */
+const hasRetriedPublish = (row: Row): boolean =>
+  isDelayed(row, 'time until ready', 9) && /publish.*request timed out/.test(row.realLog ?? '')
+
+/** Returns true if a real member became ready, and the simulated one did so later or never. */
+const isReadyEarlier = ({ label, simulated, real }: Row): boolean =>
+  label.startsWith('time until ready') &&
+  Number.parseFloat(real) < Number.parseFloat(simulated.replace('more than ', ''))
+
+const listProcesses = ({ subjects }: Plan) => subjects.filter((one) => one.kind === 'process')
+
 export const DEPARTURES: Readonly<Record<string, Departure>> = {
   'stop-with-pending-call': {
     releases: ['3.4', '3.5'],
-    isShownBy: ({ simulated, real }) =>
-      simulated.includes('code = Unavailable') && real.includes('timed out'),
+    isRace: true,
+    isShownBy: ({ simulated, real, at }, plan) =>
+      simulated.includes('code = Unavailable') &&
+      real.includes('timed out') &&
+      listProcesses(plan).some(({ endedAt = -Infinity }) => Math.abs(endedAt - at) < seconds(2)),
   },
-  'lost-publish': {
-    isShownBy: ({ label, simulated, real, realLog = '' }) => {
-      // One request timeout of 7 s, and perhaps an election.
-      const delay = Number.parseFloat(real) - Number.parseFloat(simulated)
+  'stop-with-open-stream': {
+    releases: ['3.5', '3.6', '3.7'],
+    divertsRun: true,
+    isShownBy: (row, { subjects }) =>
+      isDelayed(row, 'duration of etcd', 9) &&
+      subjects.some(
+        (one) =>
+          one.kind === 'request' &&
+          getLifetime(one.action) !== 'finite' &&
+          one.startedAt < row.at &&
+          row.at <= (one.endedAt ?? row.at),
+      ),
+  },
+  'peer-inactivity-phase': {
+    isRace: true,
+    divertsRun: true,
+    isShownBy: ({ label, simulated, real, subject, at }, plan) => {
+      const sentAt = subject?.startedAt ?? at
       return (
-        label.startsWith('time until ready') &&
-        delay > 0 &&
-        delay < 9 &&
-        /publish.*request timed out/.test(realLog)
+        MEMBER_CHANGE.test(label) &&
+        [/unhealthy cluster/, /(added to|removed from) cluster|^HTTP 20/].every(
+          (outcome) => outcome.test(simulated) || outcome.test(real),
+        ) &&
+        listSilences(plan, sentAt).some(
+          (since) => sentAt - since >= seconds(3.3) && sentAt - since <= seconds(5),
+        )
       )
     },
   },
+  'version-request-phase': {
+    releases: ['3.4', '3.5'],
+    isRace: true,
+    isShownBy: ({ simulated, real, subject, realLog = '' }, plan) => {
+      if (subject?.kind !== 'process' || subject.ledUntil === undefined) return false
+      const { ledUntil, log } = subject
+      return (
+        /^(ended by SIG(TERM|INT)|exit code 0),still running$/.test(
+          [simulated, real].sort().join(),
+        ) &&
+        [log, realLog].every((text) => SHUTDOWN.test(text)) &&
+        listSilences(plan, ledUntil).some((since) => ledUntil - since < seconds(4))
+      )
+    },
+  },
+  'removal-with-silent-peer': {
+    releases: ['3.6', '3.7'],
+    isRace: true,
+    isShownBy: (row, plan) =>
+      isDelayed(row, 'duration of etcd', 6) &&
+      /permanently removed|removed member/.test(row.realLog ?? '') &&
+      listSilences(plan, row.at).length > 0,
+  },
+  'rejoin-without-quorum': {
+    releases: ['3.6', '3.7'],
+    divertsRun: true,
+    isShownBy: (row, plan) =>
+      isReadyEarlier(row) &&
+      plan.operations.some((one) => one.kind === 'wipe' && one.host === row.subject?.host) &&
+      listSilences(plan, row.subject?.startedAt ?? 0).length > 0,
+  },
+  'publish-before-panic': {
+    releases: ['3.6'],
+    isRace: true,
+    divertsRun: true,
+    isShownBy: ({ label, real }, plan) =>
+      label.startsWith('time until ready') &&
+      real.startsWith('more than') &&
+      listProcesses(plan).some(({ version, exit }) => version === '3.4' && exit === 2),
+  },
+  'simultaneous-joins': {
+    isRace: true,
+    divertsRun: true,
+    isShownBy: (row, plan) => {
+      const joiners = listProcesses(plan).filter(
+        ({ startedAt, options: { args, env } }) =>
+          Math.abs(startedAt - (row.subject?.startedAt ?? 0)) < RESOLUTION_US &&
+          /cluster.state[=,]existing/i.test([...args, ...env].join()),
+      )
+      return isReadyEarlier(row) && joiners.length > 1
+    },
+  },
+  'lost-publish': {
+    isRace: true,
+    divertsRun: true,
+    isShownBy: (row) => hasRetriedPublish(row) && /appl\w+ snapshot/.test(row.realLog ?? ''),
+  },
   'exit-code-before-ready': {
-    releases: ['3.5'],
-    isShownBy: ({ simulated, real }) =>
-      simulated === 'exit code 0' && /^exit code 1: .*server is stopping/.test(real),
+    releases: ['3.5', '3.6', '3.7'],
+    isRace: true,
+    isShownBy: ({ simulated, real, subject }) =>
+      subject?.kind === 'process' &&
+      subject.readyAt === undefined &&
+      simulated === 'exit code 0' &&
+      /^exit code 1: .*server is stopping/.test(real),
   },
   'force-new-cluster-after-crash': {
     releases: ['3.4'],
-    isShownBy: (row, scenario) => forcesNewCluster(scenario) && lacksKeys(row),
+    isShownBy: (row, { scenario }) => forcesNewCluster(scenario) && lacksKeys(row),
   },
   'database-size': {
     isShownBy: ({ simulated, real }) =>
@@ -65,25 +171,50 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
       /^keys on |^\S+ key |^\S+ etcdctl (get|del|compaction) /.test(row.label) ||
       listsSpaceAlarms(row),
   },
+  'one-way-partition': {
+    isShownBy: ({ at }, { operations }) =>
+      operations
+        .filter((one) => one.kind === 'network')
+        .some(
+          (one, index, all) =>
+            isOneWay(one.rules) && Math.min(at, all[index + 1]?.at ?? at) - one.at > seconds(1),
+        ),
+  },
 }
 
-/** Returns the rows, with `departure` set in those whose difference a known departure explains. */
-export function nameDepartures(rows: readonly Row[], scenario: Scenario): readonly Row[] {
-  const known = Object.entries(DEPARTURES).filter(
-    ([, { releases }]) => releases?.includes(scenario.etcdVersion) ?? true,
-  )
+export const isListedRace = ({ departure = '' }: Row): boolean =>
+  DEPARTURES[departure]?.isRace === true
+
+/** Returns true if a row has a difference that no known departure explains. */
+export const isUnlisted = (row: Row): boolean => differs(row) && row.departure === undefined
+
+/**
+ * Returns the rows, with `departure` set in those whose difference a known departure explains, and
+ * `caveat` in those whose difference can follow from one.
+ */
+export function nameDepartures(rows: readonly Row[], plan: Plan): readonly Row[] {
   const shown = new Set<string>()
-  return rows.map((row) => {
+  const named = rows.map((row) => {
     if (!differs(row)) return row
+    const version = row.subject?.version ?? plan.scenario.etcdVersion
+    const known = Object.entries(DEPARTURES).filter(
+      ([, { releases }]) => releases?.includes(version) ?? true,
+    )
     const [id] =
-      known.find(([, { isShownBy }]) => isShownBy(row, scenario)) ??
+      known.find(([, { isShownBy }]) => isShownBy(row, plan)) ??
       known.find(([earlier, { affects }]) => shown.has(earlier) && affects?.(row)) ??
       []
-    if (id === undefined)
-      return shown.has('lost-publish')
-        ? { ...row, caveat: 'a late start has delayed the steps' }
-        : row
+    if (id === undefined) return row
     shown.add(id)
     return { ...row, departure: id }
+  })
+  const causes = named.filter(({ departure = '' }) => DEPARTURES[departure]?.divertsRun)
+  return named.map((row) => {
+    if (!isUnlisted(row)) return row
+    if (hasRetriedPublish(row))
+      return { ...row, caveat: 'the real member had to publish itself twice, as after an election' }
+    const cause = causes.find(({ subject, at }) => (subject?.startedAt ?? at) <= row.at)
+    if (cause === undefined) return row
+    return { ...row, caveat: `the two runs took different courses at ${cause.departure}` }
   })
 }

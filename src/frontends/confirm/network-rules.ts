@@ -33,3 +33,11 @@ export function toNetworkRules(network: Network): readonly string[] {
     .map(({ name }) => `${match('oifname', name)} ${IS_SYN} ${STATEMENTS.reject}`)
   return [...drops, ...refusals, ...dials]
 }
+
+/** Returns true if the rules cut a link in only one direction. */
+export const isOneWay = (rules: readonly string[]): boolean =>
+  rules.some((rule) => {
+    const [, from, to] = /^iifname (\w+) oifname (\w+) drop$/.exec(rule) ?? []
+    const reverse = [`iifname ${to} oifname ${from} drop`, `iifname ${to} drop`]
+    return from !== undefined && !reverse.some((one) => rules.includes(one))
+  })

@@ -6,8 +6,9 @@
 // key cannot add up to a lost write.
 
 import { seconds } from '../../base/time.ts'
+import { MAX_RACING_ENDPOINTS } from '../../etcd/etcdctl/process-io.ts'
 import { compare, differs, type Row } from './compare.ts'
-import { nameDepartures } from './departures.ts'
+import { isUnlisted, nameDepartures } from './departures.ts'
 import { createPlan, type Plan } from './plan.ts'
 import type { RealRun } from './replay.ts'
 
@@ -20,7 +21,7 @@ interface Variant {
 
 const evaluate = (plan: Plan, run: RealRun, variant: Plan): Variant => ({
   options: variant.options,
-  rows: nameDepartures(compare(plan, run, variant), plan.scenario),
+  rows: nameDepartures(compare(plan, run, variant), plan),
 })
 
 /**
@@ -67,15 +68,40 @@ function search(
   return best
 }
 
+/**
+ * Returns true if the simulator gives the real outcome of a command that begins with another of its
+ * endpoints. The others stay in the list, because no client chooses an endpoint that does not serve.
+ */
+function dependsOnEndpoint(plan: Plan, run: RealRun, { options }: Variant, row: Row): boolean {
+  const action = row.subject?.kind === 'request' ? row.subject.action : undefined
+  if (action?.kind !== 'etcdctl' || action.endpoints.length < 2) return false
+  return action.endpoints.some((url) => {
+    const endpoints = [...Array(MAX_RACING_ENDPOINTS).fill(url), ...action.endpoints]
+    const steps = plan.scenario.steps.map((step) => ({
+      ...step,
+      actions: step.actions.map((one) =>
+        one.kind === 'etcdctl' && one.id === action.id ? { ...one, endpoints } : one,
+      ),
+    }))
+    const variant = createPlan({ ...plan.scenario, steps }, options)
+    if ('reason' in variant) return false
+    const rows = compare(plan, run, variant).filter(({ label }) => label === row.label)
+    return rows.length > 0 && !rows.some(differs)
+  })
+}
+
 /** Compares a real run with its plan, and marks the rows that a departure or another seed explains. */
 export function explainRun(plan: Plan, run: RealRun): readonly Row[] {
   const planned = evaluate(plan, run, plan)
   // A seed is a better explanation than a departure, so departures count only in the second search.
   const closest = search(plan, run, planned, differs)
   const best = closest.rows.some(({ departure }) => departure !== undefined)
-    ? search(plan, run, closest, (row) => differs(row) && row.departure === undefined)
+    ? search(plan, run, closest, isUnlisted)
     : closest
+  const first = best.rows.find(isUnlisted)
   return best.rows.map((row) => {
+    if (row === first && row.caveat === undefined && dependsOnEndpoint(plan, run, best, row))
+      return { ...row, caveat: 'the outcome depends on which endpoint etcdctl chooses' }
     const original = planned.rows.find(({ label, at }) => label === row.label && at === row.at)
     const isExplained = original !== undefined && differs(original) && !differs(row)
     return isExplained ? { ...row, withOwnSeed: original.simulated } : row

@@ -41,13 +41,15 @@ import {
 } from './probes.ts'
 
 /** Events that are closer together than this can happen in either order on a real host. */
-const RESOLUTION_US = ms(100)
+export const RESOLUTION_US = ms(100)
 /** Simulated and real elections can end this far apart. */
 const ELECTION_SPREAD_US = seconds(1)
 /** The assertions about responses and exits, all of which are compared. */
 const OUTCOME_ASSERTIONS: readonly string[] = ['response', 'command', 'exit']
 /** Matches the label of a request that adds or removes a member, with etcdctl or either HTTP API. */
-const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
+export const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
+/** Matches the line with which a member begins to stop, after a signal or its removal. */
+export const SHUTDOWN = /received.*signal.*shutting down|permanently removed/
 
 interface Lifetime {
   /**
@@ -55,7 +57,7 @@ interface Lifetime {
    * end, because runs in which a role stood for different machines cannot be compared.
    */
   key: string
-  readonly startedAt: SimTime
+  startedAt: SimTime
   endedAt?: SimTime
 }
 
@@ -91,6 +93,8 @@ export interface PlannedProcess extends Lifetime {
   exit?: number | string
   /** When it began to serve clients. */
   readyAt?: SimTime
+  /** When it last gave up the leadership, or began to stop as the leader. Infinite while it leads. */
+  ledUntil?: SimTime
   log: string
   /** See `PlannedRequest.race`. */
   race?: string | undefined
@@ -139,6 +143,21 @@ export interface Plan {
   readonly operations: readonly (Operation & { readonly at: SimTime })[]
   /** In the order in which they ended in the simulated run. Those that did not end come last. */
   readonly subjects: readonly Subject[]
+}
+
+/** Returns when each machine or link that is paused, cut or without power at `time` fell silent. */
+export function listSilences({ operations }: Plan, time: SimTime): readonly SimTime[] {
+  let drops = new Map<string, SimTime>()
+  const pauses = new Map<number, SimTime>()
+  for (const one of operations.filter(({ at }) => at <= time)) {
+    if (one.kind === 'network') {
+      const rules = one.rules.filter((rule) => /host\d+ drop$/.test(rule))
+      drops = new Map(rules.map((rule) => [rule, drops.get(rule) ?? one.at]))
+    } else if (one.kind === 'signal-host' && one.signal === 'SIGSTOP') pauses.set(one.host, one.at)
+    else if ('host' in one && /^(signal-host|power-off)$/.test(one.kind)) pauses.delete(one.host)
+  }
+  // A machine that has not booted yet was never connected.
+  return [...drops.values(), ...pauses.values()].filter((at) => at > 0)
 }
 
 /** Why a scenario cannot run on real etcd. */
@@ -205,6 +224,8 @@ class Planner {
   private faults = ''
   /** The requests that were sent just before a fault. */
   private readonly interrupted = new Set<Subject>()
+  /** The requests on paused machines, whose clients have not started. */
+  private readonly deferred = new Set<Subject>()
   /** The times at which a peer has been active for long enough to count as healthy. */
   private readonly healthyAt: SimTime[] = []
   /** Why all later outcomes count as races. Set at the first fault that needs exact timing. */
@@ -415,7 +436,9 @@ class Planner {
 
   private begin(id: string | number, subject: Subject): void {
     this.running.set(id, subject)
-    this.pending.push({ kind: 'start', subject })
+    const { name = '' } = this.simulation.network.hosts[subject.host] ?? {}
+    if (this.simulation.machine(name)?.paused) this.deferred.add(subject)
+    else this.pending.push({ kind: 'start', subject })
   }
 
   private end(id: string | number, exit: number | string): void {
@@ -430,7 +453,7 @@ class Planner {
       this.race ??= `a fault follows "${subject.label}" within 100 ms`
     subject.race ??= this.race
     this.ended.push(subject)
-    this.pending.push({ kind: 'await-end', subject })
+    if (!this.deferred.delete(subject)) this.pending.push({ kind: 'await-end', subject })
   }
 
   private onRecord(record: TraceRecord): void {
@@ -452,7 +475,11 @@ class Planner {
       case 'journal.line': {
         if (event.text.includes('became active')) this.healthyAt.push(t + HEALTH_INTERVAL_US)
         const process = event.source.startsWith('etcd') ? this.findProcess(host) : undefined
-        if (process !== undefined) process.log += `${event.text}\n`
+        if (process === undefined) return
+        process.log += `${event.text}\n`
+        const stepsDown = event.text.includes('became follower') || SHUTDOWN.test(event.text)
+        if (event.text.includes('became leader')) process.ledUntil = Infinity
+        else if (stepsDown && process.ledUntil === Infinity) process.ledUntil = t
         return
       }
       case 'process.exited':
@@ -475,10 +502,16 @@ class Planner {
         if (this.pending.at(-1)?.kind !== 'restore-disk') this.pending.push({ kind: 'wipe', host })
         return
       case 'machine.paused':
-      case 'machine.resumed': {
-        const signal = event.kind === 'machine.paused' ? 'SIGSTOP' : 'SIGCONT'
-        this.pending.push({ kind: 'signal-host', host, signal })
-      }
+        this.pending.push({ kind: 'signal-host', host, signal: 'SIGSTOP' })
+        return
+      case 'machine.resumed':
+        this.pending.push({ kind: 'signal-host', host, signal: 'SIGCONT' })
+        for (const subject of this.deferred) {
+          if (subject.host !== host) continue
+          this.deferred.delete(subject)
+          subject.startedAt = t
+          this.pending.push({ kind: 'start', subject })
+        }
     }
   }
 
@@ -569,10 +602,8 @@ class Planner {
     const target = action.kind === 'request' ? simulation.network.names.get(hostOf(action.url)) : -1
     if (isPublic && isDiscoveryHost(simulation.network.hosts[target ?? -1]?.name ?? null))
       this.cannotRunReason ??= `${label}: the front end of the public discovery service is not run`
-    // A machine that is off runs no client, but etcdutl needs only its disk.
-    const isOffline = action.kind === 'etcdctl' && action.tool === 'etcdutl'
-    if (simulation.machine(action.from)?.power === 'off' && !isOffline) return
     const outcome = assertDefined(this.outcomes.get(action.id), 'an applied request has an outcome')
+    const isOff = simulation.machine(action.from)?.power === 'off'
     const racesWithHealth =
       MEMBER_CHANGE.test(label) && this.healthyAt.some((at) => Math.abs(at - now) < RESOLUTION_US)
     this.begin(action.id, {
@@ -580,6 +611,10 @@ class Planner {
         ? 'a peer has been connected for the required 5 s within 100 ms of the request'
         : undefined,
       ...this.toRequest(action, label, outcome),
+      // Only the router drops the packets of a host that is off, so its own kernel would refuse them.
+      host: this.hostNumberOf(
+        isOff && target === this.hostNumberOf(action.from) ? 'operator' : action.from,
+      ),
     })
   }
 

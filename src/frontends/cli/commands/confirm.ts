@@ -6,7 +6,14 @@ import type { EtcdVersion } from '../../../base/version.ts'
 import { formatReason } from '../../../harness/run/format-failures.ts'
 import { runScenario } from '../../../library.ts'
 import { differs, type Row } from '../../confirm/compare.ts'
-import { type Confirmation, confirm, type Prepared, prepare } from '../../confirm/confirm.ts'
+import {
+  type Confirmation,
+  confirm,
+  isUnaccepted,
+  type Prepared,
+  prepare,
+} from '../../confirm/confirm.ts'
+import { isListedRace } from '../../confirm/departures.ts'
 import { findInstallations, readInstallation } from '../../confirm/installations.ts'
 import type { Plan } from '../../confirm/plan.ts'
 import type { RealRun } from '../../confirm/replay.ts'
@@ -105,12 +112,18 @@ async function runWithProgress(
  */
 function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirmation): string {
   const { runs } = confirmation
-  const rows = runs.find((one) => one.some(differs)) ?? runs[0] ?? []
+  const rows =
+    runs.find((one) => one.some(isUnaccepted)) ??
+    runs.find((one) => one.some(differs)) ??
+    runs[0] ??
+    []
+  const races = new Set(runs.flat().flatMap((row) => (isListedRace(row) ? row.departure : [])))
+  const accepted = races.size === 0 ? '' : ` Accepted as a race in etcd: ${[...races].join(', ')}.`
   const count = `${rows.length} outcomes, ${formatCount(runs.length, 'real run')}`
   const answer = `${plan.scenario.name}: ${confirmation.answer} on ${releases}`
   const ending =
     confirmation.answer === 'confirmed'
-      ? [`${answer}: ${count}.`]
+      ? [`${answer}: ${count}.${accepted}`]
       : [
           confirmation.answer === 'differs'
             ? `${answer}, in ${runs.length === 1 ? 'the only real run' : `each of ${runs.length} real runs`}.`
@@ -140,10 +153,9 @@ function formatRow(row: Row): string {
   }
   const side = (name: string, text: string) =>
     `           ${name} ${text.replaceAll('\n', `\n${' '.repeat(22)}`)}`
+  const race = differs(row) ? 'etcd gives either outcome' : 'another seed gives the real outcome'
   return [
-    differs(row)
-      ? `  DIFFERS  ${row.label}`
-      : `  race     ${row.label}: another seed gives the real outcome`,
+    isUnaccepted(row) ? `  DIFFERS  ${row.label}` : `  race     ${row.label}: ${race}`,
     side('simulated:', row.withOwnSeed ?? row.simulated),
     side('real:     ', row.real),
     ...(row.departure === undefined
