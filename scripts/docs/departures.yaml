@@ -36,6 +36,14 @@ Membership and bootstrap:
     etcd: In some runs, the removed member exits about 4 s later. The cause is not known
     simulator: Exits earlier
     evidence: measured
+  stop-with-silent-peer:
+    direction: neutral
+    when: A leader stops while a peer is paused or cut off
+    etcd: >-
+      Waits 7 s if it hands the leadership to that peer, which it does if that one connected first. From 3.6 on, it also waits
+      up to 7 s for a pending request for the peer's version. A leader of 3.7 took 11.6 s to stop
+    simulator: Applies the same rules, but the order of the connections and the phase of the requests can differ from a real run with every seed
+    evidence: measured
   restart-after-forced-start:
     direction: stricter
     releases: ["3.7"]

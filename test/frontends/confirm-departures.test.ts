@@ -125,7 +125,7 @@ const CLOSED = row('etcdctl put a 1', 'code = Unavailable desc = transport is cl
 const SIGNAL = 'received terminated signal, shutting down...'
 const hang = (ledUntil: number): Row => ({
   ...row('etcd on m1', 'ended by SIGTERM', 'still running'),
-  subject: etcd({ log: SIGNAL, ledUntil: seconds(ledUntil) }),
+  subject: etcd({ stoppingAt: seconds(20), ledUntil: seconds(ledUntil) }),
   realLog: SIGNAL,
 })
 const lateExit = (real: string, realLog: string): Row =>
@@ -133,6 +133,11 @@ const lateExit = (real: string, realLog: string): Row =>
     subject: etcd({ version: '3.6' }),
     realLog,
   })
+const WAITED = `${SIGNAL}\nleader transfer took too long`
+const slowStop = (real: string, realLog: string, log = ''): Row => ({
+  ...lateExit(real, realLog),
+  subject: etcd({ log, ledUntil: seconds(15), stoppingAt: seconds(15) }),
+})
 const LATE = row('time until ready of m4', '0.1s', '7.1s')
 const TIMEOUT = 'publish error: etcdserver: request timed out'
 const JOINER = etcd({ options: { args: ['--initial-cluster-state=existing'], env: new Map() } })
@@ -197,6 +202,22 @@ test.for<[string, string, Row[], Partial<Plan>?]>([
     'other keys after a cut to a host that is off',
     [at(12, KEYS)],
     cut(OUTBOUND, 'iifname host2 drop'),
+  ],
+  ['confirmed', 'a leader that waits for a silent peer', [slowStop('29.2s', WAITED)], PAUSED],
+  [
+    'confirmed',
+    'a leader that waits only in the simulator',
+    [slowStop('15.1s', SIGNAL, WAITED)],
+    PAUSED,
+  ],
+  ['differs', 'a slow stop without a timeout', [slowStop('29.2s', SIGNAL)], PAUSED],
+  ['differs', 'a slow stop without a silent peer', [slowStop('29.2s', WAITED)]],
+  ['differs', 'what precedes a slow stop', [at(14, KEYS), slowStop('29.2s', WAITED)], PAUSED],
+  [
+    'inconclusive',
+    'what happens during a slow stop',
+    [at(16, KEYS), slowStop('29.2s', WAITED)],
+    PAUSED,
   ],
   ['differs', 'an early restart with data', [REJOIN], PAUSED],
 ])('the answer is "%s" for %s', ([answer, , rows, fields]) => {

@@ -300,6 +300,29 @@ longTest.for([
   },
 )
 
+longTest.for(['3.4', '3.7'] as const)(
+  'a plan has the times at which an isolated leader of %s steps down and stops',
+  (version) => {
+    const steps = [
+      { at: '6s', select: { role: 'leader', as: 'old' } },
+      { at: '6s', isolate: 'old' },
+      { at: '10s', stop: 'old' },
+    ] as const
+    const plan = createPlan(
+      scenario({ 'etcd-version': version, cluster: 3, steps: [...steps], duration: '11s' }),
+    )
+    if ('reason' in plan) throw new Error(plan.reason)
+
+    const stopped = plan.subjects
+      .filter((one) => one.kind === 'process')
+      .filter((one) => one.stoppingAt)
+
+    expect(stopped).toMatchObject([{ stoppingAt: expect.closeTo(10e6, -6) }])
+    expect(stopped[0]?.ledUntil).toBeGreaterThan(6e6)
+    expect(stopped[0]?.ledUntil).toBeLessThanOrEqual(8e6)
+  },
+)
+
 describe('the answer', () => {
   const SAME: Row = { label: 'put', at: 0, simulated: 'OK', real: 'OK', caveat: undefined }
   const OTHER: Row = { ...SAME, real: 'timed out' }

@@ -97,12 +97,13 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
     isRace: true,
     isShownBy: ({ simulated, real, subject, realLog = '' }, plan) => {
       if (subject?.kind !== 'process' || subject.ledUntil === undefined) return false
-      const { ledUntil, log } = subject
+      const { ledUntil, stoppingAt } = subject
       return (
         /^(ended by SIG(TERM|INT)|exit code 0),still running$/.test(
           [simulated, real].sort().join(),
         ) &&
-        [log, realLog].every((text) => SHUTDOWN.test(text)) &&
+        stoppingAt !== undefined &&
+        SHUTDOWN.test(realLog) &&
         listSilences(plan, ledUntil).some((since) => ledUntil - since < seconds(4))
       )
     },
@@ -114,6 +115,23 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
       isDelayed(row, 'duration of etcd', 6) &&
       /permanently removed|removed member/.test(row.realLog ?? '') &&
       listSilences(plan, row.at).length > 0,
+  },
+  'stop-with-silent-peer': {
+    isRace: true,
+    divertsRun: true,
+    isShownBy: (row, plan) => {
+      const { subject, simulated, real, realLog = '' } = row
+      if (subject?.kind !== 'process' || subject.ledUntil === undefined) return false
+      // At most two request timeouts of 7 s, which the side that took longer has logged.
+      const hasWaited = (sides: Row, log: string) =>
+        isDelayed(sides, 'duration of etcd', 15) &&
+        /transfer took too long|get (the )?version/.test(log.split(SHUTDOWN).slice(1).join())
+      return (
+        listSilences(plan, subject.ledUntil).length > 0 &&
+        (hasWaited(row, realLog) ||
+          hasWaited({ ...row, simulated: real, real: simulated }, subject.log))
+      )
+    },
   },
   'rejoin-without-quorum': {
     releases: ['3.6', '3.7'],
@@ -182,6 +200,12 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
   },
 }
 
+/** Returns when the start, stop or request that a row is about began. */
+function findBeginning({ label, subject, at }: Row): number {
+  if (subject?.kind !== 'process' || !label.startsWith('duration')) return subject?.startedAt ?? at
+  return subject.stoppingAt ?? at
+}
+
 export const isListedRace = ({ departure = '' }: Row): boolean =>
   DEPARTURES[departure]?.isRace === true
 
@@ -213,7 +237,7 @@ export function nameDepartures(rows: readonly Row[], plan: Plan): readonly Row[]
     if (!isUnlisted(row)) return row
     if (hasRetriedPublish(row))
       return { ...row, caveat: 'the real member had to publish itself twice, as after an election' }
-    const cause = causes.find(({ subject, at }) => (subject?.startedAt ?? at) <= row.at)
+    const cause = causes.find((one) => findBeginning(one) <= row.at)
     if (cause === undefined) return row
     return { ...row, caveat: `the two runs took different courses at ${cause.departure}` }
   })

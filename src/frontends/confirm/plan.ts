@@ -95,6 +95,8 @@ export interface PlannedProcess extends Lifetime {
   readyAt?: SimTime
   /** When it last gave up the leadership, or began to stop as the leader. Infinite while it leads. */
   ledUntil?: SimTime
+  /** When it began to stop, after a signal or its removal. */
+  stoppingAt?: SimTime
   log: string
   /** See `PlannedRequest.race`. */
   race?: string | undefined
@@ -477,7 +479,8 @@ class Planner {
         const process = event.source.startsWith('etcd') ? this.findProcess(host) : undefined
         if (process === undefined) return
         process.log += `${event.text}\n`
-        const stepsDown = event.text.includes('became follower') || SHUTDOWN.test(event.text)
+        if (SHUTDOWN.test(event.text)) process.stoppingAt ??= t
+        const stepsDown = event.text.includes('became follower') || process.stoppingAt !== undefined
         if (event.text.includes('became leader')) process.ledUntil = Infinity
         else if (stepsDown && process.ledUntil === Infinity) process.ledUntil = t
         return
