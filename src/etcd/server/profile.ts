@@ -101,6 +101,8 @@ interface MembershipRules {
   readonly checksLearnersAtStart: boolean
   /** Whether `--force-new-cluster` also removes the learners that are in the snapshot. */
   readonly forcesOutLearners: boolean
+  /** Whether `--force-new-cluster` counts every entry that the backend has applied as committed. */
+  readonly forcesFromConsistentIndex: boolean
   /** Whether a Raft message that is addressed to another member ID is rejected. */
   readonly checksMessageRecipient: boolean
   readonly servesGrpcOnPeerPort: boolean
@@ -259,6 +261,7 @@ const V3_4: ServerProfile = {
   servesSnapshotAsLearner: false,
   checksLearnersAtStart: false,
   forcesOutLearners: false,
+  forcesFromConsistentIndex: false,
   checksMessageRecipient: false,
   servesGrpcOnPeerPort: true,
   runsOnlyDowngradeTarget: false,
@@ -327,6 +330,7 @@ const V3_5: ServerProfile = {
   forwardsPromotionToken: true,
   servesSnapshotAsLearner: true,
   forcesOutLearners: true,
+  forcesFromConsistentIndex: true,
   checksMessageRecipient: true,
   runsOnlyDowngradeTarget: true,
   checksDowngradeOnJoin: true,

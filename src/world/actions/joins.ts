@@ -210,6 +210,9 @@ export class Joins {
       this.erase(machine)
       task.phase = 'stay-out'
       task.reason = QUEUED
+    } else if (isOnlyVoter(entry, leader)) {
+      // Without the strict reconfiguration check, etcd would accept that removal and then panic.
+      task.reason = `${machine.name} is the only voter`
     } else if (hasV3Api(machine.etcdVersion)) {
       this.runEtcdctl(task, leader, ['member', 'remove', `$${machine.name}`])
     } else if (this.mayRetry(task)) {
@@ -460,3 +463,8 @@ function describeAbsence({ name, power, paused, exits }: Machine): string {
     ? `no unit on ${name} has started etcd`
     : `etcd on ${name} exited with code ${code}`
 }
+
+const isOnlyVoter = (entry: ListedMember, { view }: RunningMember): boolean =>
+  view.members.every(
+    (other) => other.peerUrl === entry.peerUrl || view.detailsOf?.(other)?.isLearner,
+  )

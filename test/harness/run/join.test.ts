@@ -357,6 +357,16 @@ describe('replace-member', () => {
     expect(failures).toEqual([])
   })
 
+  longTest('does not remove the only voter, even if etcd would accept that', () => {
+    const failures = check({
+      cluster: { size: 1, flags: ['--strict-reconfig-check=false'] },
+      steps: [{ at: '5s', 'replace-member': 'm1', duration: '1s', 'allow-failure': true }],
+      expect: [{ at: '10s', healthy: true }],
+      duration: '10s',
+    })
+    expect(failures).toEqual([])
+  })
+
   longTest('joins again after a long idle period', () => {
     const failures = check({
       steps: [{ at: '10s', 'replace-member': 'm2', duration: '24h' }],

@@ -123,6 +123,8 @@ interface DatabaseFile {
   readonly consistentIndex: number
   /** The number of learners in the member list. Default: 0. */
   readonly learners?: number
+  /** Index of the last change of the member list that the database has. Default: 0. */
+  readonly membersIndex?: number
   /** True from `snapshot restore` until the member's first start. */
   readonly isRestored: boolean
   /**
@@ -147,11 +149,12 @@ export function commitDatabase({ config, backend, driver }: RaftMember, system: 
   driver.batch = null
   system.clearTimer(DATABASE_COMMIT_TIMER, 0)
   const { compacted } = backend.keys
-  const learners = readLearnerCount(config, system)
+  const { learners = 0, membersIndex = 0 } = readDatabase(config, system.disk)
   const file: DatabaseFile = {
     compacted,
     consistentIndex: batch.lastIndex,
     learners,
+    membersIndex,
     isRestored: false,
   }
   system.disk.commit(databaseFile(config), file)
@@ -193,9 +196,11 @@ export const readLearnerCount = (config: Config, system: System): number =>
   readDatabase(config, system.disk).learners ?? 0
 
 /** Records in the backend database that the member list has changed. */
-export function commitMembers({ config, membership }: RaftMember, system: System): void {
+export function commitMembers({ config, membership, applied }: RaftMember, system: System): void {
+  const stored = readDatabase(config, system.disk)
   const learners = countLearners(membership.members.values())
-  system.disk.commit(databaseFile(config), { ...readDatabase(config, system.disk), learners })
+  const membersIndex = Math.max(stored.membersIndex ?? 0, applied.index)
+  system.disk.commit(databaseFile(config), { ...stored, learners, membersIndex })
 }
 
 /** Returns the contents of the snapshot file, if there is one. */
@@ -420,10 +425,11 @@ export function captureSnapshot(server: RaftMember): Snapshot {
  * that remove all other members.
  *
  * The commit index in the WAL can lag behind the backend, because it is written without an fsync.
- * A v3 request that the backend has committed survives even if its entry is discarded.
+ * From 3.5 on, the entries that the backend has applied are kept. In 3.4, a v3 request that the
+ * backend has committed survives even if its entry is discarded.
  *
- * Departure: such entries are kept in every version, as in 3.5.30 and 3.6.14. etcd 3.4.23 discards
- * them, so members that join later never get those writes (etcd issue 14009).
+ * Departure: the entries of those requests are kept in 3.4 too. etcd 3.4.23 discards them, so
+ * members that join later never get those writes (etcd issue 14009).
  * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode, getIDs,
  * createConfigChangeEnts.
  */
@@ -434,14 +440,17 @@ export function forceNewCluster(
 ): LoadedMember {
   const { term, vote, commit: storedCommit } = loaded.storage.hardState
   const { lastIndex } = loaded.storage
-  const { consistentIndex } = readDatabase(config, system.disk)
-  const commit = Math.max(storedCommit, Math.min(consistentIndex, lastIndex))
+  const { consistentIndex, membersIndex = 0 } = readDatabase(config, system.disk)
+  const { forcesFromConsistentIndex } = profileOf(config)
+  const applied = Math.max(consistentIndex, forcesFromConsistentIndex ? membersIndex : 0)
+  const commit = Math.max(storedCommit, Math.min(applied, lastIndex))
+  const keptUpTo = forcesFromConsistentIndex ? commit : storedCommit
   const kept = entriesUpTo(loaded.storage, commit).map((entry) =>
-    entry.index <= storedCommit || decodeEntry(entry).command.api === 'v3'
+    entry.index <= keptUpTo || decodeEntry(entry).command.api === 'v3'
       ? entry
       : { ...EMPTY_ENTRY, term: entry.term, index: entry.index },
   )
-  const lost = lastIndex - storedCommit
+  const lost = lastIndex - keptUpTo
   if (lost > 0) {
     logLine(system, 'I', 'etcdserver', `discarding ${lost} uncommitted WAL entries `)
   }

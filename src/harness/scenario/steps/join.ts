@@ -39,7 +39,7 @@ export const JOIN_STEPS = {
   join: defineInstantStep({ schema: join, resolve: resolveJoin, serialize: serializeJoin }),
   'replace-member': defineFaultStep({
     schema: machines.describe(
-      'Removes a member, powers its machine off and erases its disk. When the fault ends, the machine joins again as a new member.',
+      'Removes a member, powers its machine off and erases its disk. When the fault ends, the machine joins again as a new member. The only voter is not removed until there is another.',
     ),
     resolve: (step, names) =>
       forEachMachine(step, names, (machine) => ({ kind: 'replace-member', machine })),
