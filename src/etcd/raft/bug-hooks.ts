@@ -43,6 +43,16 @@ interface ConfProposal {
   readonly wantsToLeaveJoint: boolean
 }
 
+/** A ReadIndex request at a leader whose configuration has one voter. */
+interface SingleVoterRead {
+  /** Whether the leader is that voter. It is not if it has applied its own removal. */
+  readonly isVoter: boolean
+  /** The result of the hook `mayRead`. */
+  readonly mayRead: boolean
+  /** True if the request has had to wait for `mayRead`, and is now considered again. */
+  readonly wasDeferred: boolean
+}
+
 /** `accept`, or the reason why a proposed configuration change is ignored. */
 export type ConfVerdict = 'accept' | 'unapplied' | 'leave-joint-first' | 'not-joint'
 
@@ -69,6 +79,8 @@ export interface RaftHooks {
   mayLeaveJoint(applied: number, pendingIndex: number): boolean
   /** Whether a leader may serve reads, given the term of its last committed entry. */
   mayRead(committedTerm: number, currentTerm: number): boolean
+  /** Whether a leader answers a read at once, without heartbeats, if there is only one voter. */
+  skipsReadQuorum(read: SingleVoterRead): boolean
   /** Whether a message waits for pending writes. One to the node itself always does. */
   waitsForDisk(kind: MessageKind): boolean
   /**
@@ -110,6 +122,7 @@ export const CORRECT_RAFT_HOOKS: RaftHooks = {
   },
   mayLeaveJoint: (applied, pendingIndex) => applied >= pendingIndex,
   mayRead: (committedTerm, currentTerm) => committedTerm === currentTerm,
+  skipsReadQuorum: ({ wasDeferred }) => !wasDeferred,
   waitsForDisk: (kind) => kind === 'app-resp' || kind === 'vote-resp' || kind === 'pre-vote-resp',
   applicableUpTo: (committed, stable, isAsynchronous) =>
     isAsynchronous ? Math.min(committed, stable) : committed,

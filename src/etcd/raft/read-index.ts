@@ -12,9 +12,12 @@ import { send } from './send.ts'
  *
  * Source: Raft thesis, section 6.4.
  */
-export function handleReadIndex(raft: Raft, request: Message): void {
-  if (hasSingleVoter(raft)) respond(raft, request, raft.log.committed)
-  else if (knowsCommitIndex(raft)) startRead(raft, request)
+export function handleReadIndex(raft: Raft, request: Message, wasDeferred = false): void {
+  const mayRead = knowsCommitIndex(raft)
+  const isVoter = raft.members.incoming[0]?.id === raft.id
+  if (hasSingleVoter(raft) && raft.config.hooks.skipsReadQuorum({ isVoter, mayRead, wasDeferred }))
+    respond(raft, request, raft.log.committed)
+  else if (mayRead) startRead(raft, request)
   else raft.reads.deferred.push(request)
 }
 
@@ -32,7 +35,7 @@ function knowsCommitIndex({ log, config, term }: Raft): boolean {
 export function startDeferredReads(raft: Raft): void {
   const { deferred } = raft.reads
   if (deferred.length === 0 || !knowsCommitIndex(raft)) return
-  for (const request of deferred.splice(0)) startRead(raft, request)
+  for (const request of deferred.splice(0)) handleReadIndex(raft, request, true)
 }
 
 function startRead(raft: Raft, request: Message): void {

@@ -24,6 +24,16 @@ export interface PendingWalWrite {
   readonly needsSync: boolean
 }
 
+/** A start with a WAL that has no term, vote or commit index, and without a snapshot. */
+interface UnusedWal {
+  /** True if a power failure has kept only a part of the first write. */
+  readonly hasEntries: boolean
+  /** True with `--initial-cluster-state=existing`. */
+  readonly isJoining: boolean
+  /** True with v2 or v3 discovery. */
+  readonly usesDiscovery: boolean
+}
+
 /** Hooks for the code around Raft: persistence, restart and reads. */
 export interface MemberRules extends V3Rules, MembershipRules {
   /** Whether Raft messages may be sent before the WAL fsync completes. True only on the leader. */
@@ -48,6 +58,14 @@ export interface MemberRules extends V3Rules, MembershipRules {
   v2WatchStartIndex(waitIndex: number): number
   /** Whether a member may bootstrap again although a peer lists it as already started. */
   readonly allowsRebootstrap: boolean
+  /** Whether a member whose WAL has no hard state replaces that WAL, and starts as a new member. */
+  discardsWal(wal: UnusedWal): boolean
+  /**
+   * Whether a request for a peer's version or downgrade status fails after the request timeout.
+   *
+   * @param isLimitedInRelease - True from etcd 3.6 on.
+   */
+  limitsVersionRequests(isLimitedInRelease: boolean): boolean
 }
 
 /** Hooks for the v3 API. */
@@ -56,6 +74,8 @@ interface V3Rules {
   readonly usesReadIndex: boolean
   /** Whether a new leader refreshes all leases to their full TTL. */
   readonly refreshesLeasesOnPromote: boolean
+  /** Whether a member proposes to revoke a lease that it found expired. A follower forwards that. */
+  revokesExpiredLease(isStillLeader: boolean): boolean
   /**
    * Returns the first revision that a watcher receives.
    *
@@ -109,8 +129,11 @@ export const REAL_MEMBER_RULES: MemberRules = {
   readsThroughLog: true,
   v2WatchStartIndex: (waitIndex) => waitIndex,
   allowsRebootstrap: false,
+  discardsWal: () => false,
+  limitsVersionRequests: (isLimitedInRelease) => isLimitedInRelease,
   usesReadIndex: true,
   refreshesLeasesOnPromote: true,
+  revokesExpiredLease: () => true,
   watchStartRevision: (next) => next,
   txnToPropose: (request) => request,
   appliesAgain: () => false,

@@ -140,7 +140,10 @@ function readAndBoot(
   const files = options.files ?? new Map()
   const paths = [...files.keys(), ...system.disk.files()]
   warnAboutUnknownFiles(config, paths, system)
-  const dataDir = inspectDataDir(config, paths, system)
+  const isJoining = config.initialClusterState === 'existing'
+  const discardsWal = (hasEntries: boolean) =>
+    rules.member.discardsWal({ hasEntries, isJoining, usesDiscovery: usesToken(config) })
+  const dataDir = inspectDataDir(config, paths, discardsWal, system)
   const mode = chooseBootstrapMode(config, dataDir)
   if (mode.kind === 'invalid-data-dir') {
     return rejectDataDir(
@@ -432,7 +435,7 @@ export function handleBootInput(
       return fetched && handleFetchedCluster(boot, fetched, system)
     }
     case 'checking-versions':
-      return handleVersionCheck(boot, advanceVersionCheck(boot.config, step, input, system), system)
+      return handleVersionCheck(boot, advanceVersionCheck(boot, step, input, system), system)
     case 'discovering': {
       if (!isV2DiscoveryInput(step.client, input)) return undefined
       const outcome = advanceV2Discovery(step.client, input, {
@@ -526,7 +529,7 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
   )
   if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
   const { clusterId, members } = fetched
-  const check = startVersionCheck(config, { id: match.id, clusterId, members }, system)
+  const check = startVersionCheck(boot, { id: match.id, clusterId, members }, system)
   return handleVersionCheck(boot, check, system)
 }
 

@@ -11,7 +11,7 @@ import { logEvent } from '../logger.ts'
 import { sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { profileOf } from '../profile.ts'
-import { requestTimeoutUs } from '../raft/propose.ts'
+import { versionTimeoutUs } from '../raft/propose.ts'
 import { readSnapshotState } from '../raft/storage.ts'
 import {
   advanceMemberQuery,
@@ -20,7 +20,7 @@ import {
   startMemberQuery,
 } from '../transport/member-query.ts'
 import { failStart } from './exit.ts'
-import type { BootstrapPlan, VersionCheckStep } from './state.ts'
+import type { Boot, BootstrapPlan, VersionCheckStep } from './state.ts'
 
 /**
  * Exits and returns true if this etcd version cannot open the data directory. An etcd that has no
@@ -58,21 +58,17 @@ export type VersionCheck =
  *
  * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster.
  */
-export function startVersionCheck(
-  config: Config,
-  plan: BootstrapPlan,
-  system: System,
-): VersionCheck {
+export function startVersionCheck(boot: Boot, plan: BootstrapPlan, system: System): VersionCheck {
   const others = sortedMembers(plan.members).filter(({ id }) => id !== plan.id)
   const paths = profileOf(system).checksDowngradeOnJoin
     ? (['/version', DOWNGRADE_ENABLED_PATH] as const)
     : (['/version'] as const)
   const remaining = paths.flatMap((path) => others.map((member) => ({ member, path })))
-  return queryNextMember(config, { plan, remaining, versions: [] }, system)
+  return queryNextMember(boot, { plan, remaining, versions: [] }, system)
 }
 
 export function advanceVersionCheck(
-  config: Config,
+  boot: Boot,
   step: VersionCheckStep,
   input: ProgramInput,
   system: System,
@@ -84,16 +80,16 @@ export function advanceVersionCheck(
     return finishVersionCheck(step, query.body === 'true', system)
   const version = /"etcdcluster":"([\d.]+)"/.exec(query.body)?.[1]
   const versions = version === undefined ? step.versions : [...step.versions, version]
-  return queryNextMember(config, { ...step, versions }, system)
+  return queryNextMember(boot, { ...step, versions }, system)
 }
 
 type Progress = Pick<VersionCheckStep, 'plan' | 'remaining' | 'versions'>
 
-function queryNextMember(config: Config, progress: Progress, system: System): VersionCheck {
+function queryNextMember(boot: Boot, progress: Progress, system: System): VersionCheck {
   const [next, ...remaining] = progress.remaining
   if (next === undefined) return finishVersionCheck(progress, false, system)
-  const timeoutUs = requestTimeoutUs({ config })
-  const query = startMemberQuery({ ...next, dialer: config.peerDialer, timeoutUs }, system)
+  const timeoutUs = versionTimeoutUs(boot)
+  const query = startMemberQuery({ ...next, dialer: boot.config.peerDialer, timeoutUs }, system)
   return { ...progress, kind: 'checking-versions', query, remaining }
 }
 

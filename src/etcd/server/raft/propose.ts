@@ -31,6 +31,14 @@ export function requestTimeoutUs({ config }: Pick<RaftMember, 'config'>): number
   return seconds(5) + 2 * config.electionTicks * config.tickUs
 }
 
+/** Returns the timeout of a request for a peer's version or downgrade status, or `NEVER`. */
+export function versionTimeoutUs(member: Pick<RaftMember, 'config' | 'rules'>): number {
+  const { limitsVersionRequests } = profileOf(member.config)
+  return member.rules.member.limitsVersionRequests(limitsVersionRequests)
+    ? requestTimeoutUs(member)
+    : NEVER
+}
+
 /** Proposes a v2 request. It completes when this member applies the entry, or times out. */
 export function proposeV2Request(
   server: RaftMember,

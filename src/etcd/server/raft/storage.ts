@@ -56,20 +56,27 @@ export interface DataDirectory {
  * Inspects the data directory.
  *
  * @param paths - All files on the machine.
+ * @param discardsWal - Whether to ignore a WAL that has no hard state, if there is no snapshot.
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go, identifyDataDirOrDie; etcdserver, wal.Exist.
  */
 export function inspectDataDir(
   config: Config,
   paths: readonly string[],
+  discardsWal: (hasEntries: boolean) => boolean,
   system: System,
 ): DataDirectory {
   const records = system.disk.records(walFile(config))
-  const [first] = records as readonly Partial<WalMetadata>[]
+  const isUnused =
+    records.length > 0 &&
+    !records.some((record) => record === DAMAGED_RECORD || 'commit' in record) &&
+    system.disk.value(snapshotFile(config)) === undefined
+  const isDiscarded = isUnused && discardsWal(records.some((record) => 'data' in record))
+  const [first] = (isDiscarded ? [] : records) as readonly Partial<WalMetadata>[]
   return {
     hasMember: paths.some((path) => path.startsWith(`${config.dataDir}/member/`)),
     hasProxy: paths.some((path) => path.startsWith(`${config.dataDir}/proxy/`)),
-    hasLog: records.length > 0,
+    hasLog: first !== undefined,
     memberId: first?.id ?? '',
   }
 }
@@ -239,8 +246,9 @@ export function logCompactedRevision(config: Config, system: System): void {
   if (compacted >= 0) logLine(system, 'I', 'mvcc', `restore compact to ${compacted}`)
 }
 
-/** Creates the WAL of a new member. */
+/** Creates the WAL of a new member, in place of a discarded one if there is any. */
 export function createWal(config: Config, metadata: WalMetadata, system: System): void {
+  if (system.disk.records(walFile(config)).length > 0) system.disk.truncate(walFile(config), 0)
   system.disk.append(walFile(config), metadata)
   system.disk.flush()
 }

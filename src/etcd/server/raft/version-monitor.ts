@@ -19,7 +19,7 @@ import {
   type MemberQuery,
   startMemberQuery,
 } from '../transport/member-query.ts'
-import { proposeClusterRequest, requestTimeoutUs } from './propose.ts'
+import { proposeClusterRequest, versionTimeoutUs } from './propose.ts'
 import type { RaftMember } from './state.ts'
 
 /** The member state needed to monitor the cluster version. */
@@ -72,7 +72,7 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
     const member = membership.members.get(id)
     if (id === server.id) monitor.results = [...monitor.results, profileOf(system).release]
     else if (member !== undefined) {
-      const limits = { dialer: server.config.peerDialer, timeoutUs: requestTimeoutUs(server) }
+      const limits = { dialer: server.config.peerDialer, timeoutUs: versionTimeoutUs(server) }
       monitor.inFlight = startMemberQuery({ member, path: '/version', ...limits }, system)
       return
     }

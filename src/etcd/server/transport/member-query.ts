@@ -3,14 +3,13 @@
 //
 // Source: etcd v3.5.30, etcdserver/cluster_util.go, getVersion and getDowngradeEnabled.
 
-import { type Micros, NEVER } from '../../../base/time.ts'
+import type { Micros } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import { logEvent } from '../logger.ts'
 import type { Member } from '../member.ts'
 import type { PeerDialer } from '../options/peer-dialer.ts'
-import { profileOf } from '../profile.ts'
 import { formatRequestFailure } from './failure.ts'
 import { EMPTY_PEER_BODY, sendPeerRequest } from './request.ts'
 
@@ -20,15 +19,13 @@ interface Question {
   readonly member: Member
   readonly path: '/version' | typeof DOWNGRADE_ENABLED_PATH
   readonly dialer: PeerDialer
-  /** Timeout for each peer URL. Releases before 3.6 ignore it, and wait for a frozen member. */
+  /** Timeout for each peer URL. It is `NEVER` before 3.6, which waits for a frozen member. */
   readonly timeoutUs: Micros
 }
 
 /** A query in progress, which tries the member's peer URLs in order. */
 export interface MemberQuery extends Question {
   readonly kind: 'pending'
-  /** The timeout in effect, which is `NEVER` before 3.6. */
-  readonly timeoutUs: Micros
   /** Index of the peer URL that is being tried. */
   readonly position: number
   readonly exchange: ExchangeId
@@ -53,9 +50,8 @@ export function startMemberQuery(question: Question, system: System, position = 
   const { member, path, dialer, timeoutUs } = question
   const request = { method: 'GET', path, body: EMPTY_PEER_BODY } as const
   const peer = { url: member.peerUrls[position] ?? '', dialer }
-  const total = profileOf(system).limitsVersionRequests ? timeoutUs : NEVER
-  const exchange = sendPeerRequest(peer, request, { ...HTTP_CLIENT, total }, system)
-  return { kind: 'pending', member, path, dialer, timeoutUs: total, position, exchange, body: '' }
+  const exchange = sendPeerRequest(peer, request, { ...HTTP_CLIENT, total: timeoutUs }, system)
+  return { kind: 'pending', member, path, dialer, timeoutUs, position, exchange, body: '' }
 }
 
 /** Returns true if the input belongs to the query's current request. */

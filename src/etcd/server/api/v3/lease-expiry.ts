@@ -146,7 +146,7 @@ export function raceOverdueScan(server: ApiMember, system: System): void {
 }
 
 function proposeOvertakenRevokes(server: ApiMember, system: System): void {
-  const { overtakenRevokes: leases } = server.calls
+  const leases = mayRevoke(server) ? server.calls.overtakenRevokes : []
   server.calls.overtakenRevokes = []
   emitApiEvent(server, { kind: 'lease.scan-overtaken', leases }, system)
   for (const id of leases) proposeRevoke(server, id, system)
@@ -175,8 +175,12 @@ function scanLeases(server: ApiMember, revoke: (id: string) => void, system: Sys
   scheduleScan(server, system)
 }
 
+const mayRevoke = ({ rules, raft }: ApiMember): boolean =>
+  rules.member.revokesExpiredLease(raft.role === 'leader')
+
 /** Proposes to revoke a lease as root, because keys of any user may be attached to it. */
 export function proposeRevoke(server: ApiMember, id: string, system: System): void {
+  if (!mayRevoke(server)) return
   const { users } = server.backend
   const operation = { kind: 'lease-revoke', request: { id } } as const
   const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id } } as const

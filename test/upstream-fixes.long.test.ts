@@ -1,0 +1,136 @@
+// The fixes that docs/etcd-bugs.md proposes, as replaced hooks. This file uses only the public API.
+
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { check } from '../src/frontends/testing/testing.ts'
+import {
+  type EtcdVersion,
+  type InjectedBug,
+  type Run,
+  runScenario,
+  type ScenarioInput,
+  scenario,
+  type WorldHooks,
+} from '../src/index.ts'
+
+const replace = <C extends keyof WorldHooks, H extends keyof WorldHooks[C] & string>(
+  component: C,
+  hook: H,
+  fixed: WorldHooks[C][H],
+): InjectedBug => ({
+  name: 'fix',
+  description: 'A proposed fix.',
+  replaces: `${component}.${hook}`,
+  inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], [hook]: fixed } }),
+})
+
+const readIfVoter = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && !read.wasDeferred)
+const readAfterCommit = replace('raft', 'skipsReadQuorum', (read) => read.mayRead)
+const bothReadFixes = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && read.mayRead)
+const revokeAsLeader = replace('member', 'revokesExpiredLease', (isStillLeader) => isStillLeader)
+const discardEmptyWal = replace('member', 'discardsWal', (wal) => !wal.hasEntries)
+const discardStaticWal = replace('member', 'discardsWal', (wal) => !wal.isJoining && !wal.usesDiscovery)
+const limitVersionRequests = replace('member', 'limitsVersionRequests', () => true)
+
+/** Loads the scenario of a bug without its `expected-failure`. A stale read may fail instead. */
+function load(bug: string): ScenarioInput {
+  const text = readFileSync(`scenarios/upstream/${bug}.yaml`, 'utf8')
+  return parse(
+    text
+      .replace(/^expected-failure:.*/m, '')
+      .replace('{ run: get k, to: m1 }', '$&, allow-failure: true'),
+  )
+}
+
+const outputOf = ({ trace }: Run): string =>
+  [...trace].flatMap(({ event }) => (event.kind === 'etcdctl.exited' ? event.output : [])).join('')
+
+interface Case {
+  readonly bug: string
+  readonly fix: InjectedBug
+  readonly versions: readonly EtcdVersion[]
+  /** Seeds with which the scenario shows the bug. Default: 1 and 2. */
+  readonly seeds?: readonly number[]
+  /** Whether a client saw the bug, regardless of any invariant. Default: an expectation failed. */
+  readonly isSeen?: (run: Run) => boolean
+}
+
+const ALL = ['3.4', '3.5', '3.6', '3.7'] as const
+const OLD = ['3.4', '3.5'] as const
+const NEW = ['3.6', '3.7'] as const
+const readsOld = (run: Run) => outputOf(run).includes('k\nold\n')
+
+const CASES: readonly Case[] = [
+  { bug: 'read-from-removed-leader', fix: readIfVoter, versions: ALL, isSeen: readsOld },
+  { bug: 'read-before-first-commit', fix: readAfterCommit, versions: NEW, isSeen: readsOld },
+  {
+    bug: 'resumed-leader-revokes-lease',
+    fix: revokeAsLeader,
+    versions: ALL,
+    seeds: [17, 18],
+    isSeen: (run) => !outputOf(run).endsWith('a\n1\n'),
+  },
+  { bug: 'wal-without-members', fix: discardStaticWal, versions: ALL },
+  { bug: 'joiners-wait-for-each-other', fix: limitVersionRequests, versions: OLD },
+  { bug: 'shutdown-waits-for-frozen-peer', fix: limitVersionRequests, versions: OLD },
+]
+
+const hasFailedExpectation = (run: Run) => run.expectations.some(({ holds }) => !holds)
+
+describe.each(CASES)('the fix of $bug', (one) => {
+  const { bug, fix, versions, seeds = [1, 2], isSeen = hasFailedExpectation } = one
+
+  test.each(versions)('makes its scenario pass on %s', (version) => {
+    const input = scenario({ ...load(bug), 'etcd-version': version })
+    for (const seed of seeds.map(String)) {
+      const real = runScenario(input, { seed })
+      const fixed = runScenario(input, { seed, bugs: [fix], failOnKnownBugs: true })
+
+      expect(real.verdict.knownBugs).toEqual([bug])
+      expect(isSeen(real)).toBe(true)
+      expect(fixed.verdict).toEqual({ kind: 'passed' })
+      expect(isSeen(fixed)).toBe(false)
+    }
+  })
+
+  // A search fails by itself if the fix changes no decision.
+  test('passes a search that excuses no known bug', async () => {
+    await check(load(bug), { seed: seeds[0] ?? 1, runs: 4, bugs: [fix], failOnKnownBugs: true })
+  })
+})
+
+test.each([
+  ['read-from-removed-leader', readAfterCommit],
+  ['read-before-first-commit', readIfVoter],
+])('%s is not fixed by the fix of the other read, but by both together', (bug, other) => {
+  const input = scenario({ ...load(bug), 'etcd-version': '3.6' })
+
+  expect(readsOld(runScenario(input, { bugs: [other] }))).toBe(true)
+  expect(runScenario(input, { bugs: [bothReadFixes] }).verdict).toEqual({ kind: 'passed' })
+})
+
+test.each(ALL)('discarding every empty WAL locks a member out of discovery on %s', (version) => {
+  const input = scenario({
+    'etcd-version': version,
+    cluster: { size: 3, bootstrap: 'discovery' },
+    steps: [
+      {
+        at: '0s',
+        when: { kind: 'raft.appended', machine: 'm1' },
+        crash: { machine: 'm1', disk: 'unsynced-lost' },
+        duration: '1s',
+      },
+    ],
+    expect: [{ at: '30s', healthy: true }],
+    duration: '30s',
+  })
+
+  // With its empty WAL, m1 skips discovery and gets the log from the leader.
+  expect(runScenario(input).verdict).toEqual({ kind: 'passed' })
+  expect(runScenario(input, { bugs: [discardStaticWal] }).verdict).toEqual({ kind: 'passed' })
+  expect(runScenario(input, { bugs: [discardEmptyWal] }).verdict).toMatchObject({
+    kind: 'failed',
+    knownBugs: ['registered-but-never-started'],
+  })
+})
