@@ -30,7 +30,11 @@ const readAfterCommit = replace('raft', 'skipsReadQuorum', (read) => read.mayRea
 const bothReadFixes = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && read.mayRead)
 const revokeAsLeader = replace('member', 'revokesExpiredLease', (isStillLeader) => isStillLeader)
 const discardEmptyWal = replace('member', 'discardsWal', (wal) => !wal.hasEntries)
-const discardStaticWal = replace('member', 'discardsWal', (wal) => !wal.isJoining && !wal.usesDiscovery)
+const discardIfSafe = replace(
+  'member',
+  'discardsWal',
+  (wal) => !wal.isJoining && !wal.usesV2Discovery,
+)
 const limitVersionRequests = replace('member', 'limitsVersionRequests', () => true)
 
 /** Loads the scenario of a bug without its `expected-failure`. A stale read may fail instead. */
@@ -71,7 +75,7 @@ const CASES: readonly Case[] = [
     seeds: [17, 18],
     isSeen: (run) => !outputOf(run).endsWith('a\n1\n'),
   },
-  { bug: 'wal-without-members', fix: discardStaticWal, versions: ALL },
+  { bug: 'wal-without-members', fix: discardIfSafe, versions: ALL },
   { bug: 'joiners-wait-for-each-other', fix: limitVersionRequests, versions: OLD },
   { bug: 'shutdown-waits-for-frozen-peer', fix: limitVersionRequests, versions: OLD },
 ]
@@ -110,27 +114,30 @@ test.each([
   expect(runScenario(input, { bugs: [bothReadFixes] }).verdict).toEqual({ kind: 'passed' })
 })
 
-test.each(ALL)('discarding every empty WAL locks a member out of discovery on %s', (version) => {
-  const input = scenario({
-    'etcd-version': version,
-    cluster: { size: 3, bootstrap: 'discovery' },
-    steps: [
-      {
-        at: '0s',
-        when: { kind: 'raft.appended', machine: 'm1' },
-        crash: { machine: 'm1', disk: 'unsynced-lost' },
-        duration: '1s',
-      },
-    ],
-    expect: [{ at: '30s', healthy: true }],
-    duration: '30s',
-  })
+describe('discarding every empty WAL locks out a member that etcd would restart', () => {
+  const crashOnStart = (machine: string) =>
+    ({
+      at: '0s',
+      when: { kind: 'cluster.id-learned', machine },
+      crash: { machine, disk: 'unsynced-lost' },
+      duration: '5s',
+    }) as const
 
-  // With its empty WAL, m1 skips discovery and gets the log from the leader.
-  expect(runScenario(input).verdict).toEqual({ kind: 'passed' })
-  expect(runScenario(input, { bugs: [discardStaticWal] }).verdict).toEqual({ kind: 'passed' })
-  expect(runScenario(input, { bugs: [discardEmptyWal] }).verdict).toMatchObject({
-    kind: 'failed',
-    knownBugs: ['registered-but-never-started'],
+  test('with v2 discovery, which rejects a second registration', () => {
+    const input = scenario({
+      'etcd-version': '3.5',
+      cluster: { size: 3, bootstrap: 'discovery' },
+      steps: [crashOnStart('m1')],
+      expect: [{ at: '30s', healthy: true }],
+      duration: '30s',
+    })
+
+    // With its empty WAL, m1 skips discovery and gets the log from the leader.
+    expect(runScenario(input).verdict).toEqual({ kind: 'passed' })
+    expect(runScenario(input, { bugs: [discardIfSafe] }).verdict).toEqual({ kind: 'passed' })
+    expect(runScenario(input, { bugs: [discardEmptyWal] }).verdict).toMatchObject({
+      kind: 'failed',
+      knownBugs: ['registered-but-never-started'],
+    })
   })
 })

@@ -30,8 +30,8 @@ interface UnusedWal {
   readonly hasEntries: boolean
   /** True with `--initial-cluster-state=existing`. */
   readonly isJoining: boolean
-  /** True with v2 or v3 discovery. */
-  readonly usesDiscovery: boolean
+  /** True with `--discovery`. */
+  readonly usesV2Discovery: boolean
 }
 
 /** Hooks for the code around Raft: persistence, restart and reads. */

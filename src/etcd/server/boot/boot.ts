@@ -141,8 +141,9 @@ function readAndBoot(
   const paths = [...files.keys(), ...system.disk.files()]
   warnAboutUnknownFiles(config, paths, system)
   const isJoining = config.initialClusterState === 'existing'
+  const usesV2Discovery = config.discovery !== ''
   const discardsWal = (hasEntries: boolean) =>
-    rules.member.discardsWal({ hasEntries, isJoining, usesDiscovery: usesToken(config) })
+    rules.member.discardsWal({ hasEntries, isJoining, usesV2Discovery })
   const dataDir = inspectDataDir(config, paths, discardsWal, system)
   const mode = chooseBootstrapMode(config, dataDir)
   if (mode.kind === 'invalid-data-dir') {
