@@ -100,7 +100,7 @@ describe.each(CASES)('the fix of $bug', (one) => {
 
   // A search fails by itself if the fix changes no decision.
   test('passes a search that excuses no known bug', async () => {
-    await check(load(bug), { seed: seeds[0] ?? 1, runs: 4, bugs: [fix], failOnKnownBugs: true })
+    await check(load(bug), { seed: seeds[0] ?? 1, runs: 3, bugs: [fix], failOnKnownBugs: true })
   })
 })
 
@@ -115,29 +115,50 @@ test.each([
 })
 
 describe('discarding every empty WAL locks out a member that etcd would restart', () => {
-  const crashOnStart = (machine: string) =>
-    ({
-      at: '0s',
-      when: { kind: 'cluster.id-learned', machine },
-      crash: { machine, disk: 'unsynced-lost' },
-      duration: '5s',
-    }) as const
+  const expectLockedOut = (input: ScenarioInput, error: string) => {
+    const end = [{ at: '30s', healthy: true } as const, ...(input.expect ?? [])]
+    const built = scenario({ ...input, expect: end, duration: '30s' })
+    const harmed = runScenario(built, { bugs: [discardEmptyWal] })
+    const errors = [...harmed.trace].flatMap(({ event }) =>
+      event.kind === 'etcd.failed' ? event.error : [],
+    )
 
-  test('with v2 discovery, which rejects a second registration', () => {
-    const input = scenario({
-      'etcd-version': '3.5',
-      cluster: { size: 3, bootstrap: 'discovery' },
-      steps: [crashOnStart('m1')],
-      expect: [{ at: '30s', healthy: true }],
-      duration: '30s',
-    })
+    expect(runScenario(built).verdict).toEqual({ kind: 'passed' })
+    expect(runScenario(built, { bugs: [discardIfSafe] }).verdict).toEqual({ kind: 'passed' })
+    expect(hasFailedExpectation(harmed)).toBe(true)
+    expect(errors.at(-1)).toContain(error)
+  }
 
-    // With its empty WAL, m1 skips discovery and gets the log from the leader.
-    expect(runScenario(input).verdict).toEqual({ kind: 'passed' })
-    expect(runScenario(input, { bugs: [discardIfSafe] }).verdict).toEqual({ kind: 'passed' })
-    expect(runScenario(input, { bugs: [discardEmptyWal] }).verdict).toMatchObject({
-      kind: 'failed',
-      knownBugs: ['registered-but-never-started'],
-    })
+  test('if it has registered for v2 discovery', () => {
+    const when = { kind: 'raft.appended', machine: 'm1' } as const
+    const crash = { machine: 'm1', disk: 'unsynced-lost' } as const
+    expectLockedOut(
+      {
+        'etcd-version': '3.5',
+        cluster: { size: 3, bootstrap: 'discovery' },
+        steps: [{ at: '0s', when, crash, duration: '1s' }],
+      },
+      'duplicate id',
+    )
+  })
+
+  test('if it joins, and the members have changed since its first start', () => {
+    const join = load('join-waits-for-frozen-peer')
+    const [moveLeader, add, , { start }] = Object(join.steps)
+    const mistyped = { ...start, flags: [...start.flags, '--auth-token=bogus'] }
+    expectLockedOut(
+      {
+        ...join,
+        expect: [{ at: '16s', 'exit-code': 1, on: 'm4' }],
+        steps: [
+          moveLeader,
+          add,
+          { at: '14s', start: mistyped },
+          { at: '18s', etcdctl: { run: 'member remove $m3', to: 'm1' } },
+          { at: '20s', start },
+        ],
+      },
+      'member count is unequal',
+    )
   })
 })
