@@ -115,7 +115,7 @@ test.each([
 })
 
 describe('discarding every empty WAL locks out a member that etcd would restart', () => {
-  const expectLockedOut = (input: ScenarioInput, error: string) => {
+  const expectLockedOut = (input: Omit<ScenarioInput, 'duration'>, error: string) => {
     const end = [{ at: '30s', healthy: true } as const, ...(input.expect ?? [])]
     const built = scenario({ ...input, expect: end, duration: '30s' })
     const harmed = runScenario(built, { bugs: [discardEmptyWal] })
@@ -138,7 +138,7 @@ describe('discarding every empty WAL locks out a member that etcd would restart'
         cluster: { size: 3, bootstrap: 'discovery' },
         steps: [{ at: '0s', when, crash, duration: '1s' }],
       },
-      'duplicate id',
+      'has previously registered',
     )
   })
 
