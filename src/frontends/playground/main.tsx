@@ -179,7 +179,8 @@ addEventListener('DOMContentLoaded', () => {
     loadingScenario.value = null
     setTimeout(warmUpWorker, 300)
   }
-  addEventListener('hashchange', () => open(location.hash))
+  // The page may have rewritten the address by the time that it handles this event.
+  addEventListener('hashchange', ({ newURL }) => open(new URL(newURL).hash))
   let timer = 0
   effect(() => {
     void [cursor.value, runSpec.value, activeTab.value, selectedMachine.value, viewpoint.value]

@@ -151,11 +151,15 @@ export function describePropertyFailure(
   }
 }
 
-/** Describes the state of each machine, in one line each. */
+/** Describes the state of each machine that runs etcd or is meant to, in one line each. */
 export function formatMembers(run: RunView): string {
   const { members } = new LazyClusterView(run)
   const lines = run.machines().flatMap(({ name, power, paused }) => {
     const own = members.filter(({ machine }) => machine === name)
+    const config = run.scenario.machines.find((machine) => machine.name === name)
+    const isMeant =
+      config?.etcd ?? config?.userData ?? run.membership.current.members.includes(name)
+    if (own.length === 0 && !isMeant) return []
     if (own.length === 0) return `${name} is ${power === 'on' ? 'not running etcd' : power}`
     return own.map((member) => {
       const role = `${name} is ${formatRole(member)}${paused ? ' (paused)' : ''}`

@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest'
 import type { ClusterView, MemberState } from '../../../src/analysis/invariants/property.ts'
-import { isSameMemberState, LazyClusterView } from '../../../src/harness/run/cluster-view.ts'
+import {
+  formatMembers,
+  isSameMemberState,
+  LazyClusterView,
+} from '../../../src/harness/run/cluster-view.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { always, scenario } from '../../../src/index.ts'
 import { generateFuzzScenario } from '../../../src/search/generated.ts'
@@ -81,4 +85,12 @@ test('a change of any single field of a member counts', () => {
   expect(changes.filter((change) => isSameMemberState(before, { ...before, ...change }))).toEqual(
     [],
   )
+})
+
+test('a report lists no machine that is not meant to run etcd', () => {
+  const machines = [{ name: 'app', 'private-ipv4': '10.10.10.9', bare: true }]
+  const simulation = Simulation.start(scenario({ cluster: 1, machines, duration: '5s' }))
+  simulation.runToEnd()
+
+  expect(formatMembers(simulation)).toMatch(/^m1 is leader.*$/)
 })

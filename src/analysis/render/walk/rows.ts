@@ -1,5 +1,6 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
+import type { PeerIdentity } from '../../../etcd/shared/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
@@ -268,7 +269,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
         ? toMarkerRow(state, { ...recorded, machine: event.peerMachine || machine })
         : undefined
     case 'member.removed':
-      return removalRow(state, recorded, event.peerId)
+      return removalRow(state, recorded, event)
     case 'client.requested': {
       const outcome = state.outcomes.get(event.id)
       if (!isSlow(outcome, t)) return undefined
@@ -476,11 +477,11 @@ function cancelledRow(state: RowState, t: number, id: string): MarkerRow | undef
 function removalRow(
   { owners, removed }: RowState,
   { t, machine }: TraceRecord,
-  member: string,
+  { peerId, peerMachine }: PeerIdentity,
 ): MarkerRow | undefined {
-  if (machine === null || removed.has(member)) return undefined
-  removed.add(member)
-  const label: Label = [`removes ${owners.get(member) ?? 'a member'}`]
+  if (machine === null || removed.has(peerId)) return undefined
+  removed.add(peerId)
+  const label: Label = [`removes ${owners.get(peerId) ?? (peerMachine || 'a member')}`]
   return { kind: 'marker', t, actor: machine, sign: '✗', label, style: 'fault' }
 }
 

@@ -200,3 +200,16 @@ test('shows the pre-votes of an isolated member, which never becomes a candidate
 
   expect(roles).toEqual(['PRE-CANDIDATE'])
 })
+
+test('names the machine of a member that is removed before it has started', () => {
+  const rows = rowsOf({
+    cluster: { size: 1, spares: 1 },
+    steps: [
+      { at: '3s', etcdctl: 'member add m2 --learner --peer-urls=http://10.10.10.2:2380' },
+      { at: '4s', etcdctl: 'member remove $m2' },
+    ],
+    duration: '5s',
+  })
+
+  expect(rows.join('\n')).toContain('removes m2')
+})
