@@ -1,7 +1,7 @@
 #!/bin/bash
 # A first start fails on an invalid flag. The next start, with valid flags, never elects a leader.
 # Needs Linux with user namespaces, and etcd, etcdctl and ip on the PATH.
-# Prints "peers: []" and a timeout if the bug occurs. The put should print "OK".
+# Prints "lastindex: 0" and a timeout if the bug occurs. The put should print "OK".
 
 # Run in a new network namespace and a temporary directory, and leave nothing behind.
 [ -n "$IN_OWN_NAMESPACE" ] || IN_OWN_NAMESPACE=1 exec unshare -rn bash "$0" "$@"
