@@ -29,12 +29,8 @@ const readIfVoter = replace('raft', 'skipsReadQuorum', (read) => read.isVoter &&
 const readAfterCommit = replace('raft', 'skipsReadQuorum', (read) => read.mayRead)
 const bothReadFixes = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && read.mayRead)
 const revokeAsLeader = replace('member', 'revokesExpiredLease', (isStillLeader) => isStillLeader)
-const discardEmptyWal = replace('member', 'discardsWal', (wal) => !wal.hasEntries)
-const discardIfSafe = replace(
-  'member',
-  'discardsWal',
-  (wal) => !wal.isJoining && !wal.usesV2Discovery,
-)
+const discardEmptyWal = replace('member', 'discardsEmptyWal', true)
+const writeMembersFirst = replace('member', 'createsWalWithMembers', true)
 const limitVersionRequests = replace('member', 'limitsVersionRequests', () => true)
 
 /** Loads the scenario of a bug without its `expected-failure`. A stale read may fail instead. */
@@ -75,7 +71,7 @@ const CASES: readonly Case[] = [
     seeds: [17, 18],
     isSeen: (run) => !outputOf(run).endsWith('a\n1\n'),
   },
-  { bug: 'wal-without-members', fix: discardIfSafe, versions: ALL },
+  { bug: 'wal-without-members', fix: writeMembersFirst, versions: ALL },
   { bug: 'joiners-wait-for-each-other', fix: limitVersionRequests, versions: OLD },
   { bug: 'shutdown-waits-for-frozen-peer', fix: limitVersionRequests, versions: OLD },
 ]
@@ -124,7 +120,7 @@ describe('discarding every empty WAL locks out a member that etcd would restart'
     )
 
     expect(runScenario(built).verdict).toEqual({ kind: 'passed' })
-    expect(runScenario(built, { bugs: [discardIfSafe] }).verdict).toEqual({ kind: 'passed' })
+    expect(runScenario(built, { bugs: [writeMembersFirst] }).verdict).toEqual({ kind: 'passed' })
     expect(hasFailedExpectation(harmed)).toBe(true)
     expect(errors.at(-1)).toContain(error)
   }

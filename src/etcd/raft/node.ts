@@ -133,19 +133,20 @@ interface InitialMember {
   readonly context: string
 }
 
-/**
- * Gives an empty node the log of a new cluster: one committed, unapplied entry of term 1 for each
- * initial member, in the order given.
- */
-export function bootstrap(raft: Raft, peers: readonly InitialMember[]): void {
-  assert(peers.length > 0, 'a new cluster has at least one member')
-  assert(raft.log.storage.lastIndex === 0, 'only a node with an empty log is bootstrapped')
-  becomeFollower(raft, 1, 0)
-  const entries = peers.map(({ id, context }, offset) => {
+/** Returns the log of a new cluster: one entry of term 1 for each initial member, in the order given. */
+export const createInitialEntries = (peers: readonly InitialMember[]) =>
+  peers.map(({ id, context }, offset) => {
     const operations = [{ kind: 'add-node', node: id }] as const
     const change: ConfChange = { transition: 'auto', operations, context }
     return { ...EMPTY_ENTRY, kind: 'conf-change' as const, term: 1, index: offset + 1, change }
   })
+
+/** Gives an empty node the log of a new cluster, committed but not applied. */
+export function bootstrap(raft: Raft, peers: readonly InitialMember[]): void {
+  assert(peers.length > 0, 'a new cluster has at least one member')
+  assert(raft.log.storage.lastIndex === 0, 'only a node with an empty log is bootstrapped')
+  becomeFollower(raft, 1, 0)
+  const entries = createInitialEntries(peers)
   putEntries(raft.log, entries)
   raiseCommit(raft.log, entries.length)
   for (const { change } of entries) applyConfChange(raft, change)

@@ -24,16 +24,6 @@ export interface PendingWalWrite {
   readonly needsSync: boolean
 }
 
-/** A start with a WAL that has no term, vote or commit index, and without a snapshot. */
-interface UnusedWal {
-  /** True if a power failure has kept only a part of the first write. */
-  readonly hasEntries: boolean
-  /** True with `--initial-cluster-state=existing`. */
-  readonly isJoining: boolean
-  /** True with `--discovery`. */
-  readonly usesV2Discovery: boolean
-}
-
 /** Hooks for the code around Raft: persistence, restart and reads. */
 export interface MemberRules extends V3Rules, MembershipRules {
   /** Whether Raft messages may be sent before the WAL fsync completes. True only on the leader. */
@@ -58,8 +48,10 @@ export interface MemberRules extends V3Rules, MembershipRules {
   v2WatchStartIndex(waitIndex: number): number
   /** Whether a member may bootstrap again although a peer lists it as already started. */
   readonly allowsRebootstrap: boolean
-  /** Whether a member whose WAL has no hard state replaces that WAL, and starts as a new member. */
-  discardsWal(wal: UnusedWal): boolean
+  /** Whether a member with an empty WAL and no snapshot replaces that WAL, and starts as a new member. */
+  readonly discardsEmptyWal: boolean
+  /** Whether the WAL of an initial member has the entries of all initial members when it is created. */
+  readonly createsWalWithMembers: boolean
   /**
    * Whether a request for a peer's version or downgrade status fails after the request timeout.
    *
@@ -129,7 +121,8 @@ export const REAL_MEMBER_RULES: MemberRules = {
   readsThroughLog: true,
   v2WatchStartIndex: (waitIndex) => waitIndex,
   allowsRebootstrap: false,
-  discardsWal: () => false,
+  discardsEmptyWal: false,
+  createsWalWithMembers: false,
   limitsVersionRequests: (isLimitedInRelease) => isLimitedInRelease,
   usesReadIndex: true,
   refreshesLeasesOnPromote: true,

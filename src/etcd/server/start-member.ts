@@ -1,15 +1,15 @@
 import { ms } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
 import { discoveryToken } from '../discovery/discovery-url.ts'
-import { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { bootstrap } from '../raft/node.ts'
 import { emitEvent, emitTransientEvent } from '../shared/emit.ts'
 import { publishAttributes, respondToCompleted, routeRequest } from './api/router.ts'
 import { startCompactor } from './api/v3/compactor.ts'
 import { startCorruptionMonitor, startInitialCorruptionCheck } from './api/v3/corruption.ts'
 import { exitIfDowngraded, recordClusterVersion, shortVersion } from './apply/cluster-version.ts'
-import { encodeConfChangeContext, panicOnInvalidUrls } from './apply/conf-change.ts'
+import { panicOnInvalidUrls } from './apply/conf-change.ts'
 import { warnIfDiscoveryIgnored } from './boot/boot.ts'
+import { createFirstWal, toRaftPeers } from './boot/create-wal.ts'
 import type { Boot, RaftPlan } from './boot/state.ts'
 import { compareIds, toRaftId } from './ids.ts'
 import { logEvent, logLine } from './logger.ts'
@@ -21,7 +21,6 @@ import { emitStateLoaded } from './raft/apply-entry.ts'
 import { flushRaftEvents } from './raft/events.ts'
 import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
 import {
-  createWal,
   forceNewCluster,
   loadMember,
   logCompactedRevision,
@@ -117,11 +116,12 @@ function logServerStart({ id, membership }: Server, system: System): void {
 
 function startNewMember(
   boot: Boot,
-  { kind, id, clusterId, members }: Exclude<RaftPlan, { kind: 'restart' }>,
+  plan: Exclude<RaftPlan, { kind: 'restart' }>,
   system: System,
 ): Server {
   const { config } = boot
-  createWal(config, { id, clusterId }, system)
+  const { kind, id, clusterId, members } = plan
+  const storage = createFirstWal(boot, plan, system)
   // Departure: if two members register the same name in v3 discovery, real etcd runs Raft under the
   // ID that the member list has for that name. Here that ID is only logged. In both cases the
   // member cannot take part in an election.
@@ -132,19 +132,14 @@ function startNewMember(
     fields: { 'local-member-id': named?.id ?? id, 'cluster-id': clusterId },
     capnslog: [['I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`]],
   })
-  const empty = { id, clusterId, storage: new MemoryStorage(), snapshot: null }
-  const server = createServer(boot, empty, system)
+  const server = createServer(boot, { id, clusterId, storage, snapshot: null }, system)
   server.membership.initialMembers = members
   for (const member of members) server.membership.idsByRaftId.set(toRaftId(member.id), member.id)
   if (kind === 'join') {
     deferStorageMigration(server, system)
     return server
   }
-  const peers = members.map((member) => ({
-    id: toRaftId(member.id),
-    context: encodeConfChangeContext({ id: '', change: { kind: 'add', member } }),
-  }))
-  bootstrap(server.raft, peers)
+  if (storage.lastIndex === 0) bootstrap(server.raft, toRaftPeers(members))
   const ids = members.map((member) => member.id)
   const details = {
     memberId: id,

@@ -480,7 +480,7 @@ const narrationStep = z.strictObject({
     .literal(true)
     .optional()
     .describe(
-      'Shows the Raft messages with which a leader is elected and log entries are replicated in this step, each once and at its time of arrival, and when the entries are committed. Heartbeats are left out, and a saved trace has no Raft messages.',
+      'Shows the Raft messages with which a leader is elected and log entries are replicated in this step, each once and at its time of arrival, and when the entries are committed. If any step has this key, every step also shows the last heartbeat that a member receives before it campaigns, and one that brings it a later term. Other heartbeats are left out, and a saved trace has no Raft messages.',
     ),
   claims: z
     .array(z.enum(CLAIMS.map(({ id }) => id)))

@@ -36,7 +36,7 @@ import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
-import { createWal, inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
+import { inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   type MembersFetchResult,
@@ -62,7 +62,12 @@ import {
   validatePeerTls,
   validateV2Stage,
 } from './config-errors.ts'
-import { advanceStartingStep, createStartingStep, RAFT_START_TIMER } from './create-wal.ts'
+import {
+  advanceStartingStep,
+  createFirstWal,
+  createStartingStep,
+  RAFT_START_TIMER,
+} from './create-wal.ts'
 import {
   DATABASE_LOCK_TIMER,
   ensureDataDir,
@@ -140,11 +145,7 @@ function readAndBoot(
   const files = options.files ?? new Map()
   const paths = [...files.keys(), ...system.disk.files()]
   warnAboutUnknownFiles(config, paths, system)
-  const isJoining = config.initialClusterState === 'existing'
-  const usesV2Discovery = config.discovery !== ''
-  const discardsWal = (hasEntries: boolean) =>
-    rules.member.discardsWal({ hasEntries, isJoining, usesV2Discovery })
-  const dataDir = inspectDataDir(config, paths, discardsWal, system)
+  const dataDir = inspectDataDir(config, paths, rules.member.discardsEmptyWal, system)
   const mode = chooseBootstrapMode(config, dataDir)
   if (mode.kind === 'invalid-data-dir') {
     return rejectDataDir(
@@ -460,7 +461,7 @@ export function handleBootInput(
     }
     case 'starting':
       if (input.kind === 'timer' && input.timer === RAFT_START_TIMER)
-        return finishBoot(boot.config, step.plan, system)
+        return finishBoot(boot, step.plan, system)
       boot.step = advanceStartingStep(step, input, system)
       return undefined
   }
@@ -472,11 +473,11 @@ export function handleBootInput(
  *
  * Source: etcd v3.5.30, etcdserver/server.go, NewServer.
  */
-function finishBoot(config: Config, plan: RaftPlan, system: System): BootResult | undefined {
+function finishBoot(boot: Boot, plan: RaftPlan, system: System): BootResult | undefined {
+  const { config } = boot
   const authError = validateAuthToken(config)
   if (authError !== undefined) {
-    if (plan.kind !== 'restart')
-      createWal(config, { id: plan.id, clusterId: plan.clusterId }, system)
+    if (plan.kind !== 'restart') createFirstWal(boot, plan, system)
     return failStart(config, 'server', authError, system)
   }
   // Departure: etcd has already started Raft when it finds these errors, and so leaves a WAL.

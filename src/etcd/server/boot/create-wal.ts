@@ -1,7 +1,37 @@
 import { ms } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { RaftPlan, StartingStep } from './state.ts'
+import { MemoryStorage } from '../../raft/log/memory-storage.ts'
+import { createInitialEntries } from '../../raft/node.ts'
+import { encodeConfChangeContext } from '../apply/conf-change.ts'
+import { toRaftId } from '../ids.ts'
+import type { Member } from '../member.ts'
+import { createWal } from '../raft/storage.ts'
+import type { Boot, RaftPlan, StartingStep } from './state.ts'
+
+/** Converts the initial members of a cluster to the form that Raft bootstraps from. */
+export const toRaftPeers = (members: readonly Member[]) =>
+  members.map((member) => ({
+    id: toRaftId(member.id),
+    context: encodeConfChangeContext({ id: '', change: { kind: 'add', member } }),
+  }))
+
+/** Creates the WAL of a new member, and returns its log. In etcd, that has no entries until Raft has started. */
+export function createFirstWal(
+  { config, rules }: Boot,
+  { kind, id, clusterId, members }: Exclude<RaftPlan, { kind: 'restart' }>,
+  system: System,
+): MemoryStorage {
+  const storage = new MemoryStorage()
+  const hasMembers = kind === 'bootstrap' && rules.member.createsWalWithMembers
+  const entries = hasMembers ? createInitialEntries(toRaftPeers(members)) : []
+  if (hasMembers) {
+    storage.append(entries)
+    storage.setHardState({ term: 1, vote: 0, commit: entries.length })
+  }
+  createWal(config, { id, clusterId }, hasMembers ? [...entries, storage.hardState] : [], system)
+  return storage
+}
 
 /** Timer for the delay between the last start-up fsync and the start of Raft. */
 export const RAFT_START_TIMER = 'raft-start'

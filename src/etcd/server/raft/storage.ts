@@ -56,22 +56,21 @@ export interface DataDirectory {
  * Inspects the data directory.
  *
  * @param paths - All files on the machine.
- * @param discardsWal - Whether to ignore a WAL that has no hard state, if there is no snapshot.
+ * @param discardsEmptyWal - Whether to ignore a WAL that has only its metadata, if there is no snapshot.
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go, identifyDataDirOrDie; etcdserver, wal.Exist.
  */
 export function inspectDataDir(
   config: Config,
   paths: readonly string[],
-  discardsWal: (hasEntries: boolean) => boolean,
+  discardsEmptyWal: boolean,
   system: System,
 ): DataDirectory {
   const records = system.disk.records(walFile(config))
-  const isUnused =
-    records.length > 0 &&
-    !records.some((record) => record === DAMAGED_RECORD || 'commit' in record) &&
+  const isDiscarded =
+    discardsEmptyWal &&
+    records.length === 1 &&
     system.disk.value(snapshotFile(config)) === undefined
-  const isDiscarded = isUnused && discardsWal(records.some((record) => 'data' in record))
   const [first] = (isDiscarded ? [] : records) as readonly Partial<WalMetadata>[]
   return {
     hasMember: paths.some((path) => path.startsWith(`${config.dataDir}/member/`)),
@@ -252,9 +251,14 @@ export function logCompactedRevision(config: Config, system: System): void {
 }
 
 /** Creates the WAL of a new member, in place of a discarded one if there is any. */
-export function createWal(config: Config, metadata: WalMetadata, system: System): void {
+export function createWal(
+  config: Config,
+  metadata: WalMetadata,
+  records: readonly WalRecord[],
+  system: System,
+): void {
   if (system.disk.records(walFile(config)).length > 0) system.disk.truncate(walFile(config), 0)
-  system.disk.append(walFile(config), metadata)
+  for (const record of [metadata, ...records]) system.disk.append(walFile(config), record)
   system.disk.flush()
 }
 
