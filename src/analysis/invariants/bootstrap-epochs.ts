@@ -61,7 +61,9 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
     case 'cluster.bootstrapped': {
       const { clusterId } = event
       const isAlone = event.memberIds.length === 1
-      const before = isAlone ? (counts.get(`${clusterId} alone`) ?? 0) : 0
+      // A member that joined has no count of its own, although its log belongs to an epoch.
+      const joined = clusterIds.has(member) ? 0 : (logEpochs.get(member) ?? 0)
+      const before = isAlone ? Math.max(joined, counts.get(`${clusterId} alone`) ?? 0) : 0
       const count = Math.max(before, counts.get(`${clusterId} ${member}`) ?? 0) + 1
       counts.set(`${clusterId} ${member}`, count)
       if (isAlone) counts.set(`${clusterId} alone`, count)

@@ -20,3 +20,22 @@ test('--force-new-cluster keeps a promotion that the database has applied', () =
 
   expect(failures).toEqual([])
 })
+
+// The forced start discards the empty entry of the last leader, whose commit index is not in the WAL.
+test.each(['m1', 'm3'])('--force-new-cluster on %s begins a new log, joined or not', (machine) => {
+  const { failures } = runScenario(
+    scenario({
+      cluster: { size: 2, spares: 1 },
+      steps: [
+        { at: '4s', join: 'm3' },
+        { at: '14s', etcdctl: { run: 'move-leader $m3', to: 'leader' } },
+        { at: '16s', crash: ['m1', 'm2', 'm3'] },
+        { at: '17s', boot: { machine, flags: ['--force-new-cluster'] } },
+      ],
+      expect: [{ at: '24s', leader: machine }],
+      duration: '24s',
+    }),
+  )
+
+  expect(failures.map(({ name }) => name)).toEqual([])
+})

@@ -5,7 +5,7 @@ test('a member that is still joining is not diagnosed as running another cluster
   const steps = [{ at: '8s', join: 'm2' }]
   const run = runScenario(scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '16.2s' }))
 
-  expect(JSON.stringify(run.diagnoses)).toContain('has not finished joining')
+  expect(run.diagnoses).toEqual([])
 })
 
 test('a first start that leaves a WAL without members is named in the warning and the failure', () => {
