@@ -54,7 +54,9 @@ export function createSteps(source: StepSource) {
     const range = ranges[position] ?? []
     const view = views[position] ?? 'cluster'
     const isLast = position === captions.length - 1
-    const isSummary = caption.isCollapsed && view === 'raft'
+    // Before a change, a step must not go on to a heartbeat that may belong to the changed run.
+    const isNextNarrated = (captions[position + 1]?.seq ?? 0) < source.changedSeq
+    const isSummary = caption.isCollapsed && view === 'raft' && isNextNarrated
     const end = (starts[position] ?? 0) + (isLast ? range.length : countOwnFrames(range, isSummary))
     // A step that has no frames of its own shows the last frame of the previous step.
     const first = end > taken ? frames.length : Math.max(0, frames.length - 1)
