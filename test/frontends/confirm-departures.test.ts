@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
 import { isKnownDeparture } from '../../scripts/docs/departures.ts'
+import type { RequestOutcome } from '../../src/analysis/requests/outcome.ts'
 import { seconds } from '../../src/base/time.ts'
 import type { Row } from '../../src/frontends/confirm/compare.ts'
 import { conclude } from '../../src/frontends/confirm/confirm.ts'
 import { DEPARTURES, nameDepartures } from '../../src/frontends/confirm/departures.ts'
-import type { Plan, PlannedProcess } from '../../src/frontends/confirm/plan.ts'
+import type { Plan, PlannedProcess, PlannedRequest } from '../../src/frontends/confirm/plan.ts'
 import { scenario } from '../../src/index.ts'
 
 const row = (label: string, simulated: string, real: string): Row => ({
@@ -31,7 +32,10 @@ const startWith = (version: '3.4' | '3.5', flags: string[]): Plan => ({
   endsAt: seconds(30),
   skipped: [],
   hosts: [],
-  names: new Map(),
+  names: new Map([
+    ['m1', 1],
+    ['m2', 2],
+  ]),
   operations: [],
   subjects: [],
   scenario: scenario({
@@ -116,6 +120,42 @@ const cut = (...rules: string[]) => ({
 })
 const OUTBOUND = 'iifname host1 oifname host2 drop'
 const CUT = cut(OUTBOUND, 'iifname host2 oifname host1 drop')
+const HEALED = {
+  operations: [
+    ...cut(OUTBOUND).operations,
+    { kind: 'network', rules: [], at: seconds(10.5) } as const,
+  ],
+}
+const etcdctl = (args: string[], to: number, from = to): PlannedRequest => ({
+  kind: 'request',
+  action: {
+    kind: 'etcdctl',
+    id: '',
+    from: '',
+    args,
+    input: '',
+    endpoints: [`http://m${to}:2379`],
+    limitUs: 0,
+  },
+  key: '',
+  label: '',
+  host: from,
+  version: '3.5',
+  revision: 0,
+  isPartOfJoin: false,
+  startedAt: 0,
+  outcome: {} as RequestOutcome,
+})
+const keysOn = (host: number, time: number, from = host): Row =>
+  at(time, KEYS, { subject: etcdctl(['get', 'a'], host, from) })
+const watching = (until: number) => ({
+  subjects: [{ ...etcdctl(['watch', 'a'], 1), endedAt: seconds(until) }],
+})
+const UNREADY = {
+  ...row('time until ready of m1', '0.1s', 'more than 15.0s'),
+  subject: etcd({ version: '3.6' }),
+}
+const PANICKED = etcd({ version: '3.4', exit: 2 })
 const ADD = row(
   'etcdctl member add m4',
   'Member ID added to cluster ID',
@@ -194,13 +234,22 @@ test.for<[string, string, Row[], Partial<Plan>?]>([
   ['confirmed', 'two joiners that do not wait', [EARLY], { subjects: [JOINER, JOINER] }],
   ['differs', 'one joiner that does not wait', [EARLY], { subjects: [JOINER] }],
   ['inconclusive', 'an early rejoin without a quorum', [REJOIN], WIPED],
-  ['inconclusive', 'other keys after a one-way cut', [at(12, KEYS)], cut(OUTBOUND)],
-  ['differs', 'other keys as a one-way cut begins', [at(10.5, KEYS)], cut(OUTBOUND)],
-  ['differs', 'other keys after a cut of both directions', [at(12, KEYS)], CUT],
+  ['inconclusive', 'other keys after a one-way cut', [keysOn(1, 12)], cut(OUTBOUND)],
+  ['inconclusive', 'a remote read after a one-way cut', [keysOn(1, 12, 3)], cut(OUTBOUND)],
+  ['differs', 'other keys only on a host that can send', [keysOn(2, 12)], cut(OUTBOUND)],
+  ['inconclusive', 'other keys on both sides', [keysOn(2, 12), keysOn(1, 20)], cut(OUTBOUND)],
+  ['differs', 'what precedes a one-way cut', [keysOn(2, 9), keysOn(1, 20)], cut(OUTBOUND)],
+  ['differs', 'other keys as a one-way cut begins', [keysOn(1, 10.5)], cut(OUTBOUND)],
+  ['differs', 'other keys after a short one-way cut', [keysOn(1, 20)], HEALED],
+  ['differs', 'other keys after a cut of both directions', [keysOn(1, 12)], CUT],
+  ['inconclusive', 'a slow stop with an open watch', [lateExit('27.0s', '')], watching(25)],
+  ['differs', 'a slow stop after a watch has ended', [lateExit('27.0s', '')], watching(15)],
+  ['confirmed', 'no start beside a 3.4 member that panics', [UNREADY], { subjects: [PANICKED] }],
+  ['differs', 'no start without a panic', [UNREADY], { subjects: [etcd({ version: '3.4' })] }],
   [
     'differs',
     'other keys after a cut to a host that is off',
-    [at(12, KEYS)],
+    [keysOn(1, 12)],
     cut(OUTBOUND, 'iifname host2 drop'),
   ],
   ['confirmed', 'a leader that waits for a silent peer', [slowStop('29.2s', WAITED)], PAUSED],

@@ -124,6 +124,13 @@ describe('the comparison ignores', () => {
         '{"code":3,"message":"a"}',
         '{"code":3,"message":"b"}',
       ],
+      [
+        'whether a connection was closed or reset',
+        { etcdctl: 'get a' },
+        'error reading from server: EOF',
+        'error reading from server: read tcp 10.0.0.1:1->10.0.0.2:2: read: connection reset by peer',
+        'transport is closing',
+      ],
       ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],
       [
         'the order of lease keys in JSON',

@@ -45,7 +45,6 @@ import {
   resolveEndpoint,
 } from './process-io.ts'
 import {
-  connectionFailureToStatus,
   FIRST_DIAL_TIMEOUT_US,
   formatEtcdctlError,
   isNonGrpcResponse,
@@ -55,6 +54,7 @@ import {
   startRpc,
   takeMessages,
   UNAVAILABLE,
+  wasSent,
   withChunk,
 } from './rpc.ts'
 import { etcdctlProfileOf } from './versions.ts'
@@ -155,6 +155,11 @@ function send(state: EtcdctlState, task: Task, system: ToolSystem): void {
 
 type NetworkInput = Extract<ProgramInput, { readonly exchange: number }>
 
+const closedConnectionStatus = ({ options }: EtcdctlState): RpcStatus => ({
+  code: UNAVAILABLE,
+  text: etcdctlProfileOf(options).closedConnectionError,
+})
+
 function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: ToolSystem): void {
   const { call: pending, keepAliveStream } = state
   if (keepAliveStream?.exchange === input.exchange) {
@@ -169,9 +174,9 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
     if (isNonGrpcResponse(pending)) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
     else handleResponse(state, pending, system)
   } else if (input.kind === 'failed') {
-    const status = connectionFailureToStatus(input.failure)
+    const status = closedConnectionStatus(state)
     const task = currentTask(state)
-    if (status === undefined || task.kind !== 'rpc' || isRetryable(pending, status)) {
+    if (!wasSent(input.failure) || task.kind !== 'rpc' || isRetryable(pending, status)) {
       const triedAllEndpoints = (state.endpointIndex + 1) % endpointsOf(state.options).length === 0
       scheduleRetry(state, triedAllEndpoints ? RECONNECT_BACKOFF_US : RETRY_BACKOFF_US, system)
     } else failTask(state, formatEtcdctlError(status), system)
@@ -223,7 +228,7 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSy
   } else if (failure !== undefined && shouldRetry(state, pending, failure)) {
     scheduleRetry(state, RETRY_BACKOFF_US, system)
   } else if (message === undefined) {
-    const status = failure ?? { code: 14, text: 'transport is closing' }
+    const status = failure ?? closedConnectionStatus(state)
     failTask(state, formatEtcdctlError(status), system)
   } else {
     const tookUs = system.monotonic() - state.rpcStartUs

@@ -139,9 +139,7 @@ const NOT_SENT: ReadonlySet<ConnectionFailure> = new Set([
   'certificate-required',
 ])
 
-/** Maps a connection failure to a gRPC status; undefined if the request was never sent. */
-export const connectionFailureToStatus = (failure: ConnectionFailure): RpcStatus | undefined =>
-  NOT_SENT.has(failure) ? undefined : { code: UNAVAILABLE, text: 'transport is closing' }
+export const wasSent = (failure: ConnectionFailure): boolean => !NOT_SENT.has(failure)
 
 /**
  * Formats an error as `etcdctl` prints it. Errors from etcd or a context have no `rpc error:`

@@ -49,6 +49,8 @@ interface EtcdctlProfile {
   readonly passesExitCode: boolean
   /** The error of a `lock` whose session expired while it waited. */
   readonly lostLockError: string
+  /** The gRPC library's message for a connection that closes during a call. Measured. */
+  readonly closedConnectionError: string
   /** Whether `txn` cuts an argument in single quotes short (etcd PR 21403). */
   readonly cutsSingleQuotes: boolean
   readonly restoresIntoEmptyDirectory: boolean
@@ -71,6 +73,7 @@ const V3_4: EtcdctlProfile = {
   rangeDeletion: 'silent',
   passesExitCode: false,
   lostLockError: 'lock lost on init',
+  closedConnectionError: 'transport is closing',
   cutsSingleQuotes: true,
   restoresIntoEmptyDirectory: false,
   requiresRestoreDirectory: false,
@@ -86,6 +89,7 @@ const V3_5: EtcdctlProfile = {
   rangeDeletion: 'warns',
   passesExitCode: true,
   lostLockError: 'mutex: session is expired',
+  closedConnectionError: 'error reading from server: EOF',
   cutsSingleQuotes: false,
   restoresIntoEmptyDirectory: true,
   requiresRestoreDirectory: true,

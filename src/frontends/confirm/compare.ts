@@ -136,6 +136,8 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
     /(rpc error: code = \w+ desc = )?(context deadline exceeded|etcdserver: request timed out[^"\n]*)/g,
     'timed out',
   ],
+  // The kernel resets a connection instead of closing it if the server had not read everything.
+  [/(?<=error reading from server: ).*connection reset by peer/g, 'EOF'],
   // IDs of members, clusters and leases, which can depend on the time.
   [/ *\b(?=\d*[a-f])[0-9a-f]{13,16}\b| *\b\d{13,20}\b/g, ' ID'],
   [/(took =|\]\. took) \S+/g, '$1 TIME'],

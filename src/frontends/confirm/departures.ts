@@ -1,11 +1,12 @@
 // Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach.
 
 import { getLifetime } from '../../analysis/requests/outcome.ts'
-import { seconds } from '../../base/time.ts'
+import { hostOf } from '../../base/address.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { differs, type Row } from './compare.ts'
-import { isOneWay } from './network-rules.ts'
+import { listOneWaySenders } from './network-rules.ts'
 import { listSilences, MEMBER_CHANGE, type Plan, RESOLUTION_US, SHUTDOWN } from './plan.ts'
 
 interface Departure {
@@ -15,6 +16,8 @@ interface Departure {
   readonly isRace?: true
   /** True if any later outcome can differ as a result. */
   readonly divertsRun?: true
+  /** Returns when the runs diverged. Default: when the row's start, stop or request began. */
+  readonly divergesAt?: (row: Row, plan: Plan) => SimTime | undefined
   /** Returns true if a row that differs shows the departure itself. */
   readonly isShownBy: (row: Row, plan: Plan) => boolean
   /** Returns true if the departure can make a later row differ too. Default: no row. */
@@ -54,6 +57,30 @@ const isReadyEarlier = ({ label, simulated, real }: Row): boolean =>
 
 const listProcesses = ({ subjects }: Plan) => subjects.filter((one) => one.kind === 'process')
 
+/** Returns the host of a row's process, or the hosts of its client and of the client's endpoints. */
+function listHosts({ subject }: Row, { names }: Plan): readonly number[] {
+  if (subject === undefined) return []
+  if (subject.kind === 'process') return [subject.host]
+  const { action } = subject
+  const urls = action.kind === 'etcdctl' ? action.endpoints : [action.url]
+  return [subject.host, ...urls.flatMap((url) => names.get(hostOf(url)) ?? [])]
+}
+
+/**
+ * Returns when a host of the row was first unable to send over a link for more than a second. On
+ * real TCP, that host then stops receiving over the link too.
+ */
+function findOneWayCut(row: Row, plan: Plan): SimTime | undefined {
+  const hosts = listHosts(row, plan)
+  const changes = plan.operations.filter((one) => one.kind === 'network')
+  const isCut = ({ rules }: (typeof changes)[number]) =>
+    listOneWaySenders(rules).some((host) => hosts.includes(host))
+  return changes.find((change, index) => {
+    const healedAt = changes.slice(index).find((later) => !isCut(later))?.at ?? row.at
+    return Math.min(row.at, healedAt) - change.at > seconds(1)
+  })?.at
+}
+
 export const DEPARTURES: Readonly<Record<string, Departure>> = {
   'stop-with-pending-call': {
     releases: ['3.4', '3.5'],
@@ -80,6 +107,8 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
     isRace: true,
     divertsRun: true,
     isShownBy: ({ label, simulated, real, subject, at }, plan) => {
+      // A peer is inactive 5 s after its last link heartbeat, and these are 5/3 s apart. That
+      // happens between 3.3 and 5 s after the peer fell silent.
       const sentAt = subject?.startedAt ?? at
       return (
         MEMBER_CHANGE.test(label) &&
@@ -190,18 +219,17 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
       listsSpaceAlarms(row),
   },
   'one-way-partition': {
-    isShownBy: ({ at }, { operations }) =>
-      operations
-        .filter((one) => one.kind === 'network')
-        .some(
-          (one, index, all) =>
-            isOneWay(one.rules) && Math.min(at, all[index + 1]?.at ?? at) - one.at > seconds(1),
-        ),
+    divertsRun: true,
+    divergesAt: findOneWayCut,
+    isShownBy: (row, plan) => findOneWayCut(row, plan) !== undefined,
   },
 }
 
-/** Returns when the start, stop or request that a row is about began. */
-function findBeginning({ label, subject, at }: Row): number {
+/** Returns when the departure that a row shows made the two runs take different courses. */
+function findDivergence(row: Row, plan: Plan): SimTime {
+  const { label, subject, at, departure = '' } = row
+  const divergedAt = DEPARTURES[departure]?.divergesAt?.(row, plan)
+  if (divergedAt !== undefined) return divergedAt
   if (subject?.kind !== 'process' || !label.startsWith('duration')) return subject?.startedAt ?? at
   return subject.stoppingAt ?? at
 }
@@ -237,7 +265,7 @@ export function nameDepartures(rows: readonly Row[], plan: Plan): readonly Row[]
     if (!isUnlisted(row)) return row
     if (hasRetriedPublish(row))
       return { ...row, caveat: 'the real member had to publish itself twice, as after an election' }
-    const cause = causes.find((one) => findBeginning(one) <= row.at)
+    const cause = causes.find((one) => findDivergence(one, plan) <= row.at)
     if (cause === undefined) return row
     return { ...row, caveat: `the two runs took different courses at ${cause.departure}` }
   })

@@ -34,10 +34,10 @@ export function toNetworkRules(network: Network): readonly string[] {
   return [...drops, ...refusals, ...dials]
 }
 
-/** Returns true if the rules cut a link in only one direction. */
-export const isOneWay = (rules: readonly string[]): boolean =>
-  rules.some((rule) => {
-    const [, from, to] = /^iifname (\w+) oifname (\w+) drop$/.exec(rule) ?? []
-    const reverse = [`iifname ${to} oifname ${from} drop`, `iifname ${to} drop`]
-    return from !== undefined && !reverse.some((one) => rules.includes(one))
+/** Returns the hosts that cannot send to a host from which they can receive. */
+export const listOneWaySenders = (rules: readonly string[]): readonly number[] =>
+  rules.flatMap((rule) => {
+    const [, from, to] = /^iifname host(\d+) oifname host(\d+) drop$/.exec(rule) ?? []
+    const reverse = [`iifname host${to} oifname host${from} drop`, `iifname host${to} drop`]
+    return from === undefined || reverse.some((one) => rules.includes(one)) ? [] : Number(from)
   })

@@ -168,6 +168,35 @@ describe.each(V3_VERSIONS)('etcdctl %s', (version) => {
   })
 })
 
+test.each([
+  ['3.4', 'transport is closing'],
+  ['3.5', 'error reading from server: EOF'],
+] as const)(
+  'etcdctl %s reports a server that is killed during a write as "%s"',
+  (version, text) => {
+    const run = Simulation.start(
+      scenario({
+        'etcd-version': version,
+        cluster: 2,
+        steps: [
+          { at: '4s', pause: 'm2' },
+          { at: '4.1s', etcdctl: { run: 'put a 1', to: 'm1' }, 'allow-failure': true },
+          { at: '4.5s', kill: { machine: 'm1', signal: 'SIGKILL' } },
+        ],
+        duration: '5s',
+      }),
+    )
+    let output = ''
+    run.on('etcdctl.exited', ({ event }) => {
+      output = event.output
+    })
+
+    run.runUntil('5s')
+
+    expect(output).toContain(`Error: rpc error: code = Unavailable desc = ${text}`)
+  },
+)
+
 describe('a prefix of a command', () => {
   test.each(['comp 1', 'm list', 'de a', 'user g u', 'snapshot s a'])(
     'is rejected if it is ambiguous: %s',

@@ -145,6 +145,13 @@ function listRemarks({ scenario, options, skipped }: Plan): readonly string[] {
   ]
 }
 
+function formatHeading(row: Row): string {
+  if (!differs(row)) return `  race     ${row.label}: another seed gives the real outcome`
+  if (isListedRace(row)) return `  race     ${row.label}: etcd gives either outcome`
+  if (row.departure !== undefined) return `  limit    ${row.label}`
+  return row.caveat === undefined ? `  DIFFERS  ${row.label}` : `  unclear  ${row.label}`
+}
+
 function formatRow(row: Row): string {
   if (!differs(row) && row.withOwnSeed === undefined) {
     const summary = row.real.replaceAll('\n', ' ')
@@ -153,9 +160,8 @@ function formatRow(row: Row): string {
   }
   const side = (name: string, text: string) =>
     `           ${name} ${text.replaceAll('\n', `\n${' '.repeat(22)}`)}`
-  const race = differs(row) ? 'etcd gives either outcome' : 'another seed gives the real outcome'
   return [
-    isUnaccepted(row) ? `  DIFFERS  ${row.label}` : `  race     ${row.label}: ${race}`,
+    formatHeading(row),
     side('simulated:', row.withOwnSeed ?? row.simulated),
     side('real:     ', row.real),
     ...(row.departure === undefined
