@@ -141,17 +141,17 @@ function withDecidingFault(facts: RunFacts, cause: Cause, loss: SymptomOf<'no-qu
 }
 
 /**
- * A cause that keeps members from starting also explains the missing quorum, if those members would
- * complete it.
+ * A proven cause that keeps members from starting also explains the missing quorum, if those members
+ * would complete it.
  */
 function withQuorumEffects(facts: RunFacts, symptoms: readonly Symptom[], cause: Cause): Cause {
-  const { isProven = false, explains } = cause
+  const { explains } = cause
   const stopped = new Set(
     explains
       .filter(({ kind }) => isOneOf(kind, 'exited', 'not-started'))
       .map((symptom) => symptom.machine),
   )
-  if (!isProven || stopped.size === 0) return cause
+  if (stopped.size === 0) return cause
   const missed = symptoms.filter((symptom) => {
     if (explains.includes(symptom)) return false
     if (symptom.kind === 'waiting') return isWaitingForMachines(facts, symptom.start, stopped)

@@ -14,6 +14,7 @@ import type {
 } from './facts/facts.ts'
 import { findLifetimeAnomalies, type LifetimeAnomaly } from './facts/lifetimes.ts'
 import {
+  errorPatternOf,
   etcdAt,
   findMachineByUrl,
   lastEtcdOn,
@@ -206,9 +207,10 @@ function detectExit(facts: RunFacts, machine: string): readonly SymptomOf<'exite
       ({ exit, startAction }) =>
         exit?.isExpected === false && JSON.stringify(startAction) === flags,
     )
-  const errorOf = (one?: EtcdStart) => one?.errorMessage.replace(/\w*\d\w*/g, '')
   const start = failed.find(
-    (one) => errorOf(one) === errorOf(failed.at(-1)) || (one.exit?.at ?? 0) >= facts.lastActionAt,
+    (one) =>
+      errorPatternOf(one) === errorPatternOf(failed.at(-1)) ||
+      (one.exit?.at ?? 0) >= facts.lastActionAt,
   )
   if (hasFailedSince(facts, machine)) return []
   // No symptom if the most recent etcd was stopped deliberately.

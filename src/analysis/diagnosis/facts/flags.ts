@@ -2,9 +2,6 @@ import { flagOfArgument, variableOf } from '../../../base/text/flag-variable.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { StartAction } from './facts.ts'
 
-/** Flag values by name, without leading dashes. */
-export type EtcdFlags = Readonly<Record<string, string>>
-
 type CommandLine = Pick<StartAction, 'env' | 'args'>
 
 /** Returns the value of `--flag=value`, `--flag value` or `--flag`, ignoring the environment. */

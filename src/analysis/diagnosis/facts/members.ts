@@ -21,6 +21,10 @@ export const etcdAt = (
     (start) => start.machine === machine && start.seq < seq && seq < (start.exit?.seq ?? Infinity),
   )
 
+/** Returns the error of a process without its numbers and IDs, which may differ after a restart. */
+export const errorPatternOf = (start?: EtcdStart): string | undefined =>
+  start?.errorMessage.replace(/\w*\d\w*/g, '')
+
 /** Returns the last loss of a machine's disk between two events. */
 export const findLostDisk = (
   { lostDisks }: RunFacts,

@@ -2,6 +2,7 @@ import { seconds } from '../../../base/time.ts'
 import type { TraceEvent } from '../../../world/trace-record.ts'
 import type { EventOf, MachineFact } from './builder.ts'
 import type { RunFacts } from './facts.ts'
+import { machinesOf } from './members.ts'
 
 /** An event of one kind, with its time and machine. */
 export type EventFact<K extends TraceEvent['kind']> = MachineFact & { readonly event: EventOf<K> }
@@ -25,9 +26,7 @@ export function eventsOf<K extends TraceEvent['kind']>(
 export const oncePerMachine = <T extends { readonly machine: string }>(
   items: readonly T[],
 ): readonly T[] =>
-  [...new Set(items.map(({ machine }) => machine))].flatMap(
-    (own) => items.find(({ machine }) => machine === own) ?? [],
-  )
+  machinesOf(items).flatMap((own) => items.find(({ machine }) => machine === own) ?? [])
 
 /** A process that has run for this long without a failure has got past it. */
 const ATTEMPT_US = seconds(25)

@@ -5,8 +5,9 @@ import { hostOf, isIpAddress, portOf, schemeOf } from '../../../base/address.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { findFailedDiscoveries } from '../facts/discovery.ts'
-import type { EtcdStart, Fact, RunFacts } from '../facts/facts.ts'
+import type { Fact, RunFacts } from '../facts/facts.ts'
 import {
+  errorPatternOf,
   findLostDisk,
   findMachineByUrl,
   lastEtcdOn,
@@ -143,9 +144,9 @@ export function describeMissing(
 /** Describes the error with which etcd last exited. A crash loop is dated by its first exit. */
 function describeExit({ starts }: RunFacts, machine: string): Statement | undefined {
   const own = starts.filter((start) => start.machine === machine)
-  const errorOf = (start?: EtcdStart) => start?.errorMessage.replace(/\w*\d\w*/g, '')
   const before = own.findLastIndex(
-    (start) => start.exit?.isExpected !== false || errorOf(start) !== errorOf(own.at(-1)),
+    (start) =>
+      start.exit?.isExpected !== false || errorPatternOf(start) !== errorPatternOf(own.at(-1)),
   )
   const [first, ...later] = own.slice(before + 1)
   if (first?.exit == null || first.errorMessage === '') return undefined
