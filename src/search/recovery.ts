@@ -143,8 +143,7 @@ const RECONFIGURATION =
 /** Describes the outcome of each step whose effect does not end by itself, with its real target and the voters at that time. */
 export function listLastingChanges(simulation: Simulation): readonly string[] {
   const applied = recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) => {
-    const listVoters = () =>
-      simulation.membership.history.findLast(({ since }) => since <= t)?.voters ?? []
+    const listVoters = () => simulation.membership.at(t)?.voters ?? []
     if (action.kind === 'etcdctl' || action.kind === 'request') {
       const request = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
       const outcome = RECONFIGURATION.test(request) && simulation.outcomeOf(action.id)

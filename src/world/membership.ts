@@ -114,6 +114,11 @@ export class Membership {
     this.history = [...this.history, this.current]
   }
 
+  /** Returns the configuration that was current at an earlier time. */
+  at(time: SimTime): Configuration | undefined {
+    return this.history.findLast(({ since }) => since <= time)
+  }
+
   /** Finds a member's machine by its peer URL or, if no machine has that address, by its name. */
   machineOf({ name, peerUrl }: ListedMember): string | undefined {
     const host = hostOf(peerUrl)

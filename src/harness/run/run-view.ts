@@ -9,6 +9,7 @@ import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { ActiveFault } from '../../world/actions/action.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Membership } from '../../world/membership.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/view.ts'
@@ -77,3 +78,13 @@ export function recordsOf<K extends TraceEvent['kind']>(
   const records = [...run.eventsOfKind(new Set([kind]), which)] as RecordOf<K>[]
   return machine === undefined ? records : records.filter((record) => record.machine === machine)
 }
+
+/** Returns the members that can still lead or vote. One on a paused machine keeps its last role. */
+export const listActiveMembers = (run: RunView) =>
+  run.members().filter(({ machine }) => !isDiscoveryHost(machine) && !run.machine(machine)?.paused)
+
+/** Returns the starts of etcd with `--force-new-cluster`. */
+export const listForcedStarts = (run: RunView) =>
+  recordsOf(run, 'etcd.configured').filter(({ event }) =>
+    event.traits.includes('force-new-cluster'),
+  )

@@ -21,7 +21,7 @@ import type { RunningMember } from '../../../world/view.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import { readKeys } from '../cluster-view.ts'
 import { listErrorExits } from '../evidence/system.ts'
-import { recordsOf } from '../run-view.ts'
+import { listActiveMembers, recordsOf } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** What came of a run. Plain JSON data. */
@@ -70,13 +70,10 @@ export interface Outage {
 
 /** Returns the outcome of a run up to now. Needs the complete trace. */
 export function readOutcome(simulation: Simulation): RunOutcome {
-  const running = simulation
-    .members()
-    .filter(({ machine }) => !isDiscoveryHost(machine) && !simulation.machine(machine)?.paused)
   return {
     endedAt: simulation.now,
     requests: listRequests(simulation),
-    clusters: listClusters(running),
+    clusters: listClusters(listActiveMembers(simulation)),
     exits: listErrorExits(simulation),
     outages: listOutages(simulation),
   }

@@ -81,8 +81,7 @@ export function describeOutages(simulation: Simulation | null): readonly string[
       ? ''
       : ` The last fault or change before that was at ${format(last)}: ${rows.map(({ text }) => text).join('; ')}.`
   }
-  const clusterAt = (at: SimTime) =>
-    simulation.membership.history.findLast(({ since }) => since <= at)?.clusterId
+  const clusterAt = (at: SimTime) => simulation.membership.at(at)?.clusterId
   return listEndedOutages(outcome)
     .slice(-MAX_SHOWN)
     .map((outage, index, shown) => {

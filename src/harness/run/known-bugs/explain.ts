@@ -8,10 +8,9 @@ import type { ListedMember } from '../../../sim/host/member-view.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { describeViolation, endSentence, type FailureFacts } from '../failure.ts'
-import type { RunView } from '../run-view.ts'
-import { recordsOf } from '../run-view.ts'
+import { listActiveMembers, type RunView, recordsOf } from '../run-view.ts'
 import type { KnownBugRule } from './rule.ts'
-import { acceptsLog, listActiveMembers, STUCK_RULES } from './stuck.ts'
+import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
 
 function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRule[] {

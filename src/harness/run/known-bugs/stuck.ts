@@ -13,8 +13,7 @@ import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import type { RunView } from '../run-view.ts'
-import { recordsOf } from '../run-view.ts'
+import { listActiveMembers, listForcedStarts, type RunView, recordsOf } from '../run-view.ts'
 import { between, type KnownBugRule } from './rule.ts'
 
 const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
@@ -97,10 +96,6 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
 const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
   ...new Set(records.flatMap(({ machine }) => machine ?? [])),
 ]
-
-/** Returns the members that can still lead or vote. One on a paused machine keeps its last role. */
-export const listActiveMembers = (run: RunView) =>
-  run.members().filter(({ machine }) => !isDiscoveryHost(machine) && !run.machine(machine)?.paused)
 
 const listFaults = (run: RunView) =>
   recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
@@ -479,12 +474,6 @@ export const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
     ownLastIndex: voter.lastIndex,
     ownLastTerm: lastTermOf(voter),
   })
-
-/** Returns the starts of etcd with `--force-new-cluster`. */
-export const listForcedStarts = (run: RunView) =>
-  recordsOf(run, 'etcd.configured').filter(({ event }) =>
-    event.traits.includes('force-new-cluster'),
-  )
 
 /**
  * `--force-new-cluster` appends the removals of the other members to the WAL, without the commit

@@ -3,8 +3,7 @@
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
 import type { FailureFacts } from '../failure.ts'
-import type { RunView } from '../run-view.ts'
-import { type RecordOf, recordsOf } from '../run-view.ts'
+import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../run-view.ts'
 import { between, type KnownBugRule } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
@@ -108,9 +107,7 @@ function isRestartOfFallbackProxy(run: RunView, { at, signature = '' }: FailureF
  * Source: etcd v3.4.23, etcdserver/raft.go, getIDs; measured.
  */
 function isLearnerLeftByForce(run: RunView, { expectation, at }: FailureFacts): boolean {
-  const forced = recordsOf(run, 'etcd.configured').findLast(
-    ({ t, event }) => t <= at && event.traits.includes('force-new-cluster'),
-  )
+  const forced = listForcedStarts(run).findLast(({ t }) => t <= at)
   if (forced === undefined || !expectation?.assertions.every(({ kind }) => kind === 'members'))
     return false
   const snapshot = recordsOf(run, 'raft.snapshot-taken', forced.machine).findLast(
