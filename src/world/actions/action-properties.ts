@@ -122,6 +122,9 @@ export const isFault = (action: Action): action is Fault => hasProperty(action, 
 export const isRequestAction = (action: Action): action is RequestAction =>
   hasProperty(action, 'request')
 
+/** Returns true for a fault that keeps a machine powered off. */
+export const isPowerCut = (action: Action) => action.kind === 'stop' || action.kind === 'crash'
+
 /** Returns true for the workload of an `audit` step, which has no clients. */
 export const isAudit = ({ clients }: { readonly clients: number }): boolean => clients === 0
 

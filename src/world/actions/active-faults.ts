@@ -2,7 +2,7 @@ import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { type Core, FAULT_TIMER_OWNER } from '../core.ts'
 import { isDiscoveryHost } from '../host-roles.ts'
 import type { ActiveFault, Fault } from './action.ts'
-import { isDisruptive } from './action-properties.ts'
+import { isDisruptive, isPowerCut } from './action-properties.ts'
 
 /** Queue rank of the timers that heal faults. Their serials are the fault numbers. */
 const HEAL_TIMERS = eventRank(TIMER_EVENT, FAULT_TIMER_OWNER)
@@ -36,7 +36,7 @@ export const isPermanentFault = ({ id, durationUs }: Fault): boolean =>
   id === undefined && durationUs === undefined
 
 export const keepsPoweredOff = ({ action }: ActiveFault, machine: string): boolean =>
-  (action.kind === 'stop' || action.kind === 'crash') && action.machine === machine
+  isPowerCut(action) && action.machine === machine
 
 export const keepsPaused = ({ action }: ActiveFault, machine: string): boolean =>
   action.kind === 'pause' && action.machine === machine

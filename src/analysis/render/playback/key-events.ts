@@ -5,7 +5,7 @@ import { formatElapsed } from '../../../base/text/format-time.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
-import { isFault, isRequestAction } from '../../../world/actions/action-properties.ts'
+import { isFault, isPowerCut, isRequestAction } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -277,8 +277,6 @@ function formatErrorLocation({ line, message }: ConfigRejected): string {
 }
 
 type AppliedAction = Extract<TraceRecord['event'], { readonly kind: 'action.applied' }>['action']
-
-const isPowerCut = (action: AppliedAction) => action.kind === 'stop' || action.kind === 'crash'
 
 /** Removes the matching faults from the state, and returns them. */
 function endFaults(state: ScanState, matches: (fault: Fault) => boolean): readonly Fault[] {
