@@ -4,12 +4,13 @@
 
 import type { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
-import { type Micros, ms, seconds } from '../../base/time.ts'
+import { type Micros, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
 import type { ScenarioInput, Step } from '../../harness/scenario/schema.ts'
 import { endOfSteps } from '../faults/space.ts'
 import { type ClusterRequest, drawCluster } from './cluster.ts'
 import type { EvenChoices } from './even-choices.ts'
+import { formatSeconds } from './lifecycle/life.ts'
 import { drawFlagsFor } from './workload.ts'
 
 type Expectations = NonNullable<ScenarioInput['expect']>
@@ -31,11 +32,8 @@ const ADD_ABSENT_LEARNER = 'member add m9 --learner --peer-urls=http://10.10.10.
  */
 const SETTLED_AT = seconds(13)
 
-/** Formats a number of seconds. The election timeout is 1 s. */
-const lasting = (length: number): string => formatDuration(ms(Math.round(1000 * length)))
-
-/** Returns the time a number of seconds after the cluster has settled. */
-const at = (offset: number): string => lasting(SETTLED_AT / seconds(1) + offset)
+/** Returns the time a number of seconds after the cluster has settled. The election timeout is 1 s. */
+const at = (offset: number): string => formatSeconds(SETTLED_AT / seconds(1) + offset)
 
 /** Takes a member out of the cluster for a while, in one of the ways that its peers can notice. */
 const takeOut = (random: Random, machine: string, length: number): Step => ({
@@ -45,7 +43,7 @@ const takeOut = (random: Random, machine: string, length: number): Step => ({
     { crash: machine },
     { pause: machine },
   ]),
-  duration: lasting(length),
+  duration: formatSeconds(length),
 })
 
 /** Returns enough writes for a member that misses them to need a snapshot, if logs are short. */
@@ -59,17 +57,19 @@ const noElection = (since: string): Expectations[number] => ({
 
 /** No part of a request waits for a timer, so it is answered promptly. */
 const serveClients: OperationGenerator = () => ({
-  steps: [{ at: at(0), workload: { for: lasting(1), mix: { kv: 1, txn: 1 }, timeout: '100ms' } }],
+  steps: [
+    { at: at(0), workload: { for: formatSeconds(1), mix: { kv: 1, txn: 1 }, timeout: '100ms' } },
+  ],
   expect: [{ never: { event: { kind: 'client.failed' } } }, noElection(at(0))],
 })
 
 /** The new leader must stay the leader with a minimal majority. */
 const transferLeadership: OperationGenerator = () => ({
   steps: [
-    { at: at(0.5), workload: { for: lasting(1) } },
+    { at: at(0.5), workload: { for: formatSeconds(1) } },
     { at: at(1), select: { role: 'follower', as: 'next' } },
     { at: at(1), etcdctl: { run: 'move-leader $next', to: 'leader' } },
-    { at: at(3), stop: 'follower', duration: lasting(4) },
+    { at: at(3), stop: 'follower', duration: formatSeconds(4) },
   ],
   expect: [{ always: { leader: 'next' }, since: at(2) }],
 })
@@ -84,7 +84,7 @@ const isolateMember: OperationGenerator = (random) => ({
       at: at(0),
       isolate: random.pick(['leader', 'follower']),
       as: 'cut-off',
-      duration: lasting(16),
+      duration: formatSeconds(16),
     },
     { at: at(0), etcdctl: { run: 'watch a', to: 'cut-off' }, 'allow-failure': true },
   ],
@@ -110,7 +110,7 @@ const addAbsentLearner: OperationGenerator = (random) => ({
 /** A member that is down learns of a new member from a snapshot, and must then be able to lead it. */
 const missNewMember: OperationGenerator = () => ({
   steps: [
-    { at: at(0), crash: 'follower', as: 'absent', duration: lasting(4) },
+    { at: at(0), crash: 'follower', as: 'absent', duration: formatSeconds(4) },
     { at: at(1), join: { machine: 'm4', learner: true } },
     ...fillLog(2, 'leader'),
     { at: at(20), etcdctl: { run: 'move-leader $absent', to: 'leader' } },
@@ -137,7 +137,7 @@ const restartAfterCompaction: OperationGenerator = (random) => {
   return {
     steps: [
       ...commands.map((etcdctl, index) => ({ at: at(index / 2), etcdctl })),
-      { at: at(5), crash: MEMBERS, duration: lasting(1) },
+      { at: at(5), crash: MEMBERS, duration: formatSeconds(1) },
       { at: at(14), etcdctl: `watch "" --prefix --rev=${revision}`, 'allow-failure': true },
     ],
   }
@@ -173,9 +173,9 @@ const interruptSnapshot: OperationGenerator = (random) => {
   return {
     shortLogsPercent: 100,
     steps: [
-      { at: at(0), crash: 'follower', as: 'absent', duration: lasting(2) },
+      { at: at(0), crash: 'follower', as: 'absent', duration: formatSeconds(2) },
       ...fillLog(1, 'leader'),
-      { at: at(2), when, within: lasting(3), ...interruption },
+      { at: at(2), when, within: formatSeconds(3), ...interruption },
     ],
   }
 }
@@ -183,7 +183,7 @@ const interruptSnapshot: OperationGenerator = (random) => {
 /** A follower that has missed the latest writes must wait for them before it serves a read. */
 const readFromLaggingFollower: OperationGenerator = (random) => {
   const lags = random.shuffle<Step>([
-    { 'slow-disk': { machine: 'lagging', by: '400ms' }, duration: lasting(0.5) },
+    { 'slow-disk': { machine: 'lagging', by: '400ms' }, duration: formatSeconds(0.5) },
     { 'drop-message': { from: 'leader', to: 'lagging' } },
     { 'reset-connections': 'lagging' },
   ])
@@ -206,7 +206,7 @@ const useExpiringLease: OperationGenerator = (random) => {
     ['leader', 'follower'].map((to) => ({
       at: at(1),
       when,
-      within: lasting(3),
+      within: formatSeconds(3),
       etcdctl: { run: `${command} $lease`, to, timeout: '5m' },
       'allow-failure': true,
     })),
@@ -214,7 +214,7 @@ const useExpiringLease: OperationGenerator = (random) => {
   return {
     steps: [
       { at: at(0), etcdctl: 'lease grant 2', as: 'lease' },
-      { at: at(1), 'slow-disk': { machine: MEMBERS, by: '100ms' }, duration: lasting(3) },
+      { at: at(1), 'slow-disk': { machine: MEMBERS, by: '100ms' }, duration: formatSeconds(3) },
       ...requests,
     ],
     expect: [
@@ -316,10 +316,14 @@ const abandonLeases: OperationGenerator = (random, version) => {
   const changesLeader = random.chance(60)
   const change = random.pick<Step>([
     { etcdctl: { run: `move-leader $${random.pick(MEMBERS)}`, to: 'leader' } },
-    { crash: MEMBERS, duration: lasting(1) },
+    { crash: MEMBERS, duration: formatSeconds(1) },
     takeOut(random, 'leader', 3),
   ])
-  const whenElected = { when: { kind: 'raft.became-leader' }, within: lasting(8), after: '500ms' }
+  const whenElected = {
+    when: { kind: 'raft.became-leader' },
+    within: formatSeconds(8),
+    after: '500ms',
+  }
   const afterChange = drawRequests(random.between(0, 3)).map((request) => ({
     at: at(2.6),
     ...whenElected,
@@ -344,7 +348,7 @@ const abandonLeases: OperationGenerator = (random, version) => {
 
 /** A follower that still hears the leader must ignore the campaigns of one that does not. */
 const cutOneLink: OperationGenerator = () => ({
-  steps: [{ at: at(0), partition: [['leader'], ['follower']], duration: lasting(6) }],
+  steps: [{ at: at(0), partition: [['leader'], ['follower']], duration: formatSeconds(6) }],
   expect: [noElection(at(0))],
 })
 
@@ -354,7 +358,7 @@ const useV2Keys: OperationGenerator = () => ({
   steps: [
     {
       at: at(0),
-      workload: { for: lasting(2), keys: 2, mix: { v2: 2, 'v2-ttl': 2, 'v2-watch': 1 } },
+      workload: { for: formatSeconds(2), keys: 2, mix: { v2: 2, 'v2-ttl': 2, 'v2-watch': 1 } },
     },
   ],
 })
