@@ -1,5 +1,5 @@
 import { diagnoser } from '../../../harness/run/explain/diagnoser.ts'
-import { listRepeatCommand } from '../../../harness/run/explain/experiment.ts'
+import { formatWithoutCommand, listRepeatCommand } from '../../../harness/run/explain/experiment.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { experimentFor, renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
@@ -37,8 +37,7 @@ export function simulateWalk(walked: WalkedRun): Run {
   ].join(' ')
   // Use `Object.assign`: spreading the run would call the getter that computes its diagnoses.
   return Object.assign(runScenario(scenario, { ...toSimulationOptions(walked), diagnoser }), {
-    reproCommand:
-      without === undefined ? command : `${command.replace('run', 'walk')} --without ${without}`,
+    reproCommand: without === undefined ? command : formatWithoutCommand(command, without),
   })
 }
 

@@ -321,8 +321,12 @@ function describeStep({ at, actions }: ScenarioStep, original: Simulation): stri
   return `at ${formatTimeMs(at)}: ${truncate(texts.join('; '), MAX_STEP_LENGTH)}`
 }
 
+/** Turns a command of `etcdsim run` into one that walks through the same run without a step. */
+export const formatWithoutCommand = (command: string, step: number | string): string =>
+  `${command.replace('run', 'walk')} --without ${step}`
+
 /** Returns the command that repeats the first deciding run, given the one that repeats the original. */
 export const listRepeatCommand = ({ deciding: [number] }: Experiment, reproCommand: string) =>
   number === undefined || !reproCommand.startsWith('etcdsim run ')
     ? []
-    : [`${reproCommand.replace('run', 'walk')} --without ${number}`]
+    : [formatWithoutCommand(reproCommand, number)]
