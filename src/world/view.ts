@@ -7,8 +7,7 @@ import { findLink, type HostMode } from '../sim/network/state.ts'
 import type { ListenerTls } from '../sim/network/tls.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
-import type { Machine, ProcessExit } from './machines.ts'
-import { recentExits } from './machines.ts'
+import { type Machine, type ProcessExit, recentExits } from './machines.ts'
 import type { Process } from './processes/processes.ts'
 
 /** A read-only snapshot of one machine. */
