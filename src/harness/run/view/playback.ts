@@ -1,19 +1,16 @@
-import { createPlayback, type Playback } from '../../../analysis/render/playback/playback.ts'
-import type { SimTime } from '../../../base/time.ts'
+import {
+  createPlayback,
+  type Playback,
+  type PlaybackSource,
+} from '../../../analysis/render/playback/playback.ts'
 import type { RaftHistory } from '../../../world/raft-history.ts'
 import type { Run } from '../run.ts'
 
 /** User interactions that the scenario's narration does not cover. */
-export interface UserChanges {
-  /** The time of the first change, or null if there is none. */
-  readonly changedAt: SimTime | null
-  /** Times at which a skip of seven days was completed. */
-  readonly pauses: readonly SimTime[]
-  /** Sequence numbers of events that need a frame, such as responses to the user's commands. */
-  readonly frameStarts: readonly number[]
-  /** The times of assertions and failures that need a frame. Default: none. */
-  readonly checkTimes?: readonly SimTime[]
-}
+export type UserChanges = Pick<
+  PlaybackSource,
+  'changedAt' | 'pauses' | 'frameStarts' | 'checkTimes'
+>
 
 /** Creates the playback of a run. With `raft`, it includes the Raft view. */
 export function createRunPlayback(
