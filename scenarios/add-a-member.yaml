@@ -64,7 +64,7 @@ narration:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: three-of-four, code: 0 } }
   - step: 8
     ask: Two of the original three members are running. If m4 fails too, will a write succeed?
-    text: Then m4 fails too. Two members were a quorum before the change, but now a write times out.
+    text: Then m4 fails too. Two members were a quorum before the change, but now a write times out. The leader steps down, and nobody can win an election.
     when: { kind: action.applied, action.kind: crash, action.machine: m4 }
     clauses:
       - { text: a write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }

@@ -30,7 +30,7 @@ narration:
     text: After its TTL of 7 days, m1's peer address expires. The discovery URL now lists no address.
     when: { kind: store.expired, machine: discovery }
   - step: 4
-    text: m2 boots with the old discovery URL. It starts by registering its own peer address.
+    text: m2 boots with the old discovery URL. It registers its own peer address, and tries to create the _state key.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 5
     ask: No other peer is registered. Will m2 wait for one to appear, or exit?

@@ -51,7 +51,7 @@ narration:
     clauses:
       - { text: starts Raft, when: { kind: cluster.bootstrapped } }
   - step: 7
-    text: Then they hold a Raft election. Any member can become the leader.
+    text: Then they hold a Raft election. Any member can become the leader. The cluster now serves clients.
     when: { kind: raft.became-candidate }
     claims: [flatcar/leader-and-two-followers, flatcar/leader-is-recorded]
     clauses:

@@ -33,7 +33,7 @@ narration:
     clauses:
       - { text: the write times out, when: { kind: etcdctl.exited, id: too-early, code: 1 } }
   - step: 4
-    text: m2 registers too. Two of three is a majority (a quorum), but discovery needs all three registrations.
+    text: m2 registers too, and watches. Two of three is a majority (a quorum), but discovery needs all three registrations.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 5
     text: m3 registers last. Each machine takes the first three addresses in the registry as its member list.

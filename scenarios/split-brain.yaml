@@ -42,7 +42,7 @@ narration:
     when: { kind: discovery.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
   - step: 4
-    text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug before systemd restarts etcd.
+    text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug. systemd restarts etcd on m4, which again reaches no peer.
     when: { kind: action.applied, action.kind: bug }
   - step: 5
     text: m4 bootstraps a second cluster with the same token. This split-brain violates two invariants (rules checked in every run), one-bootstrap-per-token and one-cluster-per-token.

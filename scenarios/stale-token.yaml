@@ -25,7 +25,7 @@ narration:
     text: All three lose power for good. Their peer addresses stay registered at the discovery URL.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: m4 is meant to bootstrap a new cluster, but boots with the old cluster's discovery URL. This is a stale token.
+    text: m4 is meant to bootstrap a new cluster, but boots with the old cluster's discovery URL. This is a stale token. m4 registers, and tries to create the _state key.
     when: { kind: machine.powered-on, machine: m4 }
   - step: 4
     ask: The old machines are gone. Will m4 bootstrap a new cluster?

@@ -19,17 +19,17 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m3 loses power for good. Its peer address stays registered. The leader waits for half an hour, then starts to remove m3.
+    text: m3 loses power for good. Its peer address stays registered. The leader waits for half an hour, then sends m2 a log entry to remove m3.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: The leader removes m3 from the member list (only etcd 0.4 does this). It does not tell the discovery service.
+    text: The entry is committed, and the leader removes m3 from the member list. Only etcd 0.4 removes a member by itself.
     when: { kind: member.removed, machine: m1 }
   - step: 4
-    text: The address of m3 is still registered, but stale. Every 21 hours, each running member registers again, which resets the TTL of its own address. m3 cannot.
+    text: Nobody tells the discovery service, so m3's address stays, but is stale. Every 21 hours, each running member registers again, which resets its own TTL. m3 cannot, so its TTL runs down.
     when: { kind: discovery.heartbeat-sent, machine: m1 }
   - step: 5
-    ask: The three addresses and the _state key were all created a week ago. Which of them will remain?
-    text: Seven days after m3 registered, its peer address expires. The other two addresses and the _state key remain.
+    ask: The _state key is older than m3's address, and nobody refreshes it either. Will it expire too?
+    text: Seven days after m3 registered, its peer address expires. The _state key has no TTL, so it remains, as do the two refreshed addresses.
     when: { kind: store.expired, machine: discovery }
     claims: [coreos/ttl]
 takeaway: In etcd 0.4, a peer address expires 7 days after its last refresh, but _state never expires. The next lesson shows why that matters.

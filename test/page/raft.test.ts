@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
@@ -8,6 +9,7 @@ import {
   goToEnd,
   openPage,
   PAGE,
+  pickFile,
   saveBy,
   settled,
   shownRun,
@@ -52,7 +54,7 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   const [, index, term] = /^Entry (\d+), term (\d+), put \/owner bob, uncommitted$/.exec(bob) ?? []
   expect(index).toBeDefined()
   expect((await logOf(page, 'm2')).at(-1)).toMatch(/put \/owner alice, committed$/)
-  expect(await page.locator('.indexes').allTextContents()).toContain(
+  expect(await page.locator('title:has(+ .indexes)').nth(1).textContent()).toContain(
     `commit ${Number(index) - 1} · match ${Number(index) - 1} · next ${Number(index) + 1}`,
   )
   await stage.getByRole('img', { name: 'writes /owner: bob, via m1, waiting' }).waitFor()
@@ -230,9 +232,12 @@ test('ends a split brain with both reads, the omitted entries and a legible full
 })
 
 test('keeps long log indexes apart from the member list in a narrow window', async () => {
-  const { page } = await openPage(browser, '#s=ttl-expiry&w=raft', {
-    viewport: { width: 1200, height: 900 },
-  })
+  const { page } = await openPage(browser, '', { viewport: { width: 1200, height: 900 } })
+  // A lesson of the course would omit the longest indexes.
+  await pickFile(page, 'long-log.yaml', readFileSync('scenarios/ttl-expiry.yaml'))
+  await page.getByRole('button', { name: /How long a peer address/ }).waitFor()
+  await settled(page)
+  await page.getByRole('button', { name: 'Raft', exact: true }).click()
   await pressUntil(page, 'ArrowRight', '.indexes:text-matches("next [0-9]{4}") + .members')
 
   const indexes = page.locator('.indexes', { hasText: /next \d{4}/ }).first()

@@ -25,7 +25,10 @@ test.each([
   ['reboot-leader', 3, 'prevote', PHONE],
   ['leader-partition', 4, 'vote granted', LAPTOP],
   ['leader-partition', 7, 'append ignored', LAPTOP],
-  ['split-brain', 3, 'exited', PHONE],
+  ['split-brain', 3, /^(?!.*bug).*exited/, PHONE],
+  ['split-brain', 4, 'bug: assume-dead-means-new', PHONE],
+  ['reboot-leader', 3, /m2.*asked at 11\.256 s.*m3.*asked first, at 10\.917 s/s, PHONE],
+  ['stale-token', 1, /^(?!.*entry).*follower/, LAPTOP],
   ['stale-token', 4, '_state exists', PHONE],
   ['split-brain', 5, /^(?!.*timeout).*two clusters/, PHONE],
   ['split-brain', 7, /owner: old.*OK.*owner: new.*OK/, LAPTOP],
@@ -35,5 +38,52 @@ test.each([
   const { page } = await openPage(browser, `#s=${name}`, { viewport })
   await goToStep(page, step)
   expect(await page.locator('.stage').textContent()).toMatch(text)
+  await page.context().close()
+})
+
+test.each([
+  ['new-cluster', 5, false],
+  ['rolling-restart', 1, true],
+])('shows match and next only outside the course: %s', async (name, step, isShown) => {
+  const { page } = await openPage(browser, `#s=${name}&w=raft`, { viewport: LAPTOP })
+  await goToStep(page, step)
+  expect(await page.locator('.indexes').nth(1).textContent()).toMatch(
+    isShown ? /^commit \d+ · match \d+ · next \d+$/ : /^commit \d+$/,
+  )
+  await page.context().close()
+})
+
+test('marks an injected bug in the Raft view, but not in the view of a machine', async () => {
+  const { page } = await openPage(browser, '#s=split-brain&w=raft', { viewport: LAPTOP })
+  await goToStep(page, 4)
+  expect(await page.locator('.stage').textContent()).toContain('bug: assume-dead-means-new')
+
+  await page.getByRole('combobox', { name: 'View as' }).selectOption('m4')
+  await page.locator('.registry-card').waitFor()
+  expect(await page.locator('.stage').textContent()).not.toContain('bug')
+  await page.context().close()
+})
+
+/** Page script that lists the texts of the stage that an arrow or its head passes through. */
+const CROSSED_TEXTS = `[...document.querySelectorAll('.stage text')].filter((text) => {
+  const { left, right, top, bottom } = text.getBoundingClientRect()
+  // A message's own line passes behind its label.
+  const arrows = text.matches('.on-now, .aside') ? '.tip' : '.path, .tip'
+  return [...document.querySelectorAll('.stage :is(' + arrows + ')')].some((path) =>
+    Array.from({ length: path.getTotalLength() }, (_, at) =>
+      path.getPointAtLength(at).matrixTransform(path.getScreenCTM()),
+    ).some(({ x, y }) => left < x && x < right && top < y && y < bottom),
+  )
+}).map((text) => text.textContent)`
+
+test.each([
+  ['split-brain', 7, PHONE],
+  ['split-brain', 7, LAPTOP],
+  ['one-write', 5, PHONE],
+  ['add-a-member', 6, PHONE],
+])('no arrow crosses a text in %s, step %i', async (name, step, viewport) => {
+  const { page } = await openPage(browser, `#s=${name}`, { viewport })
+  await goToStep(page, step)
+  expect(await page.evaluate(CROSSED_TEXTS)).toEqual([])
   await page.context().close()
 })

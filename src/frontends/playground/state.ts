@@ -99,10 +99,11 @@ isDockOpen.subscribe((isOpen) => {
 })
 /** Matches the rule for short windows in style.css. */
 const isShortWindow = matchMedia('(max-height: 800px)').matches
+export const isInCourse = computed(() => COURSE.includes(runSpec.value.scenarioName))
 /** In a short window, a lesson of the course needs the room of the dock until a machine is selected. */
 export const isDockCollapsed = computed(() =>
   dockChoice.value === null
-    ? isShortWindow && COURSE.includes(runSpec.value.scenarioName) && selectedMachine.value === null
+    ? isShortWindow && isInCourse.value && selectedMachine.value === null
     : dockChoice.value === 'hidden',
 )
 /** The machine that the user selected. Null follows the current frame's focus. */
@@ -128,6 +129,11 @@ export const stepIndex = computed(() => stepIndexAt(playback.value.stops, cursor
 export const violations = computed(() =>
   playback.value.violations.filter(({ seq }) => seq <= currentFrame.value.seq),
 )
+/** What the stage warns of: the latest violation or, until there is one, the latest injected bug. */
+export const banner = computed(() => {
+  const bug = playback.value.bugs.findLast(({ seq }) => seq <= currentFrame.value.seq)
+  return violations.value.at(-1) ?? (bug && { short: `bug: ${bug.name}`, machines: [] })
+})
 /** The failures that the header, the caption and the timeline point to. */
 export const highlightedFailures = computed(() =>
   currentRun.value.isLesson ? [] : currentRun.value.result.failures,

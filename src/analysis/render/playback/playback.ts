@@ -48,6 +48,8 @@ export interface Playback {
   /** The unit that runs etcd, as passed to `journalctl -u`. */
   readonly unit: string
   readonly violations: readonly PlaybackViolation[]
+  /** The bugs that a step injects during the run. */
+  readonly bugs: readonly { readonly seq: number; readonly name: string }[]
   /**
    * The data for the Raft view. Null if no `RaftObserver` recorded the run, or no member ever ran.
    */
@@ -130,6 +132,11 @@ export function createPlayback(source: PlaybackSource): Playback {
     memberMachines: findMemberMachines(all, names),
     unit: findEtcdUnit(all),
     violations: toPlaybackViolations(violations, all, keyEvents),
+    bugs: all.flatMap(({ seq, event }) =>
+      event.kind === 'action.applied' && event.action.kind === 'bug'
+        ? { seq, name: event.action.name }
+        : [],
+    ),
     raft:
       raft === undefined
         ? null

@@ -64,6 +64,10 @@ export function createSteps(source: StepSource) {
     taken = Math.max(taken, end)
     const closing = view === 'cluster' && repeatLastClause(caption, frames.slice(first))
     if (closing) frames.push(closing)
+    // The last append of a bootstrap is not what its summary is about.
+    const last = frames.at(-1)
+    if (caption.isCollapsed && last?.message?.isInferred)
+      frames[frames.length - 1] = { ...last, message: null }
     return { step: position + 1, ...caption, first, last: frames.length - 1, view }
   })
   return { stops, frames }

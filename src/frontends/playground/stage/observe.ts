@@ -53,6 +53,7 @@ export function observePlayback(playback: Playback, observer: Observer): Playbac
     hasTerms: true,
     journal: playback.journal.filter(({ machine }) => machine === name),
     violations: [],
+    bugs: [],
     raft: null,
   }
 }

@@ -6,6 +6,7 @@ import { RegistryCard } from '../dock/registry-card.tsx'
 import type { PlaygroundRun } from '../play.ts'
 import { type Size, useSize } from '../size.ts'
 import {
+  banner,
   currentFrame,
   currentRun,
   formatQuorum,
@@ -121,7 +122,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
       {findBlockedLinks(shown, names).map((link) => (
         <BlockedLinkLine key={`${link.from} ${link.to}`} layout={layout} link={link} />
       ))}
-      {violation !== undefined && <ViolationBracket layout={layout} violation={violation} />}
+      {!isStill && banner.value && <Banner layout={layout} {...banner.value} />}
       {machines.map(({ name, ip }) => (
         <Machine
           key={name}
@@ -188,14 +189,12 @@ function PartitionOutline({
   )
 }
 
-function ViolationBracket({
-  layout,
-  violation,
-}: {
-  layout: StageLayout
-  violation: PlaybackViolation
-}) {
-  const centres = violation.machines.flatMap((name) => layout.at.get(name) ?? [])
+type BannerProps = Pick<PlaybackViolation, 'short' | 'machines'> & { readonly layout: StageLayout }
+
+/** Draws a warning above the machines that it concerns. Without any, it concerns all of them. */
+function Banner({ layout, short, machines }: BannerProps) {
+  const names = machines.length > 0 ? machines : [...layout.at.keys()]
+  const centres = names.flatMap((name) => layout.at.get(name) ?? [])
   const xs = centres.map(({ x }) => x)
   const [left, right] = [Math.min(...xs), Math.max(...xs)]
   const [first] = centres
@@ -204,14 +203,14 @@ function ViolationBracket({
   const high = layout.card === null ? 62 : 24
   const r = Math.min(12, (right - left) / 2)
   const charWidth = layout.width < 700 ? 9 : 12
-  const reach = (violation.short.length * charWidth) / 2 + 8
+  const reach = (short.length * charWidth) / 2 + 8
   const middle = Math.max(reach, Math.min(layout.width - reach, (left + right) / 2))
   const path = `M${left} ${y}V${y - high + r}a${r} ${r} 0 0 1 ${r} ${-r}H${right - r}a${r} ${r} 0 0 1 ${r} ${r}V${y}`
   return (
     <g class="violation">
-      {right > left && <path class="bracket" d={path} pathLength="1" />}
+      {right > left && machines.length > 0 && <path class="bracket" d={path} pathLength="1" />}
       <text class="fault big aside" x={middle} y={y - high - 16}>
-        {violation.short}
+        {short}
       </text>
     </g>
   )

@@ -122,7 +122,7 @@ export function computeTwoWorlds<P>(
     choices: [
       {
         label: 'Give up',
-        text: 'm4 gives up in both worlds, as etcd does. World 1 has no cluster until an operator supplies a new token. World 2 keeps one cluster: two clients try to write the key /owner, and it has one value.',
+        text: 'm4 gives up in both worlds, as etcd does. World 1 has no cluster until it gets a new token. World 2 keeps one cluster, which m4 joins after the partition heals. The key /owner has one value.',
         view: 'outside',
         worlds: gaveUp,
       },

@@ -1,19 +1,18 @@
 import type { Handoff } from '../../../../analysis/render/playback/handoffs.ts'
 import { hasReached } from '../../../../analysis/render/playback/raft-state.ts'
-import { currentFrame, playback, violations } from '../../state.ts'
+import { banner, currentFrame, playback } from '../../state.ts'
 import { type RaftLayout, truncate } from './layout.ts'
 import { frameBeforeStep, members } from './state.ts'
 
-/** Shows the latest invariant violation above the rows, or else a membership change or the legend below them. */
+/** Shows the banner above the rows, or else a membership change or the legend below them. */
 export function Footer({ layout }: { layout: RaftLayout }) {
-  const violation = violations.value.at(-1)
   const handoff = findCurrentHandoff()
   return (
     <g transform={`translate(0 ${layout.noteY})`}>
-      {violation !== undefined ? (
+      {banner.value !== undefined ? (
         <g class="violation">
           <text class="fault big" x={layout.width / 2}>
-            {violation.short}
+            {banner.value.short}
           </text>
         </g>
       ) : handoff !== undefined ? (

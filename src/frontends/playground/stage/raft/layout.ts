@@ -30,7 +30,7 @@ export interface RaftLayout {
   /** Vertical distance between the rows of a group. */
   readonly pitch: number
   readonly groups: readonly GroupLayout[]
-  /** Baseline of the banner if an invariant is violated, and otherwise of the legend. */
+  /** Baseline of the banner if there is one, and otherwise of the legend. */
   readonly noteY: number
 }
 
@@ -47,7 +47,7 @@ export interface RaftStageInput {
   readonly groups: readonly MachineGroup[]
   readonly hasClients: boolean
   /**
-   * Whether a violation banner replaces the footer. The banner is at the top, so that it is visible
+   * Whether a banner replaces the footer. The banner is at the top, so that it is visible
    * without scrolling.
    */
   readonly hasBanner: boolean
@@ -128,7 +128,7 @@ export function routeBetweenRows(
   isResponse: boolean,
 ): { readonly points: readonly Point[]; readonly label: Point } {
   const offset = isResponse ? 15 : -15
-  const lane = margin + (isResponse ? (isPhone ? 2 : 12) : isPhone ? -4 : 0)
+  const lane = margin + (isResponse ? (isPhone ? -1 : 12) : isPhone ? -6 : 0)
   const edge = nodeX - box / 2 - 9
   const [start, end] = [fromY + offset, toY + offset]
   return {
@@ -138,7 +138,7 @@ export function routeBetweenRows(
       { x: lane, y: end },
       { x: edge, y: end },
     ],
-    label: { x: (margin + edge) / 2 + (isPhone ? -3 : 2), y: isResponse ? start : end },
+    label: { x: (margin + edge) / 2 + (isPhone ? -5 : 2), y: isResponse ? start : end },
   }
 }
 

@@ -2,6 +2,7 @@ import { hasLog, type LogColumn } from '../../../../analysis/render/playback/raf
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { RaftEntryView } from '../../../../sim/host/raft-view.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
+import { formatTime, isInCourse } from '../../state.ts'
 import { type RaftLayout, truncate } from './layout.ts'
 import { frameBeforeStep, members, membersBeforeStep } from './state.ts'
 
@@ -202,10 +203,11 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
   const right = columns * cell.width - GAP
   const { isRunning, commitIndex, voters, learners } = member
   const progress = findProgress(name, member, peers)
-  const indexes = [
-    isRunning ? `commit ${commitIndex}` : 'log when it stopped',
-    ...(progress === undefined ? [] : [`match ${progress.match}`, `next ${progress.next}`]),
-  ].join(' · ')
+  const commit = isRunning ? `commit ${commitIndex}` : 'log when it stopped'
+  const all = progress ? `${commit} · match ${progress.match} · next ${progress.next}` : commit
+  // The course does not teach `match` and `next`, so it leaves them to the tooltip.
+  const shown = isInCourse.value ? commit : all
+  const indexes = progress ? shown : `${shown}${formatCampaign(member, peers)}`
   const quorum = `quorum ${quorumOf(member)} of ${voters.length}`
   const list = [...voters.toSorted(), ...learners.map((learner) => `(${learner})`)].join(' ')
   // On a phone the member list is below the machine, because the indexes fill the row.
@@ -221,7 +223,7 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
     [before?.voters, before?.learners].join(';') !== [voters, learners].join(';')
   return (
     <g>
-      <title>{INDEXES_HELP}</title>
+      <title>{`${all}\n\n${INDEXES_HELP}`}</title>
       {!isCompact && (
         <text class="start quiet tiny indexes" y={y}>
           {indexes}
@@ -234,6 +236,14 @@ function Summary({ layout, name, member, peers }: SummaryProps) {
       )}
     </g>
   )
+}
+
+/** If several members are asking for votes, says when this one asked, which reset its timer. */
+function formatCampaign(member: ObservedMember, peers: readonly ObservedMember[]): string {
+  const times = peers.flatMap(({ votes, timer }) => (votes > 0 && timer ? timer.from : []))
+  if (times.length < 2 || member.votes === 0 || member.timer === null) return ''
+  const { from } = member.timer
+  return ` · asked${from === Math.min(...times) ? ' first,' : ''} at ${formatTime(from)}`
 }
 
 /**

@@ -66,14 +66,16 @@ export function Messages({ layout }: { layout: RaftLayout }) {
  * Returns an arrow for the frame's non-Raft message, such as a join request, if the message is new
  * in this frame.
  */
-function findOtherMessage({ rows, clientY }: RaftLayout): readonly Arrow[] {
+function findOtherMessage({ rows, clientY, isPhone, groups }: RaftLayout): readonly Arrow[] {
   const { frames } = playback.value
   const message = frames[cursor.value]?.message
   if (!message || message.isInferred || message.seq <= (frames[cursor.value - 1]?.seq ?? 0))
     return []
   const { from, to, label, request, isLost } = message
+  // A client's arrow would cross the labels of clusters, or on a phone the client lane itself.
+  const laneY = isPhone || groups.length > 1 ? null : clientY
   const [fromY, toY] = [from, to].map(
-    (host) => rows.get(host) ?? (/^(client|operator)$/.test(host) ? clientY : null),
+    (host) => rows.get(host) ?? (/^(client|operator)$/.test(host) ? laneY : null),
   )
   if (typeof fromY !== 'number' || typeof toY !== 'number') return []
   return [{ ends: [fromY, toY], isResponse: request !== null, isLost, labels: label }]
@@ -129,7 +131,7 @@ function Pill({ layout: { isPhone, nodeX }, arrow: { labels, raft }, more, centr
   const room = isPhone ? 46 : nodeX - 106
   const fitting = labels.find((label) => label.length * 6.4 <= room) ?? labels.at(-1) ?? ''
   const text = truncate(fitting, room, 6.4)
-  const width = Math.max(36, text.length * 6.4 + (isPhone ? 6 : 20))
+  const width = Math.max(36, text.length * 6.4 + (isPhone ? 4 : 20))
   const look = raft !== undefined && isPeriodic(raft) ? 'raft-message periodic' : 'raft-message'
   const content = (
     <>

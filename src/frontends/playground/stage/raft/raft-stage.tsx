@@ -11,7 +11,7 @@ import {
   hasLog,
 } from '../../../../analysis/render/playback/raft-logs.ts'
 import type { Size } from '../../size.ts'
-import { currentFrame, currentRun, playback, violations } from '../../state.ts'
+import { banner, currentFrame, currentRun, playback } from '../../state.ts'
 import { roundedPath } from '../layout.ts'
 import { describeFrame, findBlockedLinks, isolatedGroupsWithPreview } from '../stage-parts.tsx'
 import { ClientLane } from './client-lane.tsx'
@@ -39,7 +39,7 @@ export function RaftStage({ width, height }: Size) {
     height,
     groups: groupByCluster(names, members.value, changes),
     hasClients: operations.length > 0,
-    hasBanner: violations.value.length > 0,
+    hasBanner: banner.value !== undefined,
   })
   return (
     <svg
