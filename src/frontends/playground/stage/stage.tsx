@@ -207,7 +207,7 @@ function Banner({ layout, short, machines }: BannerProps) {
   const middle = Math.max(reach, Math.min(layout.width - reach, (left + right) / 2))
   const path = `M${left} ${y}V${y - high + r}a${r} ${r} 0 0 1 ${r} ${-r}H${right - r}a${r} ${r} 0 0 1 ${r} ${r}V${y}`
   return (
-    <g class="violation">
+    <g class={violations.value.length > 0 ? 'violation' : 'bug'}>
       {right > left && machines.length > 0 && <path class="bracket" d={path} pathLength="1" />}
       <text class="fault big aside" x={middle} y={y - high - 16}>
         {short}

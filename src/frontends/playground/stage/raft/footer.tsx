@@ -1,6 +1,6 @@
 import type { Handoff } from '../../../../analysis/render/playback/handoffs.ts'
 import { hasReached } from '../../../../analysis/render/playback/raft-state.ts'
-import { banner, currentFrame, playback } from '../../state.ts'
+import { banner, currentFrame, playback, violations } from '../../state.ts'
 import { type RaftLayout, truncate } from './layout.ts'
 import { frameBeforeStep, members } from './state.ts'
 
@@ -10,7 +10,7 @@ export function Footer({ layout }: { layout: RaftLayout }) {
   return (
     <g transform={`translate(0 ${layout.noteY})`}>
       {banner.value !== undefined ? (
-        <g class="violation">
+        <g class={violations.value.length > 0 ? 'violation' : 'bug'}>
           <text class="fault big" x={layout.width / 2}>
             {banner.value.short}
           </text>
