@@ -50,7 +50,7 @@ narration:
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: Only one machine per token can create the _state key. m1 succeeds, so it bootstraps the cluster and becomes the leader, which orders all changes. Its period as leader is term 0.
+    text: Only one machine per token can create the _state key. m1 succeeds, so it bootstraps the cluster and becomes the leader, which orders all changes. Its period as leader is a term.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
     claims: [coreos/first-machine-leads, coreos/leader-is-recorded]
     clauses:

@@ -37,7 +37,7 @@ narration:
     replication: true
   - step: 4
     ask: How many of the two acknowledgements does $head need before it responds to the client?
-    text: The first of the two is enough. With $head's own copy, a quorum has the entry, so it is committed. $head applies it (changes the key) and responds. The followers apply it when they learn of the commit.
+    text: Both arrive, but one is enough. With $head's own copy, a quorum has the entry, so it is committed. $head applies it (changes the key) and responds. The followers apply it when they learn of the commit.
     when: { kind: raft.applied, machine: head }
     replication: true
     clauses:

@@ -132,9 +132,17 @@ Membership and bootstrap:
     releases: ["3.6", "3.7"]
     when: A member restarts
     etcd: >-
-      Reads the latest members from its database before it replays the log, so it lists a member that was added just before
-      a crash even without a quorum. By its source, 3.7 also takes Raft's voters from there, so a learner that `update-unlists-learner` has affected gets a vote
-    simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database. Lists the new member once there is a leader
+      Reads the latest members from its database before it replays the log, so it shows a change from just before
+      a crash even without a quorum. 3.7 also takes Raft's voters from there, so after a removal it can have a quorum that the simulator lacks.
+      By its source, a learner that `update-unlists-learner` has affected then gets a vote
+    simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database. Applies the change once there is a leader
+    evidence: measured
+  commit-index-at-restart:
+    direction: stricter
+    releases: ["3.4", "3.5"]
+    when: A member is killed when a membership change is the last entry of its log, and restarts without a quorum
+    etcd: In some runs, its WAL has the commit index of that change, so it applies the change. After a removal, it can then have a quorum
+    simulator: In the runs that were tried, the commit index was not saved, so the member waited for a quorum of the old members
     evidence: measured
   consecutive-member-changes:
     direction: safer

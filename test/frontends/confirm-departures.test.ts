@@ -155,6 +155,22 @@ const UNREADY = {
   ...row('time until ready of m1', '0.1s', 'more than 15.0s'),
   subject: etcd({ version: '3.6' }),
 }
+const JOINER = etcd({ options: { args: ['--initial-cluster-state=existing'], env: new Map() } })
+const EARLY = { ...row('time until ready of m4', 'more than 20.0s', '0.3s'), subject: JOINER }
+const write = (label: string, time: number) => ({
+  ...etcdctl([], 2),
+  label,
+  endedAt: seconds(time),
+})
+const REMOVAL = write('etcdctl member remove $m4', 9)
+const RESTARTED = etcd({ startedAt: seconds(12) })
+const killedAfter = (writes: PlannedRequest[], restarted = RESTARTED, exit = 'SIGKILL') => ({
+  subjects: [...writes, etcd({ endedAt: seconds(10), exit }), restarted],
+})
+const QUORUM = { ...EARLY, subject: RESTARTED }
+const MEMBERS = at(15, row('GET http://m1:2380/members', 'm1 m2', 'm1'), {
+  subject: { ...etcdctl([], 1, 3), startedAt: seconds(15) },
+})
 const PANICKED = etcd({ version: '3.4', exit: 2 })
 const ADD = row(
   'etcdctl member add m4',
@@ -180,8 +196,6 @@ const slowStop = (real: string, realLog: string, log = ''): Row => ({
 })
 const LATE = row('time until ready of m4', '0.1s', '7.1s')
 const TIMEOUT = 'publish error: etcdserver: request timed out'
-const JOINER = etcd({ options: { args: ['--initial-cluster-state=existing'], env: new Map() } })
-const EARLY = { ...row('time until ready of m4', 'more than 20.0s', '0.3s'), subject: JOINER }
 const REJOIN = { ...EARLY, subject: etcd({ version: '3.6', startedAt: seconds(12) }) }
 const WIPED = { operations: [PAUSE, { kind: 'wipe', host: 1, at: seconds(11) } as const] }
 
@@ -267,6 +281,32 @@ test.for<[string, string, Row[], Partial<Plan>?]>([
     'what happens during a slow stop',
     [at(16, KEYS), slowStop('29.2s', WAITED)],
     PAUSED,
+  ],
+  [
+    'confirmed',
+    'a change that a killed member has saved',
+    [MEMBERS, QUORUM],
+    killedAfter([REMOVAL]),
+  ],
+  ['inconclusive', 'the same from 3.6 on', [REJOIN], killedAfter([REMOVAL])],
+  ['inconclusive', 'what follows that', [QUORUM, at(20, KEYS)], killedAfter([REMOVAL])],
+  [
+    'differs',
+    'other members after a later write',
+    [MEMBERS],
+    killedAfter([REMOVAL, write('etcdctl put a 1', 9.5)]),
+  ],
+  [
+    'differs',
+    'other members after a clean stop',
+    [MEMBERS],
+    killedAfter([REMOVAL], RESTARTED, 'SIGTERM'),
+  ],
+  [
+    'differs',
+    'other members on a ready member',
+    [MEMBERS],
+    killedAfter([REMOVAL], { ...RESTARTED, readyAt: seconds(13) }),
   ],
   ['differs', 'an early restart with data', [REJOIN], PAUSED],
 ])('the answer is "%s" for %s', ([answer, , rows, fields]) => {

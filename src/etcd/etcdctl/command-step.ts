@@ -96,7 +96,11 @@ export interface StreamUpdate {
   readonly out: string
   /** The revision from which to resume the stream. Default: unchanged. */
   readonly next?: number
-  /** The initial value of `next`. Ignored when a broken stream is resumed. */
+  /**
+   * The initial value of `next`. Ignored when a broken stream is resumed. A watch without a start
+   * revision resumes at the revision at which it was created, so it can get an event from just
+   * before its creation. Source: etcd v3.7.1, client/v3/watch.go, serveSubstream. Measured.
+   */
   readonly first?: number
   /** If set, the command exits with this task. */
   readonly end?: Task

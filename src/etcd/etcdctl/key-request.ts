@@ -96,7 +96,7 @@ function watch(request: KeyRequest): Task {
         return { out: '', end: exitWithError(compactRevision > 0 ? COMPACTED : cancelReason) }
       }
       if (event?.kv === undefined) {
-        return { out: '', first: waitIndex || (header?.revision ?? 0) + 1 }
+        return { out: '', first: waitIndex || (header?.revision ?? 0) }
       }
       const { key, value, modRevision } = event.kv
       const result = {

@@ -222,7 +222,7 @@ function watch(invocation: Invocation): Task {
       if (canceled) return { out, end: end(compactRevision > 0 ? COMPACTED : cancelReason) }
       const last = events.at(-1)?.kv?.modRevision
       if (last !== undefined) return { out, next: last + 1 }
-      return { out, first: numberFlag(invocation, 'rev') || (header?.revision ?? 0) + 1 }
+      return { out, first: numberFlag(invocation, 'rev') || (header?.revision ?? 0) }
     },
     fail: end,
   })

@@ -81,6 +81,30 @@ function findOneWayCut(row: Row, plan: Plan): SimTime | undefined {
   })?.at
 }
 
+/** Matches the label of a request that can append an entry to the log. */
+const WRITE = /\b(put|del|delete|txn|lease|member (add|remove))\b|\b(PUT|POST|DELETE) /
+
+/**
+ * Returns true if a row shows the members or the start of a member that has no quorum in the
+ * simulator, and that was killed when a membership change was the last write. The commit index in
+ * its WAL then may not cover that change.
+ */
+function followsUnsavedCommit(row: Row, plan: Plan): boolean {
+  const listsMembers =
+    /member list|\/members/.test(row.label) && !/timed out/.test(row.simulated + row.real)
+  if (!listsMembers && !isReadyEarlier(row)) return false
+  const since = row.subject?.startedAt ?? row.at
+  const [killed, restarted] = listProcesses(plan)
+    .filter(({ host, startedAt }) => listHosts(row, plan).includes(host) && startedAt <= since)
+    .sort((a, b) => a.startedAt - b.startedAt)
+    .slice(-2)
+  if (killed?.exit !== 'SIGKILL' || restarted === undefined) return false
+  const lastWrite = plan.subjects.findLast(
+    ({ label, endedAt = Infinity }) => WRITE.test(label) && endedAt <= (killed.endedAt ?? 0),
+  )
+  return since < (restarted.readyAt ?? Infinity) && MEMBER_CHANGE.test(lastWrite?.label ?? '')
+}
+
 export const DEPARTURES: Readonly<Record<string, Departure>> = {
   'stop-with-pending-call': {
     releases: ['3.4', '3.5'],
@@ -204,6 +228,17 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
       subject.readyAt === undefined &&
       simulated === 'exit code 0' &&
       /^exit code 1: .*server is stopping/.test(real),
+  },
+  'members-at-restart': {
+    releases: ['3.6', '3.7'],
+    divertsRun: true,
+    isShownBy: followsUnsavedCommit,
+  },
+  'commit-index-at-restart': {
+    releases: ['3.4', '3.5'],
+    isRace: true,
+    divertsRun: true,
+    isShownBy: followsUnsavedCommit,
   },
   'force-new-cluster-after-crash': {
     releases: ['3.4'],

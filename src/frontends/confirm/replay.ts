@@ -179,7 +179,8 @@ class Replay {
     let originMs = performance.now()
     for (const operation of this.plan.operations) {
       const dueMs = originMs + operation.at / 1000
-      if (dueMs > performance.now()) await sleep(dueMs - performance.now())
+      const remainingMs = dueMs - performance.now()
+      if (remainingMs > 0) await sleep(remainingMs)
       this.options.onProgress?.(operation.at)
       await this.perform(operation)
       if (this.clientError !== undefined) throw this.clientError

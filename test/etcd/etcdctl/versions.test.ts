@@ -197,6 +197,24 @@ test.each([
   },
 )
 
+test('a watch that is resumed before its first event reports the write that preceded it', () => {
+  const run = Simulation.start(
+    scenario({
+      cluster: 1,
+      steps: [
+        { at: '4s', etcdctl: 'put a 1' },
+        { at: '5s', etcdctl: { run: 'watch a', from: 'operator' }, as: 'watch' },
+        { at: '6s', 'reset-connections': 'm1' },
+      ],
+      duration: '9s',
+    }),
+  )
+
+  run.runUntil('9s')
+
+  expect(run.outcomeOf('watch')?.text).toBe('PUT\na\n1\n')
+})
+
 describe('a prefix of a command', () => {
   test.each(['comp 1', 'm list', 'de a', 'user g u', 'snapshot s a'])(
     'is rejected if it is ambiguous: %s',

@@ -51,7 +51,7 @@ test('Enter shows the next step and q quits', async () => {
        1.036s    │─ registered ─▶│               ┊               ┊
      3  Only one machine per token can create the _state key. m1 succeeds, so it
         bootstraps the cluster and becomes the leader, which orders all changes. Its
-        period as leader is term 0.
+        period as leader is a term.
        1.036s    │◀─ PUT _state ─│               ┊               ┊
        1.039s    │─── created ──▶│               ┊               ┊
        1.039s    │               ● bootstraps cluster            ┊

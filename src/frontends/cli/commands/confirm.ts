@@ -119,6 +119,7 @@ function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirma
     []
   const races = new Set(runs.flat().flatMap((row) => (isListedRace(row) ? row.departure : [])))
   const accepted = races.size === 0 ? '' : ` Accepted as a race in etcd: ${[...races].join(', ')}.`
+  const format = (row: Row) => formatRow(row, confirmation.answer === 'inconclusive')
   const count = `${rows.length} outcomes, ${formatCount(runs.length, 'real run')}`
   const answer = `${plan.scenario.name}: ${confirmation.answer} on ${releases}`
   const ending =
@@ -128,9 +129,9 @@ function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirma
           confirmation.answer === 'differs'
             ? `${answer}, in ${runs.length === 1 ? 'the only real run' : `each of ${runs.length} real runs`}.`
             : `${answer}: ${confirmation.reason}.`,
-          formatRow(confirmation.difference),
+          format(confirmation.difference),
         ]
-  return `${[...rows.map(formatRow), ...listRemarks(plan), ...ending].join('\n')}\n`
+  return `${[...rows.map(format), ...listRemarks(plan), ...ending].join('\n')}\n`
 }
 
 /** Lists what agreement with real etcd does not show: that the scenario passes, and all that it expects. */
@@ -145,14 +146,15 @@ function listRemarks({ scenario, options, skipped }: Plan): readonly string[] {
   ]
 }
 
-function formatHeading(row: Row): string {
+function formatHeading(row: Row, isInconclusive: boolean): string {
   if (!differs(row)) return `  race     ${row.label}: another seed gives the real outcome`
   if (isListedRace(row)) return `  race     ${row.label}: etcd gives either outcome`
   if (row.departure !== undefined) return `  limit    ${row.label}`
-  return row.caveat === undefined ? `  DIFFERS  ${row.label}` : `  unclear  ${row.label}`
+  const isUnclear = isInconclusive || row.caveat !== undefined
+  return `  ${isUnclear ? 'unclear' : 'DIFFERS'}  ${row.label}`
 }
 
-function formatRow(row: Row): string {
+function formatRow(row: Row, isInconclusive: boolean): string {
   if (!differs(row) && row.withOwnSeed === undefined) {
     const summary = row.real.replaceAll('\n', ' ')
     const isLong = summary.length > MAX_SUMMARY_LENGTH
@@ -161,7 +163,7 @@ function formatRow(row: Row): string {
   const side = (name: string, text: string) =>
     `           ${name} ${text.replaceAll('\n', `\n${' '.repeat(22)}`)}`
   return [
-    formatHeading(row),
+    formatHeading(row, isInconclusive),
     side('simulated:', row.withOwnSeed ?? row.simulated),
     side('real:     ', row.real),
     ...(row.departure === undefined

@@ -108,7 +108,7 @@ export function computeTwoWorlds<P>(
         worlds: afterFault,
       },
       {
-        text: 'Now look only at what m4 can know. It boots, finds three peer addresses at the discovery URL and tries one. The attempt times out in both worlds.',
+        text: 'Now look only at what m4 can know. It boots, and tries a peer whose address it got from the discovery URL. The attempt times out in both worlds.',
         view: 'inside',
         worlds: timedOut,
       },

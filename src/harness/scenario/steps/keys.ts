@@ -120,7 +120,9 @@ const watch = z
       .optional()
       .describe('Reports the first change from this revision (v3) or index (v2) on.'),
   })
-  .describe('Waits for the next change of a key. To see every change, use `etcdctl: watch KEY`.')
+  .describe(
+    'Waits for the next change of a key. With v3, it can report the last write before it if it has to reconnect, as the Go client does. To see every change, use `etcdctl: watch KEY`.',
+  )
 
 /** The fields of a `put`, `get`, `delete` or `watch` step. */
 type KeyStep = z.output<typeof put> &
