@@ -248,6 +248,12 @@ Peer transport:
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
     simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
     evidence: source
+  reset-of-paused-server:
+    direction: neutral
+    when: A fault resets a connection to a paused member
+    etcd: Notices it when it resumes
+    simulator: Gives up the request at once
+    evidence: source
   tls-dial-to-paused-member:
     direction: safer
     when: A member opens a TLS connection to a paused peer, as when it joins

@@ -152,3 +152,27 @@ duration: 55s`)
 
   expect(verdict.kind).toBe('passed')
 })
+
+longTest('a paused leader whose connections are reset owes no revocation', () => {
+  const { verdict } = runText(`
+cluster: 3
+steps:
+  - { at: 5s, select: { role: leader, as: old } }
+  - { at: 5s, put: { key: /a, value: v, ttl: 2 } }
+  - { at: 5s, etcdctl: { run: watch /b, to: old, from: operator }, allow-failure: true }
+  - { at: 6s, pause: old, duration: 10s }
+  - { at: 12s, reset-connections: old }
+duration: 20s`)
+
+  expect(verdict).toMatchObject({ kind: 'passed' })
+})
+
+longTest('faults start after a bootstrap in which the operator edits the registry', () => {
+  const starts = listSeeds(300)
+    .map((seed) => generateScenario({ etcdVersion: '3.7', kinds: ['lifecycle'] }, seed))
+    .filter(({ input }) => JSON.stringify(input).includes('surplus='))
+    .map(({ faultsFrom }) => faultsFrom)
+
+  expect(starts.length).toBeGreaterThan(10)
+  expect(starts).not.toContain(0)
+})

@@ -263,6 +263,8 @@ export interface Shadow {
   activeAt: SimTime
   deadlinesCheckedAt: SimTime
   resumedAt: SimTime
+  /** Whether the member's machine is paused. */
+  isPaused: boolean
 }
 
 export interface V3State {

@@ -203,6 +203,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'raft.confirmation-received',
     'action.applied',
     'cluster.bootstrapped',
+    'machine.paused',
     'machine.resumed',
   ],
   create: () => ({
@@ -242,9 +243,11 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   }
   if (machine === null || event.kind === 'action.applied') return undefined
   if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event)
-  else if (event.kind === 'machine.resumed') {
+  else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
     for (const shadow of state.shadows.values()) {
-      if (shadow.machine === machine) shadow.resumedAt = now
+      if (shadow.machine !== machine) continue
+      shadow.isPaused = event.kind === 'machine.paused'
+      if (!shadow.isPaused) shadow.resumedAt = now
     }
   }
   // All other subscribed kinds are API events.
@@ -352,8 +355,10 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   }
   trackLeadership(context)
   // Check deadlines only at the member's first event after virtual time has advanced, because the
-  // member has then finished all work that was due earlier.
-  if (now > shadow.activeAt && now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US) {
+  // member has then finished all work that was due earlier. A paused member has not, although it
+  // reports a connection that a fault has closed.
+  const hasCaughtUp = now > shadow.activeAt && !shadow.isPaused
+  if (hasCaughtUp && now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US) {
     shadow.deadlinesCheckedAt = now
     checkWatchDeadlines(context)
     markDueCalls(context)
@@ -392,7 +397,7 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     isWaiterDue: false,
   }
   const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
-  return { machine, settings, history: undefined, raft, ...open, ...times }
+  return { machine, settings, history: undefined, raft, isPaused: false, ...open, ...times }
 }
 
 type SnapshotId = Pick<ApiEventOf<'api.state-saved'>, 'index' | 'digest'>

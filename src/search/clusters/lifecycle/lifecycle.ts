@@ -28,7 +28,7 @@ const AUDIT = 4
 export function generateLifecycle(random: Random, choices: EvenChoices, version: EtcdVersion) {
   const setup = drawSetup(random, choices, version)
   const life = new Life(random, setup)
-  const bootAt = bootstrap(life)
+  const { bootAt, toleratesFaults } = bootstrap(life)
   life.settle()
   const formedAt = life.now
   const own = setup.hasV3Api ? [...RECONFIGURATIONS, ...OUTSIDERS] : EPISODES_04
@@ -65,20 +65,27 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
     duration: formatSeconds(life.now + ELECTION),
     'end-with-workload': true,
   }
-  return { input, faultsFrom: seconds(random.chance(25) ? 0 : formedAt), modelled }
+  const faultsFrom = seconds(random.chance(25) && toleratesFaults ? 0 : formedAt)
+  return { input, faultsFrom, modelled }
 }
 
-/** Returns the time at which each of the first members boots. */
-function bootstrap(life: Life): readonly number[] {
+/** Returns the time at which each of the first members boots, and whether a fault may delay them. */
+function bootstrap(life: Life): { bootAt: readonly number[]; toleratesFaults: boolean } {
   const { random, members, setup } = life
   // The discovery service needs a few seconds to elect its own leader.
   life.wait(setup.hasToken ? 5 : 0)
   const bootAt = members.map((_, index) => life.now + (setup.hasV3Api ? 0 : BOOT * index))
   life.now = Math.max(...bootAt)
+  let toleratesFaults = true
   if (setup.hasV3Api && setup.hasToken && members.length > 1 && random.chance(70)) {
     awaitLastMember(life, members.slice(0, -1))
     bootAt[members.length - 1] = life.now
-    if (setup.method === 'discovery-v3' && random.chance(40)) registerAgain(life)
+    if (setup.method === 'discovery-v3' && random.chance(40)) {
+      registerAgain(life)
+      // The surplus registration would take the place of a delayed member, and deleting it would
+      // then split the cluster.
+      toleratesFaults = false
+    }
   } else if (random.chance(30)) {
     life.wait(random.between(1, 10))
     bootAt[members.length - 1] = life.now
@@ -88,7 +95,7 @@ function bootstrap(life: Life): readonly number[] {
     life.expect({ registry: [...members] })
     for (const machine of members) startRegistration(life, machine)
   }
-  return bootAt
+  return { bootAt, toleratesFaults }
 }
 
 /** Machines retry while the service is down, and wait for the last one however late it is. */
