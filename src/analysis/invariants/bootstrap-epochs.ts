@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../world/trace-record.ts'
 import type { CheckerEvent } from './invariant.ts'
-import { memberKey } from './running-members.ts'
+import { machineOfKey, memberKey } from './running-members.ts'
 
 /**
  * Distinguishes clusters that share a cluster ID by numbering their bootstraps (epochs).
@@ -19,7 +19,7 @@ export interface BootstrapEpochs {
   readonly logEpochs: Map<string, number>
   /** By member: the epoch of the last leader that it followed. */
   readonly leaderEpochs: Map<string, number>
-  /** By member. */
+  /** By member: the cluster that it bootstrapped, unless it has been wiped since. */
   readonly clusterIds: Map<string, string>
   /** By cluster ID: the epoch of its latest leader. */
   readonly clusterEpochs: Map<string, number>
@@ -32,6 +32,7 @@ export const EPOCH_KINDS = [
   'cluster.bootstrapped',
   'raft.became-leader',
   'raft.leader-changed',
+  'machine.wiped',
 ] as const satisfies readonly TraceEvent['kind'][]
 
 export const createEpochs = (): BootstrapEpochs => ({
@@ -55,6 +56,9 @@ export const cloneEpochs = (epochs: BootstrapEpochs): BootstrapEpochs => ({
 /** Updates the epochs with an event. Ignores unrelated kinds. */
 export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: CheckerEvent): void {
   const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs } = epochs
+  if (event.kind === 'machine.wiped') {
+    for (const key of clusterIds.keys()) if (machineOfKey(key) === machine) clusterIds.delete(key)
+  }
   if (!('name' in event)) return
   const member = memberKey(machine ?? event.name, event.name)
   switch (event.kind) {

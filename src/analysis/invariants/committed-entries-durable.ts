@@ -132,6 +132,7 @@ function onEvent(state: State, recorded: TraceRecord, isTransient: boolean): Vio
     }
     case 'cluster.bootstrapped':
     case 'raft.leader-changed':
+    case 'machine.wiped':
       trackEpochs(state.epochs, recorded)
       return undefined
     case 'raft.became-leader':

@@ -42,7 +42,7 @@ export const electionSafety: BuiltInInvariant<State> = {
   name: 'election-safety',
   label: ({ term }) => `two leaders in term ${term}`,
   description: 'At most one leader is elected in a given term.',
-  kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned', 'machine.wiped'],
+  kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned'],
   unit: 'elections',
   countChecked: ({ checked }) => checked,
   create: () => ({ checked: 0, leaders: new Map(), pending: new Map(), epochs: createEpochs() }),

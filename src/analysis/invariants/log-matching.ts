@@ -71,7 +71,6 @@ export const logMatching: BuiltInInvariant<State> = {
     ...EPOCH_KINDS,
     'cluster.created',
     'cluster.id-learned',
-    'machine.wiped',
     'process.started',
   ],
   unit: 'entry comparisons',
@@ -148,6 +147,7 @@ function onTraceEvent(
       forgetLogs(state, recorded.machine)
       return undefined
     case 'machine.wiped':
+      trackEpochs(state.epochs, recorded)
       forgetLogs(state, recorded.machine)
       return undefined
     default:

@@ -39,3 +39,33 @@ test.each(['m1', 'm3'])('--force-new-cluster on %s begins a new log, joined or n
 
   expect(failures.map(({ name }) => name)).toEqual([])
 })
+
+// Both restores give the same cluster ID. m1 bootstrapped another cluster before it was wiped.
+test('a founding member can join the second restore of a backup', () => {
+  const restore = (at: number, running: string[]) => {
+    const peer = 'http://10.10.10.2:2380'
+    const run = `snapshot restore backup.db --name=m2 --data-dir=m2.etcd --initial-cluster=m2=${peer} --initial-advertise-peer-urls=${peer}`
+    return [
+      { at: `${at}s`, crash: { machine: running, disk: 'wiped' as const } },
+      { at: `${at + 1}s`, etcdutl: { from: 'm2', run } },
+      { at: `${at + 2}s`, boot: 'm2' },
+    ]
+  }
+  const { failures } = runScenario(
+    scenario({
+      cluster: { size: 2, spares: 1 },
+      steps: [
+        { at: '5s', etcdctl: { run: 'snapshot save backup.db', to: 'm2' } },
+        ...restore(6, ['m1', 'm2']),
+        { at: '12s', put: { key: 'a', value: '1', to: 'm2' } },
+        { at: '13s', join: 'm3' },
+        ...restore(25, ['m2', 'm3']),
+        { at: '32s', join: 'm1' },
+      ],
+      expect: [{ at: '45s', members: ['m1', 'm2'] }],
+      duration: '45s',
+    }),
+  )
+
+  expect(failures.map(({ message }) => message)).toEqual([])
+})
