@@ -33,6 +33,7 @@ export const EPOCH_KINDS = [
   'raft.became-leader',
   'raft.leader-changed',
   'machine.wiped',
+  'machine.crashed',
 ] as const satisfies readonly TraceEvent['kind'][]
 
 export const createEpochs = (): BootstrapEpochs => ({
@@ -56,7 +57,10 @@ export const cloneEpochs = (epochs: BootstrapEpochs): BootstrapEpochs => ({
 /** Updates the epochs with an event. Ignores unrelated kinds. */
 export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: CheckerEvent): void {
   const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs } = epochs
-  if (event.kind === 'machine.wiped') {
+  if (
+    event.kind === 'machine.wiped' ||
+    (event.kind === 'machine.crashed' && event.disk === 'wiped')
+  ) {
     for (const key of clusterIds.keys()) if (machineOfKey(key) === machine) clusterIds.delete(key)
   }
   if (!('name' in event)) return

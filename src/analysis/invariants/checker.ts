@@ -246,7 +246,7 @@ function indexByKind(
 ): ReadonlyMap<string, readonly RunningCheck[]> {
   const subscribers = new Map<string, readonly RunningCheck[]>()
   for (const check of checks) {
-    for (const kind of check.group.kinds) {
+    for (const kind of new Set(check.group.kinds)) {
       subscribers.set(kind, [...(subscribers.get(kind) ?? []), check])
     }
   }

@@ -130,11 +130,6 @@ function onEvent(state: State, recorded: TraceRecord, isTransient: boolean): Vio
       if (pending.length < MAX_PENDING) pending.push(commit)
       return undefined
     }
-    case 'cluster.bootstrapped':
-    case 'raft.leader-changed':
-    case 'machine.wiped':
-      trackEpochs(state.epochs, recorded)
-      return undefined
     case 'raft.became-leader':
       trackEpochs(state.epochs, recorded)
       recordLeader(state.leaderships, event, recorded.seq)
@@ -145,6 +140,7 @@ function onEvent(state: State, recorded: TraceRecord, isTransient: boolean): Vio
     case 'cluster.id-learned':
       return checkPending(state, keyOf(state, recorded, event.name), event.clusterId, recorded)
     default:
+      trackEpochs(state.epochs, recorded)
       removeStopped(state, recorded)
       return undefined
   }

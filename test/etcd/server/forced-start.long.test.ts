@@ -41,7 +41,7 @@ test.each(['m1', 'm3'])('--force-new-cluster on %s begins a new log, joined or n
 })
 
 // Both restores give the same cluster ID. m1 bootstrapped another cluster before it was wiped.
-test('a founding member can join the second restore of a backup', () => {
+test.each(['off', 'running'])('a founder that is %s can join a second restore', (state) => {
   const restore = (at: number, running: string[]) => {
     const peer = 'http://10.10.10.2:2380'
     const run = `snapshot restore backup.db --name=m2 --data-dir=m2.etcd --initial-cluster=m2=${peer} --initial-advertise-peer-urls=${peer}`
@@ -56,7 +56,7 @@ test('a founding member can join the second restore of a backup', () => {
       cluster: { size: 2, spares: 1 },
       steps: [
         { at: '5s', etcdctl: { run: 'snapshot save backup.db', to: 'm2' } },
-        ...restore(6, ['m1', 'm2']),
+        ...restore(6, state === 'off' ? ['m1', 'm2'] : ['m2']),
         { at: '12s', put: { key: 'a', value: '1', to: 'm2' } },
         { at: '13s', join: 'm3' },
         ...restore(25, ['m2', 'm3']),
