@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { documentFromText, edit, endAt, set } from '../../src/search/document.ts'
-import { runGeneratedBaseline } from '../../src/search/generated.ts'
+import { generateCases, runGeneratedBaseline } from '../../src/search/generated.ts'
 import { observeBaseline } from '../../src/search/recovery.ts'
 import { FaultCases, onlyBaseline, runBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
@@ -175,4 +175,11 @@ longTest('faults start after a bootstrap in which the operator edits the registr
 
   expect(starts.length).toBeGreaterThan(10)
   expect(starts).not.toContain(0)
+})
+
+longTest('a machine that gets a new peer URL without having joined founds no cluster', () => {
+  const { run } = generateCases({ etcdVersion: '3.7', kinds: ['lifecycle'] }, '23012655').run()
+
+  expect(JSON.stringify(run.scenario.steps)).toMatch(/"reboot".*10\.10\.10\.3:3021/)
+  expect(run.verdict.kind).not.toBe('failed')
 })

@@ -158,7 +158,9 @@ const updatePeerUrl: Episode = {
     if (life.setup.hasV2Api && life.random.chance(40))
       life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
     else runEtcdctl(life, `member update $${machine} --peer-urls=${url}`)
-    life.do({ reboot: { machine, etcd: { flags: life.flagsOf(machine) } } }, BOOT + 2 * ELECTION)
+    // If a fault has kept the machine from joining, it must not bootstrap a cluster of its own.
+    const flags = life.flagsOf(machine, '--initial-cluster-state=existing')
+    life.do({ reboot: { machine, etcd: { flags } } }, BOOT + 2 * ELECTION)
     restartFromSnapshots(life)
     life.request(
       { etcdctl: { run: 'member list', to: life.anyMember() } },
