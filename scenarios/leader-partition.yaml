@@ -41,7 +41,7 @@ narration:
     when: { kind: action.applied, action.kind: partition }
   - step: 3
     ask: $old is still the leader, and a client asks it to set /owner to bob. Will the write be committed?
-    text: A client writes bob through $old, which appends it to its log. No follower receives it, so it stays uncommitted. Without a quorum, $old will step down within two seconds, and ask for pre-votes in vain.
+    text: A client writes bob through $old, which appends it to its log. No follower receives it, so it stays uncommitted. Without a quorum, $old will step down within two seconds, and ask for pre-votes.
     when: { kind: action.applied, action.id: bob }
     replication: true
     clauses:

@@ -41,7 +41,7 @@ test.each(['m1', 'm3'])('--force-new-cluster on %s begins a new log, joined or n
 })
 
 // Both restores give the same cluster ID. m1 bootstrapped another cluster before it was wiped.
-test.each(['off', 'running'])('a founder that is %s can join a second restore', (state) => {
+test.each(['off', 'running'])('an initial member that is %s joins a restore', (state) => {
   const restore = (at: number, running: string[]) => {
     const peer = 'http://10.10.10.2:2380'
     const run = `snapshot restore backup.db --name=m2 --data-dir=m2.etcd --initial-cluster=m2=${peer} --initial-advertise-peer-urls=${peer}`
