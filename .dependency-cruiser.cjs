@@ -22,15 +22,7 @@ const GROUPS = {
   ],
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: [],
-  analysis: [
-    'models',
-    'invariants',
-    'linearizability',
-    'requests',
-    'health',
-    'diagnosis',
-    'render',
-  ],
+  analysis: ['models', 'invariants', 'linearizability', 'requests', 'health', 'render'],
   harness: ['scenario', 'run'],
   search: [],
   wire: [],
@@ -38,8 +30,6 @@ const GROUPS = {
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
-/** The folders of `harness/run` that build on the engine instead of being part of it. */
-const ABOVE_ENGINE = '^src/harness/run/(explain|view)/'
 
 const anyOf = (names) => `(${names.join('|')})`
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to })
@@ -84,37 +74,20 @@ module.exports = {
     ...ordered('world-order', 'src/world', ['bugs', 'trace']),
     // Importing a barrel would make every CLI command load the whole simulator.
     forbid('no-barrel-imports', { path: '^src/.+/' }, { path: '^src/(index|node)\\.ts$' }),
-    forbid(
-      'library-is-above-the-engine',
-      { path: '^src/(?!frontends/).+/' },
-      { path: '^src/library\\.ts$' },
-    ),
-    // Diagnoses and renderings are functions of the trace: they may know the types of the
+    // Renderings are functions of the trace: they may know the types of the
     // simulated programs, but must not run their code.
     forbid(
       'views-import-types-only',
-      { path: '^src/(world/trace|analysis/(requests|diagnosis|render))/' },
+      { path: '^src/(world/trace|analysis/(requests|render))/' },
       {
         path: '^src/(sim/(network|host)|etcd|machine|world(?!/trace/))/',
         pathNot: [
-          // The wording of user-data warnings, which the trace records as a code and data.
-          '^src/machine/lint/messages\\.ts$',
           // Pure functions of a record or of the members' views.
           '^src/world/(pattern|actions/action-properties|host-roles|processes/is-etcd)\\.ts$',
           '^src/sim/host/cluster-status\\.ts$',
           // The parsers of etcdctl's arguments, which the trace records as they were written.
           '^src/etcd/etcdctl/(command-line|id-variables)\\.ts$',
         ],
-        dependencyTypesNot: ['type-only'],
-      },
-    ),
-    // Diagnosis is loaded only when a run needs it: see `Diagnoser` in run/simulation.ts.
-    forbid(
-      'engine-knows-no-diagnosis',
-      { path: '^src/(harness|search)/', pathNot: ABOVE_ENGINE },
-      {
-        path: ['^src/analysis/diagnosis/', ABOVE_ENGINE],
-        pathNot: '^src/analysis/diagnosis/names\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     ),

@@ -18,9 +18,9 @@ expect:
   - { by: 6s, journal: "YAML error: line 8: found a tab character", on: m2, source: coreos-cloudinit }
   - { by: 7s, event: { kind: config.rejected, machine: m3, line: 9 } }
   - { by: 7s, journal: "YAML error: line 8: could not find expected ':'", on: m3, source: coreos-cloudinit }
-  - { by: 8s, event: { kind: config.warning, machine: m4, issueCode: CLOUD_CONFIG_UNKNOWN_KEY, line: 4 } }
-  - { by: 9s, event: { kind: config.warning, machine: m5, issueCode: CLOUD_CONFIG_WRONG_TYPE, line: 10 } }
-  - { by: 10s, event: { kind: config.warning, machine: m6, issueCode: CLOUD_CONFIG_UNKNOWN_KEY, line: 6 } }
+  - { by: 8s, event: { kind: config.applied, machine: m4 } }
+  - { by: 9s, event: { kind: config.applied, machine: m5 } }
+  - { by: 10s, event: { kind: config.applied, machine: m6 } }
   - { always: { event: { kind: process.started, machine: { matches: "m[2-5]" }, program: etcd }, count: 0 } }
   - { by: 10s, event: { kind: cluster.created, machine: m6, token: null } }
   - { at: 14s, registry: [m1], members: [m6], on: m6 }
@@ -45,14 +45,14 @@ narration:
     when: { kind: config.rejected, machine: m3 }
   - step: 4
     text: m4's keys are not indented under coreos. That is valid YAML, so there is no error. The keys are ignored.
-    when: { kind: config.warning, machine: m4 }
+    when: { kind: config.applied, machine: m4 }
     claims: [coreos/yaml-validator]
   - step: 5
     text: m5's units are a map instead of a list. etcd is configured but never started.
-    when: { kind: config.warning, machine: m5 }
+    when: { kind: config.applied, machine: m5 }
   - step: 6
     text: m6's cloud-config misspells the discovery key, so its etcd gets no discovery URL.
-    when: { kind: config.warning, machine: m6 }
+    when: { kind: config.applied, machine: m6 }
   - step: 7
     text: m6 bootstraps a separate cluster and looks healthy.
     when: { kind: cluster.created, machine: m6 }

@@ -23,7 +23,8 @@ steps:
 expect:
   - { by: 3s, leader: m1 }
   - { by: 7s, leader: m1, followers: [m2] }
-  - { by: 10s, event: { kind: config.warning, machine: m3, issueCode: CLOUD_CONFIG_EMPTY_ADDRESS } }
+  - { by: 10s, event: { kind: config.applied, machine: m3 } }
+  - { by: 10s, exit-code: 1, on: m3 }
   - { by: 10s, journal: "Advertised URL: parse :4001: missing protocol scheme", on: m3, source: etcd }
   - { at: 14s, registry: [m1, m2] }
   - { by: 19s, registry: [m1, m2, m3], members: [m1, m2, m3] }
@@ -46,7 +47,7 @@ narration:
     text: m3's user-data comes from a file. It is processed before the address from the metadata service is written.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: It is processed before, when: { kind: config.warning, machine: m3 } }
+      - { text: It is processed before, when: { kind: config.applied, machine: m3 } }
   - step: 5
     text: So $private_ipv4 expands to an empty string, and etcd exits.
     when: { kind: process.exited, machine: m3, program: etcd }

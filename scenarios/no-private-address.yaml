@@ -11,7 +11,6 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, provider: config-drive, boot-at: 8s, user-data: user-data/fixed-address.cloud-config.yaml }
 expect:
   - { by: 3s, leader: m1 }
-  - { by: 6s, event: { kind: config.warning, machine: m2, issueCode: CLOUD_CONFIG_EMPTY_ADDRESS, line: 8 } }
   - { by: 6s, event: { kind: config.applied, machine: m2 } }
   - { by: 6s, journal: "Advertised URL: parse :4001: missing protocol scheme", on: m2, source: etcd }
   - { by: 6s, exit-code: 1, on: m2 }
@@ -22,6 +21,7 @@ expect:
   - { at: 19s, diagnosis: no-private-address, on: m2 }
   - { never: { diagnosis: no-private-address, on: m1 } }
   - { never: { diagnosis: no-private-address, on: m3 } }
+  - { at: 20s, healthy: false }
 narration:
   - step: 1
     text: m1's provider supplies a private IP address, which is substituted for $private_ipv4.
@@ -32,7 +32,7 @@ narration:
     when: { kind: machine.powered-on, machine: m2 }
     claims: [coreos/address-variable]
     clauses:
-      - { text: the variable expands to an empty string, when: { kind: config.warning, machine: m2 } }
+      - { text: the variable expands to an empty string, when: { kind: config.applied, machine: m2 } }
   - step: 3
     text: Nothing is logged. etcd starts with the address :4001, a port without a host.
     when: { kind: process.started, machine: m2, program: etcd }

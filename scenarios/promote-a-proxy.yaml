@@ -34,11 +34,11 @@ expect:
   - { at: 14s, response: through-proxy, status: 201 }
   - { at: 16s, response: add, output: { contains: added to cluster } }
   - { by: 22s, members: [m1, m2, m3, m4], on: m4 }
+  - { at: 22s, diagnosis: full-cluster, on: m4 }
   - { at: 23s, healthy: true, store: { /message: hello }, on: m4 }
   - { always: { healthy: false }, since: 24s, until: 30s }
   - { at: 30s, response: as-member, status: 200, body: { contains: hello } }
   - { at: 30s, registry: [m1, m2, m3] }
-  - { never: { diagnosis: full-cluster } }
 narration:
   - step: 1
     text: m1, m2 and m3 form a cluster.

@@ -7,7 +7,6 @@ start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 cluster: { size: 2, boot-at: [0s, 2s], user-data: user-data/token-placeholder.cloud-config.yaml }
 expect:
-  - { by: 2s, event: { kind: config.warning, machine: m1, issueCode: CLOUD_CONFIG_TOKEN_PLACEHOLDER, line: 6 } }
   - { by: 2s, event: { kind: config.applied, machine: m1 } }
   - { by: 2s, event: { kind: http.responded, machine: m1, status: 404 } }
   - { by: 2s, exit-code: 1, on: m1 }
@@ -19,6 +18,7 @@ expect:
   - { at: 19s, diagnosis: token-placeholder, on: m2 }
   - { always: { event: { kind: config.rejected }, count: 0 } }
   - { never: { diagnosis: service-unreachable } }
+  - { at: 20s, healthy: false }
 narration:
   - step: 1
     text: The cloud-config was copied from the documentation. Its discovery URL still ends in `<token>`.

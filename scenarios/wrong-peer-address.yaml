@@ -18,8 +18,8 @@ expect:
   - { at: 22s, response: private, failure: dial-timeout }
   - { at: 22s, response: public, status: 200, body: "2" }
   - { at: 22s, registry: [m1, m2], leader: m1, members: [m1] }
-  - { at: 22s, diagnosis: unreachable-peer-address, on: m1 }
-  - { never: { diagnosis: unreachable-peer-address, on: m2 } }
+  - { at: 22s, diagnosis: unreachable-peer-address, on: m2 }
+  - { never: { diagnosis: unreachable-peer-address, on: m1 } }
   - { never: { diagnosis: stale-token } }
   - { never: { diagnosis: firewall } }
   - { always: { event: { kind: cluster.join-accepted }, count: 0 } }

@@ -145,8 +145,8 @@ async function step(title: string, action: () => unknown): Promise<void> {
 function checkTimeline(project: string): void {
   const output = exec(project, 'npx', '--no', 'etcdsim')
   const golden = readFileSync(join(PACKAGE_FOLDER, 'test/golden/new-cluster.txt'), 'utf8')
-  // The golden file has another footer, which names the commands to run next.
-  const timedRows = (text: string) => text.match(/^ +\d+\.\d{3}s .*$/gm)
+  // The golden file has another footer, with the report and the commands to run next.
+  const timedRows = (text: string) => text.split(/^ checks /m)[0]?.match(/^ +\d+\.\d{3}s .*$/gm)
   assert.match(output, /LEADER/)
   assert.deepEqual(timedRows(output), timedRows(golden))
 }

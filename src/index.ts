@@ -2,7 +2,7 @@
  * The public API of etcdsim, a deterministic etcd cluster simulator.
  *
  * Build a `Scenario` with `scenario`. `runScenario` runs it to the end and returns a `Run` with its
- * verdict and trace; `Simulation` runs it step by step. `always`, `eventually` and `sometimes`
+ * verdict, report and trace; `Simulation` runs it step by step. `always`, `eventually` and `sometimes`
  * state properties of a run. `Program`, `Invariant` and `InjectedBug` are
  * the types of extensions, and `seconds` gives the microseconds that a program's timers take.
  *
@@ -11,7 +11,6 @@
  * @module etcdsim
  */
 
-export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
 export type {
   CheckerEvent,
   Invariant,
@@ -37,13 +36,20 @@ export type { SystemEvidence } from './harness/run/evidence/system.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure, RunWarning } from './harness/run/failure.ts'
 export { always, eventually, sometimes } from './harness/run/properties.ts'
-export type { Run, RunOptions } from './harness/run/run.ts'
+export type { ReportCluster, ReportMember, ReportRegistry } from './harness/run/report/clusters.ts'
+export type { Diagnosis } from './harness/run/report/diagnoses.ts'
+export type { ReportEvent } from './harness/run/report/events.ts'
+export { formatReport, type ReportStyle } from './harness/run/report/format-report.ts'
+export { createReport, type Report } from './harness/run/report/report.ts'
+export type { ReportSetting } from './harness/run/report/settings.ts'
+export type { TroubleshootingEntry } from './harness/run/report/troubleshooting.ts'
+export { type Run, type RunOptions, runScenario } from './harness/run/run.ts'
+export { Simulation } from './harness/run/simulation.ts'
 export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
 export type { Evidence, Verdict } from './harness/run/verdict.ts'
 export { type BuildOptions, type DeepReadonly, scenario } from './harness/scenario/build.ts'
 export type { Scenario } from './harness/scenario/scenario.ts'
 export type { Assertions, ScenarioInput, Step } from './harness/scenario/schema.ts'
-export { runScenario, Simulation } from './library.ts'
 export type { Disk, WriteId } from './sim/host/disk.ts'
 export type { DomainEvent } from './sim/host/event.ts'
 export type { MemberView } from './sim/host/member-view.ts'

@@ -1,12 +1,28 @@
 import { describe, expect, test } from 'vitest'
-import { RUNBOOKS } from '../src/analysis/diagnosis/fixes/runbooks.ts'
-import { runScenario } from '../src/index.ts'
+import { collectOutcomes } from '../src/analysis/requests/outcome.ts'
+import { runScenario, Simulation, seconds } from '../src/index.ts'
 import { longTest, sampleCases } from './support/long-suite.ts'
-import { loadRunbook, toCommand } from './support/runbooks.ts'
+import { loadRunbook, RUNBOOK_NAMES, toCommand } from './support/runbooks.ts'
 
-const SIMULATED = sampleCases(Object.keys(RUNBOOKS))
+const SIMULATED = sampleCases(RUNBOOK_NAMES)
 
-describe.each(Object.entries(RUNBOOKS))('the runbook %s', (name, { title }) => {
+/** The keys that were written before the problem, and that each runbook preserves. */
+const KEYS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'recover-from-quorum-loss': { orders: '42', recent: '1' },
+  'rejoin-after-split-brain': { orders: '42', invoices: '7' },
+  'replace-member': { orders: '42' },
+  'restore-snapshot': { orders: '42' },
+}
+
+/** Reads a key through one member, with a linearizable request. */
+function read(run: Simulation, key: string, machine: string): string | undefined {
+  const as = `read-${key}-${machine}`
+  run.apply({ etcdctl: { run: `get ${key} --print-value-only`, to: machine }, as })
+  run.runUntil(run.now + seconds(0.2))
+  return collectOutcomes(run.trace).get(as)?.text.trim()
+}
+
+describe.each(RUNBOOK_NAMES)('the runbook %s', (name) => {
   const { page, scenario, commands, solution } = loadRunbook(name)
 
   if (SIMULATED.includes(name))
@@ -14,7 +30,14 @@ describe.each(Object.entries(RUNBOOKS))('the runbook %s', (name, { title }) => {
       const run = runScenario(scenario)
 
       expect(run.verdict).toEqual({ kind: 'passed' })
-      expect(run.health()?.isHealthy).toBe(true)
+      expect(run.report().isHealthy).toBe(true)
+
+      const end = Simulation.start(scenario)
+      end.runToEnd()
+      for (const machine of ['m1', 'm2', 'm3']) {
+        const values = Object.keys(KEYS[name] ?? {}).map((key) => [key, read(end, key, machine)])
+        expect(Object.fromEntries(values), machine).toEqual(KEYS[name])
+      }
     })
 
   test('has the same commands on its page as in its scenario', () => {
@@ -23,7 +46,7 @@ describe.each(Object.entries(RUNBOOKS))('the runbook %s', (name, { title }) => {
 
   test('says what can be lost, and starts by copying the data', () => {
     expect(page.match(/^#{1,3} (?!On ).*/gm)?.slice(0, 4)).toEqual([
-      `# ${title}`,
+      expect.stringMatching(/^# \w/),
       '## What can be lost',
       '## Steps',
       '### 1. Copy the data',

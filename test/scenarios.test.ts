@@ -46,13 +46,12 @@ describe.each(SCENARIOS)('%s', (name) => {
     expect(run.verdict).toMatchObject({ kind: 'passed' })
   })
 
-  test('matches its golden walkthrough, in which no row is truncated', async () => {
+  test('matches its golden walkthrough, in which no row of the diagram is truncated', async () => {
     const transcript = renderWalkthrough(run, { width: 80, explain: true })
+    const diagram = transcript.slice(0, transcript.indexOf('Events'))
 
     // An ellipsis directly after the time marks a collapsed bootstrap.
-    expect(transcript.filter((line) => /^ +(\d+d )?[\d:]+\.\d{3}s? +[^ …].*…/.test(line))).toEqual(
-      [],
-    )
+    expect(diagram.filter((line) => /^ +(\d+d )?[\d:]+\.\d{3}s? +[^ …].*…/.test(line))).toEqual([])
     await expect(`${transcript.join('\n')}\n`).toMatchFileSnapshot(`golden/${name}.txt`)
   })
 

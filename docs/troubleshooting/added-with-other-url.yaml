@@ -1,10 +1,16 @@
-title: A member was added with another peer URL
-description: "\"etcdctl member list\" shows an unstarted member whose URL is not the one that the new member advertises."
-cluster: 1
-machines:
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 7s, etcd: { flags: [--name=m2, --listen-peer-urls=http://0.0.0.0:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380", --initial-cluster-state=existing] } }
+title: A member was added with its client URL instead of its peer URL
+etcd-version: "3.5"
+cluster: { size: 1, spares: 1 }
 steps:
-  - { at: 6s, etcdctl: member add m2 --learner --peer-urls=http://10.10.10.22:2380 }
+  - { at: 3s, etcdctl: put orders 42 }
+  - { at: 4s, etcdctl: member add m2 --learner --peer-urls=http://10.10.10.2:2379 }
+  - { at: 5s, boot: { machine: m2, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380", --initial-cluster-state=existing] } }
+  # Fix: remove the wrong entry, and add the member again.
+  - { at: 8s, etcdctl: member remove $m2 }
+  - { at: 9s, etcdctl: { run: member add m2 --learner --peer-urls=http://10.10.10.2:2380, to: m1 } }
+  - { at: 10s, reboot: m2 }
+  - { at: 16s, etcdctl: { run: member promote $m2, to: m1 } }
 expect:
-  - { by: 45s, on: m2, journal: "PeerURLs" }
-duration: 45s
+  - { by: 7s, on: m2, journal: "error validating peerURLs" }
+  - { at: 18s, healthy: true, on: m2, store: { orders: "42" } }
+duration: 18s

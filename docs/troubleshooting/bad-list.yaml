@@ -1,6 +1,11 @@
-title: --initial-cluster cannot be parsed
-description: "An entry is not of the form NAME=http://HOST:PORT, or the value contains literal quotes."
-cluster: { size: 1, flags: ["--initial-cluster=m1=10.10.10.1:2380"] }
+title: An entry of --initial-cluster has no scheme
+etcd-version: "3.5"
+cluster: { size: 1, flags: [--initial-cluster=m1=10.10.10.1:2380] }
+steps:
+  # Fix: write each entry as NAME=http://HOST:PORT.
+  - { at: 5s, reboot: { machine: m1, flags: ["--initial-cluster=m1=http://10.10.10.1:2380"] } }
+  - { at: 11s, etcdctl: put orders 42 }
 expect:
-  - { by: 10s, on: m1, journal: "error setting up initial cluster" }
-duration: 10s
+  - { by: 4s, on: m1, journal: "error setting up initial cluster" }
+  - { at: 13s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 13s

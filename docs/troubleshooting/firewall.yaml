@@ -1,14 +1,16 @@
-title: A firewall blocks the peer port
-description: "\"curl http://PEER:2380/members\" fails on the new machine, but works on the old one."
-etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
+title: A firewall keeps a new member from the peer port
+etcd-version: "3.5"
+cluster: { size: 1, spares: 1 }
 steps:
-  - { at: 0s, start: { machine: m1, env: { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380"] } }
-  - { at: 0s, firewall: { from: "*", to: "*", port: 2380, action: reject } }
-  - { at: 6s, etcdctl: { run: "put orders 42", from: m1 } }
-  - { at: 8s, join: m2, allow-failure: true }
+  - { at: 3s, etcdctl: put orders 42 }
+  - { at: 4s, firewall: { to: m1, port: 2380, action: reject }, as: closed }
+  - { at: 5s, etcdctl: { run: member add m2 --learner --peer-urls=http://10.10.10.2:2380, to: m1 } }
+  - { at: 6s, boot: { machine: m2, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380", --initial-cluster-state=existing] } }
+  # Fix: open the port, and start the new member again.
+  - { at: 9s, heal: closed }
+  - { at: 10s, reboot: m2 }
+  - { at: 16s, etcdctl: { run: member promote $m2, to: m1 } }
 expect:
-  - { by: 18s, on: m2, journal: "cannot fetch cluster info from peer urls" }
+  - { by: 8s, on: m2, journal: "cannot fetch cluster info from peer urls" }
+  - { at: 18s, healthy: true, on: m2, store: { orders: "42" } }
 duration: 18s

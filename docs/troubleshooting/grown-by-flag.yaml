@@ -1,17 +1,15 @@
-title: A cluster was grown by editing --initial-cluster
-description: "\"etcdctl member list\" shows one member on the old machine, and three on the new ones."
-etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
-  - { name: m3, private-ipv4: 10.0.0.3, bare: true }
+title: A cluster of one was grown by editing --initial-cluster
+etcd-version: "3.5"
+cluster: { size: 1, spares: 2 }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380"] } }
-  - { at: 6s, etcdctl: { run: "put orders 42", from: m1 } }
-  - { at: 8s, kill: m1 }
-  - { at: 9s, start: { machine: m1, env: *listen, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 9s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 9s, start: { machine: m3, env: *listen, flags: [--name=m3, --initial-advertise-peer-urls=http://10.0.0.3:2380, --advertise-client-urls=http://10.0.0.3:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
+  - { at: 3s, etcdctl: { run: put orders 42, to: m1 } }
+  - { at: 4s, reboot: { machine: m1, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380"] } }
+  - { at: 5s, boot: { machine: [m2, m3], flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --initial-cluster-state=new] } }
+  # Fix: keep the cluster of m1, which has the data. `join` empties a machine and adds it.
+  - { at: 12s, stop: [m2, m3] }
+  - { at: 15s, join: [m2, m3] }
 expect:
-  - { by: 16s, on: m1, journal: "cluster ID mismatch" }
-duration: 16s
+  - { by: 11s, on: m1, journal: "cluster ID mismatch" }
+  - { at: 11s, on: m1, members: [m1] }
+  - { at: 35s, healthy: true, members: [m1, m2, m3], on: m3, store: { orders: "42" } }
+duration: 35s

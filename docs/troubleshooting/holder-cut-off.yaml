@@ -1,14 +1,19 @@
-title: The holder of a lease was cut off
-description: "The client could not reach any member for a whole TTL."
-etcd-version: "3.4"
+title: The holder of a lease is cut off for longer than its TTL
+etcd-version: "3.5"
+cluster: 1
 machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
+  - { name: app, private-ipv4: 10.10.10.9, bare: true }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380"] } }
-  - { at: 3s, etcdctl: { run: "lease grant 9", from: m2, to: m1 }, as: lease }
-  - { at: 4s, etcdctl: { run: "lease keep-alive $lease", from: m2, to: m1 }, as: keep-alive }
-  - { at: 8s, partition: [[m1], [m2]], duration: 12s }
+  - { at: 3s, etcdctl: put orders 42 }
+  - { at: 4s, etcdctl: lease grant 5, as: short }
+  - { at: 5s, etcdctl: { run: lease keep-alive $short, from: app, to: m1 }, as: renewals }
+  - { at: 6s, isolate: app, duration: 8s }
+  # Fix: a new lease, whose TTL outlasts such an outage.
+  - { at: 16s, etcdctl: lease grant 30, as: long }
+  - { at: 17s, etcdctl: put owner alice --lease=$long }
+  - { at: 17s, etcdctl: { run: lease keep-alive $long, from: app, to: m1 } }
+  - { at: 22s, isolate: app, duration: 8s }
 expect:
-  - { at: 22s, response: keep-alive, output: { contains: "expired or revoked" } }
-duration: 22s
+  - { by: 16s, response: renewals, output: { contains: expired or revoked } }
+  - { at: 50s, healthy: true, on: m1, store: { orders: "42", owner: alice } }
+duration: 50s

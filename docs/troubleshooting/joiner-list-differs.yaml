@@ -1,18 +1,14 @@
-title: A joining member lists too many members
-description: "\"etcdctl member list\" shows the new member as unstarted, but has fewer entries than its --initial-cluster."
-etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
-  - { name: m3, private-ipv4: 10.0.0.3, bare: true }
-  - { name: m4, private-ipv4: 10.0.0.4, bare: true }
+title: A joining member lists a member that has not been added yet
+etcd-version: "3.5"
+cluster: { size: 1, spares: 1 }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m3, env: *listen, flags: [--name=m3, --initial-advertise-peer-urls=http://10.0.0.3:2380, --advertise-client-urls=http://10.0.0.3:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 6s, etcdctl: { run: "put orders 42", from: m1 } }
-  - { at: 9s, etcdctl: { run: "member add m4 --peer-urls=http://10.0.0.4:2380", from: m1 } }
-  - { at: 10s, start: { machine: m4, env: *listen, flags: [--name=m4, --initial-advertise-peer-urls=http://10.0.0.4:2380, --advertise-client-urls=http://10.0.0.4:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380,m4=http://10.0.0.4:2380,m5=http://10.0.0.5:2380", --initial-cluster-state=existing] } }
+  - { at: 3s, etcdctl: put orders 42 }
+  - { at: 4s, etcdctl: { run: member add m2 --learner --peer-urls=http://10.10.10.2:2380, to: m1 } }
+  - { at: 5s, boot: { machine: m2, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --initial-cluster-state=existing] } }
+  # Fix: use the list that "member add" printed.
+  - { at: 8s, reboot: { machine: m2, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380", --initial-cluster-state=existing] } }
+  - { at: 14s, etcdctl: { run: member promote $m2, to: m1 } }
 expect:
-  - { by: 12s, on: m4, journal: "member count is unequal" }
-duration: 12s
+  - { by: 7s, on: m2, journal: "member count is unequal" }
+  - { at: 16s, healthy: true, on: m2, store: { orders: "42" } }
+duration: 16s

@@ -1,13 +1,17 @@
-title: The initial members have different lists
-description: "--initial-cluster differs between the machines."
-etcd-version: "3.4"
+title: The initial members have different lists, and none has a quorum
+etcd-version: "3.5"
+cluster: 2
 machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
+  - { name: m2, etcd: { flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380"] } }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380"] } }
-  - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380"] } }
+  # Fix: no write was ever committed, so bootstrap again with one list and empty directories.
+  - { at: 6s, stop: [m1, m2] }
+  - { at: 8s, move-dir: { machine: m1, path: m1.etcd, new-path: m1.old } }
+  - { at: 8s, move-dir: { machine: m2, path: m2.etcd, new-path: m2.old } }
+  - { at: 9s, boot: { machine: [m1, m2], flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }
+  - { at: 15s, etcdctl: put orders 42 }
 expect:
-  - { by: 8s, on: m1, journal: "cluster ID mismatch" }
-  - { at: 8s, healthy: false }
-duration: 8s
+  - { by: 5s, on: m2, journal: "cluster ID mismatch" }
+  - { at: 5s, leader: none }
+  - { at: 17s, healthy: true, on: m2, store: { orders: "42" } }
+duration: 17s

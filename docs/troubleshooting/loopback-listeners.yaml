@@ -1,7 +1,11 @@
 title: The members listen for peers only on loopback
-description: "--listen-peer-urls is not set, and the log also says \"connection refused\"."
-cluster: { size: 2, flags: ["--listen-peer-urls=http://localhost:2380"] }
+etcd-version: "3.5"
+cluster: { size: 2, flags: [--listen-peer-urls=http://localhost:2380] }
+steps:
+  # Fix: listen where the peers dial.
+  - { at: 12s, reboot: { machine: [m1, m2], flags: [--listen-peer-urls=http://0.0.0.0:2380] } }
+  - { at: 19s, etcdctl: put orders 42 }
 expect:
-  - { by: 15s, on: m1, journal: "failed to publish" }
-  - { at: 15s, healthy: false }
-duration: 15s
+  - { by: 11s, on: m1, journal: "failed to publish local member" }
+  - { at: 21s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 21s

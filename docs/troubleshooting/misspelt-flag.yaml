@@ -1,7 +1,12 @@
 title: A flag is misspelt
-description: "\"etcd --help\" of no version lists the flag."
-etcd-version: "3.6"
-cluster: { size: 1, flags: [--snapshot-cont=1000] }
+etcd-version: "3.5"
+cluster: 1
+steps:
+  - { at: 3s, etcdctl: put orders 42 }
+  - { at: 4s, reboot: { machine: m1, flags: [--snapshot-cont=1000] } }
+  # Fix: correct the flag.
+  - { at: 8s, reboot: { machine: m1, flags: [--snapshot-count=1000] } }
 expect:
-  - { by: 2s, on: m1, journal: "flag provided but not defined" }
-duration: 2s
+  - { by: 7s, on: m1, journal: "flag provided but not defined" }
+  - { at: 13s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 13s

@@ -1,8 +1,13 @@
-title: A member has the name of another one
-description: "The URL that the message quotes from --initial-cluster belongs to another machine."
+title: A member was given the name of another one
+etcd-version: "3.5"
+cluster: 2
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, etcd: { flags: [--name=m1, --listen-peer-urls=http://0.0.0.0:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }
-  - { name: m2, private-ipv4: 10.10.10.2, etcd: { flags: [--name=m1, --listen-peer-urls=http://0.0.0.0:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }
+  - { name: m2, etcd: { flags: [--name=m1] } }
+steps:
+  # Fix: start it under its own name.
+  - { at: 5s, reboot: { machine: m2, flags: [--name=m2] } }
+  - { at: 11s, etcdctl: put orders 42 }
 expect:
-  - { by: 10s, on: m2, journal: "but missing from --initial-advertise-peer-urls" }
-duration: 10s
+  - { by: 4s, on: m2, journal: "but missing from --initial-advertise-peer-urls" }
+  - { at: 13s, healthy: true, on: m2, store: { orders: "42" } }
+duration: 13s

@@ -1,22 +1,15 @@
-title: All members have new addresses
-description: "The peer URLs that the log mentions are not the addresses that the machines have now."
-etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
-  - { name: m3, private-ipv4: 10.0.0.3, bare: true }
+title: All members come back with new addresses
+etcd-version: "3.5"
+cluster: { size: 2, flags: [--listen-peer-urls=http://0.0.0.0:2380, --listen-client-urls=http://0.0.0.0:2379] }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m3, env: *listen, flags: [--name=m3, --initial-advertise-peer-urls=http://10.0.0.3:2380, --advertise-client-urls=http://10.0.0.3:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 3s, kill: m3 }
-  - { at: 8s, etcdctl: { run: "put orders 42", from: m1 } }
-  - { at: 10s, reboot: { machine: m1, private-ipv4: 10.0.1.1 } }
-  - { at: 10s, reboot: { machine: m2, private-ipv4: 10.0.1.2 } }
-  - { at: 10s, reboot: { machine: m3, private-ipv4: 10.0.1.3 } }
-  - { at: 12s, start: { machine: m1, env: *listen, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.1.1:2380, --advertise-client-urls=http://10.0.1.1:2379, "--initial-cluster=m1=http://10.0.1.1:2380,m2=http://10.0.1.2:2380,m3=http://10.0.1.3:2380"] } }
-  - { at: 12s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.1.2:2380, --advertise-client-urls=http://10.0.1.2:2379, "--initial-cluster=m1=http://10.0.1.1:2380,m2=http://10.0.1.2:2380,m3=http://10.0.1.3:2380"] } }
-  - { at: 12s, start: { machine: m3, env: *listen, flags: [--name=m3, --initial-advertise-peer-urls=http://10.0.1.3:2380, --advertise-client-urls=http://10.0.1.3:2379, "--initial-cluster=m1=http://10.0.1.1:2380,m2=http://10.0.1.2:2380,m3=http://10.0.1.3:2380"] } }
+  - { at: 4s, etcdctl: put orders 42 }
+  - { at: 5s, crash: [m1, m2] }
+  - { at: 8s, boot: { machine: m1, private-ipv4: 10.10.20.1 } }
+  - { at: 8s, boot: { machine: m2, private-ipv4: 10.10.20.2 } }
+  # Fix: give the machines their old addresses back.
+  - { at: 18s, reboot: { machine: m1, private-ipv4: 10.10.10.1 } }
+  - { at: 18s, reboot: { machine: m2, private-ipv4: 10.10.10.2 } }
 expect:
-  - { by: 22s, on: m1, journal: "request timed out" }
-duration: 22s
+  - { by: 17s, on: m1, journal: "failed to publish local member" }
+  - { at: 30s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 30s

@@ -1,10 +1,14 @@
-title: A member joins without "member add"
-description: "\"etcdctl member list\" does not show the new member."
-etcd-version: "3.4"
+title: A member starts without "member add"
+etcd-version: "3.5"
 cluster: { size: 1, spares: 1 }
 steps:
-  - { at: 6s, etcdctl: put orders 42 }
-  - { at: 8s, boot: m2 }
+  - { at: 3s, etcdctl: put orders 42 }
+  - { at: 4s, boot: { machine: m2, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380", --initial-cluster-state=existing] } }
+  # Fix: add it, and start it again.
+  - { at: 7s, etcdctl: { run: member add m2 --learner --peer-urls=http://10.10.10.2:2380, to: m1 } }
+  - { at: 8s, reboot: m2 }
+  - { at: 14s, etcdctl: { run: member promote $m2, to: m1 } }
 expect:
-  - { by: 10s, on: m2, journal: "member count is unequal" }
-duration: 10s
+  - { by: 6s, on: m2, journal: "member count is unequal" }
+  - { at: 16s, healthy: true, on: m2, store: { orders: "42" } }
+duration: 16s

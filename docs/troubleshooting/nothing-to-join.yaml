@@ -1,12 +1,11 @@
-title: Every member tries to join
-description: "All members have --initial-cluster-state=existing, and none has data."
-etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
+title: Every member tries to join, and none bootstraps
+etcd-version: "3.5"
+cluster: { size: 2, boot-at: [0s, 2s], flags: [--initial-cluster-state=existing] }
 steps:
-  - { at: 1s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", --initial-cluster-state=existing] } }
-  - { at: 2s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", --initial-cluster-state=existing] } }
+  # Fix: no cluster has ever existed, so bootstrap one.
+  - { at: 5s, reboot: { machine: [m1, m2], flags: [--initial-cluster-state=new] } }
+  - { at: 11s, etcdctl: put orders 42 }
 expect:
-  - { by: 5s, journal: "cannot fetch cluster info from peer urls" }
-duration: 5s
+  - { by: 4s, on: [m1, m2], journal: "cannot fetch cluster info from peer urls" }
+  - { at: 13s, healthy: true, on: [m1, m2], store: { orders: "42" } }
+duration: 13s

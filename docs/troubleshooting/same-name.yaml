@@ -1,14 +1,12 @@
 title: All members have the same name
-description: "The message lists several URLs under one name."
-etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
-  - { name: m3, private-ipv4: 10.0.0.3, bare: true }
+etcd-version: "3.5"
+cluster: { size: 2, flags: [--name=etcd, "--initial-cluster=etcd=http://10.10.10.1:2380,etcd=http://10.10.10.2:2380"] }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=etcd, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=etcd=http://10.0.0.1:2380,etcd=http://10.0.0.2:2380,etcd=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=etcd, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=etcd=http://10.0.0.1:2380,etcd=http://10.0.0.2:2380,etcd=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m3, env: *listen, flags: [--name=etcd, --initial-advertise-peer-urls=http://10.0.0.3:2380, --advertise-client-urls=http://10.0.0.3:2379, "--initial-cluster=etcd=http://10.0.0.1:2380,etcd=http://10.0.0.2:2380,etcd=http://10.0.0.3:2380"] } }
+  # Fix: give each member its own name, in --name and in the list.
+  - { at: 5s, reboot: { machine: m1, flags: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }
+  - { at: 5s, reboot: { machine: m2, flags: [--name=m2, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }
+  - { at: 11s, etcdctl: put orders 42 }
 expect:
-  - { by: 2s, journal: "but missing from --initial-advertise-peer-urls" }
-duration: 2s
+  - { by: 4s, on: [m1, m2], journal: "but missing from --initial-advertise-peer-urls" }
+  - { at: 13s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 13s

@@ -1,10 +1,16 @@
-title: The disk is too slow
-description: "etcd_disk_wal_fsync_duration_seconds is high, and the log also says \"slow fdatasync\" or \"took too long\"."
+title: The leader's disk is too slow
+etcd-version: "3.5"
 cluster: 3
 steps:
-  - { at: 5s, slow-disk: { machine: leader, by: 600ms } }
-  - { at: 6s, etcdctl: put a 1 }
-  - { at: 8s, etcdctl: put a 2 }
+  - { at: 4s, etcdctl: put orders 42 }
+  - { at: 5s, slow-disk: { machine: leader, by: 600ms }, as: slow }
+  - { at: 6s, etcdctl: put invoices 7 }
+  - { at: 8s, etcdctl: put invoices 8 }
+  # Fix: give etcd a disk that keeps up.
+  - { at: 12s, heal: slow }
+  - { at: 14s, etcdctl: put invoices 9 }
 expect:
-  - { by: 15s, journal: "heartbeat on time" }
-duration: 15s
+  - { by: 11s, journal: "failed to send out heartbeat on time" }
+  - { never: { journal: { contains: heartbeat on time } }, since: 14s }
+  - { at: 16s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 16s

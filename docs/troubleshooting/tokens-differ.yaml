@@ -1,16 +1,15 @@
-title: The initial members have different cluster tokens
-description: "--initial-cluster is the same everywhere, but --initial-cluster-token is not."
-etcd-version: "3.4"
+title: One initial member has another cluster token
+etcd-version: "3.5"
+cluster: { size: 3, flags: [--initial-cluster-token=prod] }
 machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
-  - { name: m3, private-ipv4: 10.0.0.3, bare: true }
+  - { name: m3, etcd: { flags: [--initial-cluster-token=test] } }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"] } }
-  - { at: 0s, start: { machine: m3, env: *listen, flags: [--name=m3, --initial-advertise-peer-urls=http://10.0.0.3:2380, --advertise-client-urls=http://10.0.0.3:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", --initial-cluster-token=other] } }
-  - { at: 6s, etcdctl: { run: "put orders 42", from: m1 } }
+  - { at: 5s, etcdctl: { run: put orders 42, to: m1 } }
+  # Fix: m3 has never been part of a quorum. Start it with the right token and an empty directory.
+  - { at: 7s, stop: m3 }
+  - { at: 9s, move-dir: { machine: m3, path: m3.etcd, new-path: m3.old } }
+  - { at: 10s, boot: { machine: m3, flags: [--initial-cluster-token=prod] } }
 expect:
-  - { by: 10s, on: m1, journal: "cluster ID mismatch" }
-  - { at: 10s, healthy: false }
-duration: 10s
+  - { by: 6s, on: m3, journal: "cluster ID mismatch" }
+  - { at: 20s, healthy: true, on: m3, store: { orders: "42" } }
+duration: 20s

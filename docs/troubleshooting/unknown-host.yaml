@@ -1,8 +1,13 @@
-title: A peer's host name does not resolve
-description: "\"getent hosts NAME\" fails on the machine. It is normal while the other containers are still being created."
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, etcd: { flags: [--name=m1, --listen-peer-urls=http://0.0.0.0:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.256:2380"] } }
+title: The members' host names do not resolve
+etcd-version: "3.5"
+cluster: { size: 3, bootstrap: dns }
+steps:
+  - { at: 5s, etcdctl: put orders 42 }
+  - { at: 6s, dns: { state: unknown-host }, as: outage }
+  - { at: 7s, reboot: [m1, m2, m3] }
+  # Fix: repair DNS. The members reconnect by themselves.
+  - { at: 16s, heal: outage }
 expect:
-  - { by: 20s, on: m1, journal: "no such host" }
-  - { at: 20s, healthy: false }
-duration: 20s
+  - { by: 15s, on: m1, journal: "no such host" }
+  - { at: 28s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 28s

@@ -1,7 +1,12 @@
 title: The discovery token does not exist
-description: "The discovery service has no _config/size key for the token."
-discovery: { size: 3 }
-cluster: { size: 1, bootstrap: discovery, flags: [--discovery-token=another-token] }
+etcd-version: "3.6"
+discovery: { token: my-cluster }
+cluster: { size: 1, bootstrap: discovery, flags: [--discovery-token=my-clutser] }
+steps:
+  # Fix: use the token that was created.
+  - { at: 5s, reboot: { machine: m1, flags: [--discovery-token=my-cluster] } }
+  - { at: 11s, etcdctl: put orders 42 }
 expect:
-  - { by: 10s, on: m1, journal: "size key not found" }
-duration: 10s
+  - { by: 4s, on: m1, journal: "size key not found" }
+  - { at: 13s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 13s

@@ -1,14 +1,24 @@
 title: etcd 3.6 finds keys of the v2 API
-description: "The member ran with --enable-v2 before the upgrade."
 etcd-version: "3.5"
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, etcd: { flags: [--name=m1, --listen-peer-urls=http://0.0.0.0:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --initial-cluster=m1=http://10.10.10.1:2380, --snapshot-count=2, --listen-client-urls=http://0.0.0.0:2379, --advertise-client-urls=http://10.10.10.1:2379], env: { ETCD_ENABLE_V2: "true" } } }
+cluster: { size: 1, flags: [--snapshot-count=2] }
 steps:
-  - { at: 3s, put: { key: /a, value: "1", to: m1, api: v2 } }
-  - { at: 4s, etcdctl: put a 1 }
-  - { at: 5s, etcdctl: put a 2 }
-  - { at: 6s, etcdctl: put a 3 }
-  - { at: 7s, upgrade: { machine: m1, to: "3.6" } }
+  - { at: 3s, reboot: { machine: m1, flags: [--enable-v2] } }
+  - { at: 7s, put: { key: /orders, value: "42", api: v2 } }
+  - { at: 8s, etcdctl: put orders 42 }
+  - { at: 9s, etcdctl: put invoices 7 }
+  - { at: 10s, etcdctl: put invoices 8 }
+  - { at: 11s, reboot: { machine: m1, flags: [] } }
+  - { at: 15s, upgrade: { machine: m1, to: "3.6" } }
+  # Fix: go back, delete the v2 keys, write until etcd has taken a snapshot, and upgrade again.
+  - { at: 19s, upgrade: { machine: m1, to: "3.5" } }
+  - { at: 20s, reboot: { machine: m1, flags: [--enable-v2] } }
+  - { at: 24s, delete: { key: /orders, api: v2 } }
+  - { at: 25s, etcdctl: put invoices 9 }
+  - { at: 26s, etcdctl: put invoices 10 }
+  - { at: 27s, etcdctl: put invoices 11 }
+  - { at: 28s, reboot: { machine: m1, flags: [] } }
+  - { at: 32s, upgrade: { machine: m1, to: "3.6" } }
 expect:
-  - { by: 12s, on: m1, journal: "detected disallowed custom content" }
-duration: 12s
+  - { by: 18s, on: m1, journal: "detected disallowed custom content in v2store" }
+  - { at: 38s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 38s

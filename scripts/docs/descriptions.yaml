@@ -11,7 +11,6 @@ events:
   clock.skewed: The clock of a machine was shifted, or its drift changed.
   config.applied: A machine applied its user-data.
   config.rejected: A machine could not parse its user-data.
-  config.warning: The user-data was applied, but probably does not do what its author intended. The journal does not show this.
   datasource.awaited: coreos-cloudinit is waiting for a datasource to become available.
   datasource.failed: A datasource did not supply the user-data or the metadata.
   unit.started: systemd started the process of a unit.
@@ -36,6 +35,7 @@ events:
   discovery.heartbeat-sent: A member refreshed the TTL of its registration.
   etcd.configured: etcd parsed its configuration and inspected its data directory.
   server.listening: etcd opened its ports.
+  etcd.started: An etcd process started, with this version, command line and environment.
   etcd.failed: etcd reported the error with which it exits.
   etcd.setting-ignored: A variable sets a flag that only other etcd versions have, or a configuration file has a key that is named after a flag but that this version does not read.
   etcd.version-refused: etcd refused data or a cluster of another version.
@@ -74,6 +74,8 @@ events:
   store.changed: A member changed a v2 key.
   kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it receives in a snapshot. After a power loss, the last changes may be applied and reported again.
   kv.reads-skipped: Before etcd 3.7, a member applied a transaction without the reads for which the member that answers rejects it.
+  lease.extended: A new leader restarted the countdown of a lease.
+  lease.granted: A member applied the grant of a lease.
   lease.expired: The leader found that a lease has expired, and proposed to revoke it.
   client.requested: The step `id` sent a request.
   client.head: The step `id` received the status and headers of a streamed response.
@@ -109,7 +111,6 @@ event-fields:
   clusterVersion: The version of the cluster. Empty if it is not known.
   code: The exit code. Null if a signal ended the process.
   command: The kind of the log entry. Empty for the entry with which a leader begins its term.
-  data: The details of the issue, which depend on `issueCode`.
   dataDir: The path of the data directory.
   digest: A hash of the term and the contents of the log entry.
   discovery: The discovery URL, or `ENDPOINT/TOKEN` with v3 discovery. Empty without discovery.
@@ -133,8 +134,9 @@ event-fields:
   id: The name of the step.
   index: An index of the Raft log. For a snapshot, that of the last entry that it covers.
   input: The standard input of the command.
-  issueCode: The code of the issue, as `etcdsim validate` prints it.
   key: The key.
+  env: The environment variables, as `NAME=value`.
+  ttlUs: The time until the lease expires, unless it is renewed.
   keys: The keys that are attached to the lease.
   leaderUrl: The client URL of the leader. Empty if it is not known.
   lease: The ID of the lease, as etcdctl prints it.
@@ -190,120 +192,6 @@ event-fields:
   url: The URL of the request.
   via: The address of the member through which the reporting member joins.
 
-diagnoses:
-  address-in-use: Another process already listens on a port that etcd needs.
-  address-not-local: etcd listens on, or advertises, an address that its machine does not have.
-  already-registered: A machine is registered under the token from an earlier start, but has no log to restart from.
-  bad-peer-url: A member was updated with an invalid peer URL, on which its peers panic at every start.
-  bootstrap-mismatch: Members disagree on `--initial-cluster` or `--initial-cluster-token`.
-  bootstrapped-separately: A member that should have joined a cluster bootstrapped or resumed another one, or only some members were restored from a snapshot.
-  client-scheme-mismatch: A client connects without TLS to a port that has it, or the reverse.
-  clock-skew: v2 keys expire early because the leader's clock is ahead.
-  compacted-revision: A client asked for a revision that has been compacted.
-  config-not-applied: coreos-cloudinit failed before it started any unit.
-  conflicting-bootstrap-flags: More than one way to bootstrap is configured.
-  copied-data-dir: A member was started with a copy of another member's data directory.
-  corrupt-wal: The write-ahead log of a member is damaged.
-  database-full: The database has reached its quota, and the NOSPACE alarm blocks writes.
-  dead-cluster: A discovery URL has a `_state` key but no live members.
-  discovery-ignored: A discovery setting is ignored because this etcd version does not have it.
-  discovery-on-member: The discovery URL points at a machine that needs the same URL to bootstrap.
-  dns-failure: A peer URL has a host name that does not resolve or an invalid IP address, or a `dns` fault breaks a member's lookups.
-  downgraded-member: A member runs an older etcd than the cluster version allows.
-  duplicate-name: Two machines use the same member name.
-  duplicate-name-in-initial-cluster: "`--initial-cluster` uses one name for two machines."
-  duplicate-peer-url: "`--initial-cluster` uses one peer URL for several members."
-  election-timeout-too-short: The election timeout is too short for the heartbeat interval.
-  empty-address: A URL has no host, because a variable in it is unset.
-  exec-start-pre-failed: An `ExecStartPre` command of the etcd unit failed.
-  firewall: A firewall blocks a peer port or a client port.
-  flag-env-conflict: A setting is given both as a flag and as an environment variable.
-  flag-of-another-version: A flag exists only in other etcd versions.
-  force-new-cluster-single: "`--force-new-cluster` lost writes that the other members had committed, or left a learner in the member list."
-  force-new-cluster-split: Members that `--force-new-cluster` removed are running with their old data.
-  full-cluster: A machine did not become a member because the cluster already has its configured size.
-  full-disk: etcd cannot create a file because the disk is full.
-  future-revision: A client asked for a revision that does not exist yet.
-  hostname-in-listen-url: A listen URL has a host name where etcd requires an IP address.
-  http-proxy: A member dials its peers through an HTTP proxy.
-  incomplete-cluster: Fewer machines have registered than the token's cluster size.
-  initial-cluster-ignored: "`--initial-cluster` was changed on a member that has data, where it has no effect."
-  initial-cluster-mismatch: The `--initial-cluster` of a joining member differs from the member list.
-  invalid-cloud-config: The user-data could not be parsed, or part of it was silently ignored.
-  invalid-flag-value: etcd rejects the value of a flag or variable.
-  learner-not-promoted: A member was added as a learner and never promoted.
-  learner-not-ready: A learner cannot be promoted because it has not caught up.
-  lease-expired: A command uses a lease that has expired or does not exist.
-  lease-extended: A lease or key outlived its TTL.
-  listen-address-mismatch: A local client uses loopback, but etcd listens only on another address.
-  listens-on-loopback: etcd listens only on loopback, but is needed from other machines.
-  lossy-network: Packet loss delays heartbeats.
-  lost-disk: A member lost its data directory but is still in the member list.
-  member-add-rejected: "`member add` was rejected because a member is down or has not started."
-  member-name-changed: A machine rejoins under a new name with its old peer address (etcd 0.4).
-  member-not-added: A machine tries to join without a prior `member add`.
-  member-not-started: A member was added, but etcd has never been started there, or has become a proxy.
-  member-remove-rejected: "`member remove` was rejected because the remaining members would have no quorum."
-  member-unavailable: A client uses an unavailable member while the others have a quorum.
-  missing-advertise-client-urls: "`--listen-client-urls` is set without `--advertise-client-urls`."
-  missing-environment-file: The `EnvironmentFile` of the etcd unit does not exist.
-  missing-program: The program that a unit starts does not exist.
-  misspelt-token: The discovery token of one machine is a misspelling of the others' token.
-  name-not-in-initial-cluster: The member's own name is missing from `--initial-cluster`.
-  no-bootstrap-member: Every member tries to join an existing cluster, but there is none.
-  no-certificate: TLS is configured without a certificate or without its key.
-  no-config-file: The configuration file that etcd is told to read does not exist.
-  no-discovery-service: No discovery service runs at the host in the discovery URL.
-  no-private-address: The provider does not supply an address variable that the user-data uses.
-  no-route: A client uses a private address in another region.
-  no-srv-record: The discovery domain has no SRV records.
-  no-user-data: A datasource was unavailable or failed, so the machine was never configured.
-  not-in-srv-records: No SRV record matches the member's own peer URL.
-  not-running: A request was sent to a machine on which etcd has never been started.
-  not-simulated: A unit starts a program that etcdsim does not simulate. It may work on a real machine.
-  outdated-snapshot: The members were restored from different snapshots, or from one that lacks committed writes.
-  partitioned: A network partition cuts off a member.
-  peer-address-changed: A member is no longer reachable at its peer URL in the member list.
-  peer-port-mismatch: A member listens for peers on one port but advertises another.
-  peer-scheme-mismatch: A member dials a peer with http although it listens with TLS, or the reverse.
-  peer-url-exists: "`member add` uses a peer URL that is already in the member list."
-  peer-url-mismatch: The advertised peer URL differs from the member's entry in `--initial-cluster`.
-  peers-unreachable: A member could not join through any of its configured peers (etcd 0.4).
-  permission-denied: The roles of a user do not permit a command.
-  quorum-lost: Fewer than a majority of the voting members are available.
-  rebootstrapped: A member that lost its disk bootstrapped its old cluster again, without its log and votes.
-  removed-member: etcd was started with the ID of a removed member, which can never rejoin.
-  renewal-failed: A lease or key expired although its holder tried to renew it.
-  request-too-large: A request exceeds the size limit.
-  required-unit-failed: The etcd unit requires a unit that is missing or has failed.
-  second-cluster: A machine assumed that the registered peers were dead, and bootstrapped a second cluster. An assertion of `split-brain` matches it too.
-  service-unreachable: A new member cannot reach the discovery service.
-  shared-address: Several machines have, or advertise, the same address.
-  shared-data-dir: Two etcd processes use the same data directory.
-  skipped-version: An upgrade skipped a minor version.
-  slow-disk: The fsync latency is too high for the heartbeat interval.
-  slow-network: The network latency is too high for the heartbeat interval and the election timeout.
-  split-brain: Machines bootstrapped different clusters with one discovery token.
-  stale-data-dir: A data directory was restored from an old backup.
-  stale-token: A machine uses the discovery token of a cluster that no longer exists.
-  started-too-early: An enabled unit started etcd before its configuration was written.
-  token-mismatch: Machines that should form one cluster use different discovery tokens.
-  token-placeholder: The discovery URL still has the `<token>` placeholder.
-  token-state-without-cluster: A token has a `_state` key but no cluster, because a response was lost.
-  unexpected-argument: The etcd command line has a positional argument.
-  unexplained: No rule explains the symptom. The diagnosis quotes etcd's own error.
-  unknown-flag: No simulated etcd version has this flag.
-  unknown-specifier: systemd ignored a line with an unknown `%` specifier.
-  unknown-token: The discovery token does not exist.
-  unreachable-peer-address: A member advertises a peer address that the others cannot reach.
-  user-data-error: A mistake in the user-data, which `etcdsim validate` reports, makes etcd fail.
-  v2-api-disabled: A client uses the v2 API on a member that does not serve it.
-  v2-data: etcd refuses a data directory that still has keys of the v2 API.
-  wrong-api-version: A key was written with the v2 API and read with the v3 API, or the reverse.
-  wrong-data-dir: A member was restarted with another data directory than the one that has its log.
-  wrong-port: A client connects to a machine that runs etcd, but not on its client port.
-
-# Only the codes whose message is computed. The others are listed with their messages.
 errors:
   CONTROL_STEP_FAILED: A step that was sent to the control API failed or had no effect, and has no `allow-failure`. The steps have been applied.
   BAD_DURATION: An argument is not a duration.
@@ -313,15 +201,12 @@ errors:
   COMMAND_UNKNOWN: The playground's shell does not have this command.
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.
   CONTROL_UNKNOWN_PATH: The control API has no such endpoint.
-  FLAGS_NOT_SIMULATED: The file sets flags or feature gates of etcd that could matter and are not simulated.
+  NOT_SIMULATED: The file has a setting that could matter and is not simulated, such as a flag of etcd, /etc/hosts or etcd 2.
   FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias.
   FORMAT_CORRUPT_GZIP: The compressed user-data cannot be decompressed.
-  FORMAT_LOOPBACK_ADDRESS: A loopback address is used where other machines must reach etcd.
   FORMAT_MODE: A file mode is implausible.
-  FORMAT_NEVER_STARTED: etcd is configured, but no unit starts it.
   FORMAT_NO_INSTALL_SECTION: An enabled unit has no [Install] section.
   FORMAT_PATH: A path is not absolute.
-  FORMAT_SET_TWICE: An etcd option is set both in its section and in a drop-in.
   FORMAT_TWO_SOURCES: Keys that exclude each other are used together.
   FORMAT_TYPOGRAPHY: A typographic quote, dash or space became part of a key or value.
   FORMAT_UNIT_PATH_CONFLICT: A file is defined under both systemd.units and storage.files.

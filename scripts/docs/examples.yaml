@@ -92,7 +92,7 @@ steps:
       - { at: 15s, crash: m3, duration: 2s }
       - { at: 16s, corrupt-disk: m3 }
     expect:
-      - { at: 40s, diagnosis: corrupt-wal, on: m3 }
+      - { at: 40s, healthy: false }
     duration: 40s
   kill: |
     cluster: 1

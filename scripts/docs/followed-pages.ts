@@ -9,7 +9,12 @@ const listPages = (folder: string): readonly string[] =>
     .filter((name) => name.endsWith('.md'))
     .map((name) => `${folder}/${name}`)
 
-const PAGES = ['README.md', ...listPages('docs/tutorials'), ...listPages('docs/guide')]
+const PAGES = [
+  'README.md',
+  'docs/reference/report.md',
+  ...listPages('docs/tutorials'),
+  ...listPages('docs/guide'),
+]
 
 const needsPrograms = (page: string): boolean =>
   ['docs/guide/confirm.md', 'docs/guide/serve.md'].includes(page)

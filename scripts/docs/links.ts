@@ -34,10 +34,11 @@ function linkResolves(root: string, file: string, link: string): boolean {
 /** Returns the anchors that GitHub generates for a page's headings. */
 function anchors(markdown: string): string[] {
   const headings = markdown.replace(CODE_BLOCK, '').match(/(?<=^#+ ).*/gm) ?? []
-  return headings.map((heading) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  )
+  return headings.map(toAnchor)
 }
+
+export const toAnchor = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-')

@@ -5,7 +5,6 @@
 import { readFileSync } from 'node:fs'
 import { Command, type Option } from 'commander'
 import { parse } from 'yaml'
-import { DIAGNOSIS_NAMES } from '../../src/analysis/diagnosis/names.ts'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
 import { capitalize } from '../../src/base/text/capitalize.ts'
 import { V3_VERSIONS } from '../../src/base/version.ts'
@@ -19,6 +18,7 @@ import {
 } from '../../src/etcd/server/options/flag-table.ts'
 import { defineCommands } from '../../src/frontends/cli/command-definitions.ts'
 import { createTerminal } from '../../src/frontends/cli/terminal.ts'
+import { DIAGNOSES } from '../../src/harness/scenario/diagnoses.ts'
 import { ASSERTION_KEYS, QUALIFIER_KEYS } from '../../src/harness/scenario/resolve/assertions.ts'
 import { TIMING_KEYS } from '../../src/harness/scenario/resolve/expectations.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
@@ -54,7 +54,7 @@ const readYaml = (file: string) => parse(readFileSync(new URL(file, import.meta.
 export const EXAMPLES: Record<'steps' | 'assertions' | 'operators', Entries> =
   readYaml('examples.yaml')
 
-const DESCRIPTIONS: Record<'events' | 'event-fields' | 'diagnoses' | 'errors', Entries> =
+const DESCRIPTIONS: Record<'events' | 'event-fields' | 'errors', Entries> =
   readYaml('descriptions.yaml')
 
 /**
@@ -258,24 +258,15 @@ const hooksPage = (): string =>
     ...listHookSections(),
   )
 
-function diagnosesPage(): string {
-  const names = [...DIAGNOSIS_NAMES].sort()
-  const describe = requireEntries(
-    DESCRIPTIONS.diagnoses,
-    names,
-    'descriptions.yaml under diagnoses',
-  )
-  return page(
+const diagnosesPage = (): string =>
+  page(
     'Diagnoses',
-    'The causes that `etcdsim walk --explain` and a failed `etcdsim run` can report. A scenario can expect them with `diagnosis`. To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
-    'A diagnosis has a cause, its effects and usually advice. The cause and the effects are observations: they come from events of the run, whose sequence numbers are in `evidence`. If no event shows a cause, none is named. Problems that persist come first, and one that has ended says so. If a problem shows only when the run is continued past its end, the diagnosis says that too.',
-    'Advice is a sentence, or the name of a [runbook](../runbooks/README.md). If following it would discard committed writes, it names the last of them and counts the others. Advice is not simulated, and a second mistake may hide behind the first. A member that has bootstrapped ignores its `--initial-*` flags. If your cluster has ever served, copy every data directory before you change anything.',
+    'The named conditions of a run. A [report](report.md) lists all that have held at some time, and a scenario can expect one with `diagnosis`. "The machine" is the one that suffers, which `on` names. A condition is a fact about the run, and need not be the cause of its failure. For causes and fixes, see [Troubleshooting](../troubleshooting/README.md).',
     table(
-      ['Name', 'Cause'],
-      names.map((name) => [code(name), escapeText(describe(name))]),
+      ['Name', 'Definition'],
+      Object.entries(DIAGNOSES).map(([name, text]) => [code(name), escapeText(text)]),
     ),
   )
-}
 
 function errorsPage(): string {
   const codes = findErrorCodes()
@@ -398,7 +389,7 @@ function flagsPage(): string {
   }
   return page(
     'Flags and feature gates of etcd',
-    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `validate` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
+    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `walk`, `validate` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
     ...SUPPORT_HEADINGS.flatMap(([support, heading]) => [`## ${heading}`, settingTable(support)]),
   )
 }

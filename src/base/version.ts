@@ -144,3 +144,6 @@ export function requireEtcdVersion(text: string): EtcdVersion {
     })
   )
 }
+
+/** Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. */
+export const ETCD2_VERSION: EtcdVersion = '3.4'

@@ -1,5 +1,6 @@
 import type { FailureFacts } from '../harness/run/failure.ts'
-import { type EngineOptions, Simulation } from '../harness/run/simulation.ts'
+import { Simulation } from '../harness/run/simulation.ts'
+import type { SimulationOptions } from '../harness/run/simulation-options.ts'
 import { type Decision, decideVerdict } from '../harness/run/verdict.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 
@@ -8,15 +9,15 @@ export const MAX_ATTEMPT_EVENTS = 1_000_000
 
 /** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
-  EngineOptions,
-  'properties' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'diagnoser'
+  SimulationOptions,
+  'properties' | 'bugs' | 'failOnKnownBugs' | 'strict'
 > & { readonly allowIdleProperties?: boolean }
 
 /** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
 export function extensionsOf(options: Extensions): Extensions {
-  const { properties = [], bugs = [], failOnKnownBugs = false, diagnoser } = options
+  const { properties = [], bugs = [], failOnKnownBugs = false } = options
   const custom = bugs.filter((bug) => typeof bug !== 'string')
-  return { properties, bugs: custom, failOnKnownBugs, allowIdleProperties: true, diagnoser }
+  return { properties, bugs: custom, failOnKnownBugs, allowIdleProperties: true }
 }
 
 /** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */

@@ -31,10 +31,7 @@ import {
 export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOptions = {}): Cases {
   const { faults = {}, strategy = 'random' } = options
   validateFaultOptions(faults)
-  const { input, faultsFrom, modelled, underFaults, isForBranches } = generateScenario(
-    { ...fuzz, branches: fuzz.branches || strategy === 'branches' },
-    seed,
-  )
+  const { input, faultsFrom, modelled, underFaults } = generateScenario(fuzz, seed)
   const after = formatDuration(Math.min(faultsFrom, readTimes(faults).withinUs)) as Duration
   const extensions = { ...options.extensions, strict: false }
   const hasProperties = extensions.properties?.some(isStateProperty) ?? false
@@ -51,8 +48,8 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
         ...faults,
         after: faults.after ?? after,
       },
-      underFaults: strategy === 'random' && !isForBranches ? underFaults : undefined,
-      strategy: isForBranches && strategy === 'random' ? 'branches' : strategy,
+      underFaults: strategy === 'random' ? underFaults : undefined,
+      strategy,
     })
   const { failures } = first.decision
   if (failures.some(({ name }) => !first.baseline?.unreachable?.includes(name)))

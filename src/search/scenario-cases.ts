@@ -50,7 +50,6 @@ import {
   toMicros,
 } from './faults/space.ts'
 import { appendRecovery, type Baseline, observeBaseline } from './recovery.ts'
-import { searchBranches } from './strategies/branches.ts'
 import {
   type FaultAtStep,
   listEveryStep,
@@ -63,7 +62,7 @@ import { drawPatientRequests, drawSequences } from './strategies/sequences.ts'
 export interface CaseOptions {
   readonly faults?: FaultOptions | undefined
   /** Where the faults are placed. Default: random. */
-  readonly strategy?: 'random' | 'every-step' | 'branches' | undefined
+  readonly strategy?: 'random' | 'every-step' | undefined
   readonly extensions?: Extensions | undefined
   /** Changes to the scenario for its runs with faults, such as a heavier workload. */
   readonly underFaults?: readonly Edit[] | undefined
@@ -210,11 +209,9 @@ export class FaultCases implements Cases {
   }
 
   private drawFaults(): readonly Step[] {
-    const { space, options } = this
+    const { space } = this
     const { scenario, workloads } = this.first.simulation
     const random = new Random(`faults ${this.seed}`)
-    if (options.strategy === 'branches')
-      return searchBranches(space, random, Simulation.start(scenario, options.extensions))
     // Under a workload, there is something for a fault to disturb at any time.
     const isBusy = workloads.some(({ config }) => !isAudit(config))
     const permanent = drawPermanentFaults(space, random)

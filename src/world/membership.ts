@@ -49,6 +49,8 @@ export class Membership {
   current: Configuration
   /** Every configuration so far, oldest first. */
   history: readonly Configuration[]
+  /** The IDs of the voters in `current`, also of those without a machine. On etcd 0.4, their names. */
+  voterIds: readonly string[] = []
   private readonly machines: readonly MachineConfig[]
   /** The applied index of the member that `current` was read from. A member behind it is outdated. */
   private appliedIndex = 0
@@ -102,7 +104,9 @@ export class Membership {
       return this.machines.flatMap(({ name }) => (found.has(name) ? name : []))
     }
     const members = toMachines(list)
-    const voters = toMachines(list.filter((entry) => !detailsOf?.(entry)?.isLearner))
+    const votingEntries = list.filter((entry) => !detailsOf?.(entry)?.isLearner)
+    const voters = toMachines(votingEntries)
+    this.voterIds = votingEntries.map((entry) => detailsOf?.(entry)?.id ?? entry.name)
     const removed = { ...current.removed }
     if (clusterId === current.clusterId)
       for (const name of current.members) removed[name] = clusterId

@@ -17,7 +17,6 @@ import type {
   FetchStatus,
   UserDataSource,
 } from '../machine/cloudinit/user-data-source.ts'
-import { findBootWarnings } from '../machine/lint/boot-warnings.ts'
 import { type MachineClock, monotonicAt } from '../sim/kernel/clock.ts'
 import type { DatasourceConfig, MachineConfig } from './config.ts'
 
@@ -58,7 +57,6 @@ function createSource(
     unit: cloudinitUnitName(provider, config.path ?? INSTALLED_USER_DATA),
     type: datasource.type,
     userData,
-    warnings: userData === null ? [] : findBootWarnings(datasource.type, userData),
     privateIpv4: datasource.suppliesPrivate && privateIpv4 !== '' ? privateIpv4 : null,
     publicIpv4: datasource.suppliesPublic ? publicIpv4 : null,
     availableFromUs: toMonotonic(availableAt, at),

@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { simulate } from '../../src/frontends/testing/testing.ts'
 import { runScenario, scenario } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
@@ -72,5 +72,64 @@ test('a member that advertises only a Unix socket is healthy, with a warning', (
   )
 
   expect(run.warnings.at(-1)?.message).toContain('the Unix socket in --listen-client-urls')
-  expect(run.health()).toMatchObject({ isHealthy: true })
+  expect(run.report().isHealthy).toBe(true)
 })
+
+const HOSTS = '/etc/hosts is not simulated. To make a hostname resolve, list it under "names"'
+const ETCD2 = 'etcd 2 is not simulated. etcd 3.4 runs instead'
+
+describe.each([
+  ['/etc/hosts in a cloud-config', HOSTS, '#cloud-config\nwrite_files: [{ path: /etc/hosts }]\n'],
+  [
+    '/etc/hosts in a Butane config',
+    HOSTS,
+    'variant: flatcar\nversion: 1.0.0\nstorage: { files: [{ path: /etc/hosts, append: [{ inline: a }] }] }\n',
+  ],
+  [
+    '/etc/hosts with a remote source in an Ignition config',
+    HOSTS,
+    '{"ignition":{"version":"3.0.0"},"storage":{"files":[{"path":"/etc/hosts","contents":{"source":"https://a/b"}}]}}\n',
+  ],
+  ['coreos.etcd2', ETCD2, '#cloud-config\ncoreos: { etcd2: { name: a } }\n'],
+  [
+    'etcd2.service',
+    ETCD2,
+    '#cloud-config\ncoreos: { units: [{ name: etcd2.service, command: start }] }\n',
+  ],
+])('%s', (_, warning, userData) => {
+  const text = `cluster: { size: 1, user-data: ${JSON.stringify(userData)} }\nduration: 5s\n`
+
+  test.each([
+    ['validate', 'user-data', userData],
+    ['validate', 'scenario', text],
+    ['run', 'scenario', text],
+    ['walk', 'scenario', text],
+  ])('gets one warning from %s of the %s', async (command, _, content) => {
+    const { out, err } = await etcdsim(command, writeTempFile('a.yaml', content))
+
+    expect(`${out}${err}`.split(warning)).toHaveLength(2)
+  })
+})
+
+test('does not warn about an etcd2.service that is masked', async () => {
+  const text = '#cloud-config\ncoreos: { units: [{ name: etcd2.service, mask: true }] }\n'
+
+  expect(await etcdsim('validate', writeTempFile('a.yaml', text))).toMatchObject({ out: '' })
+})
+
+test.each(['etcdctl set /a 1', 'curl http://10.10.10.1:2379/health'])(
+  'runs a stub in place of "%s" in a unit',
+  (command) => {
+    const content = `[Service]\nType=oneshot\nExecStart=/usr/bin/${command}\n`
+    const units = [{ name: 'a.service', command: 'start', content }]
+    const userData = `#cloud-config\ncoreos: ${JSON.stringify({ units }, null, 1)}\n`
+
+    const { trace } = runScenario(
+      scenario({ cluster: { size: 1, 'user-data': userData }, duration: '5s' }),
+    )
+
+    expect([...trace].map(({ event }) => event)).toContainEqual(
+      expect.objectContaining({ kind: 'unit.exited', unit: 'a.service', code: 0 }),
+    )
+  },
+)

@@ -55,8 +55,8 @@ async function expectFailureOfLine7(page: Page): Promise<void> {
   expect(await page.locator('.title span').textContent()).toBe(MARKUP)
 }
 
-const diagnosisOf = (page: Page): Promise<string | null> =>
-  page.locator('.diagnoses[aria-busy=false]').textContent({ timeout: 60_000 })
+const reportOf = (page: Page): Promise<string | null> =>
+  page.locator('[data-testid=run-facts][aria-busy=false]').textContent({ timeout: 60_000 })
 
 test('the HTML report opens a failure by keyboard, and saving keeps the assertion', async () => {
   const { page, errors, requests } = await openPage(browser, urlOf('etcdsim-report.html'))
@@ -75,8 +75,11 @@ test('the HTML report opens a failure by keyboard, and saving keeps the assertio
   expect(await page.locator('.lanes .on-now').textContent()).toMatch(/^21\./)
   await choose(page, 'expect at: 39s')
   expect(await shownRun(page)).toEqual(atFailure)
-  await choose(page, 'Events leading to the failure')
-  await choose(page, 'power loss')
+  await reportOf(page)
+  await page
+    .getByTestId('run-facts')
+    .getByRole('button', { name: /fault power loss/ })
+    .press('Enter')
   expect((await shownRun(page)).cursor).toBeLessThan(atFailure.cursor)
   await page.getByTestId('verdict').press('Enter')
   expect(await shownRun(page)).toEqual(atFailure)
@@ -149,12 +152,13 @@ test('shows the error and the log of a failed application test that is dropped o
   expect([await findAxeViolations(page), errors]).toEqual([[], []])
 })
 
-test('shows the diagnosis of a lesson, and opens a fuzz run at its failure', async () => {
+test('shows the report of a lesson, and opens a fuzz run at its failure', async () => {
   const { page, errors } = await openPage(browser, '#s=stale-token&v=checks')
-  const [diagnosis] = runScenario(loadScenario('scenarios/stale-token.yaml')).explain()
+  const { outcome, events } = runScenario(loadScenario('scenarios/stale-token.yaml')).report()
   await goToEnd(page)
-  const shown = await diagnosisOf(page)
-  for (const text of [diagnosis?.cause, diagnosis?.fix?.text]) expect(shown).toContain(text)
+  const shown = await reportOf(page)
+  const rows = events.flatMap(({ text, isMinor }) => (isMinor ? [] : text))
+  for (const text of [outcome, 'Diagnosis stale-token', ...rows]) expect(shown).toContain(text)
 
   const [bug] = findBugs(['half-is-a-majority'])
   const found = bug && detectBug(bug, { maxRuns: 100 }).found

@@ -64,10 +64,12 @@ const anyValue = fc.oneof(
   }),
 )
 
+/** A scenario or a report comes from the library, so only the whole of it is replaced. */
+const isOpaque = (value: object): boolean => 'endsAt' in value || 'diagnoses' in value
+
 /** Generates copies of a value in which one part, or the whole, is replaced. */
 function mutate(value: unknown): fc.Arbitrary<unknown> {
-  const isContainer =
-    Array.isArray(value) || (value?.constructor === Object && !('endsAt' in Object(value)))
+  const isContainer = Array.isArray(value) || (value?.constructor === Object && !isOpaque(value))
   const entries = isContainer ? Object.entries(value as object) : []
   const withPart = entries.map(([key, part]) =>
     mutate(part).map((other) =>
@@ -126,6 +128,7 @@ const INPUT = {
   duration: '6s',
 }
 const SCENARIO = main.scenario({ cluster: 1, duration: '5s' })
+const SIMULATION = main.Simulation.start(SCENARIO)
 const EXTENSIONS = {
   seed: 1,
   bugs: ['assume-dead-means-new'],
@@ -161,6 +164,8 @@ const FUNCTIONS: Calls = {
   scenario: [INPUT, { read: noop }],
   runScenario: [SCENARIO, { ...START_OPTIONS, maxEvents: 1000, listener: noop }],
   start: [SCENARIO, START_OPTIONS],
+  createReport: [SIMULATION],
+  formatReport: [main.createReport(SIMULATION), { isVerbose: true, showsMembers: true }],
   seconds: [1],
   loadScenario: ['scenarios/new-cluster.yaml', 'a name'],
   serve: [1, { speed: 'manual' }],

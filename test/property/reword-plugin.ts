@@ -10,7 +10,7 @@ import { parseAst } from 'vitest/node'
 const OUR_FOLDERS = /src[\\/](?:analysis|harness|world|base[\\/]text|machine[\\/]lint)[\\/].*\.ts$/
 
 /** Every string in a property or variable of one of these names is prose. */
-const PROSE_NAME = /^(?:message|hint|causeText|fixText|summary|advice)$/
+const PROSE_NAME = /^(?:message|hint|summary)$/
 
 /** Any other string is prose if it reads like the end of a sentence. */
 const SENTENCE = /\w \w.*\.$/
@@ -45,10 +45,6 @@ function isPattern(node: Node, field: string): boolean {
 
 /** The outermost string literals and templates under `node` that are prose, in source order. */
 function findProse(code: string, node: Node, isInProse: boolean): readonly Node[] {
-  // A statement of a diagnosis, made with `cite`.
-  if (node.type === 'TaggedTemplateExpression' && isNode(node.quasi)) {
-    return findProse(code, node.quasi, true).includes(node.quasi) ? [node] : []
-  }
   if (node.type === 'TemplateLiteral' || typeof node.value === 'string') {
     const text = code.slice(node.start + 1, node.end - 1)
     if (SENTENCE.test(text) || (isInProse && /\w | \w/.test(text))) return [node]

@@ -1,7 +1,6 @@
 import { evaluateRun } from '../../src/harness/run/run.ts'
-import { explainFirstFailure } from '../../src/harness/run/view/violation-timeline.ts'
+import { Simulation } from '../../src/harness/run/simulation.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
-import { Simulation } from '../../src/library.ts'
 
 /**
  * Runs a scenario and returns `facts`, which must not depend on the wording of our messages, and
@@ -10,22 +9,16 @@ import { Simulation } from '../../src/library.ts'
 export function runAndCollect(scenario: Scenario) {
   const simulation = Simulation.start(scenario)
   const run = evaluateRun(simulation, simulation.runUntil(scenario.endsAt))
-  const diagnoses = run.explain()
+  const { events, diagnoses, isHealthy, outcome } = run.report()
   return {
     facts: {
       fingerprint: run.fingerprint,
       assertions: run.expectations.map(({ holds, at }) => ({ holds, at })),
       violations: run.violations.map(({ invariant, at, data }) => ({ invariant, at, data })),
-      timelineTimes: explainFirstFailure(run).map((line) => line.trim().split('  ')[0]),
-      diagnoses: diagnoses.map(({ name, machines, fix }) => ({
-        name,
-        machines,
-        fix: fix?.kind,
-      })),
+      events: events.map(({ seq, isMinor }) => ({ seq, isMinor })),
+      diagnoses,
+      isHealthy,
     },
-    prose: [
-      ...run.violations.map(({ message }) => message),
-      ...diagnoses.map(({ cause }) => cause),
-    ],
+    prose: [...run.violations.map(({ message }) => message), outcome],
   }
 }

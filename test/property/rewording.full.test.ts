@@ -38,7 +38,6 @@ function expectSameFacts(input: Scenario) {
   expect(reworded.facts).toEqual(original.facts)
   // An unchanged message was missed by the plugin, so the comparison above would not cover it.
   expect(reworded.prose.filter((text) => original.prose.includes(text))).toEqual([])
-  return original.facts
 }
 
 test.each(builtinScenarios())('rewording does not change the results of %s', (name) => {
@@ -74,10 +73,10 @@ test.each([
   ['a unit that is only enabled', 'command: start', 'enable: true'],
   ['a masked unit', 'command: start', 'mask: true'],
   ['a unit for the wrong etcd version', 'etcd.service', 'etcd2.service'],
-])('rewording does not change the diagnosis of %s', (title, find, replacement) => {
+])('rewording does not change the report of %s', (title, find, replacement) => {
   const userData = CLOUD_CONFIG.replace(find, replacement)
   const names = ['m1', 'm2']
-  const { diagnoses } = expectSameFacts(
+  expectSameFacts(
     scenario({
       title,
       'etcd-version': '0.4',
@@ -93,6 +92,4 @@ test.each([
       duration: '40s',
     }),
   )
-
-  expect(diagnoses).not.toEqual([])
 })

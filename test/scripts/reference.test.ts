@@ -5,6 +5,7 @@ import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
 import { createSectionTables } from '../../scripts/docs/markdown.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
 import { fieldsOf, fieldTable } from '../../scripts/docs/schema-tables.ts'
+import { generateHeadingsModule } from '../../scripts/docs/troubleshooting-headings.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario, SimError } from '../../src/index.ts'
 import { sampleCases } from '../support/long-suite.ts'
@@ -12,6 +13,11 @@ import { sampleCases } from '../support/long-suite.ts'
 test.each(Object.entries(REFERENCE_PAGES))('docs/reference/%s is current', (file, generate) =>
   expect(generate()).toMatchFileSnapshot(`../../docs/reference/${file}`),
 )
+
+test('the headings of the troubleshooting page are current in the report', () =>
+  expect(generateHeadingsModule()).toMatchFileSnapshot(
+    '../../src/harness/run/report/troubleshooting-headings.ts',
+  ))
 
 test('the departures in docs/fidelity.md are current', () =>
   expect(fidelityPage()).toMatchFileSnapshot('../../docs/fidelity.md'))

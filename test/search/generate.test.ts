@@ -82,7 +82,7 @@ longTest('a fork in the middle of a workload continues like the original', () =>
 test('parses and formats fuzz scenario names, and rejects other names', () => {
   const names = [
     'fuzz:3.4',
-    'fuzz:0.4:v2-ttl:bootstrap:branches',
+    'fuzz:0.4:v2-ttl:bootstrap',
     'fuzz:3.4:boot',
     'fuzz:2.3',
     'fuzz',
@@ -90,14 +90,7 @@ test('parses and formats fuzz scenario names, and rejects other names', () => {
   ]
   expect(
     names.map((name) => parseFuzzName(name)).map((options) => options && formatFuzzName(options)),
-  ).toEqual([
-    'fuzz:3.4',
-    'fuzz:0.4:bootstrap:v2-ttl:branches',
-    undefined,
-    undefined,
-    undefined,
-    undefined,
-  ])
+  ).toEqual(['fuzz:3.4', 'fuzz:0.4:bootstrap:v2-ttl', undefined, undefined, undefined, undefined])
 })
 
 test.each([1, 7_000_000, 4_294_967_290])(

@@ -27,13 +27,17 @@ describe.each(ETCD_VERSIONS)('every machine of etcd %s is replaced twice', (vers
 })
 
 test.each(['0.4', '3.6'])(
-  'diagnosis and properties see only the last machines of etcd %s',
+  'the report and properties see only the last machines of etcd %s',
   (version) => {
     const moved = eventually('moved', ({ currentMembers }) => currentMembers.join() === 'm7,m8,m9')
     const run = runScenario(scenario(createHandoff(version)), { properties: [moved] })
 
-    expect([run.failures, run.explain()]).toEqual([[], []])
-    expect(run.health()).toMatchObject({ isHealthy: true, clusters: [['m7', 'm8', 'm9']] })
+    expect(run.report()).toMatchObject({
+      failures: [],
+      diagnoses: [],
+      isHealthy: true,
+      clusters: [{ listedBy: ['m7', 'm8', 'm9'] }],
+    })
   },
 )
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { check, faults } from '../../src/frontends/testing/testing.ts'
 import type { Step } from '../../src/index.ts'
-import { longTest, sampleCases } from '../support/long-suite.ts'
+import { longTest } from '../support/long-suite.ts'
 import { createSubject } from './subjects.ts'
 
 const CRASHES = { keepQuorum: true, kinds: ['crash'] } as const
@@ -45,14 +45,11 @@ longTest(
   },
 )
 
-test.each(sampleCases(['random', 'branches'] as const))(
-  '%s does not crash a single member',
-  (strategy) => {
-    const subject = createSubject('cluster: 1\nduration: 5s', { faults: CRASHES, strategy })
+test('random does not crash a single member', () => {
+  const subject = createSubject('cluster: 1\nduration: 5s', { faults: CRASHES })
 
-    expect(subject.run().faults.filter(({ crash }) => crash)).toEqual([])
-  },
-)
+  expect(subject.run().faults.filter(({ crash }) => crash)).toEqual([])
+})
 
 test('every-step does not crash a single member', () => {
   const open = (kinds: readonly ('crash' | 'reset-connections')[]) =>

@@ -71,7 +71,6 @@ test('the option is rejected where it could not act', async () => {
     'can be permanent',
   )
   await expect(check(3, { faults, everyStep: true })).rejects.toThrow('permanent')
-  await expect(check(3, { faults, branches: true })).rejects.toThrow('permanent')
 })
 
 test('a run whose lasting faults leave no majority is repeated with faults that end', () => {

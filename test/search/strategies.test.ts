@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../src/base/time.ts'
-import { runScenario } from '../../src/index.ts'
 import { toMicros } from '../../src/search/faults/space.ts'
 import { longTest } from '../support/long-suite.ts'
-import { createSubject, findCase, hasFailed, listSeeds } from './subjects.ts'
+import { createSubject, hasFailed, listSeeds } from './subjects.ts'
 
 const ONE_WRITE = `etcd-version: "3.4"
 cluster: 1
@@ -12,7 +11,7 @@ duration: 6s
 `
 const BUSY = 'cluster: 3\nsteps: [{ at: 5s, workload: { for: 3s, pause: 300ms } }]\nduration: 10s\n'
 
-test.each(['random', 'every-step', 'branches'] as const)(
+test.each(['random', 'every-step'] as const)(
   '%s injects nothing into a scenario that fails by itself',
   (strategy) => {
     const subject = createSubject(`${ONE_WRITE}expect: [{ at: 6s, leader: none }]`, { strategy })
@@ -57,21 +56,4 @@ test('every-step tries each fault once, in shuffled order, and hits the window b
   expect(new Set(results.map(({ faults }) => JSON.stringify(faults))).size).toBe(subject.count)
   expect(times).not.toEqual(times.toSorted((a, b) => a - b))
   expect(new Set(results.map(hasFailed))).toEqual(new Set([true, false]))
-})
-
-test('branches returns the steps of one branch, and they pass from time 0', () => {
-  const faults = { kinds: ['pause'], after: '5s', maxDuration: '100ms' } as const
-
-  const result = createSubject(ONE_WRITE, { strategy: 'branches', faults }).run()
-
-  expect(result.faults.filter(({ pause }) => pause)).toHaveLength(1)
-  expect(result.run.verdict).toEqual({ kind: 'passed' })
-})
-
-longTest('a failing branch also fails from time 0, and only with the injected bug', () => {
-  const { run } = findCase(`${BUSY}bugs: [short-log-elected]`, { strategy: 'branches' }, hasFailed)
-
-  expect(run.evidence?.faults.generated.effective).toBeGreaterThan(0)
-  expect(runScenario(run.scenario).verdict.kind).toBe('failed')
-  expect(runScenario({ ...run.scenario, bugs: [] }).verdict.kind).toBe('passed')
 })

@@ -1,10 +1,11 @@
-import { readFileSync } from 'node:fs'
-import { RUNBOOKS } from '../../src/analysis/diagnosis/fixes/runbooks.ts'
+import { readdirSync, readFileSync } from 'node:fs'
 import { seconds } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import type { Action } from '../../src/world/actions/action.ts'
 
-export const RUNBOOK_NAMES = Object.keys(RUNBOOKS)
+export const RUNBOOK_NAMES = readdirSync('docs/runbooks').flatMap(
+  (file) => /^(.*)\.yaml$/.exec(file)?.[1] ?? [],
+)
 
 /** The steps of a runbook's scenario before this time cause the problem. The others solve it. */
 const RUNBOOK_STARTS_AT = seconds(20)

@@ -2,8 +2,7 @@
 // each can commit a write.
 //
 // `findHealthProblems` decides this from the current state and sends nothing, so the `healthy`
-// expectation can call it after every event. Diagnosis calls it on a fork, and confirms a positive
-// result with a real write (harness/run/explain/health.ts).
+// expectation can call it after every event.
 
 import { hostOf } from '../../base/address.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
@@ -20,33 +19,24 @@ export interface HealthProblem {
    * - `stopped`: a step or a generated fault stopped or paused the member.
    * - `not-running`: etcd exited, or did not start.
    * - `not-started`: it is in the member list, but nothing has tried to start it.
-   * - `disk-lost`: it is in the member list, but has lost its disk.
    * - `no-leader`, `lagging`: it follows no leader, or does not keep up with the leader.
    * - `cut-off`: the network drops its traffic to or from the leader.
    * - `alarm`: it refuses writes because of a NOSPACE or CORRUPT alarm.
    * - `separate-cluster`: it is in another cluster than the rest.
-   * - `diverged`: it has applied the same entries as the leader, but its data differs.
    * - `learner`: it has not been promoted.
    * - `proxy`: it is in the member list, but runs as a proxy.
-   * - `peer-unreachable`, `client-unreachable`: it cannot be reached at the URL that it advertises.
-   * - `stranded-keys`: its disk has keys that the cluster lacks.
    */
   readonly kind:
     | 'stopped'
     | 'not-running'
     | 'not-started'
-    | 'disk-lost'
     | 'no-leader'
     | 'lagging'
     | 'cut-off'
     | 'alarm'
     | 'separate-cluster'
-    | 'diverged'
     | 'learner'
     | 'proxy'
-    | 'peer-unreachable'
-    | 'client-unreachable'
-    | 'stranded-keys'
   /** The machine, or the host in the peer URL of a member that has no machine. */
   readonly machine: string
 }
@@ -62,7 +52,7 @@ export interface IntendedCluster {
   /** Returns whether an entry of the member list belongs to some machine. */
   readonly hasMachine: (listed: ListedMember) => boolean
   /** Returns why a machine has no process in `members`. */
-  readonly explainAbsence: (machine: string, leader?: MemberView) => HealthProblem['kind']
+  readonly explainAbsence: (machine: string) => HealthProblem['kind']
 }
 
 /** Returns the problems that make a cluster unhealthy, or an empty list if it is healthy. */
@@ -73,7 +63,7 @@ export function findHealthProblems(cluster: IntendedCluster): readonly HealthPro
     const running = members.filter((member) => member.machine === machine)
     const kinds =
       running.length === 0
-        ? [cluster.explainAbsence(machine, status.leader?.view)]
+        ? [cluster.explainAbsence(machine)]
         : running.map((member) => classifyMember(cluster, member, status))
     return kinds.flatMap((kind) => (kind === undefined ? [] : [{ kind, machine }]))
   })
@@ -131,18 +121,13 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   stopped: (names) => `etcd is down or paused on ${names}`,
   'not-running': (names) => `etcd is not running on ${names}`,
   'not-started': (names) => `etcd was never started on ${names}`,
-  'disk-lost': (names) => `the member list includes ${names}, whose data is gone`,
   'no-leader': (names) => `there is no leader on ${names}`,
   lagging: (names) => `new writes do not reach ${names}`,
   'cut-off': (names) => `the network separates ${names} from the leader`,
   alarm: (names) => `an alarm blocks writes on ${names}`,
   'separate-cluster': (names) => `a separate cluster runs on ${names}`,
-  diverged: (names) => `the data on ${names} differs from the leader's`,
   learner: (names) => `the learner on ${names} does not vote or serve writes`,
   proxy: (names) => `a proxy runs on ${names} instead of the member that the cluster expects`,
-  'peer-unreachable': (names) => `other members cannot connect to ${names}`,
-  'client-unreachable': (names) => `nothing listens at the advertised client URL of ${names}`,
-  'stranded-keys': (names) => `the cluster lacks keys that are on the disk of ${names}`,
 }
 
 /** Formats health problems as clauses. Machines with the same problem share a clause. */

@@ -44,8 +44,8 @@ export interface Violation {
   readonly summary?: string
   /** The values that `message` mentions. Every built-in invariant provides them. */
   readonly data?: ViolationData
-  /** For a property of the state, a line about each machine at that moment. */
-  readonly state?: string
+  /** True for a property of the state, whose `message` names the property. */
+  readonly isOfProperty?: boolean
   /** True if a state has outlasted its tolerance and is still wrong. The violation is replaced as time passes. */
   readonly isOngoing?: boolean
   /** Virtual time of the event that revealed the violation, in microseconds. */

@@ -1,17 +1,17 @@
 // `analysis/render` turns traces and simulation state into text and diagrams. It does no I/O;
 // `harness/run/view` passes it the data of a run.
 //
-// This file and the other `format-*` files describe one event, action or diagnosis. journal.ts,
-// state-table.ts, reach-table.ts, divergence.ts and mermaid.ts each render one view, and line.ts
+// This file and the other `format-*` files describe one event or action. journal.ts,
+// reach-table.ts, divergence.ts and mermaid.ts each render one view, and line.ts
 // and ansi.ts handle terminal layout and colour. `walk/` draws the walkthrough, `playback/` builds
 // the playground's frames, and `export/` writes the formats of other tools.
 
 import { formatTerm } from '../../base/term.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
-import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { formatAction, formatClockChange, formatHealedFault } from './format-action.ts'
@@ -99,7 +99,8 @@ const oneLine = (text: string): string => {
 
 type Of<P extends string> = Extract<TraceEvent, { readonly kind: `${P}.${string}` }>
 
-function formatEvent(event: TraceEvent): string {
+/** Formats an event as one short line, without its machine. */
+export function formatEvent(event: TraceEvent): string {
   switch (event.kind) {
     case 'journal.line':
       return `${event.source}[${event.pid}]: ${event.text}`
@@ -114,7 +115,7 @@ function formatEvent(event: TraceEvent): string {
     case 'link.delivering':
       return `packets from ${event.from} reach ${event.to} again (${event.dropped} dropped)`
     case 'dial.blocked':
-      return `cannot connect to ${event.to} at ${event.address} (${event.reason})`
+      return `cannot connect to ${event.to} at ${event.address} (${event.reason === 'firewall' ? 'firewall' : 'a private address in another region'})`
     case 'dial.tls-failed':
       return `cannot connect to ${event.to} at ${event.scheme}://${event.address} (${formatConnectionFailure(event.failure)})`
     case 'client.requested':
@@ -137,6 +138,8 @@ function formatEvent(event: TraceEvent): string {
       return `saves revision ${event.revision} to ${event.file}`
     case 'snapshot.restored':
       return `restores ${event.file} to ${event.dataDir} at revision ${event.revision}`
+    case 'etcd.started':
+      return `starts etcd ${event.etcdVersion}`
     case 'etcd.configured':
       return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
     case 'etcd.failed':
@@ -167,6 +170,10 @@ function formatEvent(event: TraceEvent): string {
       return `key ${event.key}: ${event.operation} at revision ${event.revision}`
     case 'kv.reads-skipped':
       return `applies the transaction at index ${event.index} without its failing reads`
+    case 'lease.granted':
+      return `grants lease ${event.lease} for ${formatDuration(event.ttlUs)}`
+    case 'lease.extended':
+      return `extends lease ${event.lease} to ${formatDuration(event.ttlUs)} from now, as the new leader`
     case 'lease.expired':
       return `lease ${event.lease} expires`
     default:
@@ -198,8 +205,6 @@ function formatHostEvent(event: HostEvent): string {
       return `user-data applied (${event.format}), starts ${event.units.join(', ') || 'nothing'}`
     case 'config.rejected':
       return `user-data rejected at line ${event.line}: ${event.message}`
-    case 'config.warning':
-      return `user-data warning at line ${event.line}: ${describeWarning(event).message}`
     case 'datasource.awaited':
       return `${event.unit} waits for ${event.sources.join(' or ')}`
     case 'datasource.failed':

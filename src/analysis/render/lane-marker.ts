@@ -29,11 +29,6 @@ export function toLaneMarker(event: TraceEvent, learners: Learners): LaneMarker 
   switch (event.kind) {
     case 'config.rejected':
       return fault(event.line === 0 ? 'config rejected' : `config error, line ${event.line}`)
-    case 'config.warning':
-      return {
-        ...plain('?', `config problem, line ${event.line} (not logged)`),
-        repeats: 'config-warning',
-      }
     case 'datasource.awaited':
       return inactive('waits for user-data')
     case 'datasource.failed':

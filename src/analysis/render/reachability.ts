@@ -58,7 +58,7 @@ const REASON_TEXTS: Readonly<Record<UnreachableReason, string>> = {
   off: 'the machine is off',
   paused: 'the machine is paused',
   'host-silent': 'the host drops all packets',
-  partition: 'a network partition separates the two machines',
+  partition: 'the network is partitioned',
   lost: 'packets were lost or the response timed out',
   died: 'the server exited before responding',
   'source-off': 'the source machine is off',

@@ -2,7 +2,7 @@
 //
 // A request begins with one of three actions (`request`, `raw-request`, `etcdctl`) and ends
 // with one of three events (`client.responded`, `client.failed`, `etcdctl.exited`). `advanceOutcome`
-// folds these and the events in between into a `RequestOutcome`. Assertions, diagnosis, renderers
+// folds these and the events in between into a `RequestOutcome`. Assertions, reports, renderers
 // and front ends read that record instead of pairing the events themselves.
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'

@@ -24,12 +24,6 @@ const LOG_PREFIX =
 export const summarizeLogLine = (text: string): string =>
   summarizeJsonLogLine(text) ?? text.replace(LOG_PREFIX, '')
 
-const WARNING_PREFIX =
-  /^(?:\{"level":"(?:warn|error|fatal|panic)"|\[etcd\] \w+ +\d+ [\d:.]+ +(?:WARNING|ERROR|CRITICAL) |[\d-]+ [\d:.]+ [WEC] \| )/
-
-/** Returns true for a log line of any etcd version whose level is warning or higher. */
-export const isWarningLine = (text: string): boolean => WARNING_PREFIX.test(text)
-
 /**
  * The error with which a removed member stops. etcd logs it as a warning, and not as its last line.
  *

@@ -138,7 +138,7 @@ function transact(
 }
 
 /**
- * Returns the etcdctl command that makes the same call as a request, for timelines and diagnoses.
+ * Returns the etcdctl command that makes the same call as a request, for timelines and reports.
  *
  * @param id - The name of the step, from which the ID of its lease is derived.
  */

@@ -37,6 +37,13 @@ export interface PeerIdentity {
 export type EtcdEvent =
   | EtcdConfigured
   | EtcdVersionRefused
+  /** The version, command line and environment (`NAME=value`) with which etcd starts. */
+  | {
+      readonly kind: 'etcd.started'
+      readonly etcdVersion: string
+      readonly args: readonly string[]
+      readonly env: readonly string[]
+    }
   /**
    * The process is about to exit with `error`. If there are several such events, the first one is
    * the cause. The text is the same in both log formats.
@@ -143,6 +150,15 @@ type MemberEventDetails =
     }
   /** The member applies the transaction at `index` without the reads that would have failed it. */
   | { readonly kind: 'kv.reads-skipped'; readonly index: number }
+  /** This member applied the grant of a lease. Not emitted when it replays its log at a restart. */
+  | { readonly kind: 'lease.granted'; readonly lease: string; readonly ttlUs: number }
+  /** A new leader restarted the countdown of a lease, which now expires in `ttlUs`. */
+  | {
+      readonly kind: 'lease.extended'
+      readonly lease: string
+      readonly ttlUs: number
+      readonly keys: readonly string[]
+    }
   /**
    * The leader found that a lease has expired, and proposes to revoke it. `lease` is the ID as
    * etcdctl prints it, and `keys` are the attached keys.

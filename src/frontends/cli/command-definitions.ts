@@ -127,12 +127,6 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
         'try every fault at every step of one seed, in shuffled order',
       ).conflicts('permanent'),
     )
-    .addOption(
-      new Option('--branches', 'place faults by searching branches of each run').conflicts([
-        'everyStep',
-        'permanent',
-      ]),
-    )
   addSearchOptions(command, `${DEFAULT_RUNS}`)
   addShrinkOptions(addJobOptions(command)).action(async (file: string | undefined, options) => {
     const { fuzzCommand } = await import('./run/fuzz-command.ts')
@@ -208,15 +202,13 @@ function addJobOptions(command: Command): Command {
     .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .option('--check-determinism', 'run everything twice and report the first event that differs')
     .addOption(reporterOption())
-    .option('--verbose', 'print every failure, the fixes, and the invariants with nothing to check')
+    .option(
+      '--verbose',
+      'print every failure and event of a report, and the invariants with nothing to check',
+    )
     .option('--trace <DIR>', 'write an NDJSON trace of each run to this directory')
     .addOption(
       new Option('--trace-on <RUNS>', 'which runs --trace applies to').choices(['all', 'failed']),
-    )
-    .addOption(
-      new Option('--baseline <DIR>', 'compare each run with its trace in this directory').conflicts(
-        'resume',
-      ),
     )
     .addOption(bugOption())
     .addOption(moduleOption())
@@ -275,7 +267,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
     .option('--all', 'expand the collapsed bootstrap and retries')
     .option(
       '--explain',
-      'add a diagnosis with its fix, the steps that decide the problem, and notes on documented versus actual behaviour',
+      'add the complete report, the steps that decide the problem, and notes on documented versus actual behaviour',
     )
     .option('--without <STEP>', 'leave out one step, numbered from 1 in order of time')
   addStyleOptions(command)

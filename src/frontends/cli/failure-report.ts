@@ -1,5 +1,6 @@
-import { formatFailures } from '../../harness/run/format-failures.ts'
+import { formatReport } from '../../harness/run/report/format-report.ts'
 import type { Run } from '../../harness/run/run.ts'
+import { locateTroubleshootingPage } from '../files/package.ts'
 import { withProgramName } from './program-name.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
@@ -12,13 +13,14 @@ export const listReproCommand = ({ scenario, reproCommand }: Run): readonly stri
 
 /**
  * Returns the exit code for a run that a command has shown. Unless the run passed, first prints its
- * failures and the command that reproduces it.
+ * report and the command that reproduces it.
  */
 export function reportVerdict(run: Run, { err, name }: Terminal): ExitCode {
   if (run.verdict.kind === 'passed') return 0
   const repro = listReproCommand(run).map(
     (command) => `Reproduce: ${withProgramName(command, name)}`,
   )
-  err([...formatFailures(run.failures), ...repro].map((line) => `  ${line}\n`).join(''))
+  const report = formatReport(run.report(), { troubleshootingPage: locateTroubleshootingPage() })
+  err([...report, ...repro].map((line) => `  ${line}\n`).join(''))
   return 1
 }

@@ -4,7 +4,6 @@ import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
-import { loadDiagnoserIfAsserted } from './load-diagnosis.ts'
 import { openScenario } from './open-scenario.ts'
 import { loadTraceFile } from './saved-trace.ts'
 import type { Terminal } from './terminal.ts'
@@ -32,11 +31,9 @@ export async function runScenarioUntil(
   rejectTraceFile(file)
   const scenario = await openScenario(file, terminal, options.seed, { bugs })
   const at = resolveTime(scenario, options.at)
-  const diagnoser = await loadDiagnoserIfAsserted(scenario)
   const simulation = Simulation.start(scenario, {
     seed: options.seed ?? scenario.seed,
     bugs,
-    diagnoser,
   })
   simulation.runUntil(at)
   return simulation

@@ -3,7 +3,6 @@ import { gunzipSync } from 'node:zlib'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { parseSavedRun } from '../../harness/run/saved-run.ts'
-import type { Diagnoser } from '../../harness/run/simulation.ts'
 import { pathKind } from './path-kind.ts'
 
 export interface RunOverrides {
@@ -20,7 +19,6 @@ export interface RunOverrides {
 export function loadTraceFile(
   path: string,
   { seed, bug = [], module }: RunOverrides,
-  diagnoser?: Diagnoser,
 ): Run | undefined {
   if (!isTraceFile(path)) return undefined
   if (seed !== undefined || bug.length > 0 || module !== undefined) {
@@ -30,7 +28,7 @@ export function loadTraceFile(
       hint: 'Remove --seed, --bug and --module, or pass the scenario instead.',
     })
   }
-  return parseSavedRun(readNdjsonFile(path), path, diagnoser)
+  return parseSavedRun(readNdjsonFile(path), path)
 }
 
 export const isTraceFile = (path: string): boolean =>

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { toPortablePath } from './platform.ts'
 
 /**
  * Root directory of the package. It contains `scenarios/` both in a checkout and when installed.
@@ -24,6 +25,13 @@ export function packageVersion(): string {
   const text = readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8')
   const { version } = JSON.parse(text) as { readonly version?: string }
   return version ?? '0.0.0'
+}
+
+/** Returns the path of the package's troubleshooting page: the shorter of its relative and absolute forms. */
+export function locateTroubleshootingPage(): string {
+  const path = join(PACKAGE_FOLDER, 'docs', 'troubleshooting', 'README.md')
+  const near = relative(process.cwd(), path)
+  return toPortablePath(near.length < path.length ? near : path)
 }
 
 export const builtinPath = (name: string): string =>

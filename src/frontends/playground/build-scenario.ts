@@ -1,6 +1,5 @@
 import { SimError } from '../../base/errors.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
-import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
@@ -33,7 +32,7 @@ let lastTrace: { readonly text: string; readonly saved: SavedRun } | undefined
 export function readSavedRun({ trace, file, scenarioName }: RunSpec): SavedRun | undefined {
   if (trace === undefined) return undefined
   if (lastTrace?.text !== trace) {
-    lastTrace = { text: trace, saved: parseSavedRun(trace, file ?? scenarioName, diagnoser) }
+    lastTrace = { text: trace, saved: parseSavedRun(trace, file ?? scenarioName) }
   }
   return lastTrace.saved
 }

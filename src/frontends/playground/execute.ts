@@ -3,8 +3,8 @@ import { unlessInvalid } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
+import { Simulation } from '../../harness/run/simulation.ts'
 import { toVerdict } from '../../harness/run/verdict.ts'
-import { Simulation } from '../../library.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import { isWeekSkip } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
@@ -108,6 +108,6 @@ export function withoutBrokenNarration(run: Run): Run {
   if (failures.length === run.failures.length) return run
   const narration = { ...run.scenario.narration, steps: [], takeaway: '' }
   const scenario = { ...run.scenario, narration }
-  // Use `Object.assign`: spreading `run` would call the getter that computes its diagnoses.
+  // The run is changed in place, because a what-if does this to the run of a cached execution.
   return Object.assign(run, { scenario, failures, verdict: toVerdict(scenario, failures) })
 }

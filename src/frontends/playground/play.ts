@@ -14,7 +14,7 @@ import {
   describeDifference,
   type RunOutcome,
   readOutcome,
-} from '../../harness/run/explain/outcome.ts'
+} from '../../harness/run/report/outcome.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'

@@ -9,10 +9,10 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { isHealthy, leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
+import { Simulation } from '../../harness/run/simulation.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { Simulation } from '../../library.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
 
 /**

@@ -1,8 +1,8 @@
 // The web worker that runs the simulator, so that long runs never block the UI thread.
 
-import type { DiagnosisText } from '../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../base/errors.ts'
 import { errorMessage } from '../../base/errors.ts'
+import type { Report } from '../../harness/run/report/report.ts'
 import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { UntimedStep } from './added-step.ts'
@@ -20,7 +20,7 @@ export type WorkerRequest =
       readonly runSpec: RunSpec
       readonly as: ExportFormat
     }
-  | { readonly id: number; readonly kind: 'contacts' | 'diagnose'; readonly runSpec: RunSpec }
+  | { readonly id: number; readonly kind: 'contacts' | 'report'; readonly runSpec: RunSpec }
   | {
       readonly id: number
       readonly kind: 'play'
@@ -38,7 +38,7 @@ type WorkerResult =
   | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
   | { readonly kind: 'contacts'; readonly contacts: ContactIntervals }
   | { readonly kind: 'export'; readonly exported: ExportedRun }
-  | { readonly kind: 'diagnoses'; readonly diagnoses: readonly DiagnosisText[] }
+  | { readonly kind: 'report'; readonly report: Report }
 
 /** Defined by the build. */
 declare const LIBRARY: ScenarioLibrary
@@ -61,8 +61,8 @@ function handleRequest(request: WorkerRequest): WorkerResult {
         contacts: simulation === null ? {} : computeContactIntervals(simulation),
       }
     }
-    case 'diagnose':
-      return { kind: 'diagnoses', diagnoses: execute(request.runSpec, LIBRARY).run.explain() }
+    case 'report':
+      return { kind: 'report', report: execute(request.runSpec, LIBRARY).run.report() }
     case 'command':
       return parseCommand(request.command)
     case 'lint':

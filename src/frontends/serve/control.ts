@@ -1,6 +1,7 @@
 import type { Server } from 'node:http'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import { throwIssue } from '../../base/errors.ts'
+import { createReport } from '../../harness/run/report/report.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { captureState, captureTime } from '../../harness/run/view/state.ts'
 import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
@@ -100,7 +101,7 @@ async function applyBody(controller: Controller, body: string): Promise<RequestR
 function handleHelp({ origin }: ControlRequest): ControlResponse {
   const body = `This is the control API of an etcdsim simulation.
 
-Show machines, members, ports, the discovery registry, invariant violations and diagnoses:
+Show machines, members, ports, the discovery registry, invariant violations and the report:
   curl ${origin}/_sim/state
 
 Stream the trace, one event per line (from, only and follow are optional):
@@ -156,6 +157,6 @@ function buildStateResponse(
     })),
     registry,
     violations: run.violations(),
-    diagnoses: run.diagnoses(),
+    report: createReport(run),
   }
 }

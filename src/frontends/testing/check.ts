@@ -13,7 +13,7 @@ import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type Micros, ms } from '../../base/time.ts'
-import { describeWithoutFaults } from '../../harness/run/explain/experiment.ts'
+import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -276,7 +276,7 @@ function checkBody(
         : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
       const where = withoutFaults ? `in run ${started} of` : 'without any fault in'
       const note = `Failed ${where} check with seed ${seed}.${caveat}`
-      return shrunk.failure.annotate([...shrunk.comparison, note].join('\n'))
+      return shrunk.failure.annotate(note)
     },
     async replay(replay) {
       const outcome = await replayWorld(initial.scenario.value, shared, body, { test, replay })
@@ -392,7 +392,7 @@ function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, see
   return { space, faults: new Random(`every step ${seed}`).shuffle(atCalls) }
 }
 
-/** Returns the failure of the simplest case that fails in the same way, and what its faults change. */
+/** Returns the failure of the simplest case that fails in the same way. */
 async function shrinkCase(
   failed: { readonly input: Case; readonly failure: Failure; readonly outcome: Outcome<unknown> },
   run: (one: Case) => Promise<Outcome<unknown>>,
@@ -430,10 +430,7 @@ async function shrinkCase(
         : [],
   }
   const { isMinimal } = await shrink(original, [target], subject, { maxTimeUs })
-  const { input, failure, outcome } = simplest
-  const without = input.faults.length > 0 && (await runIfValid({ ...input, faults: [] }))
-  const comparison = without ? describeWithoutFaults(outcome.simulation, without.simulation) : []
-  return { failure, isMinimal, comparison }
+  return { failure: simplest.failure, isMinimal }
 }
 
 /** Describes how two runs of the same world differ, if they do. */
@@ -441,7 +438,7 @@ function findDifference(first: Outcome<unknown>, second: Outcome<unknown>): stri
   const isSameResult = first.failure?.signature === second.failure?.signature
   if (isSameResult && first.fingerprint === second.fingerprint) return undefined
   const [a, b] = [first, second].map(({ timeline }) =>
-    timeline.rows.map((row) => timeline.formatRow(row)),
+    timeline.rows.map(({ at, host, text }) => `${formatTimeMs(at)} ${host} ${text}`),
   )
   const index = a?.findIndex((row, position) => row !== b?.[position]) ?? -1
   return [

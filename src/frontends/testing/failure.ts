@@ -7,27 +7,22 @@ import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { errorMessage, SimError } from '../../base/errors.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
-import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
-import { formatMembers } from '../../harness/run/cluster-view.ts'
-import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
 import {
-  diagnoseFailure,
-  selectCauses,
-  summarizeFailure,
-} from '../../harness/run/explain/summary.ts'
-import {
-  addLeadingEvents,
   describeViolation,
   type FailureFacts,
   type RunFailure,
   signatureOf,
+  toRunFailures,
 } from '../../harness/run/failure.ts'
+import type { ClientRow } from '../../harness/run/report/events.ts'
 import {
   formatCause,
-  formatCauses,
   formatFailure,
   formatFailures,
-} from '../../harness/run/format-failures.ts'
+} from '../../harness/run/report/format-failures.ts'
+import { formatFacts, formatReport } from '../../harness/run/report/format-report.ts'
+import { createFailureReport, type Report } from '../../harness/run/report/report.ts'
+import { listKeyChanges } from '../../harness/run/report/writes.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Decision } from '../../harness/run/verdict.ts'
@@ -35,7 +30,7 @@ import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
-import { packageVersion } from '../files/package.ts'
+import { locateTroubleshootingPage, packageVersion } from '../files/package.ts'
 import { toPortablePath, toUserShell } from '../files/platform.ts'
 import type { Replay, TestIdentity } from './replay.ts'
 import type { Timeline } from './timeline.ts'
@@ -63,7 +58,7 @@ export interface FailedRun {
   readonly loadFailures: readonly string[]
   /** A sentence that names the application that threw the error, if one did. */
   readonly thrower: string | undefined
-  /** Whether the test is being replayed, in which case the whole timeline is shown. */
+  /** Whether the test is being replayed, in which case the report is verbose. */
   readonly isReplay: boolean
 }
 
@@ -118,13 +113,14 @@ const isUserFrame = (frame: string): boolean =>
 /** Thrown for a failed verdict, with each of its reasons. */
 export class VerdictError extends Error {
   readonly #signature: string
+  readonly #decided: { readonly failures: readonly FailureFacts[]; readonly run: Simulation }
 
   constructor(
     { verdict, failures }: Pick<Decision, 'verdict' | 'failures'>,
     simulation: Simulation,
   ) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
-    const described = addLeadingEvents(failures, simulation).map((one) => ({
+    const described = toRunFailures(failures, simulation).map((one) => ({
       ...one,
       message:
         one.kind === 'expectation' && one.expected !== undefined
@@ -133,6 +129,12 @@ export class VerdictError extends Error {
     }))
     super([...formatFailures(described), ...remarks].join('\n'))
     this.#signature = failures[0] === undefined ? 'verdict' : signatureOf(failures[0])
+    this.#decided = { failures, run: simulation }
+  }
+
+  /** The failures, and the simulation that has continued until they were decided. */
+  get decided() {
+    return this.#decided
   }
 
   get signature(): string {
@@ -148,8 +150,8 @@ export class InvariantViolationError extends Error {
   readonly #violation: Violation
 
   constructor(violation: Violation) {
-    const { invariant, message, state } = violation
-    super(state === undefined ? `${invariant}: ${message}` : message)
+    const { invariant, message, isOfProperty } = violation
+    super(isOfProperty ? message : `${invariant}: ${message}`)
     this.#violation = violation
   }
 
@@ -162,22 +164,27 @@ export class InvariantViolationError extends Error {
   }
 }
 
-/** Formats the events that led to an error, as the report of a scenario does. */
-function formatEvents(run: Simulation, error: Error): readonly string[] {
-  // The message of a failed verdict already has the events of each failure.
-  if (error instanceof VerdictError) return []
-  const blank = { kind: 'test', name: '', message: '', at: run.now, location: null } as const
-  const failure = error instanceof InvariantViolationError ? error.failure : blank
-  return addLeadingEvents([failure], run).flatMap(({ events, at, state }) =>
-    formatFailure({ ...blank, events, at, ...(state && { state }) }).slice(1),
-  )
+/** Returns the report of a test's run at the failure that an error stands for. */
+function createTestReport(
+  { run, timeline, test }: FailedRun,
+  thrown: Error,
+  error: TestError,
+): Report {
+  const clientRows = timeline.list()
+  if (thrown instanceof VerdictError)
+    return createFailureReport(thrown.decided.run, { ...thrown.decided, clientRows })
+  const failure =
+    thrown instanceof InvariantViolationError
+      ? thrown.failure
+      : ({ kind: 'test', name: test.name, at: run.now, ...error } as const)
+  return createFailureReport(run, { failures: [failure], clientRows })
 }
 
 const annotated = new WeakSet<Error>()
 
 /**
- * Appends the last events of the run, and a command that reruns the test, to an error's
- * message. The events are rendered and the file is written only when the message is first read,
+ * Appends the report of the run, and a command that reruns the test, to an error's
+ * message. The report is created and the file is written only when the message is first read,
  * because shrinking produces hundreds of errors that are never shown.
  */
 function annotateFailure(failed: FailedRun, error: Error, note: string | undefined): Error {
@@ -220,17 +227,19 @@ function formatFailureReport(
   const { run, timeline, replay, steps, isReplay, test } = failed
   const isTestAssertion = !(thrown instanceof InvariantViolationError)
   const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
-  const hasCalls = timeline.rows.some(({ kind }) => kind === 'call' || kind === 'failed')
-  const hasTimeline = isTestAssertion && (hasApps || hasCalls)
-  const rows = hasTimeline ? timeline.format(isReplay, run) : formatEvents(run, thrown)
+  const report = createTestReport(failed, thrown, error)
+  const style = { isVerbose: isReplay, troubleshootingPage: locateTroubleshootingPage() }
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
   const ownSteps = run.scenario.steps.length > 0 ? ", with the scenario's own steps" : ''
   const lines = [
     ...(hasValues ? [`  Expected: ${toLine(expected)}`, `  Received: ${toLine(received)}`] : []),
-    ...rows,
     ...(/^ {2}Source: /m.test(message) ? [] : formatSource(location)),
-    ...explainCluster(run, [message, ...rows].join('\n'), hasTimeline ? timeline.origin : 0),
+    ...formatFacts(
+      { ...report, notes: report.notes.filter((text) => !message.includes(text)) },
+      style,
+      message,
+    ),
     ...(note === undefined ? [] : [note]),
     ...(replay.drawn === undefined ? [] : [`Generated: ${formatLiteral(replay.drawn)}`]),
     `Scenario: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
@@ -245,11 +254,9 @@ function formatFailureReport(
       description: isTestAssertion ? REPLAY_DESCRIPTION : '',
     }
     const rerun = saveReplay(baseName, replay, test)
-    const trace = writeTrace(
-      failed,
-      options,
-      isTestAssertion ? { ...error, hint: `Rerun the test with: ${rerun}` } : undefined,
-    )
+    const hint = `Rerun the test with: ${rerun}`
+    const failures = report.failures.map((one) => (one.kind === 'test' ? { ...one, hint } : one))
+    const trace = writeTrace(failed, options, { ...report, failures })
     const file = usesCustomCode(run) ? trace : writeScenario(failed, options)
     lines.push(`Open in the browser: npx etcdsim playground ${trace}`)
     const label = isTestAssertion ? "The cluster's side, without the test's code" : 'Full run'
@@ -263,29 +270,6 @@ function formatFailureReport(
     lines.push(`Could not save the run: ${errorMessage(writeError)}`)
   }
   return lines
-}
-
-/**
- * Describes the members at the end of a failed test, and explains their state as `etcdsim run` does.
- * @param report The text so far, whose state of the members and known bugs are not repeated.
- * @param origin The time at which the times in `report` begin.
- */
-function explainCluster(run: Simulation, report: string, origin: number): readonly string[] {
-  const blank = { kind: 'test', name: '', message: '', at: 0, location: null } as const
-  const members = /^ {2}Members: /m.test(report)
-    ? []
-    : formatFailure({ ...blank, state: formatMembers(run) }).slice(1)
-  try {
-    const lines = [
-      ...summarizeFailure(run, report.match(/(?<=known upstream bug )[\w-]+/g) ?? []),
-      ...formatCauses(selectCauses(diagnoser.explain(run))),
-    ]
-    const note = `These times count from power-on, which was ${formatTimeMs(origin)} before the start of the timeline.`
-    return [...members, ...lines, ...(origin > 0 && lines.length > 0 ? [note] : [])]
-  } catch (thrown) {
-    // The health check continues a fork, on which the test's own properties and bugs may throw.
-    return [...members, `Could not diagnose the run: ${errorMessage(thrown)}`]
-  }
 }
 
 /** Saves a replay file, and returns the command that reruns the test with it. */
@@ -303,7 +287,7 @@ interface SavedScenario {
 
 /** Returns the error for a failed run of a scenario file that `fuzz` has saved. */
 export function createScenarioError(run: Run, { test, scenarioFile, note }: SavedScenario): Error {
-  const { seed, failures, verdict } = run
+  const { seed } = run
   const baseName = scenarioFile.slice(OUTPUT_DIR.length + 1).replace(/\.yaml$/, '')
   const lines = serializeTrace(run, { version: packageVersion() })
   const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
@@ -311,10 +295,7 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
   const text = readFileSync(scenarioFile, 'utf8').trimEnd().split('\n')
   return new Error(
     [
-      ...formatFailures(failures),
-      ...(verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)),
-      ...summarizeFailure(run.endState(), verdict.knownBugs),
-      ...formatCauses(diagnoseFailure(run)),
+      ...formatReport(run.report(), { troubleshootingPage: locateTroubleshootingPage() }),
       ...(note === undefined ? [] : [note]),
       `Scenario: ${scenarioFile}`,
       ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
@@ -386,29 +367,33 @@ function writeScenario(failed: FailedRun, options: SaveOptions): string {
   return writeOutput(`${options.baseName}.yaml`, yaml)
 }
 
-/**
- * Saves the run as a trace, with the test's error and the applications' log. Returns the path.
- * @param error Undefined for an invariant violation, which the run reports itself.
- */
-function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | undefined): string {
-  const { run, timeline, test, allowViolations } = failed
+/** Adds the report's rows about the writes that were committed although their client saw no success. */
+function withUnacknowledgedWrites(
+  rows: readonly ClientRow[],
+  run: Simulation,
+  { events }: Report,
+): readonly ClientRow[] {
+  if (rows.length === 0) return rows
+  const seqs = new Set(
+    listKeyChanges(run).flatMap((change) => (change.isUnacknowledged ? change.record.seq : [])),
+  )
+  const writes = events
+    .filter(({ seq }) => seqs.has(seq))
+    .map(({ t, actor, text }) => ({ at: t, host: actor, kind: 'server', text }) as const)
+  return [...rows, ...writes].sort((a, b) => a.at - b.at)
+}
+
+/** Saves the run as a trace, with its report and the applications' log. Returns the path. */
+function writeTrace(failed: FailedRun, options: SaveOptions, report: Report): string {
+  const { run, timeline } = failed
   const { title, baseName, description } = options
   const result = evaluateRun(run)
   const scenario = usesCustomCode(run)
     ? { ...run.scenario, title, narration: { ...run.scenario.narration, description } }
     : toScenario(failed, options)
   // A test can end at any time, so the scenario's pending assertions and steps are not failures.
-  const failures = [
-    ...result.failures.filter(
-      ({ kind, name }) => kind === 'invariant' && !allowViolations.includes(name),
-    ),
-    ...(error === undefined
-      ? []
-      : addLeadingEvents([{ kind: 'test', name: test.name, at: run.now, ...error }], run)),
-  ]
-  // Use `Object.assign`: spreading `result` would run the getter that computes its diagnoses.
-  const saved = Object.assign(result, { scenario, failures })
-  const applicationLog = timeline.list(run)
+  const saved = { ...result, scenario, failures: report.failures, report: () => report }
+  const applicationLog = withUnacknowledgedWrites(timeline.list('all'), run, report)
   const lines = serializeTrace(saved, { version: packageVersion(), applicationLog })
   return writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
 }
@@ -422,7 +407,7 @@ export function writeOutput(name: string, content: string | Buffer): string {
 }
 
 /** A test's error, converted to the fields of a `RunFailure`. */
-type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'location' | 'hint'>
+type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'location'>
 
 /** Extracts the compared values from an error of `node:assert`, Vitest or Jest, if they differ. */
 function readComparedValues(error: Error): Pick<TestError, 'expected' | 'received'> {

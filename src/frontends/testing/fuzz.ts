@@ -12,11 +12,9 @@ import {
   validateOptions,
 } from '../../base/arguments.ts'
 import { assertDefined } from '../../base/assert.ts'
-import { throwIssue, unlessInvalid } from '../../base/errors.ts'
+import { unlessInvalid } from '../../base/errors.ts'
 import { hashToHexId } from '../../base/hash.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
-import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
-import { compareWithoutFaults } from '../../harness/run/explain/experiment.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
@@ -55,8 +53,6 @@ export interface ScenarioSearchOptions
   readonly name?: string
   /** The faults to generate. */
   readonly faults?: Omit<FaultOptions, 'appHosts' | 'etcdVersion'>
-  /** If true, each run tries several continuations to place its faults. Default: false. */
-  readonly branches?: boolean
   /** Called after each run. `run.scenario` includes the generated faults. */
   readonly onRun?: (run: Run) => void
 }
@@ -74,7 +70,6 @@ export const SCENARIO_SEARCH_OPTIONS: OptionRules<ScenarioSearchOptions> = {
   seed: integer(0),
   name: STRING,
   faults: OBJECT,
-  branches: BOOLEAN,
   properties: SIMULATION_OPTIONS.properties,
   bugs: SIMULATION_OPTIONS.bugs,
   failOnKnownBugs: BOOLEAN,
@@ -113,11 +108,11 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  */
 export async function fuzz(options: FuzzSearchOptions = {}): Promise<SearchResult> {
   validateOptions('fuzz', options, FUZZ_OPTIONS)
-  const { generate = [], etcdVersion = DEFAULT_ETCD_VERSION, branches } = options
+  const { generate = [], etcdVersion = DEFAULT_ETCD_VERSION } = options
   for (const kind of generate)
     requireArgument('item in option "generate" of fuzz', kind, oneOf(...FUZZ_KINDS))
   const kinds = FUZZ_KINDS.filter((kind) => generate.includes(kind))
-  const generated = { etcdVersion: requireEtcdVersion(etcdVersion), kinds, branches }
+  const generated = { etcdVersion: requireEtcdVersion(etcdVersion), kinds }
   const open = (_: unknown, cases: CaseOptions) => (seed: string) =>
     generateCases(generated, seed, cases)
   return searchScenarios({ scenarios: generated, open, points: COVERAGE_POINTS }, options)
@@ -139,7 +134,7 @@ export function searchScenarios<T>(
   const { scenarios, points } = source
   const { seed: firstSeed = 1, properties = [], failOnKnownBugs = false, strict = false } = options
   const { bugs, listIdleBugs } = watchBugs(options.bugs)
-  const extensions = { ...extensionsOf({ properties, failOnKnownBugs, diagnoser }), bugs, strict }
+  const extensions = { ...extensionsOf({ properties, failOnKnownBugs }), bugs, strict }
   const cases = { ...chooseFaults(options), extensions }
   const test = identifyTest(options.name)
   const fixed = isArbitrary(scenarios) ? undefined : source.open(scenarios, cases)
@@ -201,15 +196,9 @@ function toTestRun({ seed, verdict, evidence }: Run, first: Pick<Run, 'evidence'
   return { seed, verdict: verdict.kind, knownBugs: verdict.knownBugs, evidence, withoutFaults }
 }
 
-function chooseFaults({ faults = {}, everyStep, branches }: ScenarioSearchOptions): CaseOptions {
+function chooseFaults({ faults = {}, everyStep }: ScenarioSearchOptions): CaseOptions {
   validateFaultOptions(faults)
-  if (!everyStep) return { faults, strategy: branches ? 'branches' : 'random' }
-  if (!branches) return { faults, strategy: 'every-step' }
-  return throwIssue({
-    code: 'BAD_ARGUMENT',
-    message: 'The options "everyStep" and "branches" exclude each other.',
-    hint: 'Remove one of them.',
-  })
+  return { faults, strategy: everyStep ? 'every-step' : 'random' }
 }
 
 /** The faults of a scenario may not suit a simpler one, which therefore gets this many new draws. */
@@ -262,9 +251,6 @@ async function shrinkFailure(
   for (const [name, bytes] of files) writeOutput(`${folder}/${name}`, Buffer.from(bytes, 'latin1'))
   const scenarioFile = writeOutput(`${folder}/shrunk.yaml`, yaml)
   const shrunk = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
-  const note = [
-    ...(isOwnFailure ? [] : compareWithoutFaults(shrunk, 'all')),
-    `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`,
-  ].join('\n')
+  const note = `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`
   return createScenarioError(shrunk, { test, scenarioFile, note })
 }

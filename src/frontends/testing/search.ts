@@ -39,11 +39,11 @@ export const SEARCH_OPTIONS: OptionRules<SearchOptions> = {
 /** @throws {SimError} BAD_DURATION; BAD_ARGUMENT for permanent faults with a strategy that has none. */
 export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
   const { runs, maxTime, shrinkTime, everyStep } = options
-  const { faults, branches } = Object(options)
-  if (faults?.permanent && (everyStep || branches))
+  const { faults } = Object(options)
+  if (faults?.permanent && everyStep)
     throwIssue({
       code: 'BAD_ARGUMENT',
-      message: `The options "permanent" and "${everyStep ? 'everyStep' : 'branches'}" exclude each other.`,
+      message: 'The options "permanent" and "everyStep" exclude each other.',
       hint: 'Remove one of them.',
     })
   return {

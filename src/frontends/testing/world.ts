@@ -29,8 +29,8 @@ import {
   markIfIdle,
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
-import { formatFailures } from '../../harness/run/format-failures.ts'
 import { rejectOptions } from '../../harness/run/properties.ts'
+import { formatFailures } from '../../harness/run/report/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {

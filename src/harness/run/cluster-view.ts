@@ -7,7 +7,6 @@ import {
   type MemberState,
   type StateProperty,
 } from '../../analysis/invariants/property.ts'
-import { formatRole } from '../../analysis/render/format-role.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
@@ -144,29 +143,9 @@ export function describePropertyFailure(
   return {
     invariant: property.name,
     message: endSentence(`The property ${formatProperty(property)} ${outcome}`),
-    state: formatMembers(run),
+    isOfProperty: true,
     at: run.now,
     seq: run.trace.length,
     causes: normalizeCauses(...causes.map((record) => record?.seq ?? 0)),
   }
-}
-
-/** Describes the state of each machine that runs etcd or is meant to, in one line each. */
-export function formatMembers(run: RunView): string {
-  const { members } = new LazyClusterView(run)
-  const lines = run.machines().flatMap(({ name, power, paused }) => {
-    const own = members.filter(({ machine }) => machine === name)
-    const config = run.scenario.machines.find((machine) => machine.name === name)
-    const isMeant =
-      config?.etcd ?? config?.userData ?? run.membership.current.members.includes(name)
-    if (own.length === 0 && !isMeant) return []
-    if (own.length === 0) return `${name} is ${power === 'on' ? 'not running etcd' : power}`
-    return own.map((member) => {
-      const role = `${name} is ${formatRole(member)}${paused ? ' (paused)' : ''}`
-      if (member.clusterId === null) return role
-      const list = member.members.map((listed) => run.machineOf(listed.name) || listed.peerUrl)
-      return `${role}, cluster ${member.clusterId}, members [${list.sort().join(', ')}], commit index ${member.commitIndex}`
-    })
-  })
-  return lines.join('\n')
 }

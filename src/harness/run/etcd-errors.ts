@@ -10,18 +10,20 @@ import type { RunView } from './run-view.ts'
 const START_FAILURE = /^discovery failed \((.*)\)$/s
 
 /**
- * Returns the error that etcd reported, or else its last journal line before any usage text.
+ * Returns the error that etcd reported, or else its last journal line outside any usage text.
  * @param events The last events on its machine before the exit.
  */
 export function findEtcdError(events: readonly TraceEvent[], code: number): string {
-  let line = ''
+  let [line, previous] = ['', '']
   for (const event of events) {
     if (event.kind === 'etcd.failed')
       return summarizeJsonLogLine(line)?.replace(START_FAILURE, '$1') ?? event.error
     if (event.kind !== 'journal.line' || !event.source.startsWith('etcd')) continue
-    if (event.text.startsWith('Usage')) break
+    // etcd 0.4 prints its usage text after an empty line and before the error.
+    if (event.text.startsWith('Usage') && previous !== '') break
     if (event.text.includes(REMOVED_ERROR)) return REMOVED_ERROR
-    line = event.text
+    previous = event.text
+    line = event.text || line
   }
   return summarizeLogLine(line) || `exit code ${code}`
 }

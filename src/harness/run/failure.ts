@@ -1,20 +1,12 @@
 import type { Violation, ViolationData } from '../../analysis/invariants/invariant.ts'
-import { createIdNamer, ID_KINDS } from '../../analysis/render/member-ids.ts'
-import {
-  buildTimeline,
-  TIMELINE_KINDS,
-  type TimelineEvent,
-} from '../../analysis/render/violation-timeline.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
-import type { Trace } from '../../world/trace/trace-store.ts'
 import type { SourceLocation } from '../scenario/errors/issues.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
+import { describeNearest } from './assertions/nearest.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { describeNearest, listChanges, listTestEvents } from './failure-events.ts'
-import { listLateWrites } from './late-writes.ts'
 import type { RunView } from './run-view.ts'
 
 /** One reason why a run failed. Plain JSON data. */
@@ -48,8 +40,6 @@ export interface RunFailure {
   readonly expected?: string
   /** The actual outcome, with the complete output or value. Present together with `expected`. */
   readonly received?: string
-  /** For a property of the state, a line about each machine at the moment of the failure. */
-  readonly state?: string
   /** The event or journal line that came closest to an expected one that did not occur. */
   readonly nearest?: string
   /** How to change the scenario, in an imperative sentence. */
@@ -60,11 +50,6 @@ export interface RunFailure {
   readonly at: SimTime
   /** Null if the failure has no line in a scenario file. */
   readonly location: SourceLocation | null
-  /**
-   * The events that led to the failure, oldest first: its causes, all earlier faults and a few
-   * others. Empty for all but the earliest 20 failures of a run.
-   */
-  readonly events: readonly TimelineEvent[]
 }
 
 /** A suspicion that a run did not test what it was meant to. It fails the run only under `strict`. */
@@ -79,13 +64,15 @@ export interface RunWarning {
   readonly location: SourceLocation | null
 }
 
-/** A `RunFailure` before the events that led to it have been selected. */
-export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
+/** A `RunFailure`, with what the verdict and the report need to know about it. */
+export interface FailureFacts extends Omit<RunFailure, 'signature'> {
   /** Default: the kind and the name. Read it with `signatureOf`. */
   readonly signature?: string
   readonly data?: ViolationData | undefined
   /** Sequence numbers of the events that demonstrate the failure. */
   readonly causes?: readonly number[]
+  /** See `Violation.isOfProperty`. */
+  readonly isOfProperty?: boolean
   /** True for the failure of an `eventually` property. */
   readonly isEventual?: boolean
   /** True for the failure of an `audit` or `workload` step whose audit has not finished. */
@@ -107,52 +94,17 @@ export function failureNameOf(step: Action): string {
   return isRequestAction(action) ? action.id : action.kind
 }
 
-const MAX_TIMELINES = 20
-const MAX_LATE_WRITES = 3
-
-export function addLeadingEvents(
+/** Converts failures to the plain data that a run exposes. */
+export const toRunFailures = (
   failures: readonly FailureFacts[],
-  view: Pick<RunView, 'eventsOfKind'> & { readonly trace: Trace },
-): readonly RunFailure[] {
-  if (failures.length === 0) return []
-  const nameIds = createIdNamer(view.eventsOfKind(ID_KINDS, 'unrepeated'))
-  const withNames = (rows: readonly TimelineEvent[]) =>
-    rows.map((row) => ({ ...row, text: nameIds(row.text) }))
-  let lateWrites: readonly TimelineEvent[] | undefined
-  const earliest = failures.toSorted((a, b) => a.at - b.at).slice(0, MAX_TIMELINES)
-  return failures.map((original) => {
-    const {
-      data = {},
-      causes = [],
-      expectation,
-      isEventual,
-      isUnfinishedAudit,
-      ...facts
-    } = original
-    const failure = { ...facts, signature: signatureOf(facts) }
-    const { at } = failure
-    const { assertions = [] } = expectation ?? {}
-    if (!earliest.includes(original)) return { ...failure, events: [] }
-    const isViolation =
-      failure.kind === 'invariant' || assertions.some(({ kind }) => kind === 'linearizable')
-    if (causes.length > 0 || isViolation) {
-      const { trace } = view
-      const shown = causes.flatMap((seq) => (seq >= trace.first && trace.at(seq)) || [])
-      const others = [...view.eventsOfKind(TIMELINE_KINDS, 'unrepeated')]
-      const bySeq = new Map([...others, ...shown].map((record) => [record.seq, record]))
-      const events = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
-      return { ...failure, events: withNames(buildTimeline(events, { data, causes, at })) }
-    }
-    const nearest = expectation && describeNearest(expectation, view)
-    const changes =
-      failure.kind === 'test' ? listTestEvents(at, view) : listChanges(assertions, at, view)
-    lateWrites ??= listLateWrites(view)
-    const writes = lateWrites.filter(({ t }) => t <= at).slice(-MAX_LATE_WRITES)
-    const others = changes.filter((row) => writes.every(({ seq }) => seq !== row.seq))
-    const events = withNames([...others, ...writes].sort((a, b) => a.seq - b.seq))
-    return { ...failure, ...(nearest === undefined ? {} : { nearest }), events }
-  })
-}
+  view: RunView,
+): readonly RunFailure[] =>
+  failures.map(
+    ({ data, causes, expectation, isOfProperty, isEventual, isUnfinishedAudit, ...facts }) => {
+      const nearest = expectation && describeNearest(expectation, view)
+      return { ...facts, signature: signatureOf(facts), ...(nearest && { nearest }) }
+    },
+  )
 
 /**
  * Converts the result of a failed expectation to a failure.
@@ -178,13 +130,12 @@ export function describeExpectationFailure(
 }
 
 export function describeViolation(violation: Violation): FailureFacts {
-  const { invariant, message, at, causes, data, knownBug, state } = violation
+  const { invariant, message, at, causes, data, knownBug, isOfProperty } = violation
   return {
     kind: 'invariant',
     name: invariant,
-    ...(state === undefined
-      ? { message: `Invariant ${invariant} was violated: ${message}` }
-      : { message, state }),
+    message: isOfProperty ? message : `Invariant ${invariant} was violated: ${message}`,
+    ...(isOfProperty && { isOfProperty }),
     at,
     location: null,
     data,

@@ -26,7 +26,7 @@ const PROGRESS_KIND =
 /**
  * Tracks which machines are meant to be members, for the `healthy` expectation. A machine counts if
  * it is on the member list, is joining, runs etcd or is scheduled to run it. Proxies and removed
- * members do not count. Unlike diagnosis, this class needs no trace, and it assumes that a scenario
+ * members do not count. This class needs no trace, and it assumes that a scenario
  * intends one cluster.
  */
 export class IntendedMembers implements WorldSink {

@@ -1,33 +1,57 @@
 import { formatNameList } from '../../base/text/name-list.ts'
+import { ETCD2_VERSION } from '../../base/version.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
+import type { ConfigFilesWritten } from '../../machine/cloudinit/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 
-/** Collects the flags and feature gates that etcd processes were given and that are not simulated. */
-export class NotSimulatedSettings implements WorldSink {
-  private readonly names: Set<string>
+const ETCD2 = `etcd 2 is not simulated. etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled.`
 
-  constructor(names: Iterable<string> = []) {
+/** The files that affect etcd on a real machine, but not in the same way on a simulated one. */
+const FILES: readonly (readonly [path: RegExp, warning: string])[] = [
+  [
+    /^\/etc\/hosts$/,
+    '/etc/hosts is not simulated. To make a hostname resolve, list it under "names" of its machine in the scenario.',
+  ],
+  [/\/etcd2\.service\.d\//, ETCD2],
+]
+
+/** Collects the flags, feature gates, files and programs of a run that are not simulated. */
+export class NotSimulatedSettings implements WorldSink {
+  /** The names of flags and feature gates. */
+  private readonly names: Set<string>
+  /** The warnings about files and programs. */
+  private readonly others: Set<string>
+
+  constructor(names: Iterable<string> = [], others: Iterable<string> = []) {
     this.names = new Set(names)
+    this.others = new Set(others)
   }
 
-  /** One sentence that names all the settings, or nothing if there are none. */
+  /** A warning for each file and program, and one that names all the flags. */
   get warnings(): readonly string[] {
-    if (this.names.size === 0) return []
+    if (this.names.size === 0) return [...this.others]
     const names = formatNameList([...this.names])
-    return [`Real etcd may behave differently, because etcdsim does not simulate ${names}.`]
+    const flags = `Real etcd may behave differently, because etcdsim does not simulate ${names}.`
+    return [...this.others, flags]
   }
 
   emitTransient(record: TraceRecord<DomainEvent>): void {
-    const event = record.event as EtcdTransientEvent
+    const event = record.event as EtcdTransientEvent | ConfigFilesWritten
     if (event.kind === 'etcd.not-simulated') for (const name of event.settings) this.names.add(name)
+    if (event.kind !== 'config.files-written') return
+    for (const [pattern, warning] of FILES) {
+      if (event.paths.some((path) => pattern.test(path))) this.others.add(warning)
+    }
   }
 
-  emit(): void {}
+  emit({ event }: TraceRecord): void {
+    if (event.kind === 'process.started' && event.program === 'etcd2') this.others.add(ETCD2)
+  }
 
   repeat(): void {}
 
   fork(): NotSimulatedSettings {
-    return new NotSimulatedSettings(this.names)
+    return new NotSimulatedSettings(this.names, this.others)
   }
 }

@@ -27,6 +27,10 @@ export class Recording {
     return this.steps.length > 0 || this.unserializableReason !== undefined
   }
 
+  get isSerializable(): boolean {
+    return this.unserializableReason === undefined
+  }
+
   add(step: ScenarioStep): void {
     this.count += 1
     if (this.retainSteps) this.steps.push(step)

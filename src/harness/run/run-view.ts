@@ -1,4 +1,3 @@
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import type { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
@@ -9,6 +8,7 @@ import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { ActiveFault } from '../../world/actions/action.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
+import type { Outage } from '../../world/availability.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Membership } from '../../world/membership.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
@@ -29,10 +29,10 @@ export interface RunView {
   /** Returns the running etcd members, ordered by machine. */
   members(): readonly RunningMember[]
   /**
-   * Returns the discovery registry of the scenario's token, or undefined without a token or a
-   * discovery store.
+   * Returns the discovery registry of a token, or undefined without a token or a discovery store.
+   * @param token Default: the scenario's token.
    */
-  registry(): TokenView | undefined
+  registry(token?: string | null): TokenView | undefined
   /** Returns the machine that runs or ran the named member, or the name itself if it is unknown. */
   machineOf(member: string): string
   /** Returns the outcome that a dial from a host would have now. */
@@ -57,8 +57,8 @@ export interface RunView {
   eventsOfKind(kinds: ReadonlySet<string>, which?: 'unrepeated'): Iterable<TraceRecord>
   /** False if the start of the trace was discarded, which rules out diagnoses. */
   readonly isTraceComplete: boolean
-  /** Diagnoses the run. Expensive: it scans the whole trace. */
-  diagnoses(): readonly Diagnosis[] | null
+  /** The periods without a quorum or a leader so far, oldest first. */
+  readonly outages: readonly Outage[]
 }
 
 /** The machines that each alias stands for, as bound by the `select` actions so far. */

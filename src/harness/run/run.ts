@@ -1,6 +1,6 @@
 // Runs a scenario and evaluates the result.
 //
-// `runScenario` returns a `Run`: the trace, invariant violations, expectation results, diagnoses
+// `runScenario` returns a `Run`: the trace, invariant violations, expectation results, a report
 // and a `Verdict`. It is built on `Simulation` (simulation.ts), the interactive API, which connects
 // a `World` to the trace, the invariant checker, the `ExpectationMonitor` and the `StepMonitor`.
 // time-control.ts advances virtual time, and recording.ts turns external actions back into a
@@ -9,16 +9,13 @@
 // how much the run checked.
 //
 // assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file. Two
-// folders build on the engine: view/ renders runs, and explain/ diagnoses them, checks health
-// on forks and compares their outcomes. The engine calls explain/ only through `Diagnoser`.
+// folders build on the engine: report/ gives the facts of a run, and view/ renders it.
 
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
-import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { StateProperty } from '../../analysis/invariants/property.ts'
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import type { NarrationBindings } from '../../analysis/render/narration.ts'
-import { FUNCTION, type OptionRules } from '../../base/arguments.ts'
+import { FUNCTION, type OptionRules, validateOptions } from '../../base/arguments.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
@@ -29,13 +26,14 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import {
-  addLeadingEvents,
   listExpectedViolations,
   type RunFailure,
   type RunWarning,
+  toRunFailures,
 } from './failure.ts'
 import { replayRaftMessages } from './replay.ts'
-import { type Diagnoser, type EngineOptions, requireDiagnoser, Simulation } from './simulation.ts'
+import { createFailureReport, type Report } from './report/report.ts'
+import { Simulation } from './simulation.ts'
 import {
   LIMIT_OPTIONS,
   SIMULATION_OPTIONS,
@@ -57,7 +55,7 @@ export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'm
   readonly listener?: RunListener
 }
 
-export const RUN_OPTIONS: OptionRules<RunOptions> = {
+const RUN_OPTIONS: OptionRules<RunOptions> = {
   ...SIMULATION_OPTIONS,
   maxEvents: LIMIT_OPTIONS.maxEvents,
   listener: FUNCTION,
@@ -84,30 +82,15 @@ export interface Run {
   /** The result of each item of the scenario's `expect`, in the same order. */
   readonly expectations: readonly ExpectationResult[]
   /**
-   * Computed on first access, which takes about as long as the run. Null if the start of the trace
-   * was discarded (`retainEvents`).
+   * Returns the facts of the run at its first failure, or else at its end. The first call may repeat
+   * the run up to that failure. `formatReport` prints the result.
    */
-  readonly diagnoses: readonly Diagnosis[] | null
-  /**
-   * Checks the cluster's health and returns all diagnoses, including some that `diagnoses` may
-   * lack. Empty if nothing is wrong, or if the start of the trace was discarded.
-   */
-  readonly explain: () => readonly Diagnosis[]
-  /**
-   * Like `explain`, for a front end that loads the diagnoser only after a run has failed.
-   * @internal
-   */
-  readonly explainWith: (diagnoser: Diagnoser) => readonly Diagnosis[]
+  readonly report: () => Report
   /**
    * Returns the simulation at the end of the run, which must not be advanced. Null for a saved run.
    * @internal
    */
   readonly endState: () => Simulation | null
-  /**
-   * Checks on a fork whether the members form one working cluster at the end of the run. Null for
-   * a saved run, or if the start of the trace was discarded.
-   */
-  readonly health: () => Health | null
   /**
    * The narration steps matched to trace events. Null if there are steps but the start of the trace
    * was discarded.
@@ -159,10 +142,21 @@ export interface RunCheck {
 }
 
 /**
- * Runs a scenario to its end and evaluates it.
- * @throws {SimError} The codes of `Simulation.start`.
+ * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
+ * same events.
+ * @throws {SimError} The codes of `Simulation.start`. Failures inside the simulation are not
+ *   thrown; see `verdict`.
+ * @example
+ * ```ts
+ * import { runScenario } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
+ * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'), { seed: 'another' })
+ * if (run.verdict.kind === 'failed') throw new Error(run.verdict.reasons.join('\n'))
+ * ```
  */
-export function runScenario(scenario: Scenario, options: RunOptions & EngineOptions = {}): Run {
+export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
+  validateOptions('runScenario', options, RUN_OPTIONS)
   const { listener, maxEvents, ...startOptions } = options
   const simulation = Simulation.start(scenario, startOptions)
   if (listener !== undefined) simulation.on('*', listener)
@@ -182,15 +176,10 @@ export function evaluateRun(
   const { seed, options } = simulation
   const { verdict, failures, warnings, evidence, scenario = simulation.scenario } = decision
   const bugs = bugNames(options)
-  // The caller may resume the simulation, so the lazy diagnoses and the health check use a fork.
+  // The caller may resume the simulation, so the lazy report uses a fork.
   const snapshot = simulation.fork()
-  let diagnoses: readonly Diagnosis[] | null | undefined
-  let explained: readonly Diagnosis[] | undefined
+  let report: Report | undefined
   let messages: readonly ObservedMessage[] | undefined
-  const explainWith = (diagnoser: Diagnoser): readonly Diagnosis[] => {
-    explained ??= snapshot.isTraceComplete ? diagnoser.explain(snapshot) : []
-    return explained
-  }
   const parts = {
     scenario,
     seed,
@@ -207,14 +196,10 @@ export function evaluateRun(
   }
   return {
     ...parts,
-    get diagnoses() {
-      if (diagnoses === undefined) diagnoses = snapshot.diagnoses()
-      return diagnoses
+    report() {
+      report ??= createFailureReport(snapshot, { failures, verdict })
+      return report
     },
-    health: () =>
-      snapshot.isTraceComplete ? requireDiagnoser(options).assessHealth(snapshot) : null,
-    explain: () => explainWith(requireDiagnoser(options)),
-    explainWith,
     endState: () => snapshot,
     narratedMessages() {
       const isNeeded = scenario.narration.steps.some(({ replication }) => replication === true)
@@ -222,7 +207,7 @@ export function evaluateRun(
       return messages
     },
     verdict,
-    failures: addLeadingEvents(failures, simulation),
+    failures: toRunFailures(failures, simulation),
     evidence,
     totals: countChecks(parts),
     warnings,

@@ -1,5 +1,4 @@
 import * as z from 'zod'
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import { isScenarioPropertyName } from '../../analysis/invariants/property.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
@@ -15,9 +14,8 @@ import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { SerializedScenario } from '../scenario/serialize/serialize.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import type { RunFailure } from './failure.ts'
+import { parseReport } from './report/parse-report.ts'
 import { formatReproCommand, type Run } from './run.ts'
-import { type Diagnoser, requireDiagnoser } from './simulation.ts'
 import { countChecks } from './totals.ts'
 import { toVerdict } from './verdict.ts'
 
@@ -69,18 +67,16 @@ export interface SavedRun extends Run {
  * expectations have only their text and outcome; `failures` has the details.
  * @param text The file's contents.
  * @param file The file name, for error messages.
- * @param diagnoser Needed only to ask for the run's diagnoses.
  * @throws {SimError} The `TRACE_*` codes of `readTrace`.
  */
-export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser): SavedRun {
+export function parseSavedRun(text: string, file: string): SavedRun {
   const saved = readTrace(text, file)
   const { header, footer } = saved
   const savedScenario = readSavedScenario(saved, file)
   const { extraBugs: bugs = [], replay } = savedScenario
   const scenario = restoreScenario(savedScenario, saved)
-  const failures = (footer.failures ?? []).flatMap(
-    (value) => failureSchema.safeParse(value).data ?? [],
-  )
+  const report = parseReport(footer.report, file)
+  const { failures } = report
   const trace = new TraceStore()
   const checker = new Checker(startChecks())
   for (const recorded of saved.events) {
@@ -107,16 +103,6 @@ export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser)
         !INVARIANT_NAMES.includes(one.name) &&
         !isScenarioPropertyName(one.name),
     )
-  let diagnoses: readonly Diagnosis[] | undefined
-  const diagnoseOnce = ({ diagnose } = requireDiagnoser({ diagnoser })): readonly Diagnosis[] => {
-    diagnoses ??= diagnose({
-      scenario,
-      now: at,
-      trace,
-      violations: () => violations,
-    })
-    return diagnoses
-  }
   return {
     scenario,
     seed: header.seed,
@@ -131,14 +117,8 @@ export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser)
     })),
     violations,
     expectations: footer.verdicts.flatMap(toExpectationResults),
-    get diagnoses() {
-      return diagnoseOnce()
-    },
-    // There is no simulation on which to check health.
-    explain: diagnoseOnce,
-    explainWith: diagnoseOnce,
+    report: () => report,
     endState: () => null,
-    health: () => null,
     narratedMessages: () => [],
     narration: bindNarration(scenario.narration, trace),
     registry: null,
@@ -221,31 +201,4 @@ const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
   host: z.string(),
   kind: z.string(),
   text: z.string(),
-})
-
-const failureSchema: z.ZodType<RunFailure> = z.object({
-  kind: z.enum([
-    'expectation',
-    'step',
-    'system',
-    'invariant',
-    'narration',
-    'limit',
-    'test',
-    'warning',
-  ]),
-  name: z.string(),
-  signature: z.string().default(''),
-  message: z.string(),
-  expected: z.string().exactOptional(),
-  state: z.string().exactOptional(),
-  received: z.string().exactOptional(),
-  nearest: z.string().exactOptional(),
-  hint: z.string().exactOptional(),
-  knownBug: z.string().exactOptional(),
-  at: z.int(),
-  location: z
-    .object({ file: z.string(), line: z.int(), column: z.int(), excerpt: z.string() })
-    .nullable(),
-  events: z.array(z.object({ seq: z.int(), t: z.int(), text: z.string() })),
 })

@@ -1,5 +1,3 @@
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
-import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
@@ -20,7 +18,6 @@ import {
   STRING,
   validateOptions,
 } from '../../base/arguments.ts'
-import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -34,6 +31,7 @@ import type { Effects } from '../../world/actions/effects.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
 import type { ArmedTrigger } from '../../world/actions/triggers.ts'
 import type { WorkloadProgress } from '../../world/actions/workloads.ts'
+import type { Outage } from '../../world/availability.ts'
 import type { ScheduledStep } from '../../world/config.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
@@ -94,7 +92,7 @@ const EVENT_KIND: Rule = {
 
 interface Parts {
   readonly scenario: Scenario
-  readonly options: EngineOptions
+  readonly options: SimulationOptions
   readonly trace: TraceStore
   readonly packets: PacketLog
   readonly checker: Checker
@@ -106,8 +104,24 @@ interface Parts {
 }
 
 /**
- * A running scenario: a simulated world with its trace, invariant checks and expectations. The
- * library exports it with diagnosis included (src/library.ts).
+ * A running scenario: a simulated world with its trace, invariant checks and expectations.
+ *
+ * Run it to a time or until a predicate holds, inspect it, apply steps to it and fork it. It takes
+ * times as strings, such as `'30s'`, and reports them in microseconds since the start.
+ * @example
+ * ```ts
+ * import { Simulation } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
+ * const run = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
+ * const leaders: (string | null)[] = []
+ * run.on('raft.became-leader', ({ machine }) => leaders.push(machine))
+ * run.runUntil('15s')
+ * run.apply({ crash: 'leader', duration: '2s' })
+ * run.runUntil(() => leaders.length === 2)
+ * const other = run.fork({ seed: 'other' }) // Same history, different randomness from here on.
+ * const scenario = run.toScenario() // Reproduces the run up to now.
+ * ```
  */
 export class Simulation {
   /** The scenario that is being simulated. */
@@ -117,7 +131,7 @@ export class Simulation {
    *
    * @internal
    */
-  readonly options: EngineOptions
+  readonly options: SimulationOptions
   private readonly parts: Parts
   private readonly world: World
   /**
@@ -140,7 +154,7 @@ export class Simulation {
   private raftObserver: RaftObserver | undefined
 
   /** @internal */
-  protected constructor(parts: Parts, from?: Simulation) {
+  private constructor(parts: Parts, from?: Simulation) {
     const { scenario, options, trace, packets, checker, monitor, names, recording } = parts
     this.parts = parts
     this.scenario = scenario
@@ -192,10 +206,11 @@ export class Simulation {
 
   /**
    * Creates a simulation at time 0, before its first event.
-   * @throws {SimError} BAD_ARGUMENT, BUG_UNKNOWN, BUG_NAME_TAKEN,
+   * @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION, BUG_UNKNOWN, BUG_NAME_TAKEN,
    *   INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND, EVENT_IMPOSSIBLE, PRNG_MISSING_SEED.
    */
-  static start(scenario: Scenario, options: EngineOptions = {}): Simulation {
+  static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
+    validateOptions('Simulation.start', options, SIMULATION_OPTIONS)
     requireArgument('scenario', scenario, SCENARIO)
     const hasCustomPrograms = (options.programs ?? []).length > 0
     const mayBeIdle = hasCustomPrograms || options.allowIdleProperties === true
@@ -376,7 +391,8 @@ export class Simulation {
    */
   *eventsOfKind(kinds: ReadonlySet<string>, which?: 'unrepeated'): Generator<TraceRecord> {
     const { trace } = this
-    if (this.isTraceComplete) yield* which ? trace.unrepeated(kinds) : trace.of(kinds)
+    if (which) yield* trace.unrepeated(kinds, trace.first)
+    else if (this.isTraceComplete) yield* trace.of(kinds)
     else
       for (const record of trace.from(trace.first)) if (kinds.has(record.event.kind)) yield record
   }
@@ -602,11 +618,12 @@ export class Simulation {
   }
 
   /**
-   * Diagnoses the problems so far, each with its cause, effects and a suggested fix. Empty if
-   * nothing is wrong; null if the start of the trace was discarded.
+   * The periods without a quorum or a leader so far, oldest first.
+   *
+   * @internal
    */
-  diagnoses(): readonly Diagnosis[] | null {
-    return this.isTraceComplete ? requireDiagnoser(this.options).diagnose(this) : null
+  get outages(): readonly Outage[] {
+    return this.world.availability.outages
   }
 
   /** Returns the results of the expectations. Those still pending count as failed. */
@@ -829,6 +846,15 @@ export class Simulation {
   }
 
   /**
+   * True if the scenario, the options and `actions` are enough to reproduce the run.
+   *
+   * @internal
+   */
+  get isReproducible(): boolean {
+    return this.parts.recording.isSerializable
+  }
+
+  /**
    * Returns a scenario that reproduces this run and ends now. Running it yields the same events.
    * The fingerprint is also equal if all
    * events of the current microsecond were handled (`runUntil(now)`).
@@ -988,28 +1014,3 @@ function requirePossibleKind(scenario: Scenario, kinds: readonly string[], subje
 
 const toTime = (time: Duration | SimTime, name: string): SimTime =>
   typeof time === 'number' ? time : requireDuration(time, name)
-
-/**
- * The engine's only connection to diagnosis: functions of a run whose trace is complete. None of
- * them advances the simulation.
- *
- * Diagnosis is large and most runs do not need it, so the engine does not import it. A front end
- * passes `diagnoser` (explain/diagnoser.ts) in the options if the scenario has a `diagnosis` assertion,
- * or if it will ask for the run's diagnoses or health.
- */
-export interface Diagnoser {
-  /** Needs only the parts of a simulation that a saved run also has. */
-  readonly diagnose: (
-    run: Pick<Simulation, 'scenario' | 'now' | 'trace' | 'violations'>,
-  ) => readonly Diagnosis[]
-  readonly explain: (simulation: Simulation) => readonly Diagnosis[]
-  readonly assessHealth: (simulation: Simulation) => Health
-}
-
-/** The user's options, and what the front end adds to them. */
-export interface EngineOptions extends SimulationOptions {
-  readonly diagnoser?: Diagnoser | undefined
-}
-
-export const requireDiagnoser = ({ diagnoser }: EngineOptions): Diagnoser =>
-  assertDefined(diagnoser, 'the front end has passed a diagnoser')

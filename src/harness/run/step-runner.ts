@@ -9,13 +9,10 @@ import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import {
-  addLeadingEvents,
-  type FailureFacts,
-  type RunWarning,
-  withTypeScriptHint,
-} from './failure.ts'
-import { formatFailures } from './format-failures.ts'
+import { type FailureFacts, type RunWarning, withTypeScriptHint } from './failure.ts'
+import { formatFailures } from './report/format-failures.ts'
+import { formatReport } from './report/format-report.ts'
+import { createFailureReport } from './report/report.ts'
 import type { Simulation } from './simulation.ts'
 import { decideVerdict } from './verdict.ts'
 
@@ -127,7 +124,7 @@ export class StepRunner {
     const lines =
       failures.length === 0
         ? verdict.reasons
-        : formatFailures(addLeadingEvents(failures, simulation))
+        : formatReport(createFailureReport(simulation, { failures, verdict }))
     throw new FailedRunError(lines.join('\n'))
   }
 

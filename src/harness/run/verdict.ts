@@ -38,9 +38,9 @@ import {
   type RunWarning,
   withTypeScriptHint,
 } from './failure.ts'
-import { formatReason } from './format-failures.ts'
 import { explainFailure, explainStuckCluster, listKnownExits } from './known-bugs/explain.ts'
 import { checkEventually } from './recovery.ts'
+import { formatReason } from './report/format-failures.ts'
 import type { Simulation } from './simulation.ts'
 
 /**

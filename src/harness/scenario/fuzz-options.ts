@@ -21,8 +21,6 @@ export type FuzzKind = (typeof FUZZ_KINDS)[number]
 export interface FuzzOptions {
   /** The etcd version of the generated cluster. */
   readonly etcdVersion: EtcdVersion
-  /** If true, every run searches branches for its faults. Default: a share of the runs does. */
-  readonly branches?: boolean | undefined
   /** The kinds of run to generate, each equally often. Default: a mix of all kinds. */
   readonly kinds?: readonly FuzzKind[]
 }

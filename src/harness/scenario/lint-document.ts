@@ -51,7 +51,7 @@ export function lintDocument(
 ): readonly Issue[] {
   const { read, datasource } = options
   const kind = detectDocumentKind(raw)
-  if (kind === 'butane') return lintButane(file, raw, { datasource, flags: findKnownFlags(raw) })
+  if (kind === 'butane') return lintButane(file, raw, { flags: findKnownFlags(raw) })
   if (kind === 'user-data') {
     return lintUserData(file, raw, datasource === undefined ? {} : { datasource })
   }
@@ -69,17 +69,23 @@ export function lintDocument(
 }
 
 /** The version that Flatcar's etcd-member.service runs unless ETCD_IMAGE_TAG says otherwise. */
-const FLATCAR_ETCD_VERSION = '3.5'
+export const FLATCAR_ETCD_VERSION = '3.5'
 
-/** Returns the version of etcd that a Butane or Ignition config runs on Flatcar. */
-export function findFlatcarEtcdVersion(config: string): EtcdVersion {
-  const tagged = parseEtcdVersion(/ETCD_IMAGE_TAG="?([\w.-]+)/.exec(config)?.[1] ?? '')
-  return tagged !== undefined && hasV3Api(tagged) ? tagged : FLATCAR_ETCD_VERSION
+/**
+ * Returns the version of etcd that a Butane or Ignition config runs on Flatcar, or undefined if its
+ * image tag names no simulated version.
+ */
+export function findFlatcarEtcdVersion(config: string): EtcdVersion | undefined {
+  const tag = /ETCD_IMAGE_TAG(?:=|%3D)"?([\w.-]*)/.exec(config)?.[1] ?? FLATCAR_ETCD_VERSION
+  const version = parseEtcdVersion(tag)
+  return version !== undefined && hasV3Api(version) ? version : undefined
 }
 
-function findKnownFlags(butane: string): KnownFlags {
+function findKnownFlags(butane: string): KnownFlags | undefined {
   const version = findFlatcarEtcdVersion(butane)
+  if (version === undefined) return undefined
   return {
+    version,
     names: [...flagsOf(version).keys()],
     describeVersions: (name) => describeFlagVersions(name, version),
   }

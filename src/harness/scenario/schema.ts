@@ -351,7 +351,7 @@ const assertionFields = {
   holds: enumHintSchema(invariants).optional().describe('An invariant that must not be violated.'),
   diagnosis: enumHintSchema(diagnoses)
     .optional()
-    .describe('etcdsim diagnoses this problem, optionally `on` a machine.'),
+    .describe('This named condition has held at some time, optionally `on` a machine.'),
   linearizable: z.boolean().optional().describe('Whether the client history is linearizable.'),
   'stale-reads': z
     .boolean()
@@ -501,7 +501,7 @@ export const scenarioSchema = z.strictObject({
   'etcd-version': etcdVersionSchema
     .optional()
     .describe(
-      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one. Default: ${DEFAULT_ETCD_VERSION}, or 0.4 if \`cluster.user-data\` is a cloud-config with a \`coreos.etcd\` section.`,
+      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one. Default: ${DEFAULT_ETCD_VERSION}, or 0.4 if \`cluster.user-data\` is a cloud-config with a \`coreos.etcd\` section, or 3.4 with \`coreos.etcd2\`.`,
     ),
   seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z

@@ -1,10 +1,7 @@
-import type { IssueData } from '../../base/errors.ts'
-
 /** Events emitted by coreos-cloudinit and Ignition. */
 export type ProvisioningEvent =
   | ConfigApplied
   | ConfigRejected
-  | ConfigWarning
   | DatasourceAwaited
   | DatasourceFailed
 
@@ -25,18 +22,10 @@ export interface ConfigRejected {
   readonly message: string
 }
 
-/**
- * The user-data was applied but has a lint issue. This appears only in the trace, not in the
- * machine's journal.
- */
-export interface ConfigWarning {
-  readonly kind: 'config.warning'
-  /** A code from `lintUserData`, e.g. "CLOUD_CONFIG_UNKNOWN_KEY". */
-  readonly issueCode: string
-  /** 1-based line number; 0 if unknown. */
-  readonly line: number
-  /** The `data` of the lint issue. The event has no text; `describeWarning` produces it. */
-  readonly data: IssueData
+/** A transient event with the paths of the files that the user-data has written. */
+export interface ConfigFilesWritten {
+  readonly kind: 'config.files-written'
+  readonly paths: readonly string[]
 }
 
 /**

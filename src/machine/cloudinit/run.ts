@@ -24,9 +24,8 @@ import {
   type ProvisionResult,
   type UnitCommand,
 } from './apply-user-data.ts'
-import type { ProvisioningEvent } from './event.ts'
+import type { ConfigFilesWritten, ProvisioningEvent } from './event.ts'
 import { type FetchedStage, type FetchStage, INITIAL_FETCH_STAGE, stepFetch } from './fetch-run.ts'
-import { resolveAddresses } from './substitution.ts'
 import type { UserDataSource } from './user-data-source.ts'
 
 /** The state of one coreos-cloudinit process. Owned by init. */
@@ -147,10 +146,6 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
     const units = provisioned.commands.map((command) => command.unit)
     emit(system, { kind: 'config.applied', format: FORMATS[provisioned.outcome], units })
   } else emit(system, { kind: 'config.rejected', ...provisioned.rejection })
-  const addresses = resolveAddresses(input)
-  for (const { variable, ...warning } of provisioned.outcome === 'applied' ? source.warnings : []) {
-    if (variable === null || addresses[variable] === '') emit(system, warning)
-  }
   const { commands, exitCode } = provisioned
   const next = { provisioned, commands, isCalled: false, code: Math.max(exitCode, code) }
   return { kind: 'commanding', ...next }
@@ -173,6 +168,8 @@ function writeFiles(provisioned: ProvisionResult, systemd: Supervisor): void {
   }
   for (const path of unmasked) if (files.get(path) === '') files.delete(path)
   for (const { path, content } of provisioned.files) files.set(path, content)
+  const paths = provisioned.files.map(({ path }) => path)
+  system.emitTransient<ConfigFilesWritten>({ kind: 'config.files-written', paths })
   for (const { name, folder } of enabled) enableUnit(name, folder, files, specifiers)
   const entries = [...files].filter(([path]) => !/^\/(run|usr)\//.test(path))
   if (entries.length > 0) system.disk.replace('files', { entries })

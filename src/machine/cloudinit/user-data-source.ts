@@ -1,5 +1,4 @@
 import type { Micros } from '../../base/time.ts'
-import type { ConfigWarning } from './event.ts'
 
 /** A datasource of a machine, with its contents and its simulated behaviour. */
 export interface UserDataSource {
@@ -9,8 +8,6 @@ export interface UserDataSource {
   readonly type: string
   /** Null if the datasource has no user-data. */
   readonly userData: string | null
-  /** Lint warnings about the user-data. They go to the trace, not to the machine's journal. */
-  readonly warnings: readonly UserDataWarning[]
   /** Null if the datasource supplies no address. */
   readonly privateIpv4: string | null
   readonly publicIpv4: string | null
@@ -22,12 +19,6 @@ export interface UserDataSource {
   readonly userDataFetch: FetchEndpoint | null
   /** The HTTP endpoint of the meta-data (the addresses); null if it is read locally. */
   readonly metaDataFetch: FetchEndpoint | null
-}
-
-/** A lint warning that is emitted when the user-data is applied. */
-export interface UserDataWarning extends ConfigWarning {
-  /** If set, the warning is emitted only when this variable expands to an empty string. */
-  readonly variable: 'private_ipv4' | 'public_ipv4' | null
 }
 
 /** A simulated HTTP endpoint that serves user-data or meta-data. */

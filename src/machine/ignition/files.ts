@@ -29,6 +29,12 @@ export function ignitionFiles(config: TypedStruct): readonly IgnitionFile[] {
   return [...storedFiles(config), ...units.flatMap(unitFiles), ...presetFile(units)]
 }
 
+/** Returns the paths of the files and links under `storage`, including those with a remote source. */
+export const storagePaths = (config: TypedStruct): readonly string[] =>
+  ['files', 'links']
+    .flatMap((key) => structListField(structField(config, 'storage'), key))
+    .map((entry) => stringField(entry, 'path'))
+
 function storedFiles(config: TypedStruct): readonly IgnitionFile[] {
   return structListField(structField(config, 'storage'), 'files').flatMap((file) => {
     const contents = structField(file, 'contents')

@@ -1,6 +1,7 @@
 import { findJsonErrorOffset, validateGoJson } from '../../base/go/json-syntax.ts'
 import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { tryParseJson } from '../../base/json.ts'
 import { createSourceText, locationAt } from '../../base/text/source.ts'
 import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import {
@@ -40,6 +41,17 @@ export type IgnitionParseResult =
 
 /** The Butane schema generation for each minor version of Ignition spec 3. */
 const GENERATIONS: readonly SchemaGeneration[] = [1, 2, 3, 4, 5]
+
+export const SCHEMA_VERSIONS: readonly string[] = GENERATIONS.map((_, minor) => `3.${minor}.0`)
+
+/** Returns the version of a config if it is well-formed, but not among `SCHEMA_VERSIONS`. */
+export function findVersionWithoutSchema(text: string): string | undefined {
+  const value = tryParseJson(text) as Json | undefined
+  if (!isMap(value)) return undefined
+  if (typeof value.ignitionVersion === 'number') return `${value.ignitionVersion}`
+  const version = String(versionOf(value))
+  return /^\d+\.\d+\.\d+/.test(version) && !SCHEMA_VERSIONS.includes(version) ? version : undefined
+}
 
 /**
  * Parses and validates an Ignition spec 3 config.
@@ -109,7 +121,7 @@ function versionOf(value: Json): Json | undefined {
 /** Returns the minor version of spec 3 (0 for spec 2), or -1 if the version is not supported. */
 function minorOf(version: Json | undefined): number {
   if (typeof version === 'string' && /^2\.\d\.0$/.test(version)) return 0
-  return GENERATIONS.findIndex((_, minor) => version === `3.${minor}.0`)
+  return typeof version === 'string' ? SCHEMA_VERSIONS.indexOf(version) : -1
 }
 
 /** A JSON value of the wrong type. Always caught in `parseIgnition`. */

@@ -13,14 +13,14 @@ import { memoizeLast } from '../../base/memoize.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
-import type { ProvisioningEvent } from '../cloudinit/event.ts'
+import type { ConfigFilesWritten, ProvisioningEvent } from '../cloudinit/event.ts'
 import { looksLikeIgnition } from '../cloudinit/user-data.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 import { enableUnit } from '../systemd/unit.ts'
 import { translateButane } from './butane.ts'
 import { formatReportEntry, locateEntry } from './butane-report.ts'
-import { type IgnitionFile, ignitionFiles } from './files.ts'
+import { type IgnitionFile, ignitionFiles, storagePaths } from './files.ts'
 import { formatIgnitionReport, parseIgnition } from './read.ts'
 
 /** Ignition's syslog identifier. */
@@ -63,9 +63,9 @@ export function runIgnition(
     emit(system, { kind: 'config.rejected', line, message: report[0] ?? '' })
     return stopBoot(system, 'config is not valid')
   }
-  const step = writeFiles(ignitionFiles(loaded.config), systemd)
-  for (const { variable, ...warning } of source?.warnings ?? []) emit(system, warning)
-  return step
+  const paths = storagePaths(loaded.config)
+  system.emitTransient<ConfigFilesWritten>({ kind: 'config.files-written', paths })
+  return writeFiles(ignitionFiles(loaded.config), systemd)
 }
 
 const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)

@@ -6,7 +6,7 @@ import type { Command } from '../systemd/commands.ts'
 import { parseTimeSpan } from '../systemd/words.ts'
 import { type CommandContext, isDetached, unwrapEtcdContainer } from './container.ts'
 import { ETCD_SERVICE_UNIT } from './etcd-service.ts'
-import type { StubOptions } from './stub-program.ts'
+import { STUB_PROGRAM, type StubOptions } from './stub-program.ts'
 
 interface LaunchContext {
   readonly unit: CommandContext
@@ -40,8 +40,11 @@ export function startProgram(
   if (program === 'etcd' || program === 'etcd2') return system.spawn(program, program, options)
   const end = decideStubExit(command, type, files)
   const stub: StubOptions = { ...options, notifiesReady: type === 'notify' && end === null, end }
-  return system.spawn(program, program, stub)
+  return system.spawn(STEP_CLIENTS.has(program) ? STUB_PROGRAM.name : program, program, stub)
 }
+
+/** The simulated programs of these names take a step's request, and cannot read a unit's command. */
+const STEP_CLIENTS: ReadonlySet<string> = new Set(['curl', 'etcdctl'])
 
 /**
  * Returns the environment of a command. etcd-wrapper passes its whole environment to the container,

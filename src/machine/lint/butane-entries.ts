@@ -27,7 +27,7 @@ export function reportEntryToIssue(schema: ButaneStruct, entry: ButaneEntry): Is
 /** Converts a report entry about a value, rather than a key, to an issue. */
 export function valueEntryToIssue(entry: ButaneEntry): IssueText {
   const report = entry.message
-  return { severity: entry.kind, data: { report }, ...describeButaneReport(report) }
+  return { severity: entry.kind, ...describeButaneReport(report) }
 }
 
 function unusedKey(schema: ButaneStruct, { path }: ButaneEntry): IssueText {

@@ -33,6 +33,7 @@ import type { ButaneType } from '../ignition/butane-type.ts'
 import { reportEntryToIssue } from './butane-entries.ts'
 import { type ButaneLintOptions, lintButaneUnits } from './butane-units.ts'
 import { sortAndDedupeIssues } from './issues.ts'
+import { lintWarning } from './messages.ts'
 import { explainYamlError } from './parse-errors.ts'
 import { repairYaml } from './repair-yaml.ts'
 import type { UnitIssue } from './unit-issue.ts'
@@ -47,10 +48,9 @@ const TOP: YamlMark = { index: 0, line: 0, column: 0 }
  * Codes have the prefix BUTANE_. They are those of `explainYamlError`, and YAML, VARIANT, VERSION,
  * WRONG_TYPE, DUPLICATE_KEY, UNKNOWN_KEY, EMPTY_SECTION, DUPLICATE_ENTRY, UNIT_SUFFIX,
  * DROP_IN_SUFFIX, UNIT_TEXT, NO_INSTALL_SECTION, PATH, MODE, TWO_SOURCES, LOCAL_FILE,
- * UNIT_PATH_CONFLICT, INVALID_CONFIG, NEVER_STARTED, IGNORED_LINE, TOKEN_PLACEHOLDER,
- * SPACE_AFTER_BACKSLASH, UNIT_LOAD_FAILED, FLAG_AND_VARIABLE, UNKNOWN_VARIABLE,
- * MISSING_METADATA_DEPENDENCY, UNKNOWN_FLAG, LOOPBACK_ADDRESS and CONTAINER_LINUX_CONFIG. The last
- * is always the only issue.
+ * UNIT_PATH_CONFLICT, INVALID_CONFIG, IGNORED_LINE, TOKEN_PLACEHOLDER, SPACE_AFTER_BACKSLASH,
+ * UNIT_LOAD_FAILED, UNKNOWN_FLAG, IGNORED_VARIABLE, NOT_CHECKED and CONTAINER_LINUX_CONFIG. The
+ * last is always the only issue.
  */
 export function lintButane(file: string, text: string, options: ButaneLintOptions = {}): Issue[] {
   const source = createSourceText(file, text)
@@ -79,6 +79,7 @@ function lintDocument(context: ButaneLintContext): void {
   const { document } = context
   const common = decodeGoYaml(document, COMMON_FIELDS, 'config')
   const translator = selectTranslator(context, common.kind === 'decoded' ? common.value : undefined)
+  if (translator === undefined) return
   const decoded = decodeGoYaml(document, documentSchema(translator), translator.packages[1])
   const unmarshalErrors = decoded.kind === 'failed' ? decoded.unmarshalErrors : []
   if (decoded.kind === 'failed' && unmarshalErrors.length === 0) {
@@ -106,7 +107,7 @@ function isConsequence({ message, path }: ButaneEntry, entries: readonly ButaneE
   return entries.some((entry) => isDecimal(entry) && formatPath(entry.path) === formatPath(path))
 }
 
-/** The schema used if the variant or version is unknown: the latest stable one. */
+/** The schema used if the variant or version is invalid: the latest stable one. */
 const FALLBACK: ButaneTranslator = {
   variant: 'flatcar',
   generation: 5,
@@ -114,10 +115,11 @@ const FALLBACK: ButaneTranslator = {
   packages: ['v1_1', 'v0_5'],
 }
 
+/** Returns undefined for a version without a schema, which no other schema can stand in for. */
 function selectTranslator(
   context: ButaneLintContext,
   common: TypedStruct | undefined,
-): ButaneTranslator {
+): ButaneTranslator | undefined {
   if (common === undefined) return FALLBACK
   const variant = stringField(common, 'variant')
   const version = stringField(common, 'version')
@@ -125,6 +127,12 @@ function selectTranslator(
   if (found !== undefined) return found
   const given = variant === '' ? 'is missing' : `"${variant}" is not supported`
   const isVariant = findTranslator(variant, '1.0.0') !== undefined
+  if (isVariant && /^\d+\.\d+\.\d+$/.test(version)) {
+    const known = `the versions up to ${findNewestVersion(variant)}`
+    const data = { format: `Butane ${variant}`, version, known }
+    reportAt(context, findMark(context, ['version']), lintWarning('NOT_CHECKED', data))
+    return undefined
+  }
   reportAt(context, findMark(context, [isVariant ? 'version' : 'variant']), {
     severity: 'error',
     code: isVariant ? 'VERSION' : 'VARIANT',

@@ -1,10 +1,10 @@
 import type { Issue } from '../../base/errors.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import { createSourceText, issueAt, locationAt, type SourceText } from '../../base/text/source.ts'
-import type { Datasource } from '../cloudinit/datasource.ts'
 import { type ButaneEntry, locateEntry } from '../ignition/butane-report.ts'
 import { toIgnitionKey } from '../ignition/json.ts'
-import { parseIgnition } from '../ignition/read.ts'
+import { findVersionWithoutSchema, parseIgnition, SCHEMA_VERSIONS } from '../ignition/read.ts'
 import { valueEntryToIssue } from './butane-entries.ts'
 import { lintButaneUnits } from './butane-units.ts'
 import { sortAndDedupeIssues } from './issues.ts'
@@ -13,19 +13,21 @@ import { lintWarning } from './messages.ts'
 /**
  * Lints an Ignition config and returns the issues in file order.
  *
- * Codes have the prefix IGNITION_. They are JSON, UNKNOWN_KEY, and the codes of `lintButane` for
+ * Codes have the prefix IGNITION_. They are JSON, NOT_CHECKED, UNKNOWN_KEY, and the codes of `lintButane` for
  * values and units.
- *
- * @param datasource - Supplies the metadata variables. By default, all variables are assumed to be
- *   set.
  */
-export function lintIgnition(file: string, text: string, datasource?: Datasource): Issue[] {
+export function lintIgnition(file: string, text: string): Issue[] {
   const source = createSourceText(file, text)
+  const version = findVersionWithoutSchema(text)
+  if (version !== undefined) {
+    const data = { format: 'Ignition', version, known: formatNameList(SCHEMA_VERSIONS) }
+    return [ignitionIssueAt(source, 0, lintWarning('NOT_CHECKED', data))]
+  }
   const parsed = parseIgnition(text)
   if (parsed.kind === 'failed')
     return [ignitionIssueAt(source, parsed.at, parseIssue(parsed.problem))]
   const { document, entries, config } = parsed
-  const unitIssues = lintButaneUnits(config, { datasource }).map(({ path, text: issue }) => {
+  const unitIssues = lintButaneUnits(config).map(({ path, text: issue }) => {
     const steps = path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step))
     const at = locateEntry(document, { kind: 'warning', path: steps, message: '' })
     return ignitionIssueAt(source, at.index, issue)

@@ -1,13 +1,13 @@
 // The linter for user-data. It has no upstream counterpart: it explains what the real tools reject,
-// and finds what they silently ignore or accept although no cluster can form.
+// and finds what they silently ignore. It reports only what the file proves. What a cluster will do
+// also depends on drop-ins, environment files and other units, so that is left to a simulation.
 //
 // The entry points are `lintUserData` (cloud-config and Ignition JSON) and `lintButane`; both
 // return `Issue`s. YAML syntax errors are explained (parse-errors.ts) and repaired (repair-yaml.ts)
 // so that one run reports all of them. keys.ts, etcd.ts, units.ts and text.ts then check a
 // cloud-config through a `LintContext`.
 //
-// messages.ts holds the wording of the rules. boot-warnings.ts turns issues into `config.warning`
-// events.
+// messages.ts holds the wording of the rules.
 
 import type { Issue } from '../../base/errors.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
@@ -44,7 +44,7 @@ export interface LintOptions {
 
 /**
  * Lints user-data. Returns, in file order, what prevents it from being applied, what is silently
- * ignored, and what is applied but prevents a cluster from forming.
+ * ignored, and which values are malformed.
  *
  * coreos-cloudinit stops at the first YAML error. The linter repairs each one in order to find the
  * rest. A script or corrupt gzip data produces a single issue.
@@ -58,14 +58,14 @@ export function lintUserData(file: string, raw: string, options: LintOptions = {
   const { text, problem } = decompressUserData(raw)
   if (problem !== undefined) return [corruptGzipIssue(file, problem)]
   const source = createSourceText(file, text)
-  if (looksLikeIgnition(text)) return lintIgnition(file, text, options.datasource)
+  if (looksLikeIgnition(text)) return lintIgnition(file, text)
   switch (classifyUserData(text)) {
     case 'empty':
       return [cloudConfigIssueAt(source, TOP, EMPTY)]
     case 'script':
       return [cloudConfigIssueAt(source, TOP, SCRIPT)]
     case 'ignition':
-      return []
+      return lintIgnition(file, text)
     default:
       return lintCloudConfig(source, options)
   }
@@ -148,7 +148,7 @@ function withOriginalExcerpt(source: SourceText, issue: Issue): Issue {
   return { ...issue, excerpt: formatCodeFrame(source, { line, column }) }
 }
 
-/** Reports `write_files` entries under the read-only /usr. */
+/** Reports `write_files` entries under /usr, which is read-only except for the OEM partition. */
 function lintFiles(lint: LintContext): void {
   for (const file of listItems(
     lint,
@@ -156,7 +156,8 @@ function lintFiles(lint: LintContext): void {
   )) {
     const path = mapValue(lint, file, 'path')
     const text = scalarText(lint, path)
-    if (path === undefined || text === undefined || !/^\/usr(\/|$)/.test(text)) continue
+    if (path === undefined || text === undefined || !/^\/usr(?!\/share\/oem\/)(\/|$)/.test(text))
+      continue
     reportIssue(lint, path.at, {
       ...lintWarning('READ_ONLY_PATH', { path: text }),
       severity: 'error',

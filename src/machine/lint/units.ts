@@ -2,19 +2,12 @@ import type { GoYamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalarV1 } from '../../base/go/yaml-v1-scalar.ts'
 import { lineText } from '../../base/text/source.ts'
 import { lintUnitContent } from './butane-units.ts'
-import {
-  findWrongEtcdService,
-  lintEtcdServiceConflict,
-  lintOverriddenOptions,
-  lintUnconfiguredEtcd,
-} from './etcd-etcd2-conflict.ts'
 import { cloudConfigIssueAt } from './issues.ts'
 import { lintWarning } from './messages.ts'
 import {
   type LintContext,
   listItems,
   locateMark,
-  mapEntries,
   mapValue,
   reportIssue,
   scalarText,
@@ -22,80 +15,25 @@ import {
 
 const SUFFIX =
   /\.(service|socket|device|mount|automount|swap|target|path|timer|snapshot|slice|scope|network|netdev|link)$/
-/** The unit that each section configures. Configuring a unit does not start it. */
-const SECTIONS: ReadonlyMap<string, string> = new Map([
-  ['etcd', 'etcd.service'],
-  ['etcd2', 'etcd2.service'],
-  ['fleet', 'fleet.service'],
-])
-const STARTING = /start/
 
-/** Checks `coreos.units` for units that are invalid, conflict or are never started. */
+/** Checks the names, drop-ins and contents of `coreos.units`. */
 export function lintUnits(lint: LintContext): void {
   const coreos = mapValue(lint, lint.document.root ?? undefined, 'coreos')
-  const units = listItems(lint, mapValue(lint, coreos, 'units'))
-  const started = new Set<string>()
-  const enabled = new Set<string>()
-  /** Started units without custom content, which use the options of their section. */
-  const stockUnits = new Set<string>()
-  for (const unit of units) {
-    const name = scalarText(lint, mapValue(lint, unit, 'name')) ?? ''
-    const command = scalarText(lint, mapValue(lint, unit, 'command')) ?? ''
-    const isEnabled = isTrue(lint, mapValue(lint, unit, 'enable'))
-    if (isEnabled && !STARTING.test(command) && /^etcd2?\.service$/.test(name)) enabled.add(name)
-    else if (isEnabled || STARTING.test(command)) {
-      if (mapValue(lint, unit, 'content') === undefined) stockUnits.add(name)
-      for (const other of [name, ...findDependencies(lint, unit, name)]) started.add(other)
-    }
-    lintUnit(lint, unit, name)
-    lintOverriddenOptions(lint, unit, name)
-  }
-  lintEtcdServiceConflict(lint, units)
-  lintUnconfiguredEtcd(lint, units)
-  for (const entry of mapEntries(lint, coreos)) {
-    const unit = SECTIONS.get(entry.name)
-    if (unit === undefined || started.has(unit)) continue
-    const isMasked = units.some(
-      (candidate) =>
-        scalarText(lint, mapValue(lint, candidate, 'name')) === unit &&
-        isTrue(lint, mapValue(lint, candidate, 'mask')),
-    )
-    const cause = enabled.has(unit) ? 'only-enabled' : isMasked ? 'masked' : 'no-command'
-    const conflict =
-      cause === 'only-enabled' ? undefined : findWrongEtcdService(lint, entry.name, stockUnits)
-    reportIssue(
-      lint,
-      entry.key,
-      conflict ?? lintWarning('NEVER_STARTED', { cause, unit, section: entry.written }),
-    )
-  }
+  for (const unit of listItems(lint, mapValue(lint, coreos, 'units'))) lintUnit(lint, unit)
 }
 
-/**
- * Returns the units that a unit pulls in as dependencies. fleet.service pulled in etcd.service
- * until April 2015.
- */
-function findDependencies(lint: LintContext, unit: GoYamlNode, name: string): readonly string[] {
-  const contents = [unit, ...listItems(lint, mapValue(lint, unit, 'drop_ins'))]
-  const unitFiles = contents.map((item) => scalarText(lint, mapValue(lint, item, 'content')) ?? '')
-  const lines = [...unitFiles.join('\n').matchAll(/^(?:Requires|Wants|BindsTo)=(.*)$/gm)]
-  const named = lines.flatMap(([, units = '']) => units.split(/\s+/))
-  return name === 'fleet.service' ? ['etcd.service', ...named] : named
-}
-
-function lintUnit(lint: LintContext, unit: GoYamlNode, name: string): void {
+function lintUnit(lint: LintContext, unit: GoYamlNode): void {
+  const name = scalarText(lint, mapValue(lint, unit, 'name')) ?? ''
   const at = mapValue(lint, unit, 'name')?.at ?? unit.at
   if (name === '') {
     reportIssue(lint, at, lintWarning('UNIT_WITHOUT_NAME', {}))
   } else if (!SUFFIX.test(name)) {
     reportIssue(lint, at, lintWarning('UNIT_SUFFIX', { value: name }))
   }
-  if (isTrue(lint, mapValue(lint, unit, 'mask')) && mapValue(lint, unit, 'command') !== undefined) {
-    reportIssue(
-      lint,
-      mapValue(lint, unit, 'command')?.at ?? at,
-      lintWarning('MASKED_AND_STARTED', {}),
-    )
+  const command = mapValue(lint, unit, 'command')
+  const isStarted = /^(re)?start$/.test(scalarText(lint, command) ?? '')
+  if (isStarted && isTrue(lint, mapValue(lint, unit, 'mask'))) {
+    reportIssue(lint, command?.at ?? at, lintWarning('MASKED_AND_STARTED', {}))
   }
   // Only the sections of service units are known to the parser.
   const isService = name.endsWith('.service')

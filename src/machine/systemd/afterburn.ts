@@ -71,11 +71,6 @@ export function metadataFile(
   return lines?.join('')
 }
 
-/** Lists the variables that `metadataFile` can write; empty for an unsupported platform. */
-export function metadataNames(program: string, datasource: string): readonly string[] {
-  return (variablesOf(program, datasource) ?? []).map(([name]) => name)
-}
-
 function variablesOf(
   program: string,
   datasource: string,

@@ -94,7 +94,7 @@ function joinLines(text: string): JoinedLine[] {
 
 const keys = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
 
-/** The settings that systemd accepts, by section. Limited to those plausible on an etcd machine. */
+/** The settings of a service, by section. Source: systemd 252, `systemd --dump-configuration-items`. */
 const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   [
     'Unit',
@@ -111,7 +111,17 @@ const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
       ConditionOSRelease ConditionControlGroupController AssertPathExists AssertPathIsDirectory
       AssertFileNotEmpty AssertFileIsExecutable SourcePath Upholds StopPropagatedFrom OnFailureJobMode
       OnSuccessJobMode CollectMode FailureAction SuccessAction FailureActionExitStatus
-      SuccessActionExitStatus JobRunningTimeoutSec RebootArgument`),
+      SuccessActionExitStatus JobRunningTimeoutSec RebootArgument
+      BindTo PropagateReloadTo PropagateReloadFrom PropagatesStopTo RequiresOverridable
+      RequisiteOverridable OnFailureIsolate JobTimeoutRebootArgument ConditionPathIsEncrypted
+      ConditionFirmware ConditionCredential ConditionCPUFeature ConditionMemoryPressure
+      ConditionCPUPressure ConditionIOPressure AssertPathExistsGlob AssertPathIsSymbolicLink
+      AssertPathIsMountPoint AssertPathIsReadWrite AssertPathIsEncrypted AssertDirectoryNotEmpty
+      AssertNeedsUpdate AssertFirstBoot AssertArchitecture AssertVirtualization AssertHost
+      AssertKernelCommandLine AssertKernelVersion AssertCredential AssertSecurity AssertCapability
+      AssertACPower AssertMemory AssertCPUFeature AssertCPUs AssertEnvironment AssertUser
+      AssertGroup AssertControlGroupController AssertOSRelease AssertMemoryPressure
+      AssertCPUPressure AssertIOPressure`),
   ],
   [
     'Service',
@@ -148,7 +158,15 @@ const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
       LogExtraFields LogRateLimitIntervalSec LogRateLimitBurst LogNamespace LoadCredential
       LoadCredentialEncrypted SetCredential SetCredentialEncrypted TTYReset TTYVHangup TTYVTDisallocate
       IgnoreSIGPIPE RootImage RootHash RootVerity USBFunctionDescriptors USBFunctionStrings
-      UtmpIdentifier UtmpMode NetworkNamespacePath IPCNamespacePath TimerSlackNSec CoredumpFilter`),
+      UtmpIdentifier UtmpMode NetworkNamespacePath IPCNamespacePath TimerSlackNSec CoredumpFilter
+      FailureAction RebootArgument RootImageOptions RootHashSignature ExtensionDirectories
+      ExtensionImages MountImages TTYRows TTYColumns RestrictFileSystems ExecSearchPath
+      TimeoutCleanSec SmackProcessLabel StartupAllowedCPUs AllowedMemoryNodes
+      StartupAllowedMemoryNodes StartupCPUShares DefaultMemoryMin DefaultMemoryLow StartupIOWeight
+      IODeviceWeight IOReadIOPSMax IOWriteIOPSMax IODeviceLatencyTargetSec BlockIOAccounting
+      StartupBlockIOWeight BlockIODeviceWeight BlockIOReadBandwidth BlockIOWriteBandwidth
+      DisableControllers IPIngressFilterPath IPEgressFilterPath ManagedOOMMemoryPressureLimit
+      ManagedOOMPreference BPFProgram SocketBindAllow SocketBindDeny RestrictNetworkInterfaces`),
   ],
   ['Install', keys('Alias WantedBy RequiredBy Also DefaultInstance')],
 ])

@@ -39,8 +39,6 @@ export interface Generated {
   readonly modelled?: { readonly faultsUntil: Micros; readonly members: readonly string[] }
   /** See `CaseOptions.underFaults`. */
   readonly underFaults?: readonly Edit[]
-  /** True if the scenario has the few requests and the slow elections that suit a search of branches. */
-  readonly isForBranches?: boolean
 }
 
 /** The default weight of each kind of scenario. */
@@ -52,9 +50,6 @@ const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
   [35, 'operations'],
   [2, 'upgrade'],
 ]
-
-/** The share of the scenarios with a workload that are searched by branches, which costs several runs. */
-const BRANCHES_PERCENT = 6
 
 /** A baseline of traffic rarely finds what the run with faults does not, so it sends fewer requests. */
 const BASELINE_PAUSE_FACTOR = 5
@@ -68,26 +63,15 @@ export function generateScenario(options: FuzzOptions, seed: string): Generated 
   const random = new Random(`fuzz ${seed}`)
   const choices = new EvenChoices(seed)
   const kind = drawKind(choices, options)
-  const isForBranches = options.branches === true
-  if (kind === 'bootstrap') return { ...generateBootstrap(random, choices, version), isForBranches }
-  if (kind === 'lifecycle') return { ...generateLifecycle(random, choices, version), isForBranches }
-  if (kind === 'operations')
-    return { ...generateOperations(random, choices, version), isForBranches }
-  if (kind === 'upgrade') return { ...generateUpgrade(random, version), isForBranches }
+  if (kind === 'bootstrap') return generateBootstrap(random, choices, version)
+  if (kind === 'lifecycle') return generateLifecycle(random, choices, version)
+  if (kind === 'operations') return generateOperations(random, choices, version)
+  if (kind === 'upgrade') return generateUpgrade(random, version)
   const mix = kind === 'traffic' ? drawMix(random, version) : drawMixWith(random, version, kind)
-  return generateTraffic(
-    random,
-    version,
-    mix,
-    isForBranches ||
-      (options.kinds === undefined && 'kv' in mix && random.chance(BRANCHES_PERCENT)),
-  )
+  return generateTraffic(random, version, mix)
 }
 
-function drawKind(
-  choices: EvenChoices,
-  { etcdVersion, kinds = [], branches }: FuzzOptions,
-): FuzzKind {
+function drawKind(choices: EvenChoices, { etcdVersion, kinds = [] }: FuzzOptions): FuzzKind {
   const available = FUZZ_KINDS.filter((kind) => {
     if (kind === 'upgrade') return previousVersionOf(etcdVersion) !== undefined
     if (kind.startsWith('v2')) return capabilitiesOf(etcdVersion).hasV2Api
@@ -102,12 +86,10 @@ function drawKind(
     })
   }
   if (kinds.length > 0) return choices.pick(available.filter((kind) => kinds.includes(kind)))
-  return branches
-    ? 'traffic'
-    : choices.weighted(SHARES.filter(([, kind]) => available.includes(kind)))
+  return choices.weighted(SHARES.filter(([, kind]) => available.includes(kind)))
 }
 
-function generateTraffic(random: Random, version: EtcdVersion, mix: Mix, isForBranches: boolean) {
+function generateTraffic(random: Random, version: EtcdVersion, mix: Mix) {
   const cluster = drawCluster(random, version, {
     // With membership changes, two members are common, because a removal then leaves one voter.
     size: random.pick(
@@ -117,18 +99,11 @@ function generateTraffic(random: Random, version: EtcdVersion, mix: Mix, isForBr
     flags: hasV3Api(version) ? drawFlagsFor(random, mix, version) : [],
     // Auth, alarms and membership change rarely, so only frequent snapshots include such a change.
     shortLogsPercent: mix.auth || mix.alarm || mix.membership ? 40 : 25,
-    // With a short timeout, an election always ends before etcd's fixed timers fire.
-    ...(isForBranches && random.chance(70) && { electionMs: 1000 }),
   })
   const { hosts, electionUs, formedAt } = cluster
-  const lengthUs = Math.max(
-    hasExpiry(mix) ? seconds(2) : 0,
-    (isForBranches ? 12 : random.between(10, 30)) * electionUs,
-  )
-  const workload = drawWorkload(random, cluster, mix, lengthUs, isForBranches ? 50 : undefined)
-  const pause = formatDuration(
-    toMicros(workload.pause) * (isForBranches ? 1 : BASELINE_PAUSE_FACTOR),
-  )
+  const lengthUs = Math.max(hasExpiry(mix) ? seconds(2) : 0, random.between(10, 30) * electionUs)
+  const workload = drawWorkload(random, cluster, mix, lengthUs)
+  const pause = formatDuration(toMicros(workload.pause) * BASELINE_PAUSE_FACTOR)
   const underFaults = [set(['steps', 0, 'workload', 'pause'], workload.pause)]
   const duration = formatDuration(formedAt + lengthUs + AUDIT_US)
   const input = {
@@ -143,7 +118,7 @@ function generateTraffic(random: Random, version: EtcdVersion, mix: Mix, isForBr
     duration,
     'end-with-workload': true,
   }
-  return { input, faultsFrom: formedAt, underFaults, isForBranches, cluster, lengthUs }
+  return { input, faultsFrom: formedAt, underFaults, cluster, lengthUs }
 }
 
 /** A cluster of the previous version is upgraded under load. Some upgrades stay unfinished. */
@@ -157,7 +132,6 @@ function generateUpgrade(random: Random, to: EtcdVersion): Generated {
     random,
     previous,
     mix,
-    false,
   )
   const names = random.shuffle(cluster.members)
   const upgraded = random.chance(70) ? names : names.slice(0, random.between(1, names.length))

@@ -1,14 +1,12 @@
 import { parseEtcdVersion } from '../../base/version.ts'
 import { FUZZ_KINDS, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 
-const BRANCHES = 'branches'
-
 /**
  * Returns the name of a fuzz scenario, such as `fuzz:3.4` or `fuzz:3.6:bootstrap:membership`.
  * Commands accept it in place of a file.
  */
-export const formatFuzzName = ({ etcdVersion, branches, kinds = [] }: FuzzOptions): string =>
-  ['fuzz', etcdVersion, ...kinds, ...(branches ? [BRANCHES] : [])].join(':')
+export const formatFuzzName = ({ etcdVersion, kinds = [] }: FuzzOptions): string =>
+  ['fuzz', etcdVersion, ...kinds].join(':')
 
 /** Parses the name of a fuzz scenario. Returns undefined for any other string. */
 export function parseFuzzName(name: string): FuzzOptions | undefined {
@@ -16,8 +14,7 @@ export function parseFuzzName(name: string): FuzzOptions | undefined {
   const etcdVersion = parseEtcdVersion(version)
   const words = suffix.split(':').slice(1)
   const kinds = FUZZ_KINDS.filter((kind) => words.includes(kind))
-  const isKnown = (word: string) => word === BRANCHES || kinds.some((kind) => kind === word)
+  const isKnown = (word: string) => kinds.some((kind) => kind === word)
   if (etcdVersion === undefined || !words.every(isKnown)) return undefined
-  const branches = words.includes(BRANCHES)
-  return { etcdVersion, branches, ...(kinds.length > 0 ? { kinds } : {}) }
+  return { etcdVersion, ...(kinds.length > 0 ? { kinds } : {}) }
 }

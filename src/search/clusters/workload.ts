@@ -107,8 +107,8 @@ export function drawWorkload(
   cluster: Cluster,
   mix: Mix,
   lengthUs: Micros,
-  requests = random.scaled(60, 360),
 ): NonNullable<Step['workload']> {
+  const requests = random.scaled(60, 360)
   const { electionUs, members, spares } = cluster
   const clients = random.between(3, 7)
   const joiners = spares.map((machine) => ({

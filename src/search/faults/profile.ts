@@ -3,15 +3,9 @@
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
-import { completeMessage } from '../../etcd/api/message-forms.ts'
-import {
-  METHOD_BY_GATEWAY_PATH,
-  METHODS,
-  type MethodName,
-  type RequestOf,
-} from '../../etcd/api/methods.ts'
-import { parseJsonMessage } from '../../etcd/api/read-json.ts'
-import type { Message, MessageName } from '../../etcd/api/schema.ts'
+import { METHODS, type MethodName, type RequestOf } from '../../etcd/api/methods.ts'
+import type { Message } from '../../etcd/api/schema.ts'
+import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
 import { recordsOf } from '../../harness/run/run-view.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
@@ -168,29 +162,12 @@ function trackLeases(seen: readonly { raw: ClientCall; call: ProfiledCall }[]) {
 
 export const withoutQuery = (path: string): string => path.replace(/\?.*/, '').replace(/^\/+/, '/')
 
-/** Returns the RPC of a gRPC request or of a request to the JSON gateway. */
-export function rpcOf({ path }: ClientCall): MethodName | undefined {
-  const name = path.slice(1)
-  if (Object.hasOwn(METHODS, name)) return name as MethodName
-  return METHOD_BY_GATEWAY_PATH.get(/^\/v3(?:beta)?(\/[^?]*)/.exec(path)?.[1] ?? '')
-}
-
 /** Returns the message of a call, if it is a valid request of this RPC. */
 function requestOf<M extends MethodName>(
   call: ClientCall,
   rpc: M,
 ): Message<RequestOf<M>> | undefined {
   return rpcOf(call) === rpc ? parseBody<RequestOf<M>>(METHODS[rpc][0], call.body) : undefined
-}
-
-/** Returns the first message of a gRPC or JSON body, or undefined if the body is invalid. */
-export function parseBody<N extends MessageName>(
-  name: N,
-  body: string | GrpcBody = '',
-): Message<N> | undefined {
-  if (typeof body !== 'string') return completeMessage(name, body.messages[0] ?? {})
-  const parsed = parseJsonMessage(name, body)
-  return parsed.kind === 'invalid' ? undefined : parsed.message
 }
 
 function isWrite(call: ClientCall): boolean {

@@ -4,7 +4,7 @@ import { SimError, throwIssue } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
-import { findLastChange } from '../../harness/run/failure-events.ts'
+import { findLastChange } from '../../harness/run/report/subject.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { isDisruptive } from '../../world/actions/action-properties.ts'
@@ -111,7 +111,7 @@ export async function shrinkScenario(
       }
     },
     // A property can also be false in a smaller cluster for a trivial reason.
-    controls: (main.kind === 'invariant' && main.state === undefined
+    controls: (main.kind === 'invariant' && !main.isOfProperty
       ? (['bugs'] as const)
       : (['bugs', 'faults'] as const)
     ).map((without) => (candidate) => ({ ...candidate, without })),

@@ -105,9 +105,7 @@ export function drawPermanentFaults(space: FaultSpace, random: Random): readonly
 }
 
 /** Groups points by their kind of event, so that a rare kind can get as many faults as a frequent one. */
-export function groupPoints(
-  points: readonly InjectionPoint[],
-): readonly (readonly InjectionPoint[])[] {
+function groupPoints(points: readonly InjectionPoint[]): readonly (readonly InjectionPoint[])[] {
   const groups = new Map<string, InjectionPoint[]>()
   for (const point of points) {
     const key = `${point.pattern.kind} ${point.pattern.command}`

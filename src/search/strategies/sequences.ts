@@ -49,7 +49,7 @@ const APPLIED = { kind: 'raft.applied' }
 const SNAPSHOT_SENT = { kind: 'raft.snapshot-sent' }
 
 /** A key that the clients of a workload use too. */
-export const PROBED_KEY = 'k/a'
+const PROBED_KEY = 'k/a'
 
 /** No generated run reaches this revision. */
 const DISTANT_REVISION = 10_000

@@ -1,6 +1,6 @@
 // Finds the leader of a cluster, and the members that follow it.
 //
-// Both are pure functions of the members' own views. Steps, assertions, workloads, diagnosis,
+// Both are pure functions of the members' own views. Steps, assertions, workloads, reports,
 // renderers and the test library all use them, so that "the leader" means the same everywhere.
 
 import type { ListedMember, MemberRole, MemberView } from './member-view.ts'

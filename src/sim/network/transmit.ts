@@ -1,4 +1,3 @@
-import type { SimTime } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'
 import { evaluateFirewall, type FirewallAction } from './firewall.ts'
 import type { Body, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
@@ -116,20 +115,6 @@ export function isConnectionSevered(network: Network, connection: Connection): b
     isForgotten(network, id) ||
     links.some((link) => link !== undefined && isPartitioned(network, link))
   )
-}
-
-/**
- * Returns the time, at least `now`, by which all responses that are still stalled after a healed
- * outage will have resumed.
- */
-export function stallsEndAt(network: Network, now: SimTime): SimTime {
-  const stalled = network.connections.matching(
-    (connection) =>
-      connection.unsentToClient.length > 0 &&
-      hasKeepAlive(network, connection) &&
-      !isConnectionSevered(network, connection),
-  )
-  return Math.max(now, ...stalled.map(({ minArrivalAtClient }) => minArrivalAtClient))
 }
 
 function isPartitioned(network: Network, link: Link): boolean {

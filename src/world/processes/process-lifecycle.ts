@@ -1,5 +1,6 @@
 import { flagOfArgument, variableOf } from '../../base/text/flag-variable.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { ETCD2_VERSION, type EtcdVersion } from '../../base/version.ts'
+import type { EtcdEvent } from '../../etcd/shared/event.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
 import { eventRank, PROCESS_EVENT, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
@@ -9,7 +10,6 @@ import type { Core } from '../core.ts'
 import { addExit, INIT_PID, type Machine } from '../machines.ts'
 import { isEtcd } from './is-etcd.ts'
 import type { Process } from './processes.ts'
-import { ETCD2_VERSION } from './programs.ts'
 
 export interface SpawnOptions {
   readonly program: string
@@ -81,6 +81,7 @@ export function startProcess(core: Core, id: ProcessId): void {
       : withJoinSettings(process.options as StartOptions, join, process.etcdVersion)
   const event: MachineEvent = { kind: 'process.started', process: id, program: process.program }
   core.record(process.machine, event)
+  if (isEtcd(process.program)) recordSettings(core, process, options as StartOptions)
   const { name, config } = core.machine(process.machine)
   if (config !== null) core.effects.countProcess(name, process.program)
   core.processObserver?.onStart(process, name, options)
@@ -91,6 +92,16 @@ export function startProcess(core: Core, id: ProcessId): void {
   process.state = state
   process.status = 'running'
   core.touched?.push(process)
+}
+
+function recordSettings(
+  core: Core,
+  { machine, etcdVersion }: Process,
+  options: StartOptions,
+): void {
+  const env = [...options.env].map(([name, value]) => `${name}=${value}`)
+  const event: EtcdEvent = { kind: 'etcd.started', etcdVersion, args: options.args, env }
+  core.record(machine, event)
 }
 
 /**

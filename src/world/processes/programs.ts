@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { ETCD2_VERSION } from '../../base/version.ts'
 import { rawRequestProgram } from '../../etcd/client/raw-request.ts'
 import { curl } from '../../etcd/client/request.ts'
 import { discoveryService2014 } from '../../etcd/discovery/service/2014/program.ts'
@@ -13,9 +14,6 @@ import type { Program } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { WorldHooks } from '../bug-hooks.ts'
 import type { AnyProgram } from './processes.ts'
-
-/** Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. */
-export const ETCD2_VERSION: EtcdVersion = '3.4'
 
 /** Maps program names to implementations. */
 export interface ProgramTable {

@@ -222,7 +222,6 @@ const TABLE: FieldTable = {
     units: ['texts', 'unit'],
   },
   'config.rejected': { needs: [], line: 'number', message: 'text' },
-  'config.warning': { needs: [], issueCode: 'text', line: 'number', data: 'record' },
   'datasource.awaited': { needs: [], unit: UNIT, sources: 'texts' },
   'datasource.failed': { needs: [], unit: UNIT, reason: 'text' },
   'unit.started': { needs: [], unit: UNIT, process: 'number' },
@@ -375,6 +374,7 @@ const TABLE: FieldTable = {
     ],
   },
   'server.listening': { needs: [], ...MEMBER, clientUrl: URL, peerUrl: URL },
+  'etcd.started': { needs: [], etcdVersion: MINOR_VERSION, args: 'texts', env: 'texts' },
   'etcd.failed': { needs: [], error: 'text' },
   'etcd.setting-ignored': { needs: ['etcd-3'], flag: SETTING, etcdVersion: MINOR_VERSION },
   'etcd.version-refused': {
@@ -481,6 +481,14 @@ const TABLE: FieldTable = {
     revision: 'number',
   },
   'kv.reads-skipped': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
+  'lease.granted': { needs: ['etcd-3'], ...MEMBER, lease: ID, ttlUs: 'number' },
+  'lease.extended': {
+    needs: ['etcd-3'],
+    ...MEMBER,
+    lease: ID,
+    ttlUs: 'number',
+    keys: ['texts', 'key'],
+  },
   'lease.expired': { needs: ['etcd-3'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
   'client.requested': {
     needs: [],

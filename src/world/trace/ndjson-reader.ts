@@ -91,8 +91,15 @@ function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined
 }
 
 function readFooter(state: ReaderState, fields: Fields, line: number): TraceFooter | undefined {
-  const { events, fingerprint, eventsHash, verdicts, failures, applicationLog, end } =
-    Object.fromEntries(fields)
+  const {
+    events,
+    fingerprint,
+    eventsHash,
+    verdicts,
+    report: saved,
+    applicationLog,
+    end,
+  } = Object.fromEntries(fields)
   const hasHashes = typeof fingerprint === 'string' && typeof eventsHash === 'string'
   if (!hasHashes || !isVerdicts(verdicts) || !isEnd(end)) {
     report(state, line, {
@@ -111,7 +118,7 @@ function readFooter(state: ReaderState, fields: Fields, line: number): TraceFoot
     })
   }
   const optional = {
-    ...(Array.isArray(failures) ? { failures } : {}),
+    ...(saved === undefined ? {} : { report: saved as JsonValue }),
     ...(Array.isArray(applicationLog) ? { applicationLog } : {}),
   }
   return {

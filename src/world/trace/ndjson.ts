@@ -2,7 +2,7 @@ import { hashCombine, hashText } from '../../base/hash.ts'
 import type { TraceRecord } from '../trace-record.ts'
 
 /** Version of the trace file format. Increment it when an old reader would misread a new file. */
-export const TRACE_SCHEMA = 3
+export const TRACE_SCHEMA = 4
 
 /** Any JSON value. */
 export type JsonValue =
@@ -39,8 +39,8 @@ export interface TraceFooter {
     /** The number of items that an invariant checked. Absent for an expectation. */
     readonly checked?: number
   }[]
-  /** Why the run failed, as in `Run.failures`. Absent if it passed. */
-  readonly failures?: readonly JsonValue[]
+  /** The report of the run, as `Run.report` returns it. */
+  readonly report?: JsonValue
   /** The rows of an application's log, if the run was an application test. */
   readonly applicationLog?: readonly JsonValue[]
   /** Why the run stopped, and when (in microseconds). */
@@ -70,14 +70,14 @@ export function* serializeTraceLines(
     hash.add(line)
     yield line
   }
-  const { fingerprint, verdicts, failures, applicationLog, end } = footer
+  const { fingerprint, verdicts, report, applicationLog, end } = footer
   yield JSON.stringify({
     kind: 'end',
     events: count,
     fingerprint,
     eventsHash: hash.text,
     verdicts,
-    failures,
+    report,
     applicationLog,
     end,
   })

@@ -204,7 +204,6 @@ export const OPTIONS: WalkOptions = {
     ],
     expectations: [true, false, true],
     violations: [],
-    timeline: [],
     registry: {
       token: TOKEN,
       started: true,
@@ -215,9 +214,7 @@ export const OPTIONS: WalkOptions = {
       ],
     },
     fingerprint: '0123456789abcdef',
-    failures: [],
-    health: null,
-    diagnoses: [],
+    explanation: [],
     next: ['etcdsim walk stale-token', 'etcdsim walk new-cluster --explain --seed 42'],
   },
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
+import { assertDefined } from '../../../src/base/assert.ts'
+import { listKeyChanges } from '../../../src/harness/run/report/writes.ts'
 import { runScenario, scenario, seconds } from '../../../src/index.ts'
-import { factsOf } from '../diagnosis/rules/findings.ts'
 
 const run = runScenario(
   scenario({
@@ -38,6 +39,8 @@ test('pairs an HTTP request with its response or its failure', () => {
   expect(outcomes.get('refused')).toMatchObject({ status: null, failure: 'refused' })
 })
 
-test('diagnosis does not take the value of a flag for the key', () => {
-  expect([...factsOf([...run.trace]).writtenKeys]).toEqual([['v3 colour', 'red']])
+test('a change is attributed to its command, although a flag with a value precedes the key', () => {
+  expect(listKeyChanges(assertDefined(run.endState(), 'the run is not a saved one'))).toMatchObject(
+    [{ key: 'colour', sources: [{ outcome: { action: { id: 'put' } } }] }],
+  )
 })

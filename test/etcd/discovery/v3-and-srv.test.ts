@@ -121,11 +121,12 @@ describe('SRV discovery', () => {
     expect(run.verdict).toEqual({ kind: 'passed' })
   })
 
-  test('diagnoses a member that has no record', () => {
+  test('a member that has no record exits', () => {
     const srv = { '_etcd-server._tcp.example.com': targets.slice(0, 2) }
-    const diagnosis = [{ at: '10s', diagnosis: 'not-in-srv-records' }]
-    const run = runScenario(world({ network: { srv }, steps, expect: diagnosis }))
+    const exit = [{ by: '10s', 'exit-code': 1, on: 'm3' }]
+    const run = runScenario(world({ network: { srv }, steps, expect: exit }))
     expect(run.verdict).toEqual({ kind: 'passed' })
+    expect(journalOf(run, 'm3')).toMatch(/cannot find local etcd member \W+m3\W+ in SRV records/)
   })
 
   test('ignores the records for http in etcd 3.4', () => {

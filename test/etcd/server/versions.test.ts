@@ -285,9 +285,7 @@ ${lines.map((line) => `            ${line}\n`).join('')}`
 
     expect(lint(butane(...lines))).toEqual([])
     expect(lint(butane('Environment=ETCD_IMAGE_TAG=v3.7.1', ...lines))).toEqual([
-      expect.stringContaining(
-        'etcd ignores ETCD_DISCOVERY, so each machine starts a cluster of its own.',
-      ),
+      expect.stringContaining('etcd 3.7 ignores ETCD_DISCOVERY.'),
       expect.stringContaining('It is valid in etcd 3.4 and 3.5;'),
     ])
   })

@@ -135,9 +135,8 @@ describe('run', () => {
       '    Expected: leader: "m1"',
       '    Received: leader: "none"',
       `    Source:   ${path}:6:10`,
-      expect.stringMatching(/^ +5 \| /),
       '       6 | expect: [{ by: 3s, leader: m1 }]',
-      '         |          ^',
+      expect.stringMatching(/^ {2}At 3\.000s, no machine /),
       `  Reproduce: etcdsim run '${path}' --seed 7`,
       '',
     ])

@@ -84,13 +84,12 @@ test.each(
   ])
 })
 
-test('writes and compares a trace for each fault, and checks determinism', async () => {
+test('writes a trace for each fault, and checks determinism', async () => {
   const traces = join(folder, 'traces')
   const search = `fuzz ${single} --every-step --kind crash --runs 2`
 
   expect(await run(`${search} --trace ${traces} --check-determinism`)).toMatchObject({ code: 0 })
   expect(readdirSync(traces)).toEqual(['single-1-fault-1.ndjson', 'single-1-fault-2.ndjson'])
-  expect((await run(`${search} --baseline ${traces}`)).out).toContain('2 unchanged, 0 changed')
 })
 
 longTest('fails a cluster that never recovers, and saves a scenario that fails too', async () => {

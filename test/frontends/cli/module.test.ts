@@ -35,10 +35,10 @@ longTest.each([
   const { out } = await etcdsim('run', scenario, '--module', module)
 
   expect(out).toContain('was violated: It happened.')
-  expect(out.includes('Diagnosis:')).toBe(isDiagnosed)
+  expect(out.includes('Diagnosis quorum-lost')).toBe(isDiagnosed)
 })
 
-longTest('the events before a violation without data prefer the machine of its cause', async () => {
+longTest('the events before a violation without data show the history of its machine', async () => {
   const module = writeModule('no-truncation', `event.kind === 'raft.truncated'`)
 
   const file = writeTempFile(
@@ -53,8 +53,8 @@ duration: 20s
 
   const { out } = await etcdsim('run', file, '--module', module)
 
-  const machine = /(m\d) truncates its log/.exec(out)?.[1]
-  expect(out).toContain(`${machine} becomes leader`)
+  const machine = /(m\d) +truncates its log/.exec(out)?.[1]
+  expect(out).toMatch(new RegExp(`led by ${machine}.*${machine} +steps down`, 's'))
 })
 
 test('the events include the violating one, although an earlier cause is of the same kind', async () => {

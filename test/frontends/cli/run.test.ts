@@ -26,6 +26,8 @@ describe('reporters', () => {
         actual: "leader: \\"none\\""
         at: { file: "bad.yaml", line: 6, column: 10 }
         source: "   5 | duration: 5s\\n   6 | expect: [{ by: 3s, leader: m1 }]\\n     |          ^"
+        details:
+          - "At 3.000s, no machine runs a member."
         fingerprint: "HASH"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
@@ -74,9 +76,8 @@ describe('reporters', () => {
         Expected: leader: &quot;m1&quot;
         Received: leader: &quot;none&quot;
         Source:   bad.yaml:6:10
-           5 | duration: 5s
            6 | expect: [{ by: 3s, leader: m1 }]
-             |          ^
+      At 3.000s, no machine runs a member.
       Reproduce: etcdsim run bad.yaml --seed 1</failure>
           </testcase>
         </testsuite>
@@ -94,11 +95,10 @@ describe('reporters', () => {
           Expected: leader: "m1"
           Received: leader: "none"
           Source:   bad.yaml:6:10
-             5 | duration: 5s
              6 | expect: [{ by: 3s, leader: m1 }]
-               |          ^
+        At 3.000s, no machine runs a member.
         Reproduce: etcdsim run bad.yaml --seed 1
-      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::No etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AReproduce: etcdsim run bad.yaml --seed 1
+      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::No etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AAt 3.000s, no machine runs a member.%0AReproduce: etcdsim run bad.yaml --seed 1
       "
     `)
   })
@@ -328,33 +328,6 @@ test('an expected failure succeeds when it fails and fails when it passes', asyn
 })
 
 describe('traces', () => {
-  test('--baseline reports new and changed traces', async () => {
-    const traces = join(dirname(good), 'before')
-    await etcdsim('run', good, bad, '--trace', traces)
-    const path = join(traces, 'bad-1.ndjson')
-    writeFileSync(path, readFileSync(path, 'utf8').replace('"boot":1', '"boot":2'))
-    const { code, out } = await etcdsim('run', good, odd, bad, '--baseline', traces)
-
-    expect(code).toBe(1)
-    expect(normalizeOutput(out).replace(/\d+\.\d+\.\d+/g, 'X')).toMatchInlineSnapshot(`
-      "ok      good                   seed 1  5s  HASH  0 assertions, 0 invariants
-      ok      odd                    seed 1  5s  HASH  0 assertions, 0 invariants
-      new      odd  seed 1   no baseline trace
-      FAILED  bad                    seed 1  5s  HASH
-        No etcd is running.
-          Expected: leader: "m1"
-          Received: leader: "none"
-          Source:   bad.yaml:6:10
-             5 | duration: 5s
-             6 | expect: [{ by: 3s, leader: m1 }]
-               |          ^
-        Reproduce: etcdsim run bad.yaml --seed 1
-      changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
-      2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed (etcdsim X, Node Y)
-      "
-    `)
-  })
-
   test('--trace-on failed writes traces of failed runs only', async () => {
     const traces = join(dirname(good), 'failed')
     await etcdsim('run', good, bad, '--trace', traces, '--trace-on', 'failed')
@@ -447,16 +420,6 @@ duration: 4s
   expect(await etcdsim('run', '--failed', json)).toMatchObject({ code: 1, out: other.out })
 })
 
-test('rejects a baseline directory without traces before any run, with or without workers', async () => {
-  const args = ['run', good, bad, '--baseline', dirname(dirname(good))]
-  const first = await runCli(args)
-  const several = await runCli([...args, '--jobs', '2'], { forkWorker: expect.unreachable })
-
-  expect(first).toMatchObject({ code: 2, out: '' })
-  expect(first.err).toContain('[CLI_NO_TRACES]')
-  expect(several).toEqual(first)
-})
-
 describe('a trace of another schema', () => {
   const header = { kind: 'etcdsim-trace', schema: 1, version: '0.1.0', seed: '1', scenario: {} }
   const text = `${JSON.stringify(header)}\n{"kind":"intervention.applied"}\n`
@@ -465,15 +428,5 @@ describe('a trace of another schema', () => {
     const { code, err } = await etcdsim('walk', writeTempFile('good-1.ndjson', text))
 
     expect([code, err.match(/\[TRACE_\w+\]/g)]).toEqual([2, ['[TRACE_OTHER_SCHEMA]']])
-  })
-
-  test('is rejected as a baseline', async () => {
-    const folder = mkdtempSync(join(dirname(good), 'baseline-'))
-    writeFileSync(join(folder, 'good-1.ndjson'), text)
-
-    expect(await etcdsim('run', good, '--baseline', folder)).toMatchObject({
-      code: 2,
-      err: expect.stringContaining('[TRACE_OTHER_SCHEMA]'),
-    })
   })
 })

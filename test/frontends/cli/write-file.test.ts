@@ -65,7 +65,6 @@ test.each(
   writeFileSync(complete + extension, truncated)
 
   for (const args of [
-    ['run', scenario, '--seeds', '1..2', '--baseline', folder],
     ['inspect', 'state', complete + extension],
     ['walk', complete + extension],
   ]) {

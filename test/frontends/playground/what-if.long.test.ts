@@ -16,7 +16,7 @@ test('says that a write succeeds once the partition has healed', () => {
   const captions = captionsOf(run).join(' ')
 
   expect(run.differences?.[0]).toMatch(
-    /^The write of .* at 15.1s succeeded\. In the original run, it failed \(request timed out\)\.$/,
+    /^The write of .* at 15.1s succeeded\. In the original run, it .*unknown.* \(request timed out\)\.$/,
   )
   expect(captions.match(/All faults are healed/g)).toHaveLength(1)
   expect(captions).not.toMatch(/A client runs|m1 is the leader\./)

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { afterEach, describe, expect, test } from 'vitest'
 import type { ControlTarget } from '../../../src/frontends/serve/controller.ts'
 import type { SimTime } from '../../../src/index.ts'
+import { createReport } from '../../../src/index.ts'
 import { type ControlHarness, ManualGateway, startControlServer } from './control-harness.ts'
 
 const opened: ControlHarness[] = []
@@ -79,7 +80,7 @@ describe('advance', () => {
 
 describe('state', () => {
   test('returns the whole state as formatted JSON in a fixed order', async () => {
-    const { url, post } = await start()
+    const { gateway, url, post } = await start()
     await post('/_sim/advance', seconds(10))
     await post('/_sim/faults', '{"kill": "m1"}')
     await post('/_sim/faults', '{"start": {"machine": "m2", "env": {"ETCD_NAME": "two"}}}')
@@ -87,7 +88,11 @@ describe('state', () => {
 
     const text = await (await fetch(`${url}/_sim/state`)).text()
 
-    expect(text.replace(/"fingerprint": "\w{16}"/, '"fingerprint": "..."')).toMatchSnapshot()
+    const stable = text
+      .replace(/"fingerprint": "\w{16}"/, '"fingerprint": "..."')
+      .replace(/"report": \{.*\n {2}\}/s, '"report": {...}')
+    expect(stable).toMatchSnapshot()
+    expect(JSON.parse(text).report).toEqual(createReport(gateway.session.run))
   })
 })
 

@@ -90,7 +90,7 @@ describe('check', () => {
       expect(message).toMatch(/^written twice/)
       expect(message).toMatch(/steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app'[^{]*\]/)
       expect(message).toMatch(
-        /FAULT +response 1 to .* from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
+        /fault +response 1 to .* from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +logs: retrying/,
       )
       const assignment = IS_WINDOWS
         ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"
@@ -123,9 +123,9 @@ describe('check', () => {
     const search = () =>
       messageOf(check(scenario, { ...OPTIONS, runs: 5, faults }, (world) => world.advance('6s')))
 
-    expect(await search()).toMatch(/^Invariant member-catches-up .*1 more failure/s)
+    expect(await search()).toMatch(/^Invariant member-catches-up .*did not recover/s)
     vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
-    expect(await search()).toMatch(/^Invariant member-catches-up .*1 more failure/s)
+    expect(await search()).toMatch(/^Invariant member-catches-up .*did not recover/s)
   })
 
   longTest('counts the runs in which a lasting step excuses that', async () => {
@@ -474,7 +474,7 @@ test('always fails as soon as its assertion does, and eventually rethrows the la
 })
 
 longTest(
-  'the timeline shows that a write to the JSON gateway was applied despite its error',
+  'the report shows that a write to the JSON gateway was applied despite its error',
   async () => {
     const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '8s' }]
     const run = simulate(3, { ...OPTIONS, faults }, async (world) => {
@@ -502,8 +502,8 @@ longTest(
 
     const message = await messageOf(run)
 
-    expect(message.match(/applies a .*/g), message).toEqual([
-      'applies a put of "k" (revision 2) that no application saw succeed',
+    expect(message.match(/commits .*/g), message).toEqual([
+      expect.stringMatching(/unknown to its client.*key k: put at revision 2/),
     ])
   },
 )

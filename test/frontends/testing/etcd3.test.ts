@@ -362,13 +362,13 @@ longTest('the report of a failure shows that an abandoned write was applied', as
 
   const message = await run.then(String, (error: Error) => error.message)
 
-  expect(message).toMatch(/ 1\.1\d\ds +m1 +FAILED +m1 KV\/Txn .*: no response\n/)
-  expect(message.match(/applies a .*/g), message).toEqual([
-    'applies a put of "k" (revision 3) that no application saw succeed',
+  expect(message).toMatch(/ 4\.5\d\ds +m1 +FAILED +m1 KV\/Txn .*: no response\n/)
+  expect(message.match(/commits .*/g), message).toEqual([
+    expect.stringMatching(/unknown to its client.*key k: put at revision 3/),
   ])
   // The trace names no scenario file, so no command can run it again.
   const { code, out, err } = await etcdsim('walk', '.etcdsim/abandoned.ndjson')
   expect([code, err]).toEqual([1, expect.stringContaining('Rerun the test with')])
-  expect(out).toMatch(/✗ m1 KV\/Txn[\s\S]+· applies a put of "k" \(revision 3\)/)
+  expect(out).toMatch(/✗ m1 KV\/Txn[\s\S]+· commits a write[\s\S]+revision 3/)
   expect(out + err).not.toContain('runScenario')
 })

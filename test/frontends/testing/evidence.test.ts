@@ -174,14 +174,14 @@ describe('a condition', () => {
     expect(await run(body)).toBe('passed')
   })
 
-  longTest("of eventually leaves the application's calls in the timeline", async () => {
+  longTest("of eventually leaves the application's calls in the report", async () => {
     const message = await run(async (world) => {
       await world.runApp(() => put(world), { on: ['a'] })
       await world.eventually(async () => (await world.v3('m1').get('b')).count, { within: '5s' })
     })
 
-    expect(message).toMatch(/ a +call +m1 KV\/Put/)
-    expect(message.match(/.*KV\/Range.*/g)).toEqual([expect.stringContaining('20 times: ')])
+    expect(message).toMatch(/ a +calls m1 KV\/Put/)
+    expect(message.match(/.*KV\/Range.*/g)).toEqual([expect.stringContaining('20 times')])
   })
 })
 

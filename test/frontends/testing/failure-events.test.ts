@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
+import { rowsOf } from '../../support/report.ts'
 
 longTest(
   'a failed test lists the events that its scenario lists: the fault and both bootstraps',
@@ -14,16 +15,14 @@ longTest(
       steps: [{ at: '1s', kill: 'm1' }],
       duration: '30s',
     }
-    const { failures } = runScenario(scenario(input))
-    const events = failures.find(({ name }) => name === 'one-bootstrap-per-token')?.events ?? []
+    const report = runScenario(scenario(input)).report()
     const error = await simulate(input, { from: 'power-on' }, (world) =>
       world.advance('30s'),
     ).catch(String)
 
-    expect(events.map(({ text }) => text).join('\n')).toMatch(
-      /m1 bootstraps.*KILL.*m2 bootstraps/is,
-    )
-    for (const { text } of events) expect(error).toContain(text)
+    expect(report.failures[0]?.name).toBe('one-bootstrap-per-token')
+    expect(rowsOf(report).join('\n')).toMatch(/cluster m1@.*KILL.*m2 bootstraps/s)
+    for (const { text, isMinor } of report.events) if (!isMinor) expect(error).toContain(text)
   },
 )
 
@@ -33,20 +32,20 @@ longTest('no fault is cut from a report', async () => {
     (_, index) => ({ at: `${10 + index}s`, pause: 'm1', duration: '200ms' }) as const,
   )
   const input = { cluster: 3, steps, duration: '30s' } as const
-  const [failure] = runScenario(
+  const report = runScenario(
     scenario({ ...input, expect: [{ at: '30s', leader: 'none' }] }),
-  ).failures
+  ).report()
   const error = await simulate(input, {}, async (world) => {
     await world.advance('25s')
     throw new Error('Failed.')
   }).catch(String)
 
-  expect(failure?.events.filter(({ text }) => text.includes('for 200ms'))).toHaveLength(12)
+  expect(rowsOf(report).filter((row) => row.includes('for 200ms'))).toHaveLength(12)
   expect(String(error).match(/for 200ms/g)).toHaveLength(12)
 })
 
 test('the report of a failed request lists the error with which etcd exited after a fault', () => {
-  const { failures } = runScenario(
+  const run = runScenario(
     scenario({
       'etcd-version': '3.5',
       cluster: { size: 1, bootstrap: 'discovery' },
@@ -58,5 +57,5 @@ test('the report of a failed request lists the error with which etcd exited afte
     }),
   )
 
-  expect(failures[0]?.events.map(({ text }) => text).join()).toMatch(/m1 etcd fails: .*registered/)
+  expect(rowsOf(run.report()).join('\n')).toMatch(/^m1 etcd exits.*registered/m)
 })

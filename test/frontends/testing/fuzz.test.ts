@@ -143,24 +143,6 @@ longTest('fails if a bug changed no decision', async () => {
   )
 })
 
-longTest('rejects an invariant whose forks share their state', async () => {
-  const shared: Invariant<{ last: number }> = {
-    ...forbid('raft.became-leader'),
-    kinds: ['raft.applied'],
-    create: () => ({ last: 0 }),
-    clone: (state) => state,
-    onEvent(state, record) {
-      if (record.t < state.last) return forbid('raft.became-leader').onEvent(null, record, false)
-      state.last = record.t
-      return undefined
-    },
-    countChecked: () => 1,
-  }
-  const search = fuzz({ branches: true, runs: 5, properties: [shared] })
-
-  await expect(search).rejects.toThrow(/independent copy from "clone".*seed \d/)
-})
-
 test('names the seed in which an invariant throws, and keeps the error', async () => {
   const cause = new Error('boom')
   const onEvent = () => {
@@ -218,7 +200,6 @@ test.each([
   [{ maxTime: '0s' }, 'Raise maxTime'],
   [{ generate: ['members'] }, '"generate" of fuzz: "members"'],
   [{ faults: { kinds: ['bootstrap'] } }, 'TESTING_UNKNOWN_FAULT_KIND'],
-  [{ everyStep: true, branches: true }, 'exclude each other'],
   [{ faults: { kinds: ['crash'], exclude: ['crash'] } }, 'both selected and excluded'],
   [{ etcdVersion: '3.3' }, 'Unsupported etcd version'],
   [{ bugs: ['no-such-bug'] }, 'Unknown bug'],

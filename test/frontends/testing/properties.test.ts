@@ -86,7 +86,7 @@ describe('check', () => {
     const message = await failAndReplay(() => check(3, { seed: 1, properties: [oneLeader] }))
 
     expect(message).toContain('always("there is never more than one leader") is false at')
-    expect(message.match(/m\d is leader in term/g)).toHaveLength(2)
+    expect(message.match(/-> m\d +leader in term/g)).toHaveLength(2)
     expect(message.match(/- \{ at: (?!.*select)/g), message).toHaveLength(1)
   })
 
@@ -103,10 +103,9 @@ describe('check', () => {
     )
 
     expect(message).toMatch(/^The property always\("a token has one cluster"\)/)
-    const [ofProperty = ''] = message.split(/^Invariant /m)
-    expect(ofProperty.match(/m\d bootstraps a new cluster/g)).toHaveLength(2)
+    expect(message.match(/m\d +bootstraps cluster/g), message).toHaveLength(2)
     expect(message).toMatch(
-      /Events: .*(packets|partition|isolate|crash|pause|stop|kill|firewall).*Failed in/s,
+      /Events.* fault .*(packets|partition|isolate|crash|pause|stop|kill|firewall).*Failed in/s,
     )
   })
 
@@ -165,7 +164,7 @@ describe('check', () => {
       const early = eventually('early', ({ leaders }) => leaders[0]?.term === 2)
 
       expect(await failAndReplay(() => search(SINGLE, [early]))).toMatch(
-        /eventually\("early"\) is false.*Members: .*crash/s,
+        /eventually\("early"\) is false.*power loss on m1.*leader in term 3.*crash/s,
       )
     })
 

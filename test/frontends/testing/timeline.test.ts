@@ -3,8 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Etcd3 } from 'etcd3'
 import { afterAll, describe, expect, test } from 'vitest'
 import { passes, simulate } from '../../../src/frontends/testing/testing.ts'
-import { Timeline } from '../../../src/frontends/testing/timeline.ts'
-import { Simulation, type Step, scenario } from '../../../src/index.ts'
+import type { Step } from '../../../src/index.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 afterAll(() => {
@@ -28,7 +27,7 @@ const CLIENTS = {
 }
 
 describe.each(['gRPC', 'HTTP'] as const)('a call over %s during a partition', (protocol) => {
-  /** Returns the rows of a write that is made 1 s into the test, with whole seconds as times. */
+  /** Returns the rows of a write that is made 1 s into the test, with whole seconds since its start. */
   async function rowsOf(from: string, to: string, duration: string, timeoutMs: number) {
     const faults: Step[] = [{ at: '500ms', 'partition-oneway': { from, to }, duration }]
     const options = { seed: 1, name: 'slow', hosts: ['app'], faults }
@@ -45,15 +44,18 @@ describe.each(['gRPC', 'HTTP'] as const)('a call over %s during a partition', (p
       throw new Error('Wrong value.')
     })
     const message = await run.then(String, (error: Error) => error.message)
-    return [...message.matchAll(/^ +([1-9]\d*)\.\d+s +(.*\/[Pp]ut.*)/gm)].map(
-      ([, seconds, text = '']) => `${seconds} ${text.replace(/ +/g, ' ')}`,
-    )
+    const startsAt = Number(/^ +([\d.]+)s +fault /m.exec(message)?.[1]) - 0.5
+    return [...message.matchAll(/^ +([\d.]+)s +(.*\/[Pp]ut.*)/gm)]
+      .map(
+        ([, at, text = '']) => `${Math.floor(Number(at) - startsAt)} ${text.replace(/ +/g, ' ')}`,
+      )
+      .filter((row) => Number.parseInt(row, 10) > 0)
   }
   const rows = (...patterns: RegExp[]) => patterns.map((one) => expect.stringMatching(one))
 
   test('is shown when it is made, and again when it arrives late', async () => {
     expect((await rowsOf('app', 'm1', '3s', 500)).slice(0, 2)).toEqual(
-      rows(/^1 app FAILED m1 .*: no response$/, /^4 m1 server receives app's call 3\.\d+s late: /),
+      rows(/^1 app FAILED m1 .*: no response$/, /^4 m1 receives app's call 3\.\d+s late: /),
     )
   })
 
@@ -63,30 +65,15 @@ describe.each(['gRPC', 'HTTP'] as const)('a call over %s during a partition', (p
 
   test('is not shown as a success if only its response is dropped', async () => {
     expect(await rowsOf('m1', 'app', '3s', 500)).toEqual(
-      rows(
-        /^1 app FAILED m1 .*: no response$/,
-        /^1 m1 server sends a response that app never sees/,
-      ),
+      rows(/^1 app FAILED m1 .*: no response$/, /^1 m1 sends a response that app never sees/),
     )
   })
 
   test('is shown with its wait if the application outlasts the partition', async () => {
     expect(await rowsOf('app', 'm1', '3s', 8000)).toEqual(
-      rows(/^1 app call m1 .*: waits 3\.\d+s for the response$/, /^4 app call m1 /),
+      rows(/^1 app calls m1 .*: waits 3\.\d+s for the response$/, /^4 app calls m1 /),
     )
   })
-})
-
-test('omits rows only from a timeline of more than 20', () => {
-  const run = Simulation.start(scenario({ cluster: 1, duration: '1s' }))
-  const timeline = new Timeline(run)
-  timeline.start()
-  for (const host of ['m1', 'm2', 'm3', 'm1']) timeline.add('cluster', host, 'becomes leader')
-  for (let count = 0; count < 16; count++) timeline.add('fault', '', 'power loss')
-  expect(timeline.format(false, run)[0]).toBe('Timeline:')
-
-  timeline.add('fault', '', 'power loss')
-  expect(timeline.format(false, run)[0]).toBe('Timeline (1 row omitted):')
 })
 
 test.each([false, true])('shows `heal` only after a fault (fault: %s)', async (hasFault) => {
@@ -98,7 +85,7 @@ test.each([false, true])('shows `heal` only after a fault (fault: %s)', async (h
   })
   const message = await run.then(String, (error: Error) => error.message)
 
-  expect(message).toContain('Timeline:')
+  expect(message).toMatch(/^Events/m)
   expect(message.includes('all faults are healed')).toBe(hasFault)
 })
 
@@ -137,7 +124,7 @@ describe('a failed test with a watch', () => {
   test("shows the result of a step's request", async () => {
     const report = await reportAfter({ put: { key: 'k', value: 'v' } })
 
-    expect(report.match(/ step +.*/g)).toEqual([expect.stringMatching(/put k v.*"OK"/)])
+    expect(report.match(/ step +.*/g)).toEqual([expect.stringMatching(/put k v.*OK/)])
     expect(report).not.toMatch(DEAD_WATCH)
   })
 })

@@ -47,7 +47,7 @@ describe('a failed test saves', () => {
     )
 
     expect(message).toMatch(
-      /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\nTimeline.*\n( .*\n)+ {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Scenario: \{ seed: '4' \}\n/,
+      /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\n {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Events.*\n(.*\n)+Scenario: \{ seed: '4' \}\n/,
     )
     expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
     expect(message).toContain('npx etcdsim walk .etcdsim/assertion.ndjson')
@@ -98,7 +98,7 @@ describe('a failed test saves', () => {
     expect(readFileSync('.etcdsim/custom-program.ndjson', 'utf8')).toContain('/hello')
   })
 
-  longTest('a timeline shows what expires, and JSON responses without their header', async () => {
+  longTest('a report shows what expires, and JSON responses without their header', async () => {
     const message = await failure(
       simulate(V2_CLUSTER, { name: 'assertion' }, async (world) => {
         const send = (method: string, path: string, body: string | null = null) =>
@@ -117,9 +117,9 @@ describe('a failed test saves', () => {
     )
 
     expect(message).toContain(': 200 {"ID":"26","TTL":"5"}')
-    expect(message.match(/(?<=expiry +)\S.*/g)?.sort()).toEqual([
-      'key "/b" expires',
-      'lease 26 expires, with the keys ["a"]',
+    expect(message.match(/(key|lease) \S+ expire.*/g)?.sort(), message).toEqual([
+      expect.stringMatching(/^key \/b\b/),
+      'lease 26 expires, with the key a',
     ])
   })
 })

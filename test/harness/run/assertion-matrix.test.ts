@@ -29,12 +29,14 @@ interface Row {
 const state = (yes: Assertions, no: Assertions): Row => ({ yes, no })
 const oneOff = (yes: Assertions, no: Assertions): Row => ({ yes, no, rejects: ['always'] })
 
+const SPARE_FLAGS = ['--no-such-flag', '--advertise-client-urls=http://:2379']
+
 /** The steps of every run. `spare` runs an etcd that exits at once because of an unknown flag. */
 const COMMON_STEPS: Steps = [
   { at: '15s', select: { role: 'leader', as: 'first' } },
   { at: '15s', select: { role: 'follower', as: 'second' } },
   { at: '15s', select: { role: 'followers', as: 'others' } },
-  { at: '20s', start: { machine: 'spare', flags: ['--no-such-flag'] }, as: 'window' },
+  { at: '20s', start: { machine: 'spare', flags: SPARE_FLAGS }, as: 'window' },
   { at: '21s', curl: { url: 'http://10.10.10.9:1/' }, as: 'refused' },
 ]
 
@@ -83,7 +85,10 @@ const COMMON_ROWS: readonly Row[] = [
   oneOff({ response: 'refused', failure: 'refused' }, { response: 'refused', failure: 'reset' }),
   oneOff({ response: 'read' }, { response: 'refused' }),
   {
-    ...oneOff({ diagnosis: 'unknown-flag', on: 'spare' }, { diagnosis: 'unknown-flag', on: 'm1' }),
+    ...oneOff(
+      { diagnosis: 'no-private-address', on: 'spare' },
+      { diagnosis: 'no-private-address', on: 'm1' },
+    ),
     isWholeRun: true,
   },
 ]

@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest'
 import type { ClusterView, MemberState } from '../../../src/analysis/invariants/property.ts'
-import {
-  formatMembers,
-  isSameMemberState,
-  LazyClusterView,
-} from '../../../src/harness/run/cluster-view.ts'
+import { isSameMemberState, LazyClusterView } from '../../../src/harness/run/cluster-view.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
-import { always, scenario } from '../../../src/index.ts'
+import { always, createReport, scenario } from '../../../src/index.ts'
 import { generateFuzzScenario } from '../../../src/search/generated.ts'
 import { NO_MEMBER } from '../../../src/sim/host/member-view.ts'
 
@@ -92,5 +88,8 @@ test('a report lists no machine that is not meant to run etcd', () => {
   const simulation = Simulation.start(scenario({ cluster: 1, machines, duration: '5s' }))
   simulation.runToEnd()
 
-  expect(formatMembers(simulation)).toMatch(/^m1 is leader.*$/)
+  expect(createReport(simulation)).toMatchObject({
+    clusters: [{ members: [{ name: 'm1', state: expect.stringContaining('leader') }] }],
+    otherMachines: [],
+  })
 })

@@ -31,10 +31,10 @@ test('reports the first event at which a nondeterministic run diverges', () => {
   const names = { left: 'first', right: 'second' }
   expect(renderDivergence(result.divergence, names)).toMatchInlineSnapshot(`
     [
-      "The runs first differ at event 94.",
-      "  both    {"seq":93,"t":4000000,"machine":"m2","kind":"machine.powered-on","cause":92,"boot":1,"machineId":"c72c63ffce6680737ea2b670456aaacd"}",
-      "  first   {"seq":94,"t":5000001,"machine":"m2","kind":"process.started","cause":93,"process":6,"program":"init"}",
-      "  second  {"seq":94,"t":5000002,"machine":"m2","kind":"process.started","cause":93,"process":6,"program":"init"}",
+      "The runs first differ at event 96.",
+      "  both    {"seq":95,"t":4000000,"machine":"m2","kind":"machine.powered-on","cause":94,"boot":1,"machineId":"c72c63ffce6680737ea2b670456aaacd"}",
+      "  first   {"seq":96,"t":5000001,"machine":"m2","kind":"process.started","cause":95,"process":6,"program":"init"}",
+      "  second  {"seq":96,"t":5000002,"machine":"m2","kind":"process.started","cause":95,"process":6,"program":"init"}",
     ]
   `)
 })

@@ -175,9 +175,10 @@ duration: 6s`
     onEvent: (_, { t, seq }) => ({ invariant: 'no-crash', message: '', at: t, seq, causes: [seq] }),
   }
   const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
-  const { failures } = runScenario(scenario, { properties: [noCrash] })
-  const events = JSON.stringify(failures.find(({ name }) => name === 'no-crash')?.events)
+  const report = runScenario(scenario, { properties: [noCrash] }).report()
+  const events = JSON.stringify(report.events)
 
-  expect(events).toContain('becomes leader')
+  expect(report.failures[0]?.name).toBe('no-crash')
+  expect(events).toContain('power loss on m1')
   expect(events).not.toContain('pause')
 })

@@ -1,19 +1,20 @@
 import { describe, expect, test } from 'vitest'
-import { formatFailures } from '../../../src/harness/run/format-failures.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import {
+  formatReport,
   type InjectedBug,
   type Invariant,
   runScenario,
   type TraceRecord,
 } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
+import { rowsOf } from '../../support/report.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'c.yaml', read: () => undefined })
 
-/** Returns the report of a scenario's failures, without the code frames. */
+/** Returns the report of a scenario, without the code frames. */
 function report(text: string, isVerbose = false): string {
-  const lines = formatFailures(runScenario(parse(text)).failures, isVerbose)
+  const lines = formatReport(runScenario(parse(text)).report(), { isVerbose })
   return lines.filter((line) => !/^ +\d* \| /.test(line)).join('\n')
 }
 
@@ -26,17 +27,14 @@ duration: 15s
 `)
 
   test('has the fields that differ', () => {
-    expect(
-      failover('{ by: 15s, since: old, event: { kind: raft.became-leader, term: 7 } }'),
-    ).toMatchInlineSnapshot(`
-      "There was no raft.became-leader with term 7.
-        Expected: event: { kind: "raft.became-leader", term: 7 }
-        Received: count: 0
-        Nearest:  term: 3 on m1 at 11.182s
-        Events:   10.000s  power loss on m2, disk kept (old)
-                  11.182s  m1 becomes leader in term 3
-        Source:   c.yaml:3:10"
-    `)
+    const text = failover('{ by: 15s, since: old, event: { kind: raft.became-leader, term: 7 } }')
+
+    expect(text).toContain(`There was no raft.became-leader with term 7.
+  Expected: event: { kind: "raft.became-leader", term: 7 }
+  Received: count: 0
+  Nearest:  term: 3 on m1 at 11.182s
+  Source:   c.yaml:3:10`)
+    expect(text).toMatch(/10\.000s .*power loss on m2.*11\.182s +m1 +becomes leader in term 3/s)
   })
 
   test('can be after the deadline', () => {
@@ -52,25 +50,19 @@ duration: 15s
   })
 })
 
-test('lists the events that changed the asserted key, and no others', () => {
-  expect(
-    report(`cluster: 1
+test('lists the changes of the asserted key, and of no other', () => {
+  const text = report(`cluster: 1
 steps:
   - { at: 5s, put: { key: /other, value: x, ttl: 2 } }
   - { at: 6s, put: { key: /a, value: x, ttl: 2 } }
 expect: [{ at: 10s, store: { /a: x }, on: m1 }]
 duration: 10s
-`).replace(/\b[\da-f]{16}\b/g, 'ID'),
-  ).toMatchInlineSnapshot(`
-    "m1 has no /a.
-      Expected: store: { /a: "x" }, on: "m1"
-      Received: store: { /a: null }
-      Events:   6.000s  etcdctl put --lease=ID /a x on operator
-                6.011s  m1 key /a: put at revision 3
-                8.023s  m1 lease ID expires
-                8.025s  m1 key /a: delete at revision 5
-      Source:   c.yaml:5:10"
-  `)
+`)
+
+  expect(text).toMatch(
+    /^m1 has no \/a\..*put --lease=(\w+) \/a x.*lease \1 expires.*key \/a: delete/s,
+  )
+  expect(text).not.toContain('key /other: ')
 })
 
 describe('the failures of a dead cluster', () => {
@@ -85,18 +77,12 @@ expect:
 duration: 30s
 `
 
-  test('name the error of etcd once, and are condensed', () => {
-    expect(report(text)).toMatchInlineSnapshot(`
-      "etcd is not running on m1 to m3: flag provided but not defined: -prevote.
-        Expected: etcd to keep running
-        Received: exit code 2, 9 times, first at 957ms
-        Hint:     If that is intended, assert \`exit-code: 2\`, or add \`allow-etcd-failure: true\` to the scenario.
-      For the same reason, this expectation fails.
-        Expected: leader: "any"
-        Received: leader: "none"
-        Source:   c.yaml:7:5
-      3 more failures (lines 4, 5, 8)."
-    `)
+  test('name the error of etcd once before the events, and are condensed', () => {
+    const [failures = ''] = report(text).split('\nEvents')
+
+    expect(failures.match(/flag provided but not defined: -prevote/g)).toHaveLength(1)
+    expect(failures.match(/Source: /g)).toHaveLength(1)
+    expect(failures).toMatch(/\d more failures/)
   })
 
   test('are all shown if the report is verbose', () => {
@@ -118,10 +104,16 @@ duration: 20s
     expect(report(wiped('3.5')).match(/healed: .*/g)).toEqual(['healed: power loss on m1 to m5'])
   })
 
-  test('is advised to get a token of its size, and the quoted error names its machine', () => {
-    const diagnosis = runScenario(parse(wiped('3.5'))).diagnoses?.[0]
-    expect(diagnosis?.fix?.text).toContain('"curl https://discovery.etcd.io/new?size=5"')
-    expect(diagnosis?.effects[0]).toMatch(/on m1 to m5 exited .* \((m\d): "member "\1" has/)
+  test('has a stale token, and each machine exits because it is registered', () => {
+    const facts = runScenario(parse(wiped('3.5'))).report()
+    const machines = ['m1', 'm2', 'm3', 'm4', 'm5']
+    const exits = facts.events.filter(({ quote }) => quote?.includes('has been registered'))
+
+    expect(facts.diagnoses.find(({ name }) => name === 'stale-token')?.machines.toSorted()).toEqual(
+      machines,
+    )
+    expect(exits.map(({ actor }) => actor).sort()).toEqual(machines)
+    expect(facts.registries[0]?.entries).toContain('size 5')
   })
 })
 
@@ -158,20 +150,21 @@ duration: 6s
       return undefined
     },
   }
-  const { failures } = runScenario(scenario, { bugs: [noRefresh], properties: [noExpiry] })
-  const [custom, builtIn] = formatFailures(failures)
-    .join('\n')
-    .split(/\n(?=Invariant)/)
 
   test('shows the custom invariant first, with all of its causes', () => {
-    expect(custom).toMatch(/^Invariant no-expiry .*leader in term 3.*lease 0+1a expires$/s)
+    const facts = runScenario(scenario, { bugs: [noRefresh], properties: [noExpiry] }).report()
+
+    expect(facts.failures.map(({ name }) => name)).toEqual(['no-expiry', 'lease-never-early'])
+    expect(rowsOf(facts).join('\n')).toMatch(/leader in term 3.*lease 0+1a expires$/s)
   })
 
   test('shows the built-in invariant with the grant, the election and the expiry', () => {
-    expect(builtIn).toMatch(
-      /^Invariant lease-never-early .*lease (0+1a) expired.*LeaseGrant.*leader in term 3.*lease \1 expires$/s,
+    const text = formatReport(runScenario(scenario, { bugs: [noRefresh] }).report()).join('\n')
+
+    expect(text).toMatch(
+      /^Invariant lease-never-early .*lease (0+1a) expired.*grants lease \1.*leader in term 3.*lease \1 expires/s,
     )
-    expect(builtIn).not.toContain('etcd[')
+    expect(text).not.toContain('etcd[')
   })
 })
 

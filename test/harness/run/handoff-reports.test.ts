@@ -1,11 +1,16 @@
 import { expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../src/index.ts'
 
-test('a member that is still joining is not diagnosed as running another cluster', () => {
+test('a member that is still joining is not reported as running another cluster', () => {
   const steps = [{ at: '8s', join: 'm2' }]
   const run = runScenario(scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '16.2s' }))
 
-  expect(run.diagnoses).toEqual([])
+  const { clusters, otherMachines, diagnoses } = run.report()
+
+  expect(clusters).toMatchObject([{ members: [{ leadsTo: 'm1' }, { leadsTo: 'm2' }] }])
+  expect(otherMachines).toEqual([])
+  // The second of two voters is needed for a quorum from the moment at which it is added.
+  expect(diagnoses.map(({ name }) => name)).toEqual(['quorum-lost'])
 })
 
 test('a first start that leaves a WAL without members is named in the warning and the failure', () => {

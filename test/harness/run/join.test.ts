@@ -3,7 +3,7 @@ import { ETCD_VERSIONS, hasV3Api } from '../../../src/base/version.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { listBootstraps } from '../../../src/harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
-import { Simulation } from '../../../src/index.ts'
+import { createReport, Simulation } from '../../../src/index.ts'
 import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
 
 const start = (input: Partial<ScenarioInput>): Simulation =>
@@ -57,7 +57,7 @@ describeLong('a handoff', () => {
         ],
       })
       expect(failuresOf(simulation)).toEqual([])
-      expect(simulation.diagnoses()?.map(({ name }) => name)).toEqual([])
+      expect(createReport(simulation).diagnoses).toEqual([])
     })
   })
 })

@@ -284,7 +284,7 @@ describe('a simulation', () => {
 
       expect(short?.fingerprint).toBe(whole?.fingerprint)
       expect(short?.registry).toEqual(whole?.registry)
-      expect([short?.diagnoses, short?.narration]).toEqual([null, null])
+      expect([short?.report().diagnoses, short?.narration]).toEqual([[], null])
       expect(() => [...(short?.trace ?? [])]).toThrow('TRACE_NOT_RETAINED')
       expect(short?.verdict).toEqual({
         kind: 'failed',

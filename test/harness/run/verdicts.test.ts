@@ -1,13 +1,13 @@
 // Scenarios that look as if they checked something, and how each of them is caught.
 
 import { describe, expect, test } from 'vitest'
-import { diagnoser } from '../../../src/harness/run/explain/diagnoser.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { type Run, runScenario, SimError, Simulation } from '../../../src/index.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
+import { rowsOf } from '../../support/report.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const DOWN = '{ at: 6s, crash: [m1, m2, m3], as: down }'
@@ -252,20 +252,18 @@ describe('a failure', () => {
         },
       },
     ])
-    expect(failed.failures[0]?.events.map(({ text }) => text)).toEqual([
-      'etcdctl put /a 100 on operator',
-      expect.stringMatching(/^m\d key \/a: put at revision 2$/),
-    ])
+    expect(rowsOf(failed.report()).join('\n')).toMatch(/etcdctl put \/a 100.*\n.*get \/a.*100/)
   })
 
   test('is restored from a saved trace, with the command that reproduces it', () => {
     const text = [...serializeTrace(failed, { version: '1' })].join('\n')
-    const saved = parseSavedRun(text, 't.ndjson', diagnoser)
+    const saved = parseSavedRun(text, 't.ndjson')
 
     expect(saved.failures).toEqual(failed.failures)
+    expect(saved.report()).toEqual(failed.report())
     expect(saved.reproCommand).toBe('etcdsim run c.yaml --seed 1 --bug watch-gap')
     expect(renderWalkthrough(saved, { explain: true }).join('\n')).toMatch(
-      /timeline[\s\S]*etcdctl put \/a 100/,
+      /Events[\s\S]*etcdctl put \/a 100/,
     )
   })
 })

@@ -167,7 +167,9 @@ describe('cluster.user-data', () => {
 
   test('the user-data of the cluster is diagnosed', () => {
     const text = declare('0.4', 'cluster: { size: 2, user-data: tab.cloud-config.yaml }')
-    expect(runScenario(parse(text)).explain()).toMatchObject([{ name: 'invalid-cloud-config' }])
+    expect(runScenario(parse(text)).report().diagnoses).toMatchObject([
+      { name: 'invalid-cloud-config' },
+    ])
   })
 
   test('a placeholder is not a token that exists', () => {

@@ -106,7 +106,6 @@ test('gives a config drive the address that the metadata service wrote to /etc/e
     '1 Wrote file /etc/a-10.10.10.1 to filesystem',
     '1 Updated /etc/environment',
   ])
-  expect(notes.all('config.warning')).toEqual([])
 })
 
 test('runs a file datasource in parallel with the metadata service, so it has no address until the second boot', () => {

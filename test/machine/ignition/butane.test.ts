@@ -1,7 +1,5 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { formatIssue } from '../../../src/base/errors.ts'
-import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { runButane, translateButane } from '../../../src/machine/ignition/butane.ts'
 import { ignitionFiles } from '../../../src/machine/ignition/files.ts'
 import { lintButane } from '../../../src/machine/lint/butane.ts'
@@ -171,39 +169,12 @@ describe('linting a Butane config', () => {
 
     expect(lint(broken)).toEqual([
       'error 2:14 BUTANE_COLON',
-      'warning 5:7 BUTANE_NEVER_STARTED',
       'warning 6:7 BUTANE_UNKNOWN_KEY',
       'error 7:13 BUTANE_WRONG_TYPE',
       'error 9:17 BUTANE_DROP_IN_SUFFIX',
-      'warning 15:13 BUTANE_MISSING_METADATA_DEPENDENCY',
       'warning 17:13 BUTANE_SPACE_AFTER_BACKSLASH',
       'warning 18:15 BUTANE_IGNORED_LINE',
     ])
-  })
-
-  test('reports a flag that conflicts with its variable, and a unit that is never started', () => {
-    const text = EXAMPLE_BUTANE.replace('--discovery', '--data-dir=/x --discovery').replace(
-      '      enabled: true\n',
-      '',
-    )
-
-    expect(lintButane('x.bu', text).map((issue) => formatIssue(issue))).toEqual([
-      'x.bu:5:7: The flag --data-dir and the environment variable ETCD_DATA_DIR are both set. etcd fails to start. Remove the flag and set only ETCD_DATA_DIR. [BUTANE_FLAG_AND_VARIABLE]',
-      'x.bu:5:7: etcd-member.service has drop-ins but is never started. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]',
-    ])
-  })
-
-  test('reports variables that the platform does not set, unless a custom metadata agent is used', () => {
-    const lintOnEc2 = (text: string) =>
-      lintButane('x.bu', text, { datasource: DATASOURCES.get('ec2') }).map((issue) =>
-        formatIssue(issue),
-      )
-    const customAgent = `    - name: coreos-metadata.service\n      dropins:\n        - name: a.conf\n          contents: |\n            [Service]\n            ExecStart=\n            ExecStart=/opt/bin/site\n`
-
-    expect(lintOnEc2(EXAMPLE_BUTANE)).toEqual([
-      'x.bu:17:15: COREOS_CUSTOM_PRIVATE_IPV4 is not set on this platform and expands to an empty string. Use one of COREOS_EC2_IPV4_LOCAL, COREOS_EC2_IPV4_PUBLIC, COREOS_EC2_HOSTNAME. [BUTANE_UNKNOWN_VARIABLE]',
-    ])
-    expect(lintOnEc2(EXAMPLE_BUTANE + customAgent)).toEqual([])
   })
 
   longTest('reports an error exactly when Butane rejects the config, and never throws', () => {

@@ -116,7 +116,6 @@ describe('a machine provisioned by Ignition', () => {
 
     expect(fromJson.lines('etcd-wrapper')).toEqual(fromButane.lines('etcd-wrapper'))
     expect(fromJson.lines('etcd-wrapper')).toContain('--listen-peer-urls=http://10.0.0.7:2380')
-    expect(fromJson.notes.all('config.warning')).toEqual([])
   })
 
   test('stops the boot on invalid Ignition JSON and logs the location', () => {

@@ -36,23 +36,6 @@ systemd:
   `)
 })
 
-test('warns if a unit reads the metadata file without depending on the metadata service', () => {
-  const unit = (lines: string) => `${DROP_IN}            [Unit]
-            ${lines}
-            [Service]
-            EnvironmentFile=/run/metadata/flatcar
-`
-
-  expect(lint(unit('Description=etcd'))).toMatchInlineSnapshot(`
-    [
-      "a.yaml:13:13: etcd-member.service reads /run/metadata/flatcar, but may start before coreos-metadata.service has written it. Add "Requires=coreos-metadata.service" and "After=coreos-metadata.service" to the [Unit] section. [BUTANE_MISSING_METADATA_DEPENDENCY]",
-    ]
-  `)
-  expect(
-    lint(unit('Requires=coreos-metadata.service\n            After=coreos-metadata.service')),
-  ).toEqual([])
-})
-
 test.each([
   ['', ['SCENARIO_V2_OFF']],
   [', env: { ETCD_ENABLE_V2: "true" }', []],
@@ -86,7 +69,7 @@ duration: 10s
   expect(lintDocument('a.yaml', text).map((issue) => issue.code)).toEqual(codes)
 })
 
-test('reports unknown etcd flags and loopback peer URLs on their lines', () => {
+test('reports unknown etcd flags on their lines', () => {
   const unit = (flags: string) => `${DROP_IN}            [Service]
             ExecStart=
             ExecStart=/usr/lib/flatcar/etcd-wrapper --name=m1 \\
@@ -95,28 +78,9 @@ test('reports unknown etcd flags and loopback peer URLs on their lines', () => {
 
   expect(lint(unit('--listen-client-url=http://0.0.0.0:2379'))).toMatchInlineSnapshot(`
     [
-      "a.yaml:13:15: Unknown flag --listen-client-url. etcd fails to start. Did you mean --listen-client-urls? [BUTANE_UNKNOWN_FLAG]",
+      "a.yaml:13:15: etcd 3.5 has no flag --listen-client-url. Did you mean --listen-client-urls? [BUTANE_UNKNOWN_FLAG]",
     ]
   `)
-  expect(
-    lint(unit('--discovery=https://discovery.etcd.io/x --listen-peer-urls=http://127.0.0.1:2380')),
-  ).toMatchInlineSnapshot(`
-    [
-      "a.yaml:13:15: etcd listens for peers on the loopback address http://127.0.0.1:2380, so other machines cannot connect. Use http://0.0.0.0:2380 or the IP address of the machine. [BUTANE_LOOPBACK_ADDRESS]",
-    ]
-  `)
-  const settings = `discovery: https://discovery.etcd.io/${'0'.repeat(32)}
-    initial-advertise-peer-urls: http://127.0.0.1:2380`
-  const units = '  units:\n    - name: etcd2.service\n      command: start\n'
-  expect(
-    lint(`#cloud-config\ncoreos:\n  etcd2:\n    ${settings}\n${units}`),
-  ).toMatchInlineSnapshot(`
-    [
-      "a.yaml:5:34: etcd advertises "http://127.0.0.1:2380", so other machines connect to themselves instead of to this one. Write \`initial-advertise-peer-urls: http://$private_ipv4:2380\`. [CLOUD_CONFIG_LOOPBACK_ADDRESS]",
-    ]
-  `)
-  // A single member has no peers, so a loopback URL is fine.
-  expect(lint(unit('--listen-peer-urls=http://127.0.0.1:2380'))).toEqual([])
 })
 
 test('warns if the user-data uses a discovery service that the scenario does not define', () => {

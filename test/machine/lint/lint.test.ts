@@ -70,11 +70,11 @@ test.each([
 
 test.each([
   ['bind-addr: 0.0.0.0', ''],
-  ['peer-bind-addr: :7001', 'ADDRESS_WITHOUT_HOST'],
-  ['addr: 127.0.0.1:4001', 'LOOPBACK_ADDRESS'],
-  ['peer-addr: 0.0.0.0:7001', 'LOOPBACK_ADDRESS'],
-  ['peer-addr:', 'LOOPBACK_ADDRESS'],
-])('allows any bind host but requires reachable advertised addresses: %s', (line, code) => {
+  ['peer-bind-addr: :7001', 'INVALID_ADDRESS'],
+  ['addr: 127.0.0.1:4001', ''],
+  ['addr: http://10.0.0.1:4001', 'INVALID_ADDRESS'],
+  ['peer-addr: $private_ipv4', 'INVALID_ADDRESS'],
+])('checks only the syntax of an address: %s', (line, code) => {
   const text = EXAMPLE_CLOUD_CONFIG.replace('  units:', `    ${line}\n  units:`)
 
   const codes = lintUserData('user-data', text).map((issue) => issue.code)
@@ -82,6 +82,12 @@ test.each([
   expect(codes.filter((found) => found.includes('ADDRESS')).join()).toBe(
     code === '' ? '' : `CLOUD_CONFIG_${code}`,
   )
+})
+
+test('a misspelled key comes with its correction as data', () => {
+  expect(lintUserData('user-data', '#cloud-config\nhostnam: m1\n')).toMatchObject([
+    { code: 'CLOUD_CONFIG_UNKNOWN_KEY', data: { key: 'hostnam', suggestion: 'hostname' } },
+  ])
 })
 
 test('lints Ignition JSON with the same rules as Butane', () => {

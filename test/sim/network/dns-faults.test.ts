@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { findActionLimit } from '../../../src/frontends/confirm/limits.ts'
 import { createSubject, parseText, runText } from '../../search/subjects.ts'
 import { longTest } from '../../support/long-suite.ts'
+import { rowsOf } from '../../support/report.ts'
 
 const ONE = 'cluster: { size: 1, bootstrap: dns }'
 const THREE = 'cluster: { size: 3, bootstrap: dns }'
@@ -50,23 +51,25 @@ steps:
   - { at: 9s, reboot: [m1, m2, m3] }
 expect:
   - { always: { leader: any }, since: 5s, until: 8s }
-  - { at: 39s, leader: none, diagnosis: dns-failure }
+  - { at: 39s, leader: none }
   - { at: 48s, healthy: true }
 duration: 48s`)
 
   expect(verdict).toEqual(PASSED)
 })
 
-test.each(['silent', 'unknown-host', 'wrong-address'])(
-  'the diagnosis of an exit blames DNS that was %s, and not the SRV records',
-  (state) => {
-    const steps = `steps: [{ at: 0s, dns: { state: ${state} }, duration: 4s }]`
+test.each([
+  ['silent', 'i/o timeout'],
+  ['unknown-host', 'no such host'],
+  ['wrong-address', 'cannot find local etcd member "m1" in SRV records'],
+])('the report shows DNS that was %s, and then the exit of etcd', (state, error) => {
+  const steps = `steps: [{ at: 0s, dns: { state: ${state} }, duration: 4s }]`
 
-    expect(runText(`${ONE}\n${steps}\nduration: 8s`).explain()).toMatchObject([
-      { name: 'dns-failure' },
-    ])
-  },
-)
+  const rows = rowsOf(runText(`${ONE}\n${steps}\nduration: 8s`).report())
+
+  expect(rows[0]).toContain('DNS lookups')
+  expect(rows.find((row) => row.includes('exits'))).toContain(error)
+})
 
 test('a new member exits if it cannot resolve its own entry of the initial cluster', () => {
   const { verdict } =

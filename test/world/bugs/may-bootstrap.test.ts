@@ -78,6 +78,6 @@ test('a second cluster satisfies an assertion of a split-brain', () => {
   })
   const run = runScenario(split)
 
-  expect(run.explain().map(({ name }) => name)).not.toContain('split-brain')
+  expect(run.report().diagnoses).toMatchObject([{ name: 'split-brain', machines: ['m1', 'm2'] }])
   expect(run.failures.filter(({ kind }) => kind === 'expectation')).toEqual([])
 })

@@ -19,12 +19,6 @@ test.each(
   expect(controlFailures).toEqual([])
 })
 
-test('a fix can be tried that moves a data directory while its unit has restarted etcd', () => {
-  const run = runScenario(loadScenario('scenarios/bugs/rejoin-empty-directory.yaml'))
-
-  expect(run.explain()).not.toEqual([])
-})
-
 test('a violation by a watcher of all keys says so, instead of printing its NUL key', () => {
   const text = `
     cluster: 1

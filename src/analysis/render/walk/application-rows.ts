@@ -23,8 +23,6 @@ const PREFIXES: ReadonlyMap<string, string> = new Map([
   ['log', 'logs '],
   ['process', 'application '],
   ['server', ''],
-  ['write', ''],
-  ['expiry', ''],
 ])
 
 export function createApplicationRows(log: readonly ApplicationLogRow[]): readonly MarkerRow[] {

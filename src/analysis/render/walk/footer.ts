@@ -3,17 +3,15 @@ import { formatCount } from '../../../base/text/format-count.ts'
 import { formatElapsed, formatTime } from '../../../base/text/format-time.ts'
 import { seconds } from '../../../base/time.ts'
 import { formatPattern } from '../../../world/pattern.ts'
-import { renderDiagnosis } from '../format-diagnosis.ts'
 import { abbreviateHost } from '../format-http.ts'
 import { type LineLayout, packItems, wrapText } from '../line.ts'
 import { explainUnbound, type UnboundStep } from '../narration.ts'
-import type { Observation, WalkRegistry, WalkSummary } from './options.ts'
+import type { WalkRegistry, WalkSummary } from './options.ts'
 
 const INDENT = 14
-const DIAGNOSIS_INDENT = 10
 
 /**
- * Renders the summary under the diagram: checks, discovery registry, diagnoses, fingerprint and
+ * Renders the summary under the diagram: checks, discovery registry, explanation, fingerprint and
  * suggested commands.
  */
 export function renderFooter(
@@ -25,9 +23,7 @@ export function renderFooter(
     ...unbound.flatMap((step) => renderUnboundStep(layout, step)),
     ...renderChecks(layout, summary),
     ...(summary.registry === null ? [] : renderRegistry(layout, summary.registry)),
-    ...renderTimeline(layout, summary, INDENT),
-    ...summary.diagnoses.flatMap((diagnosis) => renderDiagnosis(layout, diagnosis, INDENT)),
-    ...renderObservations(layout, summary, INDENT),
+    ...(summary.explanation.length === 0 ? [] : ['', ...summary.explanation, '']),
     ...wrapText(layout, {
       first: ' fingerprint',
       indent: INDENT,
@@ -37,61 +33,10 @@ export function renderFooter(
   ]
 }
 
-/** Renders only the violation timeline, the diagnoses and the suggested commands. */
-export function renderDiagnosisFooter(layout: LineLayout, summary: WalkSummary): readonly string[] {
-  return [
-    ...renderTimeline(layout, summary, DIAGNOSIS_INDENT),
-    ...summary.diagnoses.flatMap((diagnosis) => [
-      '',
-      ...renderDiagnosis(layout, diagnosis, DIAGNOSIS_INDENT),
-    ]),
-    ...renderObservations(layout, summary, DIAGNOSIS_INDENT),
-    '',
-    ...renderNextCommands(layout, summary),
-  ]
-}
-
-/** Renders the `--explain` summary of a run that has no diagnosis, whether it passed or failed. */
-export const renderNoDiagnosisFooter = (
-  layout: LineLayout,
-  summary: WalkSummary,
-): readonly string[] => [
-  '',
-  ...summary.failures.flatMap((text, position) =>
-    wrapText(layout, { first: position === 0 ? ' failed' : '', indent: INDENT, text }),
-  ),
-  ...wrapText(layout, {
-    first: summary.failures.length === 0 ? ' result' : ' cause',
-    indent: INDENT,
-    text: `${summary.failures.length === 0 ? '' : 'No diagnosis rule applies. '}${summary.health ?? 'Health was not checked.'} Omit --explain to see the full diagram.`,
-  }),
-  ...renderFooter(layout, summary, []),
-]
-
-const renderList = (
-  layout: LineLayout,
-  { label, lines }: Observation,
-  indent: number,
-): readonly string[] =>
-  lines.flatMap((text, position) =>
-    wrapText(layout, { first: position === 0 ? ` ${label}` : '', indent, text }),
+export const renderNextCommands = (layout: LineLayout, { next }: WalkSummary): readonly string[] =>
+  next.flatMap((text, position) =>
+    wrapText(layout, { first: position === 0 ? ' try next' : '', indent: INDENT, text }),
   )
-
-/** Renders the events leading up to a violation, one per line. */
-const renderTimeline = (layout: LineLayout, { timeline }: WalkSummary, indent: number) =>
-  renderList(layout, { label: 'timeline', lines: timeline }, indent)
-
-const renderObservations = (
-  layout: LineLayout,
-  { observations = [] }: WalkSummary,
-  indent: number,
-) =>
-  observations.flatMap((observation) =>
-    renderList(layout, observation, observation.label.length + 2 > indent ? INDENT : indent),
-  )
-
-const renderNextCommands = (layout: LineLayout, { next }: WalkSummary) =>
-  renderList(layout, { label: 'try next', lines: next }, INDENT)
 
 function renderUnboundStep(layout: LineLayout, unbound: UnboundStep): readonly string[] {
   const { step, when, earlier } = unbound

@@ -1,7 +1,6 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import type { DiagnosisText } from '../format-diagnosis.ts'
 import type { ApplicationLogRow } from './application-rows.ts'
 
 /** Rendering options. The CLI detects the terminal's capabilities; the renderer does no I/O. */
@@ -14,7 +13,7 @@ export interface WalkOptions {
   readonly color: boolean
   /**
    * Annotate each step with the documented and the actual behaviour. For a run without narration,
-   * print only the diagnoses.
+   * print only the explanation.
    */
   readonly explain: boolean
   /** The flag or key that expands collapsed rows, shown as a hint. Null disables collapsing. */
@@ -49,27 +48,13 @@ export interface WalkSummary {
   readonly expectations: readonly boolean[]
   /** Shown in the diagram at the point where they occurred. */
   readonly violations: readonly Violation[]
-  /** Sentences describing the events that led to the first violation; empty to omit them. */
-  readonly timeline: readonly string[]
   /** Null if the scenario has no discovery token. */
   readonly registry: WalkRegistry | null
   readonly fingerprint: string
-  /** One sentence per reason why the run failed; empty if it passed. */
-  readonly failures: readonly string[]
-  /** In chronological order. */
-  readonly diagnoses: readonly DiagnosisText[]
-  /** The facts that `--explain` lists beside the diagnoses, or in place of one. Default: none. */
-  readonly observations?: readonly Observation[]
-  /** The result of the health check, in sentences. Null if no health check was made. */
-  readonly health: string | null
+  /** The lines of the report and the experiment, which fit the width. Empty without `explain`. */
+  readonly explanation: readonly string[]
   /** Suggested commands, one per line. */
   readonly next: readonly string[]
-}
-
-/** A labelled list in the footer. An empty list is not shown. */
-export interface Observation {
-  readonly label: string
-  readonly lines: readonly string[]
 }
 
 export interface WalkCheck {

@@ -6,7 +6,7 @@
 // lanes do not fit. `title.ts` and `footer.ts` add the rest.
 //
 // The parent folder holds the shared parts (`format-*.ts` for wording, `line.ts` for terminal
-// layout) and the journal, state and reachability views. All renderers are pure functions;
+// layout) and the journal and reachability views. All renderers are pure functions;
 // `harness/run/view` supplies their input.
 
 import type { SimTime } from '../../../base/time.ts'
@@ -16,7 +16,7 @@ import { collapseBootstrap } from '../collapse-bootstrap.ts'
 import { collapseRetries } from '../collapse-retries.ts'
 import { type LineLayout, wrapText } from '../line.ts'
 import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
-import { renderDiagnosisFooter, renderFooter, renderNoDiagnosisFooter } from './footer.ts'
+import { renderFooter, renderNextCommands } from './footer.ts'
 import {
   abbreviateAddresses,
   type Lanes,
@@ -73,13 +73,9 @@ export function renderWalkSections(
 ): WalkSections {
   const { ascii, color, summary } = options
   const layout = { width: clampWalkWidth(options.width), ascii, color }
-  const hasUndiagnosedViolation = summary.diagnoses.length === 0 && summary.violations.length > 0
-  if (options.explain && narration.steps.length === 0 && !hasUndiagnosedViolation) {
+  if (options.explain && narration.steps.length === 0) {
     const title = renderTitle(layout, narration, options)
-    const hasNoDiagnosis = summary.diagnoses.length === 0
-    const footer = hasNoDiagnosis
-      ? renderNoDiagnosisFooter(layout, summary)
-      : renderDiagnosisFooter(layout, summary)
+    const footer = ['', ...summary.explanation, '', ...renderNextCommands(layout, summary)]
     return { title, description: [], names: [], body: [], footer }
   }
   const all = [...events]

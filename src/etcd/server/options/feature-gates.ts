@@ -4,14 +4,10 @@
 
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
-import { ALL_FLAGS, ALL_GATES, type GateSpec } from './flag-table.ts'
+import { ALL_FLAGS, type GateSpec } from './flag-table.ts'
 
 /** The pseudo-gates that set all gates of a stage, except those that are set by name. */
 const STAGE_GATES = { alpha: 'AllAlpha', beta: 'AllBeta' }
-
-/** Returns the gate that replaces a flag, or undefined if there is none. */
-export const gateOfFlag = (flag: string): string | undefined =>
-  ALL_GATES.find((gate) => gate.flag === flag)?.name
 
 function splitGates(text: string): readonly (readonly [gate: string, value: string | undefined])[] {
   return text

@@ -3,8 +3,8 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { formatReason } from '../../../harness/run/format-failures.ts'
-import { runScenario } from '../../../library.ts'
+import { formatReason } from '../../../harness/run/report/format-failures.ts'
+import { runScenario } from '../../../harness/run/run.ts'
 import { differs, type Row } from '../../confirm/compare.ts'
 import {
   type Confirmation,

@@ -9,7 +9,6 @@ import { findBugs } from '../../../world/bugs/registry.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
-import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { openScenario } from '../open-scenario.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -41,9 +40,7 @@ export async function journalCommand(
   const saved = loadTraceFile(file, options)
   const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, { bugs }))
   const machine = selectMachine(scenario, options.machine)
-  const diagnoser = await loadDiagnoserIfAsserted(scenario)
-  const run =
-    saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs, diagnoser })
+  const run = saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs })
   const lines = renderRunJournal(run, {
     machine,
     match,

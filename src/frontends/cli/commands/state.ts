@@ -1,5 +1,7 @@
-import { renderState } from '../../../analysis/render/state-table.ts'
+import { formatReport } from '../../../harness/run/report/format-report.ts'
+import { createReport } from '../../../harness/run/report/report.ts'
 import { captureState } from '../../../harness/run/view/state.ts'
+import { locateTroubleshootingPage } from '../../files/package.ts'
 import { formatSimulationTitle, type RunUntilOptions, runScenarioUntil } from '../run-at.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 
@@ -7,21 +9,23 @@ export interface StateCommandOptions extends RunUntilOptions, StyleOptions {
   readonly json?: boolean
 }
 
-/** Implements `etcdsim inspect state`: prints the state of every member at a point in a run. */
+/** Implements `etcdsim inspect state`: prints the report of a run at some time. */
 export async function stateCommand(
   file: string,
   options: StateCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const simulation = await runScenarioUntil(file, options, terminal)
-  const view = captureState(simulation)
+  const report = createReport(simulation)
+  const style = {
+    showsMembers: true,
+    layout: resolveOutputStyle(terminal, options),
+    troubleshootingPage: locateTroubleshootingPage(),
+  }
   const lines =
     options.json === true
-      ? [JSON.stringify(view, null, 2)]
-      : [
-          formatSimulationTitle(simulation),
-          ...renderState(view, resolveOutputStyle(terminal, options)),
-        ]
+      ? [JSON.stringify({ ...captureState(simulation), report }, null, 2)]
+      : [formatSimulationTitle(simulation), ...formatReport(report, style)]
   terminal.outStyled(`${lines.join('\n')}\n`)
   return 0
 }

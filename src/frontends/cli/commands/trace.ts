@@ -9,7 +9,6 @@ import { serializeRecord } from '../../../world/trace/ndjson.ts'
 import { packageVersion } from '../../files/package.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
-import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { openScenario } from '../open-scenario.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -54,8 +53,7 @@ async function runFile(
   terminal: Terminal,
 ): Promise<Run> {
   const scenario = await openScenario(file, terminal, seed, { bugs })
-  const diagnoser = await loadDiagnoserIfAsserted(scenario)
-  return runScenario(scenario, { seed: seed ?? scenario.seed, bugs, diagnoser })
+  return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
 }
 
 const REVERSED_RANGE_ISSUE = {

@@ -2,13 +2,14 @@ import type { Issue } from '../../../base/errors.ts'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { minutes } from '../../../base/time.ts'
-import { type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
+import { ETCD2_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
 import { Simulation } from '../../../harness/run/simulation.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
 import {
   detectDocumentKind,
+  FLATCAR_ETCD_VERSION,
   findFlatcarEtcdVersion,
   lintDocument,
 } from '../../../harness/scenario/lint-document.ts'
@@ -144,8 +145,8 @@ function describeUnsupported(file: string, format: string, hint: string): Issue 
 const BOOT_TIME_US = minutes(2)
 
 /**
- * Warns about the flags and feature gates in a scenario or user-data that are not simulated. Only a
- * simulation shows which settings reach etcd, so one is run if the file mentions such a setting.
+ * Warns about the settings in a scenario or user-data that are not simulated. Only a simulation
+ * shows which settings take effect, so one is run if the file may have such a setting.
  */
 function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
   try {
@@ -175,8 +176,8 @@ function findEtcdVersion(userData: string): EtcdVersion {
   const image = parseEtcdVersion(/\/etcd:(v?[\d.]+)/.exec(userData)?.[1] ?? '')
   if (image !== undefined) return image
   if (isButane(userData) || looksLikeIgnition(userData) || userData.includes('etcd-member'))
-    return findFlatcarEtcdVersion(userData)
-  return /\betcd2(:|\.service)/.test(userData) ? '3.4' : '0.4'
+    return findFlatcarEtcdVersion(userData) ?? FLATCAR_ETCD_VERSION
+  return /\betcd2(:|\.service)/.test(userData) ? ETCD2_VERSION : '0.4'
 }
 
 /** Returns a scenario in which one machine boots with the user-data. */
@@ -198,16 +199,17 @@ const provisionOneMachine = (userData: string): Scenario =>
 /** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
 const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')
 
+/** User-data always may, because its files can be encoded. */
 const mayHaveNotSimulated = (text: string): boolean =>
-  mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
+  /"userData":"|etcd2/.test(text) || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
 
 const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =>
   warnings.map((message) => ({
     severity: 'warning',
-    code: 'FLAGS_NOT_SIMULATED',
+    code: 'NOT_SIMULATED',
     file,
     message,
-    hint: 'Test these settings on real etcd.',
+    hint: 'Test this on real machines.',
   }))
 
 const formatCount = (number: number, noun: string): string =>

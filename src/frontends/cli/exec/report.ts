@@ -65,8 +65,7 @@ export function createReport(
     evidence,
     warnings: execution.run.warnings,
     details: hasFailed(execution) ? [...details, ...formatOutput(execution)] : [],
-    diagnoses: [],
-    comparison: null,
+    facts: hasFailed(execution) ? execution.run.report() : null,
     reproCommand,
   }
 }
@@ -75,6 +74,6 @@ export function createReport(
 export function failAsIdle(report: RunReport): RunReport {
   const message = 'The replay tested nothing, because none of its faults had an effect.'
   const facts = { kind: 'test', name: 'replay', message, at: 0, location: null } as const
-  const failure = { ...facts, signature: signatureOf(facts), events: [] }
+  const failure = { ...facts, signature: signatureOf(facts) }
   return { ...report, verdict: 'failed', reasons: [message], failures: [failure] }
 }

@@ -1,8 +1,14 @@
-import { formatCauses, formatFailure } from '../../../harness/run/format-failures.ts'
+import { formatFailure } from '../../../harness/run/report/format-failures.ts'
 import { withProgramName } from '../program-name.ts'
 import { formatSeedList } from '../seed-range.ts'
 import type { JobInfo } from './reporter.ts'
-import { hasExpectedOutcome, type RunReport, runLabel, runUnit } from './run-report.ts'
+import {
+  formatRunFacts,
+  hasExpectedOutcome,
+  type RunReport,
+  runLabel,
+  runUnit,
+} from './run-report.ts'
 
 /** A failure at one source location, with all seeds that trigger it. */
 export interface FailedLine {
@@ -20,7 +26,8 @@ export interface FailedLine {
   runCount: number
   /** Command that reproduces the first failing seed. */
   readonly command: string | undefined
-  readonly diagnoses: readonly string[]
+  /** The rest of the report of the first failing seed. Only a run's first failure has it. */
+  readonly facts: readonly string[]
 }
 
 /**
@@ -46,7 +53,7 @@ export class FailedLines {
           unit: 'seed',
           runCount: 0,
           command: undefined,
-          diagnoses: [],
+          facts: [],
         })
       }
     }
@@ -54,7 +61,6 @@ export class FailedLines {
 
   add(report: RunReport): void {
     const { name, file, reproCommand: command } = report
-    const diagnoses = formatCauses(report.diagnoses)
     const seed = runLabel(report)
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
     if (hasExpectedOutcome(report)) return
@@ -79,7 +85,8 @@ export class FailedLines {
         line,
         column,
         text,
-        diagnoses,
+        facts:
+          cause?.message === report.facts?.failures[0]?.message ? formatRunFacts(report, text) : [],
         command: reproCommand,
       }
       lines.set(key, { ...failure, seeds: [seed], unit: runUnit(report), runCount: 0 })

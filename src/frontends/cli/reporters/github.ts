@@ -45,7 +45,7 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
 }
 
 function formatAnnotation(failed: FailedLine, workspace: string | undefined): string {
-  const { name, file, line, column, text, diagnoses, command } = failed
+  const { name, file, line, column, text, facts, command } = failed
   const seeds = formatFailingSeeds(failed)
   const properties = [
     `file=${escapeProperty(toWorkspacePath(file, workspace))}`,
@@ -54,7 +54,7 @@ function formatAnnotation(failed: FailedLine, workspace: string | undefined): st
     `title=${escapeProperty(seeds === '' ? name : `${name}, ${seeds}`)}`,
   ]
   const reproLine = command === undefined ? '' : `\nReproduce: ${command}`
-  return `::error ${properties.join(',')}::${escapeData(`${[text, ...diagnoses].join('\n')}${reproLine}`)}`
+  return `::error ${properties.join(',')}::${escapeData(`${[text, ...facts].join('\n')}${reproLine}`)}`
 }
 
 /** GitHub expects paths relative to the repository root, regardless of the working directory. */
@@ -83,8 +83,7 @@ interface JobSummary {
 const MAX_ROWS = 100
 
 /**
- * Renders a GitHub Actions job summary in Markdown: the totals, then a table of failures with their
- * diagnoses.
+ * Renders a GitHub Actions job summary in Markdown: the totals, then a table of failures.
  */
 function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
   const stop = formatEarlyStop(job, end)
@@ -98,8 +97,8 @@ function renderJobSummary({ job, end, count, checked, lines }: JobSummary): stri
 }
 
 function renderRow(failed: FailedLine): string {
-  const { name, text, diagnoses, command } = failed
-  const reason = [text, ...diagnoses].map(escapeCell).join('<br>')
+  const { name, text, command } = failed
+  const reason = escapeCell(text)
   const reproCell =
     command === undefined ? '' : `\`${command.replaceAll('|', '\\|').replace(/[`\n]/g, ' ')}\``
   return `| ${escapeCell(name)} | ${escapeCell(formatFailingSeeds(failed))} | ${reason} | ${reproCell} |`

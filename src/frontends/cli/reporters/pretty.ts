@@ -30,7 +30,6 @@ const MAX_SEEDS = 500
 export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   const { out } = output
   const count = { passed: 0, failed: 0, 'expected-failure': 0 }
-  const baseline = new BaselineTally()
   const checks = new CheckTally()
   let failed: string[] = []
   /** The `failureKey` of each failed run of the group. */
@@ -83,12 +82,10 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
         progress === undefined ||
         isNewExcuse ||
         (isNewFailure && failureKeys.size <= MAX_DETAILED_FAILURES)
-      const changed = baseline.add(report)
-      if (isShown || changed !== undefined) progress?.clear()
+      if (isShown) progress?.clear()
       const note = group?.range === null ? group.note : null
       const write = progress === undefined ? outVerdict : out
       if (isShown) write(`${formatReport(report, note, output, job).join('\n')}\n`)
-      if (changed !== undefined) out(`${changed}\n`)
       progress?.show(done)
     },
     close({ name, range, unit, note, count: planned }) {
@@ -122,11 +119,10 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (idle.length > 0) out(`Nothing to check for ${idle.join(', ')}.\n`)
       // A job with one scenario needs no summary beyond that scenario's line. If every file is
       // invalid, the errors on stderr are the only output.
-      const isSummarized =
-        groupCount === 1 && job.invalidFiles.length === 0 && baseline.summary === ''
+      const isSummarized = groupCount === 1 && job.invalidFiles.length === 0
       const hasOutput = job.count > 0 || job.invalidFiles.length === 0
       if (hasOutput && (!isSummarized || job.isVerbose === true)) {
-        out(`${baseline.summary}${formatTotals(count, job, end)} (${formatVersions(job)})\n`)
+        out(`${formatTotals(count, job, end)} (${formatVersions(job)})\n`)
       }
       const faults = end.generatedFaults
       if (faults !== undefined && faults.applied > 0) out(`${formatGeneratedFaults(faults)}\n`)
@@ -162,34 +158,6 @@ export function formatTotals(
     ...(invalidFiles.length === 0 ? [] : [files]),
     ...(problems.length === 0 ? [] : ['inconclusive']),
   ].join(', ')
-}
-
-/** Counts the results of `--baseline` comparisons. */
-class BaselineTally {
-  private readonly count = { same: 0, changed: 0, missing: 0 }
-  private version = ''
-
-  /**
-   * Counts a run. Returns a line to print if its trace differs from the baseline or has no
-   * baseline.
-   */
-  add({ comparison, name, seed }: RunReport): string | undefined {
-    if (comparison === null) return undefined
-    const { kind, version } = comparison
-    this.count[kind] += 1
-    if (kind === 'missing') return `new      ${name}  seed ${seed}   no baseline trace`
-    this.version = version
-    if (comparison.kind !== 'changed') return undefined
-    return `changed  ${name}  seed ${seed}   ${comparison.message}`
-  }
-
-  /** Empty if no run was compared. */
-  get summary(): string {
-    const { same, changed } = this.count
-    const all = same + changed
-    if (all === 0) return ''
-    return `${formatCount(all, 'run')} compared with etcdsim ${this.version}: ${same} unchanged, ${changed} changed. `
-  }
 }
 
 /**

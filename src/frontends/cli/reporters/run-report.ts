@@ -1,16 +1,18 @@
 import { formatProperty } from '../../../analysis/invariants/property.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
-import { type DiagnosisText, formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
 import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
 import type { RunFailure, RunWarning } from '../../../harness/run/failure.ts'
-import { formatCauses, formatFailures } from '../../../harness/run/format-failures.ts'
+import { formatFailures } from '../../../harness/run/report/format-failures.ts'
+import { formatFacts, formatReport } from '../../../harness/run/report/format-report.ts'
+import type { Report } from '../../../harness/run/report/report.ts'
 import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
+import { locateTroubleshootingPage } from '../../files/package.ts'
 import { withProgramName } from '../program-name.ts'
 import type { ExtensionOptions } from '../run/extensions.ts'
 import { formatSeedList } from '../seed-range.ts'
@@ -58,12 +60,10 @@ export interface RunReport {
   readonly evidence: Run['evidence'] | null
   /** See `Run.warnings`. */
   readonly warnings: readonly RunWarning[]
-  /** Additional lines about a failure: diverging events, outages, experiments or the generated faults. */
+  /** Additional lines about a failure: diverging events or the generated faults. */
   readonly details: readonly string[]
-  /** Empty if the run had the expected outcome. */
-  readonly diagnoses: readonly DiagnosisText[]
-  /** Result of the `--baseline` comparison, or null without that option. */
-  readonly comparison: BaselineComparison | null
+  /** The value of `Run.report`. Null unless the run's own verdict is `failed`. */
+  readonly facts: Report | null
   /** The command that reproduces the run. Always starts with plain `etcdsim`. */
   readonly reproCommand: string
   /** The coverage points that a fuzz run reached. Present only for `fuzz` and with `--resume`. */
@@ -81,67 +81,22 @@ export interface RunStats {
   readonly seconds: number
 }
 
-/** How a run's trace compares with the baseline trace written by etcdsim `version`. */
-export type BaselineComparison =
-  | { readonly kind: 'same' | 'missing'; readonly version: string }
-  /** `message` describes the first difference. */
-  | { readonly kind: 'changed'; readonly version: string; readonly message: string }
-
 /** Inputs to a report that the `Run` itself does not hold. */
 export interface RunReportInputs {
   readonly determinism: DeterminismResult | null
-  readonly comparison: BaselineComparison | null
   readonly seconds: number
   readonly needsTraceHash: boolean
-  /** If true, a failure that no rule explains is repeated without single steps. Default: false. */
-  readonly mayExperiment?: boolean
 }
-
-async function explainFailure(run: Run, bare: RunReport, mayExperiment: boolean) {
-  const { diagnoseFailure, summarizeFailure } = await import(
-    '../../../harness/run/explain/summary.ts'
-  )
-  const diagnoses = diagnoseFailure(run).map(({ cause, effects, fix }) => ({ cause, effects, fix }))
-  const { compareWithoutFaults, listRepeatCommand, runExperiment } = await import(
-    '../../../harness/run/explain/experiment.ts'
-  )
-  const notes = [
-    ...summarizeFailure(run.endState(), run.verdict.knownBugs),
-    ...compareWithoutFaults(run, 'generated'),
-  ]
-  if (!mayExperiment || diagnoses.length > 0) return { diagnoses, notes }
-  const experiment = runExperiment(run)
-  // `walk` accepts neither of these options.
-  const isWalkable = !/ --(etcd-version|fail-on-known-bugs)/.test(bare.reproCommand)
-  const commands = isWalkable ? listRepeatCommand(experiment, bare.reproCommand) : []
-  const lines = experiment.lines.map((text) => `Experiment: ${text}`)
-  return { diagnoses, notes: [...notes, ...lines, ...commands.map((command) => REPEAT + command)] }
-}
-
-const REPEAT = 'Repeat it: '
 
 /** Completes the report that `createBareReport` began. */
-export async function createRunReport(
-  run: Run,
-  bare: RunReport,
-  inputs: RunReportInputs,
-): Promise<RunReport> {
+export function createRunReport(run: Run, bare: RunReport, inputs: RunReportInputs): RunReport {
   const { end, fingerprint, verdict, trace } = run
-  const { determinism, comparison, seconds, needsTraceHash, mayExperiment = false } = inputs
+  const { determinism, seconds, needsTraceHash } = inputs
   const { reproCommand } = bare
   const details = determinism === null ? [] : formatNondeterminism(determinism)
   const runReasons = verdict.kind === 'passed' ? [] : verdict.reasons
   const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
-  const isExpected = verdict.kind === 'expected-failure'
-  // If a run failed only because something was idle, a diagnosis would wrongly blame a fault.
-  const isOnlyIdle =
-    run.failures.length > 0 &&
-    run.failures.every(({ kind, name }) => kind === 'warning' && name !== 'unhealthy')
-  const { diagnoses, notes } =
-    reasons.length === 0 || isExpected || isOnlyIdle
-      ? { diagnoses: [], notes: [] }
-      : await explainFailure(run, bare, mayExperiment)
   const customChecks = selectCustomChecks(run.checks)
   return {
     ...bare,
@@ -160,9 +115,8 @@ export async function createRunReport(
     totals: run.totals,
     evidence: run.evidence,
     warnings: run.warnings,
-    details: [...details, ...notes],
-    diagnoses,
-    comparison,
+    details,
+    facts: verdict.kind === 'failed' ? run.report() : null,
     reproCommand: details.length === 0 ? reproCommand : `${reproCommand} --check-determinism`,
   }
 }
@@ -176,26 +130,41 @@ export function formatOutcome(
   program: string,
   isVerbose = false,
 ): readonly string[] {
-  const { failures, reasons, details, diagnoses } = report
-  const remarks = [...reasons.slice(failures.length), ...details].flatMap((text) =>
-    text.startsWith(REPEAT)
-      ? REPEAT + withProgramName(text.slice(REPEAT.length), program)
-      : text.split('\n'),
-  )
+  const { failures, reasons, details, facts } = report
   const command = withProgramName(report.reproCommand, program)
-  const reproduce = `Reproduce: ${command}`
-  const full = formatFailures(failures, true)
-  if (isVerbose) return [...full, ...remarks, ...diagnoses.flatMap(formatDiagnosis), reproduce]
-  if (hasExpectedOutcome(report)) return details.length === 0 ? remarks : [...remarks, reproduce]
-  const short = formatFailures(failures)
-  // The error with which etcd exits is often only a symptom, so the diagnosis comes first.
-  const lines = failures.some(({ kind }) => kind === 'system')
-    ? [...formatCauses(diagnoses), ...short, ...remarks, reproduce]
-    : [...short, ...remarks, ...formatCauses(diagnoses), reproduce]
-  if (diagnoses.some(({ fix }) => fix !== null))
-    return [...lines, `Show the fix: ${command} --verbose`]
-  return short.at(-1) === full.at(-1) ? lines : [...lines, `Show all: ${command} --verbose`]
+  const remarks = [
+    ...reasons.slice(failures.length).filter((text) => !facts?.notes.includes(text)),
+    ...details,
+  ]
+  const lines = [
+    ...(facts === null
+      ? isVerbose || !hasExpectedOutcome(report)
+        ? formatFailures(failures, isVerbose)
+        : []
+      : formatReport(facts, { isVerbose, troubleshootingPage: locateTroubleshootingPage() })),
+    ...remarks.flatMap((text) => text.split('\n')),
+  ]
+  if (hasExpectedOutcome(report) && !isVerbose && details.length === 0) return lines
+  // `walk` accepts only some options of `run`.
+  const isWalkable =
+    facts?.events.some(({ actor }) => actor === 'step' || actor === 'fault') &&
+    /^etcdsim run(?!.* --(?!seed|bug|module))/.test(report.reproCommand)
+  const explain = withProgramName(
+    `${report.reproCommand.replace('run', 'walk')} --explain`,
+    program,
+  )
+  return [
+    ...lines,
+    `Reproduce: ${command}`,
+    ...(isWalkable ? [`Find the deciding steps: ${explain}`] : []),
+  ]
 }
+
+/** Formats the facts of a failed run, for a reporter that prints its failures by itself. */
+export const formatRunFacts = ({ facts }: RunReport, printed: string): readonly string[] =>
+  facts === null
+    ? []
+    : formatFacts(facts, { troubleshootingPage: locateTroubleshootingPage() }, printed)
 
 export interface CheckCounts extends RunTotals {
   /** The number of faults that took effect. */

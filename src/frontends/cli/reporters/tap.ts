@@ -1,12 +1,13 @@
 import { formatIssue } from '../../../base/errors.ts'
 import type { RunFailure } from '../../../harness/run/failure.ts'
-import { formatCause, formatCauses } from '../../../harness/run/format-failures.ts'
+import { formatCause } from '../../../harness/run/report/format-failures.ts'
 import { withProgramName } from '../program-name.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
   formatChecked,
+  formatRunFacts,
   formatRunName,
   hasExpectedOutcome,
   type RunReport,
@@ -45,7 +46,7 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
 
 function formatTestPoint(report: RunReport, number: number, program: string): readonly string[] {
   const { verdict, name, reasons, failures, reproCommand, stats } = report
-  const details = [...report.details, ...formatCauses(report.diagnoses)]
+  const details = [...report.details, ...formatRunFacts(report, reasons.join())]
   const point = `${number} - ${escapeDescription(`${name} ${formatRunName(report)}`)}`
   if (hasExpectedOutcome(report))
     return [

@@ -12,7 +12,6 @@ import type { EtcdVersion } from '../../../base/version.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { packageVersion } from '../../files/package.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
-import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
 import { reportSearch } from '../report-search.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
@@ -43,8 +42,6 @@ export interface RunCommandOptions extends ShrinkOptions, ExtensionOptions {
   /** Directory to write traces to. */
   readonly trace?: string
   readonly traceOn?: 'all' | 'failed'
-  /** Directory of traces to compare against. */
-  readonly baseline?: string
   readonly bug?: readonly string[]
   /** Also run the built-in scenarios. */
   readonly builtin?: boolean
@@ -166,9 +163,8 @@ async function requestEveryStep(
   const extensions = loadExtensions(settings.extensions, settings.bugs)
   const requests: ScenarioRequest[] = []
   for (const scenario of settings.scenarios) {
-    const diagnoser = await loadDiagnoserIfAsserted(scenario)
     for (const seed of seeds === undefined ? [only ?? scenario.seed] : iterateSeeds(seeds)) {
-      const { count } = cases.open(scenario, seed, { ...extensions, diagnoser })
+      const { count } = cases.open(scenario, seed, extensions)
       requests.push({ scenario, seed, faultCount: Math.min(count, runs) })
     }
   }
@@ -253,7 +249,7 @@ function createRunSettings(
   { loaded: { scenarios }, bugs, etcdVersion, extensions }: JobInputs,
   options: RunCommandOptions,
 ): RunSettings {
-  const { checkDeterminism = false, reporter = [], trace, traceOn = 'all', baseline } = options
+  const { checkDeterminism = false, reporter = [], trace, traceOn = 'all' } = options
   return {
     scenarios,
     bugs,
@@ -263,9 +259,7 @@ function createRunSettings(
     checkDeterminism,
     needsTraceHash: reporter.some(({ name }) => /json|junit/.test(name)),
     needsCoverage: options.resume !== undefined || options.search !== undefined,
-    isOneSeed: options.seeds === undefined,
     trace,
     traceOn,
-    baseline,
   }
 }

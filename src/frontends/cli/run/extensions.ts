@@ -42,7 +42,7 @@ export const formatExtensionArgs = ({
 export function loadExtensions(
   { module, failOnKnownBugs = false, strict = false }: ExtensionOptions,
   bugs: readonly string[] = [],
-): Required<Omit<Extensions, 'diagnoser'>> {
+): Required<Extensions> {
   const { properties = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
   const all = [...bugs, ...ownBugs]
   // Report a misspelt name or kind of event once, before the first run.

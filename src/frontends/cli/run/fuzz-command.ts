@@ -16,7 +16,6 @@ import type { SearchSettings } from './run-task.ts'
 export interface FuzzCommandOptions extends RunCommandOptions, SearchCommandOptions {
   readonly generate?: readonly FuzzKind[]
   readonly everyStep?: boolean
-  readonly branches?: boolean
 }
 
 /**
@@ -29,7 +28,7 @@ export function fuzzCommand(
   options: FuzzCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { seed, runs, maxTime, everyStep, branches, generate: kinds = [] } = options
+  const { seed, runs, maxTime, everyStep, generate: kinds = [] } = options
   if (file !== undefined && kinds.length > 0)
     throwIssue({
       code: 'CLI_BAD_COMMAND',
@@ -45,19 +44,17 @@ export function fuzzCommand(
   }
   if (file !== undefined)
     return runCommand([file], { ...job, search: toSearchSettings(options) }, terminal)
-  // The name holds the version and `--branches`, so that other commands can repeat the run.
+  // The name holds the version, so that other commands can repeat the run.
   const { etcdVersion = DEFAULT_ETCD_VERSION, ...rest } = job
-  const search = toSearchSettings({ ...options, branches: false })
   return runCommand(
-    [formatFuzzName({ etcdVersion, kinds, branches })],
-    { ...rest, search },
+    [formatFuzzName({ etcdVersion, kinds })],
+    { ...rest, search: toSearchSettings(options) },
     terminal,
   )
 }
 
 function toSearchSettings(options: FuzzCommandOptions): SearchSettings {
   const settings = { faults: toFaultOptions(options), args: formatFaultArgs(options) }
-  if (!options.everyStep && !options.branches) return settings
-  const strategy = options.everyStep ? 'every-step' : 'branches'
-  return { ...settings, strategy, args: [...settings.args, `--${strategy}`] }
+  if (!options.everyStep) return settings
+  return { ...settings, strategy: 'every-step', args: [...settings.args, '--every-step'] }
 }

@@ -7,10 +7,8 @@ import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
 import { collectCoverage } from '../../../search/coverage.ts'
 import type { CaseOptions, CaseResult } from '../../../search/scenario-cases.ts'
 import { rethrowWithSeed, watchBugs } from '../../../search/tally.ts'
-import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
-import { BaselineTraces } from './baseline-traces.ts'
 import type { JobCases } from './cases.ts'
 import { type ExtensionOptions, formatExtensionArgs, loadExtensions } from './extensions.ts'
 import type { PlannedRun, RunTask } from './plan.ts'
@@ -35,13 +33,9 @@ export interface RunSettings {
   readonly checkDeterminism: boolean
   readonly needsTraceHash: boolean
   readonly needsCoverage: boolean
-  /** True unless the job runs each scenario with a range of seeds. */
-  readonly isOneSeed: boolean
   /** Directory to write traces to. */
   readonly trace: string | undefined
   readonly traceOn: 'all' | 'failed'
-  /** Directory of traces to compare against. */
-  readonly baseline: string | undefined
 }
 
 /** Whether a scenario gets generated faults. A generated one gets them under `run` too. */
@@ -92,8 +86,7 @@ export function createBareReport(
     evidence: null,
     warnings: [],
     details: [],
-    diagnoses: [],
-    comparison: null,
+    facts: null,
     reproCommand: [command, ...args].join(' '),
   }
 }
@@ -109,11 +102,10 @@ export interface TaskResult extends RunReport {
 /** Each task is one run of one scenario. */
 export const RUN_TASKS: TaskKind<RunSettings, RunTask, TaskResult> = { createHandler }
 
-/** @throws {SimError} if the directory of `--trace` or `--baseline` is unusable. */
+/** @throws {SimError} if the directory of `--trace` is unusable. */
 function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> {
   const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
-  const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
   const loaded = loadExtensions(settings.extensions, bugs)
   const watched = watchBugs(loaded.bugs)
   const extensions = { ...loaded, bugs: watched.bugs }
@@ -123,24 +115,20 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     task: RunTask,
     bare: RunReport,
   ): Promise<TaskResult> => {
-    const options = { ...extensions, diagnoser: await loadDiagnoserIfAsserted(scenario) }
     const startedAt = performance.now()
     let found: CaseResult | undefined
     if (isSearched(scenario, settings)) {
       cases ??= new (await import('./cases.ts')).JobCases(settings)
-      found = cases.run({ ...task, scenario }, options)
+      found = cases.run({ ...task, scenario }, extensions)
     }
-    const run = found?.run ?? runScenario(scenario, { ...options, seed: task.seed })
+    const run = found?.run ?? runScenario(scenario, { ...extensions, seed: task.seed })
     const seconds = (performance.now() - startedAt) / 1000
-    const report = await createRunReport(run, bare, {
+    const report = createRunReport(run, bare, {
       determinism: settings.checkDeterminism
-        ? checkDeterminism(run, { ...options, seed: run.seed })
+        ? checkDeterminism(run, { ...extensions, seed: run.seed })
         : null,
-      comparison: baseline?.compare(run, bare) ?? null,
       seconds,
       needsTraceHash,
-      // A search shrinks its failures instead.
-      mayExperiment: settings.isOneSeed && found === undefined,
     })
     if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run, report)
     return {

@@ -12,7 +12,6 @@ import type { ShrinkBudget } from '../../../search/search.ts'
 import { shrinkScenario } from '../../../search/shrink/scenario.ts'
 import { IncludedFiles } from '../../files/load-scenario.ts'
 import { quotePath, toPortablePath } from '../../files/platform.ts'
-import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { formatRunName } from '../reporters/run-report.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
@@ -79,8 +78,7 @@ export class FailureShrinker {
       loggedAt = Date.now()
       err(`${label}: ${progress}\n`)
     }
-    const diagnoser = await loadDiagnoserIfAsserted(scenario)
-    const extensions = { ...loadExtensions(settings.extensions, settings.bugs), diagnoser }
+    const extensions = loadExtensions(settings.extensions, settings.bugs)
     const cases = new JobCases(settings)
     try {
       const found = isSearched(scenario, settings) ? cases.run(run, extensions) : undefined

@@ -6,7 +6,6 @@ import { isSameJson } from '../../../base/json.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { pathKind } from '../path-kind.ts'
 import type { Terminal } from '../terminal.ts'
 import { writeAtomically } from '../write-file.ts'
@@ -30,10 +29,9 @@ export async function updateExpectations(
     if (file === null || pathKind(file) !== 'file') continue
     const seed = options.seed ?? scenario.seed
     const text = readFileSync(file, 'utf8')
-    const diagnoser = await loadDiagnoserIfAsserted(scenario)
     const { updated, count, notes } = applyActualValues(
       text,
-      runScenario(scenario, { seed, bugs: options.bugs, diagnoser }),
+      runScenario(scenario, { seed, bugs: options.bugs }),
     )
     for (const note of notes) err(`${file}:${note}\n`)
     if (count === 0) continue

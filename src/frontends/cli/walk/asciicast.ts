@@ -3,10 +3,9 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
-import { reportVerdict } from '../failure-report.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
-import { simulateWalk, type WalkedRun } from './print.ts'
+import { finishWalk, simulateWalk, type WalkedRun } from './print.ts'
 
 export interface AsciicastOptions extends WalkedRun {
   readonly style: WalkthroughOptions & { readonly width: number }
@@ -32,5 +31,5 @@ export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): E
   if (file !== '-') {
     terminal.err(`${file}: ${formatDuration(run.end.at)} of ${scenario.name}, seed ${seed}\n`)
   }
-  return reportVerdict(run, terminal)
+  return finishWalk(run, style, terminal)
 }

@@ -11,7 +11,7 @@ import { DEFAULT_WIDTH } from '../../../harness/run/view/walk-style.ts'
 import { renderWalkthroughTitle } from '../../../harness/run/view/walk-title.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { loadDiagnoser } from '../load-diagnosis.ts'
+import { locateTroubleshootingPage } from '../../files/package.ts'
 import { openScenario } from '../open-scenario.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
@@ -54,10 +54,11 @@ export async function walkCommand(
   const style = {
     ...resolveOutputStyle(terminal, options),
     explain,
+    troubleshootingPage: locateTroubleshootingPage(),
     ...(options.all === true ? { expandHint: null } : {}),
   }
   const saved = /\.ndjson(\.gz)?$/.test(file)
-    ? (await import('../saved-trace.ts')).loadTraceFile(file, options, await loadDiagnoser())
+    ? (await import('../saved-trace.ts')).loadTraceFile(file, options)
     : undefined
   const extensions =
     module === undefined
@@ -120,6 +121,6 @@ async function leaveOut(scenario: Scenario, step: string, isSaved: boolean): Pro
     const message = `There is no step "${step}": the scenario has ${formatCount(scenario.steps.length, 'step')}.`
     throwIssue({ code: 'BAD_ARGUMENT', message, hint: 'Count them from 1, in order of time.' })
   }
-  const { leaveOutStep } = await import('../../../harness/run/explain/experiment.ts')
+  const { leaveOutStep } = await import('../../../harness/run/report/experiment.ts')
   return leaveOutStep(scenario, Number(step))
 }

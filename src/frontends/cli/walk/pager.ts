@@ -1,7 +1,6 @@
 import { Replay } from '../../../harness/run/replay.ts'
 import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
-import { reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
 import {
@@ -13,6 +12,7 @@ import {
 } from './pager-cursor.ts'
 import { renderPagerFrame } from './pager-frame.ts'
 import {
+  finishWalk,
   listExperimentCommand,
   simulateWalk,
   suggestNextCommands,
@@ -82,7 +82,7 @@ export async function runPager(
   })
   if (cursor >= sections.body.length) terminal.outStyled(`${sections.footer.slice(1).join('\n')}\n`)
   else terminal.out(`Full walkthrough: ${toNoPauseCommand(run.reproCommand, terminal.name)}\n`)
-  return reportVerdict(run, terminal)
+  return finishWalk(run, style, terminal)
 }
 
 const toNoPauseCommand = (command: string, name: string): string =>

@@ -1,5 +1,4 @@
-import { diagnoser } from '../../../harness/run/explain/diagnoser.ts'
-import { formatWithoutCommand, listRepeatCommand } from '../../../harness/run/explain/experiment.ts'
+import { formatWithoutCommand, listRepeatCommand } from '../../../harness/run/report/experiment.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { experimentFor, renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
@@ -35,10 +34,10 @@ export function simulateWalk(walked: WalkedRun): Run {
     formatReproCommand(scenario, seed, bugs),
     ...formatExtensionArgs({ module }),
   ].join(' ')
-  // Use `Object.assign`: spreading the run would call the getter that computes its diagnoses.
-  return Object.assign(runScenario(scenario, { ...toSimulationOptions(walked), diagnoser }), {
+  return {
+    ...runScenario(scenario, toSimulationOptions(walked)),
     reproCommand: without === undefined ? command : formatWithoutCommand(command, without),
-  })
+  }
 }
 
 export interface PrintWalkthroughOptions extends WalkedRun {
@@ -59,6 +58,16 @@ export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Ter
       .slice(printedLines)
       .join('\n')}\n`,
   )
+  return finishWalk(run, style, terminal)
+}
+
+/** Names what the run did not simulate, reports its verdict, and returns the exit code. */
+export function finishWalk(run: Run, style: WalkthroughOptions, terminal: Terminal): ExitCode {
+  for (const { kind, message } of run.warnings) {
+    if (kind === 'not-simulated') terminal.err(`warning: ${message}\n`)
+  }
+  // An explained walkthrough has the report already.
+  if (style.explain === true) return run.verdict.kind === 'passed' ? 0 : 1
   return reportVerdict(run, terminal)
 }
 

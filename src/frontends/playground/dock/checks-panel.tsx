@@ -7,7 +7,6 @@ import { selectedFailure, showFailure } from '../report/failures.ts'
 import { differsFromReport } from '../report/report.tsx'
 import type { ShownFailure } from '../report/result.ts'
 import {
-  currentFrame,
   currentRun,
   cursor,
   formatTimestamp,
@@ -18,9 +17,9 @@ import {
   playback,
   violations,
 } from '../state.ts'
-import { Diagnoses } from './diagnosis.tsx'
+import { RunFacts } from './run-facts.tsx'
 
-/** Shows why the run fails, its steps and assertions, the diagnosis, and the invariants that hold. */
+/** Shows why the run fails, its steps and assertions, its report, and the invariants that hold. */
 export function ChecksPanel() {
   const { checks, result, isLesson } = currentRun.value
   const highlighted = highlightedFailures.value
@@ -62,7 +61,7 @@ export function ChecksPanel() {
         </p>
       ))}
       <StepResults />
-      <Diagnoses />
+      <RunFacts />
       <h3>
         {held.length === checks.length
           ? `All ${exercised.length} exercised invariants hold`
@@ -124,30 +123,9 @@ function Failures({ failures }: { failures: readonly ShownFailure[] }) {
             </button>
           </h2>
           {failure === expanded && <FailureFacts failure={failure} />}
-          {failure === expanded && <LeadingEvents failure={failure} />}
         </section>
       ))}
     </>
-  )
-}
-
-function LeadingEvents({ failure: { events } }: { failure: ShownFailure }) {
-  if (events.length === 0) return null
-  const current = events.findLast(({ seq }) => seq <= currentFrame.value.seq)
-  return (
-    <details class="leading-events">
-      <summary>Events leading to the failure</summary>
-      <ol class="journal">
-        {events.map((event) => (
-          <li key={event.seq} aria-current={event === current ? 'step' : undefined}>
-            <button type="button" onClick={() => seek(frameIndexOfEvent(event.seq))}>
-              <time>{formatTimestamp(event.t)}</time>
-              <span>{event.text}</span>
-            </button>
-          </li>
-        ))}
-      </ol>
-    </details>
   )
 }
 

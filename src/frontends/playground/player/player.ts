@@ -1,6 +1,6 @@
-import type { DiagnosisText } from '../../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../../base/errors.ts'
 import { isSameJson } from '../../../base/json.ts'
+import type { Report } from '../../../harness/run/report/report.ts'
 import {
   appendStep,
   isCommand,
@@ -215,12 +215,12 @@ export async function saveRun(as: ExportFormat): Promise<void> {
 }
 
 /**
- * Diagnoses a run, which can take seconds. Resolves to null if the worker
+ * Creates the report of a run, which can take seconds. Resolves to null if the worker
  * reports an error.
  */
-export async function diagnose(spec: RunSpec): Promise<readonly DiagnosisText[] | null> {
-  const response = await callWorker({ kind: 'diagnose', runSpec: spec })
-  return response.kind === 'diagnoses' ? response.diagnoses : null
+export async function requestReport(spec: RunSpec): Promise<Report | null> {
+  const response = await callWorker({ kind: 'report', runSpec: spec })
+  return response.kind === 'report' ? response.report : null
 }
 
 /** Switches the page to a machine's point of view, or back to the view from outside. */

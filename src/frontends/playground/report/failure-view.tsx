@@ -1,5 +1,5 @@
 import type { RunFailure } from '../../../harness/run/failure.ts'
-import { formatCause } from '../../../harness/run/format-failures.ts'
+import { formatCause } from '../../../harness/run/report/format-failures.ts'
 import {
   activeTab,
   currentRun,
@@ -61,7 +61,6 @@ export function FailureFacts({ failure }: { failure: RunFailure }) {
           )}
         </dl>
       )}
-      {failure.state !== undefined && <pre>{failure.state}</pre>}
       {location !== null && <SourceLine location={location} />}
       {hint !== undefined && <p class="quiet">{hint}</p>}
     </div>

@@ -8,7 +8,6 @@ import { MIN_IDLE_US } from '../../../sim/network/connection-faults.ts'
 import type { Action, Fault } from '../../../world/actions/action.ts'
 import { hasProperty } from '../../../world/actions/action-properties.ts'
 import { APP_PROGRAM } from '../../../world/app-call.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Apps } from '../runtime/apps.ts'
 import type { Runtime } from '../runtime/process.ts'
 
@@ -28,14 +27,9 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
       if (!active.has(number)) active.set(number, startFault(runtime, apps, action))
     }
   }
-  let hasHadFault = false
   // An action is recorded before it takes effect, so its consequences are read in a later task.
   scheduler.on('action.applied', ({ event: { action } }) => {
-    if (isShownInTimeline(action)) {
-      const row = timeline.add('fault', '', formatAction(action))
-      hasHadFault ||= action.kind !== 'heal'
-      if (!hasHadFault) timeline.irrelevant.add(row)
-    }
+    if (isShownInTimeline(action)) timeline.add('fault', '', formatAction(action))
     if (hasProperty(action, 'traffic')) return
     scheduler.lagging.effects.countFor(action, countTargets(runtime, apps, action))
     scheduler.after(0, () => {
@@ -47,25 +41,6 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
     timeline.add('fault', '', formatHealedFault(event.action))
     scheduler.after(0, updateFaults)
   })
-  scheduler.on('raft.became-leader', ({ machine }) => {
-    if (!isDiscoveryHost(machine)) timeline.add('cluster', machine ?? '', "becomes etcd's leader")
-  })
-  scheduler.on('lease.expired', ({ machine, event }) => {
-    timeline.add('expiry', machine ?? '', formatExpiredLease(event.lease, event.keys))
-  })
-  // Every member reports the expiry of a v2 key.
-  let expiredIndex = 0
-  scheduler.on('store.expired', ({ machine, event: { key, storeIndex } }) => {
-    if (isDiscoveryHost(machine) || storeIndex <= expiredIndex) return
-    expiredIndex = storeIndex
-    timeline.add('expiry', machine ?? '', `key ${JSON.stringify(key)} expires`)
-  })
-}
-
-/** Formats the timeline row of an expired lease. The ID is decimal, as in the rows of calls. */
-function formatExpiredLease(hexId: string, keys: readonly string[]): string {
-  const id = hexId.replace(/[\da-f]+/, (digits) => String(BigInt(`0x${digits}`)))
-  return `lease ${id} expires${keys.length === 0 ? '' : `, with the keys ${JSON.stringify(keys)}`}`
 }
 
 function isShownInTimeline(action: Action): boolean {

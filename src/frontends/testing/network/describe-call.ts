@@ -1,4 +1,5 @@
-import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
+import { METHODS } from '../../../etcd/api/methods.ts'
+import { grpcMethodOf } from '../../../etcd/client/read-call.ts'
 import { parseV3Response } from '../../../etcd/client/v3-call.ts'
 import type { GrpcBody } from '../../../sim/network/http.ts'
 import type { Call } from './calls.ts'
@@ -10,23 +11,19 @@ const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'toke
 /** Matches the `header` field of a JSON gateway response, which would fill a whole timeline row. */
 const JSON_HEADER = /"header":\s*\{[^{}]*\},?/g
 
-function rpcOf({ path }: Pick<Call, 'path'>): MethodName | undefined {
-  const name = path.slice(1)
-  return Object.hasOwn(METHODS, name) ? (name as MethodName) : undefined
-}
-
 /** Returns true for the path of a v3 method whose response is a stream. */
 export function isStreamingRpc(path: string): boolean {
-  const rpc = rpcOf({ path })
+  const rpc = grpcMethodOf({ path })
   return rpc !== undefined && METHODS[rpc][2] === 'stream'
 }
 
 /** Shortens the path of a gRPC method: `KV/Put`. Any other path is unchanged. */
-export const describePath = (path: string): string => rpcOf({ path })?.replace(/^\w+\./, '') ?? path
+export const describePath = (path: string): string =>
+  grpcMethodOf({ path })?.replace(/^\w+\./, '') ?? path
 
 /** Describes a request for the timeline: `m1 KV/Put {key: "a", value: "1"}`. */
 export function describeCall(call: Call, body: string | GrpcBody): string {
-  const rpc = rpcOf(call)
+  const rpc = grpcMethodOf(call)
   if (rpc === undefined || typeof body === 'string')
     return `${call.callee} ${call.method} ${call.path} ${clip(shorten(body), MAX_REQUEST_LENGTH)}`.trimEnd()
   const messages = body.messages.map((message) => clip(formatFields(message), MAX_REQUEST_LENGTH))
@@ -35,7 +32,7 @@ export function describeCall(call: Call, body: string | GrpcBody): string {
 
 /** Describes the messages that a client sends on a watch stream, which give its keys and revision. */
 export function describeWatchRequests(call: Call, { messages }: GrpcBody): readonly string[] {
-  if (rpcOf(call) !== 'etcdserverpb.Watch/Watch') return []
+  if (grpcMethodOf(call) !== 'etcdserverpb.Watch/Watch') return []
   return messages.map(
     (message) => `${call.callee} ${describePath(call.path)} ${formatFields(message)}`,
   )
@@ -47,7 +44,7 @@ export function describeResponse(
   status: number,
   { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
 ) {
-  const rpc = rpcOf(call)
+  const rpc = grpcMethodOf(call)
   if (rpc === undefined || status >= 400)
     return { text: `${status} ${shorten(body.replace(JSON_HEADER, ''))}`, isFailure: status >= 400 }
   const { messages, failure } = parseV3Response(rpc, grpc)
@@ -74,7 +71,7 @@ export function classifyAnswer(
   status: number,
   { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
 ): AnswerKind {
-  const rpc = rpcOf(call)
+  const rpc = grpcMethodOf(call)
   if (rpc === undefined) {
     if (status < 400 || V2_RESULT.test(body)) return 'success'
     return status === 404 || status === 405 ? 'misdirected' : 'error'

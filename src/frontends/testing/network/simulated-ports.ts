@@ -196,7 +196,6 @@ export class SimulatedPorts {
     }
     this.requests.set(id, request)
     if (call.isStream) this.streams.add(request)
-    this.runtime.timeline.writes.request(id, call)
     const to = { host: local.address, port: local.port }
     this.runtime.scheduler.apply({
       kind: 'raw-request',
@@ -293,7 +292,6 @@ export class SimulatedPorts {
     const faultEffect = network.calls.respond(call)
     const { text, isFailure } = describeResponse(call, request.status, event)
     const row = `${describeCall(call, upstream.request.body)}: ${text}`
-    if (!isFailure) timeline.writes.succeed(request.id, event.grpc ?? event.body)
     if (answers?.has('success') === false)
       answers.set(classifyAnswer(call, request.status, event), row)
     if (faultEffect === 'lost') {

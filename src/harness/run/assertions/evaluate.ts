@@ -1,8 +1,8 @@
-import { matchesDiagnosis } from '../../../analysis/diagnosis/names.ts'
 import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../../analysis/linearizability/v2-checker.ts'
 import type { Assertion, Timing } from '../../scenario/scenario.ts'
 import { type HistoryAssertion, isHistoryAssertion } from '../../scenario/timing.ts'
+import { findDiagnoses } from '../report/diagnoses.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import { type Observation, observeHistory } from './actual.ts'
 import { bindMachines } from './bind-machines.ts'
@@ -64,10 +64,9 @@ function holdsNow(assertion: CurrentAssertion, evaluation: Evaluation): boolean 
     case 'holds':
       return findViolation(assertion.invariant, evaluation) === undefined
     case 'diagnosed':
-      return (view.diagnoses() ?? []).some(
+      return findDiagnoses(view).some(
         ({ name, machines }) =>
-          matchesDiagnosis(name, assertion.name) &&
-          (assertion.on === null || machines.includes(assertion.on)),
+          name === assertion.name && (assertion.on === null || machines.includes(assertion.on)),
       )
     case 'linearizable':
       // An inconclusive check satisfies neither `linearizable: true` nor `linearizable: false`.
@@ -145,13 +144,11 @@ export function observeAssertion(
       return { actual: `${assertion.invariant} ${outcome}`, received }
     }
     case 'diagnosed': {
-      const diagnoses = view.diagnoses()
-      if (diagnoses === null) return { actual: NOT_RETAINED }
+      if (!view.isTraceComplete) return { actual: NOT_RETAINED }
+      const diagnoses = findDiagnoses(view)
       if (diagnoses.length === 0) return { actual: 'there was no diagnosis' }
-      const found = diagnoses.map(({ name, machines }) =>
-        machines.length === 0 ? name : `${name} on ${machines.join(', ')}`,
-      )
-      const values = { diagnosis: [...new Set(diagnoses.map(({ name }) => name))] }
+      const found = diagnoses.map(({ name, machines }) => `${name} on ${machines.join(', ')}`)
+      const values = { diagnosis: diagnoses.map(({ name }) => name) }
       return { actual: `etcdsim diagnosed ${found.join('; ')}`, values }
     }
     case 'linearizable': {

@@ -55,11 +55,10 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
     ...run.checks.map(({ name, holds, checked }) => ({ name, holds, checked })),
     ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
   ]
-  const failures = run.failures as unknown as readonly JsonValue[]
   const footer = {
     fingerprint,
     verdicts,
-    ...(failures.length === 0 ? {} : { failures }),
+    report: run.report() as unknown as JsonValue,
     ...(applicationLog.length === 0
       ? {}
       : { applicationLog: applicationLog.map((row) => ({ ...row })) }),

@@ -5,7 +5,7 @@ import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { TWO_WORLDS } from '../../scenario/lessons.ts'
 import type { Scenario, ScenarioStep } from '../../scenario/scenario.ts'
-import { type RunOutcome, readOutcome } from '../explain/outcome.ts'
+import { type RunOutcome, readOutcome } from '../report/outcome.ts'
 import { recordsOf } from '../run-view.ts'
 import { Simulation } from '../simulation.ts'
 

@@ -7,7 +7,7 @@ export interface WalkthroughOptions {
   /** Use the 16 named ANSI colours. Default: false. */
   readonly color?: boolean
   /**
-   * Annotate each step with the documented and the actual behaviour, and diagnose the run.
+   * Annotate each step with the documented and the actual behaviour, and add the run's report.
    * For a run without narration, print only the explanation, which may repeat the run without single
    * steps. Default: false.
    */
@@ -21,6 +21,8 @@ export interface WalkthroughOptions {
    * Commands to suggest in the footer, one per line. Default: the command that reproduces the run.
    */
   readonly next?: readonly string[]
+  /** See `ReportStyle`. */
+  readonly troubleshootingPage?: string
 }
 
 export const DEFAULT_WIDTH = 80

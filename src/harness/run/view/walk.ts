@@ -3,15 +3,13 @@
 // the journal, the playground's playback, state snapshots and the trace file. `reach.ts` also forks
 // the simulation to probe connectivity.
 
-import type { Diagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
-import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import type { Narration } from '../../../analysis/render/narration.ts'
 import type {
-  Observation,
   WalkMachine,
   WalkOptions,
   WalkRegistry,
 } from '../../../analysis/render/walk/options.ts'
+import { clampWalkWidth } from '../../../analysis/render/walk/title.ts'
 import {
   renderWalk,
   renderWalkSections,
@@ -19,19 +17,16 @@ import {
 } from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/host-roles.ts'
+import { listExpectedViolations } from '../failure.ts'
 import {
   type Experiment,
   listRepeatCommand,
   NO_EXPERIMENT,
   runExperiment,
-} from '../explain/experiment.ts'
-import { formatHealth } from '../explain/health.ts'
-import { describeLateWrites, listObservations } from '../explain/observations.ts'
-import { describeOutages, describeStuckCluster, selectCauses } from '../explain/summary.ts'
-import { listExpectedViolations } from '../failure.ts'
+} from '../report/experiment.ts'
+import { formatReport, wrapSentence } from '../report/format-report.ts'
 import type { Run } from '../run.ts'
 import type { SavedRun } from '../saved-run.ts'
-import { explainFirstFailure } from './violation-timeline.ts'
 import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 
 /**
@@ -63,11 +58,7 @@ function selectNarration(run: Run): Narration {
 
 function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
-  const isExplained = options.explain === true
-  const isLesson = scenario.narration.steps.length > 0
   const experiment = experimentFor(run, options)
-  const diagnoses = isExplained ? selectDiagnoses(run, experiment) : []
-  const health = isExplained && diagnoses.length === 0 && !isLesson ? run.health() : null
   return {
     width: options.width ?? DEFAULT_WIDTH,
     ascii: options.ascii ?? false,
@@ -89,13 +80,9 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
       expectedViolations: listExpectedViolations(scenario),
       expectations: run.expectations.map(({ holds }) => holds),
       violations: run.violations,
-      timeline: options.explain === true ? explainFirstFailure(run) : [],
       registry: summarizeRegistry(run),
       fingerprint: run.fingerprint,
-      failures: run.verdict.kind === 'passed' ? [] : run.verdict.reasons,
-      diagnoses: isLesson ? diagnoses.map(withoutStaleAdvice) : diagnoses,
-      observations: isExplained ? selectObservations(run, diagnoses, experiment) : [],
-      health: health === null ? null : formatHealth(health, run.endState()),
+      explanation: options.explain === true ? renderExplanation(run, experiment, options) : [],
       next: options.next ?? [...listRepeatCommand(experiment, run.reproCommand), run.reproCommand],
     },
   }
@@ -111,43 +98,19 @@ export function experimentFor(
   return explain === true && !isNarrated ? runExperiment(run, onProgress) : NO_EXPERIMENT
 }
 
-/** The deciding steps replace the `unexplained` diagnoses, unless one of those warns of losing keys. */
-function selectDiagnoses(run: Run, { deciding }: Experiment): readonly Diagnosis[] {
-  const all = run.explain()
-  const causes = selectCauses(all)
-  if (deciding.length === 0 || causes.length === all.length) return all
-  return run.health()?.problems.some(({ kind }) => kind === 'stranded-keys') ? all : causes
-}
-
-/** Known upstream bugs are always listed, and the faults and logs if no rule or narration explains the run. */
-function selectObservations(
+/** Renders the complete report, and the results of the experiment. */
+function renderExplanation(
   run: Run,
-  diagnoses: readonly Diagnosis[],
   experiment: Experiment,
-): readonly Observation[] {
-  const bugs = new Set([
-    ...(run.verdict.knownBugs ?? []),
-    ...run.failures.flatMap(({ knownBug }) => knownBug ?? []),
-  ])
-  const upstream = [...bugs].map((name) => describeKnownBug(name, 'The run hit'))
-  const isUnexplained = diagnoses.length === 0 || selectCauses(diagnoses).length < diagnoses.length
-  // An experiment without a result adds nothing to a diagnosis.
-  const isInformative = isUnexplained || experiment.deciding.length > 0
-  const results = { label: 'experiment', lines: isInformative ? experiment.lines : [] }
-  if (run.scenario.narration.steps.length > 0)
-    return [{ label: 'upstream', lines: upstream }, results]
+  options: WalkthroughOptions,
+): string[] {
+  const { width = DEFAULT_WIDTH, ascii = false, troubleshootingPage } = options
+  const layout = { width: clampWalkWidth(width), ascii, color: false }
   return [
-    { label: 'upstream', lines: [...upstream, ...describeStuckCluster(run.endState(), [...bugs])] },
-    { label: 'outage', lines: describeOutages(run.endState()) },
-    { label: 'writes', lines: describeLateWrites(run) },
-    results,
-    ...(isUnexplained ? listObservations(run) : []),
+    ...formatReport(run.report(), { isVerbose: true, layout, troubleshootingPage }),
+    ...experiment.lines.flatMap((text) => wrapSentence({ layout }, text)),
   ]
 }
-
-/** Advice on a problem that the lesson has already resolved would contradict its ending. */
-const withoutStaleAdvice = (diagnosis: Diagnosis): Diagnosis =>
-  diagnosis.resolvedAt === null ? diagnosis : { ...diagnosis, fix: null }
 
 /** Returns lanes for the second and third members of a multi-member discovery service. */
 const serviceMachines = ({ discovery }: Run['scenario']): readonly WalkMachine[] =>

@@ -11,7 +11,12 @@ import { parseRfc3339 } from '../../../base/date.ts'
 import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
-import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
+import {
+  DEFAULT_ETCD_VERSION,
+  ETCD2_VERSION,
+  type EtcdVersion,
+  parseEtcdVersion,
+} from '../../../base/version.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
 import type { MachineConfig } from '../../../world/config.ts'
@@ -249,9 +254,14 @@ function resolveEtcdVersion(
   readUserData: (text: string) => string,
 ): EtcdVersion {
   const userData = typeof shape.cluster === 'object' ? shape.cluster['user-data'] : undefined
+  const text = userData === undefined ? '' : readUserData(userData)
   // The `coreos.etcd` section of a cloud-config has the options of etcd 0.4.
-  const isFor04 = userData !== undefined && /^coreos:[\s\S]*^ +etcd:/m.test(readUserData(userData))
-  return parseEtcdVersion(String(shape['etcd-version'])) ?? (isFor04 ? '0.4' : DEFAULT_ETCD_VERSION)
+  const implied = /^coreos:[\s\S]*^ +etcd:/m.test(text)
+    ? '0.4'
+    : /^coreos:[\s\S]*^ +etcd2:/m.test(text)
+      ? ETCD2_VERSION
+      : DEFAULT_ETCD_VERSION
+  return parseEtcdVersion(String(shape['etcd-version'])) ?? implied
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {

@@ -159,9 +159,10 @@ function groupSrvRecords(network: NetworkConfig): Record<string, string[]> {
   return srv
 }
 
-function toNetworkInput(
+/** Returns the keys of `network` that differ from their defaults. */
+export function toNetworkInput(
   network: NetworkConfig,
-  srv: Record<string, string[]>,
+  srv = groupSrvRecords(network),
 ): NonNullable<ScenarioInput['network']> {
   const ranges = NETWORK_RANGES.flatMap(([inputKey, key]) => {
     const range = formatDurationRange(network[key])

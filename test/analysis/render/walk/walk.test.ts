@@ -145,7 +145,7 @@ test('prints one line per event on a narrow terminal', () => {
   `)
 })
 
-test('shows a violation, a diagnosis and an unmatched step', () => {
+test('shows a violation, an explanation and an unmatched step', () => {
   const narration: Narration = {
     ...NARRATION,
     steps: [{ step: 9, text: 'Nothing.', when: { kind: 'machine.wiped', machine: 'm1' } }],
@@ -157,12 +157,8 @@ test('shows a violation, a diagnosis and an unmatched step', () => {
     seq: 1,
     causes: [1],
   }
-  const diagnosis = {
-    cause: 'The token of m2 is stale.',
-    effects: ['etcd on m2 exited at 12 s'],
-    fix: { kind: 'advice', text: 'Generate a new token.' } as const,
-  }
-  const summary = { ...OPTIONS.summary, violations: [violation], diagnoses: [diagnosis] }
+  const explanation = ['At 12.000s, there are 2 clusters: m1; m2.']
+  const summary = { ...OPTIONS.summary, violations: [violation], explanation }
 
   const lines = renderWalk(TIMELINE.slice(0, 2), narration, { ...OPTIONS, summary })
 
@@ -179,9 +175,9 @@ test('shows a violation, a diagnosis and an unmatched step', () => {
      checks       ✗ 1 expectation failed   ✗ one-bootstrap-per-token
                   ✓ 2 expectations held   ✓ 2 invariants held   1 not exercised
      discovery    .1 TTL 7d   .2 TTL 7d   .3 TTL 7d   _state created
-     cause        The token of m2 is stale.
-     effect       etcd on m2 exited at 12 s.
-     advice       Generate a new token.
+
+    At 12.000s, there are 2 clusters: m1; m2.
+
      fingerprint  0123456789abcdef after 12.000s
      try next     etcdsim walk stale-token
                   etcdsim walk new-cluster --explain --seed 42

@@ -68,7 +68,7 @@ describe('peer TLS', () => {
         ],
         expect: [
           { at: '14s', response: 'write', 'exit-code': 1 },
-          { at: '14s', diagnosis: 'peer-scheme-mismatch' },
+          { at: '14s', leader: 'none' },
         ],
         duration: '14s',
       })
@@ -144,7 +144,7 @@ describe('HTTP_PROXY', () => {
           ...start('m2', ['m1', 'm2'], { env, args: ['--initial-cluster-state=existing'] }),
         },
       ],
-      expect: 'no_proxy' in env ? [] : [{ at: '20s', diagnosis: 'http-proxy' }],
+      expect: 'no_proxy' in env ? [] : [{ by: '20s', 'exit-code': 1, on: 'm2' }],
       duration: '20s',
     })
 

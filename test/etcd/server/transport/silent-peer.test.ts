@@ -4,8 +4,6 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../../src/base/version.ts'
-import { assessHealth } from '../../../../src/harness/run/explain/health.ts'
-import { Simulation } from '../../../../src/harness/run/simulation.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
 import { resultsOf } from '../bare-cluster.ts'
@@ -133,12 +131,6 @@ describeLong('an isolated follower', () => {
     const waited = reads.findIndex(({ as }) => results[as]?.startsWith('0'))
     expect(waited).toBeGreaterThanOrEqual(min)
     expect(waited).toBeLessThanOrEqual(max)
-  })
-
-  test('is healthy to diagnosis while its streams wait for a retransmission', () => {
-    const simulation = Simulation.start(withLeaderM1('3.5', [isolate(30)], '5m'))
-    simulation.runUntil(seconds(43))
-    expect(assessHealth(simulation).problems).toEqual([])
   })
 })
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { captureState } from '../../../../src/harness/run/view/state.ts'
-import { Simulation, seconds } from '../../../../src/index.ts'
+import { type Report, Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, runCli, writeTempFile } from '../run-cli.ts'
@@ -12,118 +12,64 @@ async function stateAt(...args: readonly string[]): Promise<string> {
   return out
 }
 
-longTest('marks where a partitioned leader differs from the new leader', async () => {
-  expect(await stateAt('leader-partition', '--at', '16.4s')).toMatchInlineSnapshot(`
-    "leader-partition at 16.4s, seed 9
-     machine  power  etcd      term  leader  log  committed  applied
-     m1       on     leader       2! m1!      10          9        9
-     m2       on     leader       3  m2       10         10       10
-     m3       on     follower     3  m2       10         10       10
+/** Returns the output on one line, with single spaces, so that it does not depend on the layout. */
+const factsAt = async (...args: readonly string[]): Promise<string> =>
+  (await stateAt(...args)).replace(/\s+/g, ' ')
 
-     !         m1 differs from m2, the leader with the highest term
-     members   m1 to m3 list m1 to m3
-     keys      m1 to m3 hold 1 key at revision 2
-     partition m1 cannot reach m2 and m3
-    "
-  `)
+longTest('shows a partitioned leader beside the new leader', async () => {
+  const facts = await factsAt('leader-partition', '--at', '16.4s')
+
+  expect(facts).toMatch(/^leader-partition at 16\.4s, seed 9 /)
+  expect(facts).toMatch(
+    /m1 leader in term 2.*partition.* log 10, committed 9, applied 9.*m2 leader/,
+  )
+  expect(facts).toMatch(/m2 leader in term 3.* log 10, committed 10, applied 10.*m3 follower/)
 })
 
-longTest('marks a member whose keys differ from those of the leader', async () => {
-  expect(await stateAt('leader-partition', '--at', '21s')).toMatch(
-    /^ keys ! +m1 holds 1 key at revision 2$/m,
+longTest('shows a member whose keys differ from those of the leader', async () => {
+  expect(await factsAt('leader-partition', '--at', '21s')).toMatch(
+    /m1 pre-candidate.*1 key at revision 2.*m2 leader.*1 key at revision 3/,
   )
 })
 
 longTest('distinguishes two clusters that share a discovery token', async () => {
-  expect(await stateAt('split-brain')).toMatchInlineSnapshot(`
-    "split-brain at 2m30s, seed 1
-     machine  power  etcd      term  leader  log  committed  applied
-     m1       on     leader       0  m1      303        303      303
-     m2       on     follower     0  m1      303        303      303
-     m3       on     follower     0  m1      303        303      303
-     m4       on     leader       0  m4      150        149      149
-     m5       on     follower     0  m4      149        149      149
+  const facts = await factsAt('split-brain')
 
-     cluster   m1 to m3 are in one cluster
-     cluster   m4 and m5 are in another cluster
-     members   m1 to m3 list m1 to m3
-     members   m4 and m5 list m4 and m5
-     keys      m1 to m3 hold 1 key at index 5
-     keys      m4 and m5 hold 1 key at index 4
-
-     /_etcd/registry/506f6c1bc729377252232a0121247119
-       _state = started
-       25805c8d4c890f468befb6e5cccb15a7 = http://10.10.10.3:7001 (m3, TTL 7d)
-       86d8dbce002b88755a59334b926a1eb7 = http://10.10.10.1:7001 (m1, TTL 7d)
-       b7c8af10f96c808d60ba8e4037dade79 = http://10.10.10.5:7001 (m5, TTL 7d)
-       b92734b4d4736919c5ee8800f9e19569 = http://10.10.10.2:7001 (m2, TTL 7d)
-       e1ae122f7b567642f0aac100396218b6 = http://10.10.10.4:7001 (m4, TTL 7d)
-    "
-  `)
+  expect(facts).toMatch(/as m1 to m3 list it.* m1 leader.*as m4 and m5 list it.* m4 leader/)
+  expect(facts).toMatch(/token 506f6c1bc729377252232a0121247119 .*_state/)
+  for (const number of [1, 2, 3, 4, 5])
+    expect(facts).toContain(`http://10.10.10.${number}:7001 (m${number}, TTL 7d)`)
 })
 
 test('shows members waiting in discovery, and the incomplete registry', async () => {
-  expect(await stateAt('half-bootstrap', '--at', '20s')).toMatchInlineSnapshot(`
-    "half-bootstrap at 20s, seed 1
-     machine  power  etcd         term  leader  log  committed  applied
-     m1       on     discovering     -  -         -          -        -
-     m2       on     discovering     -  -         -          -        -
+  const facts = await factsAt('half-bootstrap', '--at', '20s')
 
-     /_etcd/registry/6a28e078895c5ec737174db2419bb2f3
-       _config/size = 3
-       b08b858012672f5c = http://10.10.10.2:2380 (m2)
-       f66194b5ffdcca83 = http://10.10.10.1:2380 (m1)
-    "
-  `)
+  expect(facts).toMatch(/m1 and m2 .*discovering/)
+  expect(facts).toContain('size 3, http://10.10.10.1:2380 (m1), http://10.10.10.2:2380 (m2)')
 })
 
-longTest('shows no log for standbys and powered-off machines', async () => {
-  const lines = (await stateAt('thirty-machines')).split('\n')
+longTest('shows standbys and powered-off machines beside the members', async () => {
+  const facts = await factsAt('thirty-machines')
 
-  expect(lines.filter((line) => /^ (machine|m5|m9|m10) /.test(line))).toMatchInlineSnapshot(`
-    [
-      " machine  power  etcd      term  leader  log  committed  applied",
-      " m5       off    -            -  -         -          -        -",
-      " m9       on     follower     0  m1      170        170      170",
-      " m10      on     standby      -  -         -          -        -",
-    ]
-  `)
+  expect(facts).toContain('m9 follower in term 0 log 170, committed 170, applied 170')
+  expect(facts).toContain('m5 powered off')
+  expect(facts).toMatch(/m10 to m29 .*standby/)
 })
 
 longTest('shows learners and v3 keys', async () => {
-  const learner = await stateAt('learner-too-early', '--at', '27s')
+  const healthy = await factsAt('two-counters', '--at', '20s')
 
-  expect(learner).toMatch(/^ m4 +on +learner /m)
-  expect(await stateAt('two-counters', '--at', '20s')).toMatchInlineSnapshot(`
-    "two-counters at 20s, seed 1
-     machine  power  etcd      term  leader  log  committed  applied
-     m1       on     leader       4  m1       12         12       12
-     m2       on     follower     4  m1       12         12       12
-     m3       on     follower     4  m1       12         12       12
-     web1     on     -            -  -         -          -        -
-     web2     on     -            -  -         -          -        -
-
-     members   m1 to m3 list m1 to m3
-     keys      m1 to m3 hold 1 key at revision 4
-    "
-  `)
+  expect(await factsAt('learner-too-early', '--at', '27s')).toContain('m4 (learner)')
+  expect(healthy.match(/1 key at revision 4/g)).toHaveLength(3)
 })
 
-longTest('distinguishes members with the same key count but different values', async () => {
-  expect(await stateAt('one-bad-url')).toMatchInlineSnapshot(`
-    "one-bad-url at 25s, seed 1
-     machine  power  etcd            term  leader  log  committed  applied
-     m1       on     exited, code 2     -  -         -          -        -
-     m2       on     candidate         13  none!    17         11       11
-     m3       on     exited, code 2     -  -         -          -        -
-     m4       on     follower          13  none!    17         16       16
+longTest('does not take different member lists for different keys', async () => {
+  const { clusters }: Report = JSON.parse(await stateAt('one-bad-url', '--json')).report
+  const keysOf = (name: string) =>
+    clusters[0]?.members.find((member) => member.name === name)?.data.replace(/^[^;]*; /, '')
 
-     !         no leader
-     members   m2 and m4 list m1 to m4
-     keys      m2 holds 1 key at revision 2
-     keys      m4 holds 1 key at revision 2, with different contents than m2
-    "
-  `)
+  expect(keysOf('m2')).toBe('1 key at revision 2')
+  expect(keysOf('m4')).toBe('1 key at revision 2')
 })
 
 test('shows clock skew', async () => {
@@ -138,26 +84,20 @@ duration: 5s
 `,
   )
 
-  expect(await stateAt(file)).toMatch(/^ clock +m1 is 1.5min behind$/m)
+  expect(await stateAt(file)).toMatch(/clock of m1 .*-1\.5min/)
 })
 
-longTest('replaces the table with wrapped text in a narrow terminal', async () => {
+longTest('wraps the report in a narrow terminal', async () => {
   const terminal = { isTerminal: true, columns: 44, env: { LANG: 'C' } }
   const args = ['inspect', 'state', 'leader-partition', '--at', '16.4s', '--color', 'never']
   const { out } = await runCli(args, terminal)
 
   expect(out.split('\n').every((line) => line.length <= 44)).toBe(true)
-  expect(out.split('\n').slice(0, 3)).toMatchInlineSnapshot(`
-    [
-      "leader-partition at 16.4s, seed 9",
-      " m1: on, leader, term 2!, leader m1!, log",
-      " 10, committed 9, applied 9",
-    ]
-  `)
+  expect(out.replace(/\s+/g, ' ')).toBe(await factsAt('leader-partition', '--at', '16.4s'))
 })
 
-longTest('--json prints the machines, members and discovery registry', async () => {
-  const { machines, members, registry, ...header } = JSON.parse(
+longTest('--json prints the machines, members, discovery registry and report', async () => {
+  const { machines, members, registry, report, ...header } = JSON.parse(
     await stateAt('fourth-machine-becomes-proxy', '--at', '50s', '--json'),
   )
 
@@ -168,6 +108,7 @@ longTest('--json prints the machines, members and discovery registry', async () 
     time: seconds(50),
     date: '2022-08-10T14:00:50Z',
   })
+  expect(report).toMatchObject({ at: seconds(50), failures: [] })
   expect({ machine: machines[2], member: members[0], registry }).toMatchInlineSnapshot(`
     {
       "machine": {

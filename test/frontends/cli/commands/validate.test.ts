@@ -82,18 +82,14 @@ test('detects a Butane config by its keys, and --as-upstream matches Butane', as
   const upstream = await etcdsim('validate', '--as-upstream', file)
 
   expect(normalizeOutput(ours.out)).toMatchInlineSnapshot(`
-    "warning: config.bu:5:7: etcd-member.service has drop-ins but is never started. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]
-       4 |   units:
-       5 |     - name: etcd-member.service
-         |       ^
-    warning: config.bu:6:7: Unknown key "enable". Butane ignores it and everything under it. Did you mean "enabled"? [BUTANE_UNKNOWN_KEY]
+    "warning: config.bu:6:7: Unknown key "enable". Butane ignores it and everything under it. Did you mean "enabled"? [BUTANE_UNKNOWN_KEY]
        5 |     - name: etcd-member.service
        6 |       enable: true
          |       ^
     "
   `)
   expect([ours.code, strict.code]).toEqual([0, 2])
-  expect(normalizeOutput(ours.err)).toBe('config.bu (butane): no errors, 2 warnings\n')
+  expect(normalizeOutput(ours.err)).toBe('config.bu (butane): no errors, 1 warning\n')
   expect(upstream).toEqual({
     code: 0,
     out: 'warning at $.systemd.units.0.enable, line 6 col 7: Unused key enable\n',

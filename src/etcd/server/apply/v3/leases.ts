@@ -1,3 +1,5 @@
+import { formatLeaseId } from '../../../../base/text/hex-id.ts'
+import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import {
@@ -8,6 +10,7 @@ import {
   scheduleCheckpoint,
 } from '../../../lease/lessor.ts'
 import { beginWriteTxn, deleteKeys } from '../../../mvcc/write.ts'
+import { emitEvent } from '../../../shared/emit.ts'
 import type { Config } from '../../options/config.ts'
 import { isOlder, MIN_CLUSTER_VERSION } from '../cluster-version.ts'
 import type { Replica } from '../state-machine.ts'
@@ -36,8 +39,22 @@ export function promoteLeases(replica: Replica, system: System): void {
     extraUs: config.electionTicks * config.tickUs,
     isRenewed: rules.member.refreshesLeasesOnPromote,
   })
-  for (const lease of backend.leases.byId.values()) planCheckpoint(replica, lease, system)
+  for (const lease of backend.leases.byId.values()) {
+    planCheckpoint(replica, lease, system)
+    emitEvent(system, {
+      kind: 'lease.extended',
+      ...identifyLease(replica, lease),
+      ttlUs: lease.expiryUs - system.monotonic(),
+      keys: [...lease.keys].sort().map(decodeUtf8),
+    })
+  }
 }
+
+const identifyLease = ({ config, id }: Replica, lease: Lease) => ({
+  name: config.name,
+  memberId: id,
+  lease: formatLeaseId(lease.id),
+})
 
 function planCheckpoint({ backend, config, rules }: Replica, lease: Lease, system: System): void {
   if (!backend.leases.isPrimary || config.v3.checkpoints === 'none') return
@@ -53,6 +70,10 @@ export const leaseGrantApplier: Applier<'lease-grant'> = (replica, { id, ttl }, 
   const lease = grantLease(leases, { id, ttlSeconds: ttl }, times)
   if ('error' in lease) return lease
   planCheckpoint(replica, lease, system)
+  if (replica.applied.index > backend.replayEndIndex) {
+    const ttlUs = lease.ttlSeconds * SECOND_US
+    emitEvent(system, { kind: 'lease.granted', ...identifyLease(replica, lease), ttlUs })
+  }
   const header = { revision: keys.revision }
   return typedMessage('LeaseGrantResponse', { header, id, ttl: lease.ttlSeconds })
 }

@@ -1,0 +1,44 @@
+title: Nothing writes the environment file of the etcd unit
+etcd-version: "3.5"
+machines:
+  - name: m1
+    private-ipv4: 10.10.10.1
+    user-data: |
+      variant: flatcar
+      version: 1.0.0
+      systemd:
+        units:
+          - name: etcd-member.service
+            enabled: true
+            dropins:
+              - name: 20-etcd.conf
+                contents: |
+                  [Service]
+                  EnvironmentFile=/run/metadata/flatcar
+steps:
+  # Fix: require the unit that writes the file. Ignition runs only once, so provision the machine again.
+  - { at: 8s, stop: m1 }
+  - { at: 9s, wipe: m1 }
+  - at: 10s
+    boot:
+      machine: m1
+      user-data: |
+        variant: flatcar
+        version: 1.0.0
+        systemd:
+          units:
+            - name: etcd-member.service
+              enabled: true
+              dropins:
+                - name: 20-etcd.conf
+                  contents: |
+                    [Unit]
+                    Requires=coreos-metadata.service
+                    After=coreos-metadata.service
+                    [Service]
+                    EnvironmentFile=/run/metadata/flatcar
+  - { at: 16s, etcdctl: put orders 42 --endpoints=127.0.0.1:2379 }
+expect:
+  - { by: 7s, on: m1, journal: "Failed to load environment files" }
+  - { at: 18s, healthy: true, on: m1, store: { orders: "42" } }
+duration: 18s

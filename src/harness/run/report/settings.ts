@@ -1,0 +1,179 @@
+// The settings of a report: the flags and variables that set a machine apart from its peers or from
+// its previous start, and the properties of the simulated environment that are not the defaults.
+
+import { flagOfArgument, flagOfVariable } from '../../../base/text/flag-variable.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import { redactText } from '../../../base/text/redact.ts'
+import { V3_VERSIONS } from '../../../base/version.ts'
+import { flagsOf } from '../../../etcd/server/options/flag-table.ts'
+import { isBootstrapSetting } from '../../../etcd/shared/member-flags.ts'
+import { FLAGS as FLAGS_04 } from '../../../etcd/v04/options/flag-table.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { formatFields } from '../../scenario/serialize/assertions.ts'
+import { toNetworkInput } from '../../scenario/serialize/serialize.ts'
+import type { RecordOf, RunView } from '../run-view.ts'
+import { lintUserDataAt } from './user-data.ts'
+
+/** A line of the settings. */
+export interface ReportSetting {
+  /** Some machines, as a list, or `initial network` or `injected bugs`. */
+  readonly subject: string
+  /** The settings as they were written, or a problem of the user-data. */
+  readonly text: string
+}
+
+/** The text of each setting as it was written, by the name of its flag or variable. */
+type Settings = ReadonlyMap<string, string>
+
+/** The only variables without the prefix ETCD_ that etcd reads. */
+const PROXY_VARIABLE = /_proxy$/i
+const VERSION = 'etcd version'
+
+/** Returns the version, flags and variables of a start. */
+export function readSettings(start: RecordOf<'etcd.started'>['event']): Settings {
+  const settings = new Map([[VERSION, `etcd ${start.etcdVersion}`]])
+  const add = (name: string, text: string) =>
+    settings.set(name, settings.has(name) ? `${settings.get(name)} ${text}` : text)
+  let flag = ''
+  for (const arg of start.args) {
+    // A repeated flag replaces the earlier one. An argument without a dash is the value of its flag.
+    settings.delete(flagOfArgument(arg))
+    flag = flagOfArgument(arg) || flag
+    add(flag || arg, arg)
+  }
+  for (const text of start.env) {
+    const [name = ''] = text.split('=', 1)
+    if (name.startsWith('ETCD_')) add(flagOfVariable(name), text)
+    else if (PROXY_VARIABLE.test(name)) add(name, text)
+  }
+  return settings
+}
+
+const formatSettings = (settings: Settings, names: readonly string[]): string => {
+  const missing = names.filter((name) => !settings.has(name))
+  const present = redactText(
+    ` ${names.flatMap((name) => settings.get(name) ?? []).join(' ')}`,
+  ).trim()
+  return [present, missing.length === 0 ? '' : `no ${missing.join(', ')}`]
+    .filter(Boolean)
+    .join('; ')
+}
+
+const listNames = (...all: readonly Settings[]) => [
+  ...new Set(all.flatMap((one) => [...one.keys()])),
+]
+
+/** Formats the flags and variables that have changed since the previous start. */
+export const formatChangedSettings = (before: Settings, now: Settings): string =>
+  formatSettings(
+    now,
+    listNames(now, before).filter((name) => name !== VERSION && before.get(name) !== now.get(name)),
+  )
+
+/** The settings that every member needs for its name, its addresses and its files. */
+const IDENTITY_SETTING = /^(name|data-dir|(peer-)?(bind-)?addr|[\w-]+-urls)$/
+
+/** Returns true for a setting that changes how a member behaves once it is part of its cluster. */
+const isTuning = (name: string): boolean =>
+  PROXY_VARIABLE.test(name) ||
+  ((FLAGS_04.has(name) || V3_VERSIONS.some((version) => flagsOf(version).has(name))) &&
+    !IDENTITY_SETTING.test(name) &&
+    !isBootstrapSetting(name))
+
+const formatLike = (peer: string | undefined, differences: string): string =>
+  `like ${peer} apart from its host name and address${differences && `, but ${differences}`}`
+
+const MAX_USER_DATA_ISSUES = 2
+
+/**
+ * Lists the settings of the machines' last starts. Every machine shows those that tune it.
+ * A machine that stands apart shows those in which it differs from a peer, and that peer shows
+ * them too. If all machines stand apart, the first shows all of its settings.
+ */
+export function listSettings(run: RunView, apart: readonly string[]): readonly ReportSetting[] {
+  const starts = readLastStarts(run)
+  const [peer] = [...starts.keys()].sort((a, b) => +apart.includes(a) - +apart.includes(b))
+  const reference = starts.get(peer ?? '') ?? new Map<string, string>()
+  const differs = (machine: string, own: Settings, name: string) =>
+    own.get(name) !== reference.get(name) &&
+    anonymize(run, machine, own, name) !== anonymize(run, peer ?? '', reference, name)
+  const differences = new Map(
+    [...starts].map(([machine, own]) => [
+      machine,
+      listNames(own, reference).filter(
+        (name) => (apart.includes(machine) || name === VERSION) && differs(machine, own, name),
+      ),
+    ]),
+  )
+  const isPeerApart = apart.includes(peer ?? '')
+  const lines = [...starts].map(([machine, own]) => {
+    const format = (names: readonly string[]) =>
+      formatSettings(
+        own,
+        listNames(own, ...starts.values()).filter((name) => names.includes(name)),
+      )
+    const differing =
+      machine === peer ? [...differences.values()].flat() : (differences.get(machine) ?? [])
+    if (machine !== peer && apart.includes(machine) && (isPeerApart || differing.length > 0))
+      return { machine, text: formatLike(peer, format(differing)) }
+    const isShown = (name: string) => (machine === peer && isPeerApart) || isTuning(name)
+    return { machine, text: format([...differing, ...[...own.keys()].filter(isShown)]) }
+  })
+  const issues = apart.flatMap((machine) =>
+    lintUserDataAt(run, machine, run.now)
+      .slice(0, MAX_USER_DATA_ISSUES)
+      .map(({ line, message }) => ({ machine, text: `user-data, line ${line ?? 1}: ${message}` })),
+  )
+  const network = formatFields(toNetworkInput(run.scenario.network))
+  return [
+    ...groupByText([...lines, ...issues]),
+    { subject: 'initial network', text: network },
+  ].filter(({ text }) => text !== '')
+}
+
+/** Lists each text once, with the machines that have it. */
+export function groupByText(
+  lines: readonly { readonly machine: string; readonly text: string }[],
+): readonly ReportSetting[] {
+  return [...new Set(lines.map(({ text }) => text))].map((text) => ({
+    subject: formatNameList(lines.flatMap((line) => (line.text === text ? line.machine : []))),
+    text,
+  }))
+}
+
+const START_KINDS = new Set(['etcd.started', 'etcd.configured'])
+
+function readLastStarts(run: RunView): ReadonlyMap<string, Settings> {
+  const starts = new Map<string, Settings>()
+  for (const { machine, event } of run.eventsOfKind(START_KINDS, 'unrepeated')) {
+    if (machine === null || isDiscoveryHost(machine)) continue
+    if (event.kind === 'etcd.started') starts.set(machine, readSettings(event))
+    const settings = starts.get(machine)
+    if (event.kind === 'etcd.configured' && settings?.has('config-file'))
+      starts.set(machine, new Map([...settings, ...readEffectiveSettings(event)]))
+  }
+  const order = run.scenario.machines.map(({ name }) => name)
+  return new Map([...starts].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
+}
+
+/** The trace lacks the text of a configuration file, but has the main values that etcd read from it. */
+const readEffectiveSettings = (config: RecordOf<'etcd.configured'>['event']) =>
+  Object.entries({
+    name: config.name,
+    'initial-advertise-peer-urls': config.peerUrls.join(),
+    'listen-peer-urls': config.peerListen.join(),
+    'advertise-client-urls': config.clientUrls.join(),
+    'listen-client-urls': config.clientListen.join(),
+    'initial-cluster': config.cluster,
+  }).map(([name, value]) => [name, `(${name}: ${value})`] as const)
+
+/** Replaces a machine's own names and addresses in a setting, so that machines can be compared. */
+function anonymize(run: RunView, machine: string, settings: Settings, name: string) {
+  const config = run.scenario.machines.find((one) => one.name === machine)
+  const own = [machine, config?.machineId, config?.privateIpv4, config?.publicIpv4]
+  return settings
+    .get(name)
+    ?.replace(/[\w.-]+/g, (word) =>
+      [...own, ...(config?.names ?? [])].includes(word) ? '*' : word,
+    )
+}

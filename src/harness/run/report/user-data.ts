@@ -1,0 +1,20 @@
+import type { Issue } from '../../../base/errors.ts'
+import type { SimTime } from '../../../base/time.ts'
+import { lintDocument } from '../../scenario/lint-document.ts'
+import { type RunView, recordsOf } from '../run-view.ts'
+
+/**
+ * Returns the issues that `validate` finds in the user-data that a machine had at some time. A
+ * machine with several datasources has none, because the trace does not say which of them it used.
+ */
+export function lintUserDataAt(run: RunView, machine: string, at: SimTime): readonly Issue[] {
+  const config = run.scenario.machines.find(({ name }) => name === machine)
+  const changes = recordsOf(run, 'action.applied').flatMap(({ t, event: { action } }) =>
+    t <= at && 'change' in action && action.machine === machine
+      ? (action.change?.userData ?? [])
+      : [],
+  )
+  const userData = changes.at(-1) ?? config?.userData ?? null
+  const isKnown = userData !== null && (config?.datasources?.length ?? 1) === 1
+  return isKnown ? lintDocument('user-data', userData) : []
+}

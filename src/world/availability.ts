@@ -1,0 +1,88 @@
+// Follows whether the cluster has a quorum and a leader. Both are read from the machines and the
+// network, and not from the members' opinion of them.
+
+import type { SimTime } from '../base/time.ts'
+import { findLink } from '../sim/network/state.ts'
+import { hasProperty } from './actions/action-properties.ts'
+import type { Core } from './core.ts'
+import { isDiscoveryHost } from './host-roles.ts'
+import type { Membership } from './membership.ts'
+import { isEtcd } from './processes/is-etcd.ts'
+import type { TraceEvent } from './trace-record.ts'
+import { listRunningMembers, type RunningMember } from './view.ts'
+
+/** A period in which the cluster could not commit a write. */
+export interface Outage {
+  /**
+   * `quorum`: no majority of the voters is running and connected. `leader`: there is such a
+   * majority, but none of its members leads.
+   */
+  readonly lacks: 'quorum' | 'leader'
+  readonly from: SimTime
+  /** Null while the outage lasts. */
+  readonly until: SimTime | null
+}
+
+/** The events, apart from actions and processes, after which the availability may have changed. */
+const CHANGE_KIND =
+  /^(fault\.|machine\.|member\.|standby\.|cluster\.|raft\.became-(leader|follower))/
+
+export class Availability {
+  /** The outages since the cluster first had a leader, oldest first. */
+  outages: readonly Outage[] = []
+  private hasHadLeader = false
+  private mayHaveChanged = false
+
+  constructor(from?: Availability) {
+    Object.assign(this, from)
+  }
+
+  observe(event: TraceEvent, machine: string | null): void {
+    if (this.mayHaveChanged || isDiscoveryHost(machine)) return
+    if (event.kind === 'action.applied') this.mayHaveChanged = !hasProperty(event.action, 'traffic')
+    else if (event.kind === 'process.started' || event.kind === 'process.exited')
+      this.mayHaveChanged = isEtcd(event.program)
+    else this.mayHaveChanged = CHANGE_KIND.test(event.kind)
+  }
+
+  /** Call it after each event, once `membership` is up to date. */
+  update(core: Core, membership: Membership): void {
+    if (!this.mayHaveChanged || membership.current.clusterId === null) return
+    this.mayHaveChanged = false
+    const lacks = findLack(core, membership)
+    this.hasHadLeader ||= lacks === undefined
+    const last = this.outages.at(-1)
+    const open = last?.until === null ? last : undefined
+    if (!this.hasHadLeader || open?.lacks === lacks) return
+    const { now } = core
+    this.outages = [
+      ...this.outages.slice(0, open && -1),
+      ...(open === undefined || open.from === now ? [] : [{ ...open, until: now }]),
+      ...(lacks === undefined ? [] : [{ lacks, from: now, until: null }]),
+    ]
+  }
+}
+
+function findLack(core: Core, { current, voterIds }: Membership): Outage['lacks'] | undefined {
+  const { network } = core
+  const numberOf = ({ machine }: RunningMember) =>
+    network.hosts.findIndex(({ name }) => name === machine)
+  // A member of etcd 0.4 is a voter before it has received the log, which has the cluster ID.
+  const isVoter = ({ view: { id, name, clusterId, role } }: RunningMember) =>
+    voterIds.includes(id ?? name) &&
+    (clusterId === null
+      ? role !== 'discovering' && role !== 'standby'
+      : clusterId === current.clusterId)
+  const voters = listRunningMembers(core)
+    .filter(isVoter)
+    .map((member) => ({ host: numberOf(member), isLeader: member.view.role === 'leader' }))
+    .filter(({ host }) => !core.machine(host).paused)
+  const canSend = (from: number, to: number) =>
+    !['silent', 'absent'].includes(network.hosts[from]?.mode ?? '') &&
+    findLink(network, from, to)?.cut !== true
+  const reachesMajority = ({ host: a }: { readonly host: number }) =>
+    2 * voters.filter(({ host: b }) => a === b || (canSend(a, b) && canSend(b, a))).length >
+    voterIds.length
+  if (voters.some((voter) => voter.isLeader && reachesMajority(voter))) return undefined
+  return voters.some(reachesMajority) ? 'leader' : 'quorum'
+}

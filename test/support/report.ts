@@ -1,0 +1,6 @@
+import { formatEventText } from '../../src/harness/run/report/format-report.ts'
+import type { Report } from '../../src/harness/run/report/report.ts'
+
+/** Returns the events that a report shows by default, each as its actor and its text. */
+export const rowsOf = ({ events, at }: Report): string[] =>
+  events.flatMap((event) => (event.isMinor ? [] : `${event.actor} ${formatEventText(event, at)}`))
