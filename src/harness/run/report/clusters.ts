@@ -72,8 +72,11 @@ export function describeClusters(run: Simulation): ClusterState {
   const lists = new Map<string, RunningMember[]>()
   for (const member of running.filter(({ view }) => view.members.length > 0)) {
     const { clusterId, members, detailsOf } = member.view
-    const entries = members.map((one) => [one.name, one.peerUrl, detailsOf?.(one)])
-    const key = JSON.stringify([clusterId, entries])
+    const entries = members.map((one) => {
+      const { id, peerUrls = [one.peerUrl], isLearner } = detailsOf?.(one) ?? {}
+      return JSON.stringify([one.name, id, peerUrls, isLearner])
+    })
+    const key = [clusterId, ...entries.sort()].join()
     lists.set(key, [...(lists.get(key) ?? []), member])
   }
   const described = [...lists.values()].map((listers) => describeList(run, listers, running))

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { runExperiment } from '../../../../src/harness/run/report/experiment.ts'
 import { etcdsim, writeTempFile } from '../../../frontends/cli/run-cli.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { run } from './runs.ts'
 
 const FORGOTTEN_REMOVAL = `
@@ -28,7 +29,7 @@ duration: 8s
 
 const linesOf = (text: string) => runExperiment(run(text)).lines
 
-test('gives one line to each deciding step, and reports its progress', () => {
+longTest('gives one line to each deciding step, and reports its progress', () => {
   const progress: string[] = []
   const { deciding, lines } = runExperiment(run(FORGOTTEN_REMOVAL), (text) => progress.push(text))
 
@@ -69,7 +70,7 @@ test('compares the health at the end of a run that passes, and names the machine
   ])
 })
 
-test('says that no single step decides, and how many it has not tried', () => {
+longTest('says that no single step decides, and how many it has not tried', () => {
   const puts = Array.from({ length: 23 }, () => '  - { at: 5s, etcdctl: put a 1 }').join('\n')
 
   expect(

@@ -185,6 +185,23 @@ duration: 20s
     )
   })
 
+  test('has one list for members that differ only in what it does not show', () => {
+    const text = printReport(
+      `
+cluster: { size: 3, flags: [--snapshot-count=5] }
+etcd-version: "3.5"
+limits: { catch-up-entries: 1 }
+steps:
+  - { at: 5s, crash: m3, duration: 5s }
+  - { at: 7s, workload: { for: 1s } }
+duration: 15s
+`,
+      { showsMembers: true },
+    )
+
+    expect(text).toContain('as m1 to m3 list it')
+  })
+
   test('is left out if the cluster is healthy', () => {
     expect(printReport('cluster: 1\nduration: 4s').split('\n')).toEqual([
       'At 4.000s, the cluster is healthy, and led by m1.',
