@@ -1,6 +1,7 @@
 import { describeArgument, FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
+import { findUndefinedValues } from './errors/dropped-parts.ts'
 import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { ResolveOptions } from './resolve/resolve.ts'
@@ -99,9 +100,11 @@ export const isScenario = (value: unknown): value is Scenario =>
 
 /**
  * Copies a JavaScript value as JSON would, so that a key whose value is undefined counts as absent.
+ * The assertions of a scenario must have no such key.
  *
  * @param name The name of the argument, for the error message.
- * @throws {SimError} SCENARIO_NOT_PLAIN_DATA if a scenario file could not contain the value.
+ * @throws {SimError} SCENARIO_NOT_PLAIN_DATA if a scenario file could not contain the value;
+ *   SCENARIO_UNDEFINED_VALUE.
  */
 export function toPlainData(value: unknown, name: string): unknown {
   const rejectCode = (key: string, field: unknown): unknown => {
@@ -109,8 +112,12 @@ export function toPlainData(value: unknown, name: string): unknown {
     throw new TypeError(`${key === '' ? 'it' : `"${key}"`} is a ${typeof field}`)
   }
   try {
-    return JSON.parse(JSON.stringify(value ?? null, rejectCode))
+    const copy: unknown = JSON.parse(JSON.stringify(value ?? null, rejectCode))
+    const dropped = findUndefinedValues(value)
+    if (dropped.length > 0) throw toSimError(dropped)
+    return copy
   } catch (thrown) {
+    if (thrown instanceof SimError) throw thrown
     const [reason] = (thrown instanceof Error ? thrown.message : 'it cannot be read').split('\n')
     return throwIssue({
       code: 'SCENARIO_NOT_PLAIN_DATA',

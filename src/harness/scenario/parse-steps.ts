@@ -13,6 +13,7 @@ import { canFail, isRequestAction } from '../../world/actions/action-properties.
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
 import { toPlainData, toSimError } from './build.ts'
+import { findReservedKeys, findUndefinedValues } from './errors/dropped-parts.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './errors/issues.ts'
 import { convertZodIssues } from './errors/zod-issues.ts'
 import { locateIssues, stripByteOrderMark } from './parse.ts'
@@ -117,6 +118,7 @@ export function parseAssertions(assertions: object, scope: StepScope): readonly 
   const value = {
     expect: [toPlainData({ ...assertions, at: formatDuration(MAX_DURATION_US) }, 'assertions')],
   }
+  context.errors.push(...findUndefinedValues({ expect: [assertions] }), ...findReservedKeys(value))
   const shape = expectSchema.safeParse(value)
   if (!shape.success) context.errors.push(...convertZodIssues(value, shape.error.issues))
   const expectations = resolveExpectations(
@@ -146,6 +148,8 @@ export function parsePropertyAssertions(
   const context = createContext({ scenario }, earlier)
   const tolerance = toleranceUs === undefined ? undefined : formatDuration(toleranceUs)
   const value = { properties: [toPlainData({ [kind]: assertions, tolerance }, name)] }
+  const written = { properties: [{ [kind]: assertions }] }
+  context.errors.push(...findUndefinedValues(written), ...findReservedKeys(value))
   const shape = propertiesSchema.safeParse(value)
   if (!shape.success) context.errors.push(...convertZodIssues(value, shape.error.issues))
   const scope = createAssertionScope(scenario, earlier)

@@ -473,11 +473,11 @@ const narrationStep = z.strictObject({
     .optional()
     .describe('Parts of the text, in order, each with the event that it describes.'),
   collapse: z
-    .literal(true)
+    .boolean()
     .optional()
     .describe('Collapses the cluster bootstrap events of this step into one line.'),
   replication: z
-    .literal(true)
+    .boolean()
     .optional()
     .describe(
       'Shows the Raft messages with which a leader is elected and log entries are replicated in this step, each once and at its time of arrival, and when the entries are committed. If any step has this key, every step also shows the last heartbeat that a member receives before it campaigns, and one that brings it a later term. Other heartbeats are left out, and a saved trace has no Raft messages.',

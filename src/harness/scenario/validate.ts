@@ -1,3 +1,4 @@
+import { findReservedKeys } from './errors/dropped-parts.ts'
 import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
 import { convertZodIssues } from './errors/zod-issues.ts'
 import { type ResolveOptions, resolveScenario } from './resolve/resolve.ts'
@@ -18,13 +19,18 @@ export type ValidationResult =
  */
 export function validateScenario(value: unknown, options: ResolveOptions): ValidationResult {
   const shape = scenarioSchema.safeParse(value)
+  const reserved = findReservedKeys(value)
   if (shape.success) {
     const { scenario, errors, warnings } = resolveScenario(shape.data, options)
-    if (errors.length > 0) return { kind: 'invalid', errors }
+    if (reserved.length + errors.length > 0)
+      return { kind: 'invalid', errors: [...reserved, ...errors] }
     return { kind: 'scenario', scenario, warnings }
   }
   const errors = convertZodIssues(value, shape.error.issues)
-  return { kind: 'invalid', errors: [...errors, ...findRemainingErrors(value, errors, options)] }
+  return {
+    kind: 'invalid',
+    errors: [...reserved, ...errors, ...findRemainingErrors(value, errors, options)],
+  }
 }
 
 /** Resolves the parts that passed schema validation and returns their errors. */

@@ -56,6 +56,15 @@ const ISSUES = {
     message: (d) => `Expected ${d.expected}, but found ${d.found}.`,
     hint: (d) => `Write ${d.example}.`,
   }),
+  SCENARIO_UNDEFINED_VALUE: defineIssue<object>({
+    message: () => 'The value is undefined, so this part of the assertion would not be checked.',
+    hint: () =>
+      'Pass a value, or leave the key out. In "store", null asserts that a key is missing.',
+  }),
+  SCENARIO_RESERVED_KEY: defineIssue<object>({
+    message: () => 'An assertion cannot check the key "__proto__".',
+    hint: () => 'Use another key, or read it with a `get` step and assert its "value".',
+  }),
   SCENARIO_WRONG_CHOICE: defineIssue<UnknownName>({
     message: (d) => `Invalid value "${d.name}".`,
     hint: (d) => withSuggestion(d, `Use one of ${formatList(d.known)}.`),

@@ -245,7 +245,7 @@ const tryEncode = (text: string | undefined): string | undefined =>
 
 function baseName(file: string): string {
   const base = file.slice(Math.max(file.lastIndexOf('/'), file.lastIndexOf('\\')) + 1)
-  return base.replace(/\.ya?ml$/, '')
+  return base.replace(/\.ya?ml$/i, '')
 }
 
 /** Falls back to the default for an invalid version, so that the rest can still be validated. */
@@ -354,8 +354,8 @@ function resolveNarration(
           }),
         }),
     ...(display.ask === undefined ? {} : { ask: display.ask }),
-    ...(display.collapse === undefined ? {} : { collapse: display.collapse }),
-    ...(display.replication === undefined ? {} : { replication: display.replication }),
+    ...(display.collapse ? { collapse: true } : {}),
+    ...(display.replication ? { replication: true } : {}),
     ...(display.claims === undefined ? {} : { claims: display.claims }),
   }))
   const { source = '', description = '', takeaway = '' } = shape
