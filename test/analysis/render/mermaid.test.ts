@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { formatMermaid } from '../../../src/analysis/render/mermaid.ts'
 import type { WalkRow } from '../../../src/analysis/render/walk/row.ts'
 import { renderMermaid } from '../../../src/harness/run/view/mermaid.ts'
+import { scenario } from '../../../src/harness/scenario/build.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
@@ -69,4 +70,13 @@ longTest('draws messages dropped by a partition with a cross', () => {
       "  p1-xp0: 15.157s lost (partition)",
     ]
   `)
+})
+
+longTest('draws the votes of an election without a narration, within the time range', () => {
+  const steps = [{ at: '5s', crash: 'leader' }]
+  const run = runScenario(scenario({ cluster: 3, steps, duration: '10s' }))
+  const arrows = renderMermaid(run, { from: 5_000_000 }).filter((line) => line.includes('>>'))
+
+  expect(arrows.join('\n')).toMatch(/s vote\?\n.*s vote yes/s)
+  expect(arrows.filter((line) => !/: [5-9]\.\d+s (pre-)?vote/.test(line))).toEqual([])
 })

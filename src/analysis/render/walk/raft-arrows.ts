@@ -79,7 +79,7 @@ export function createRaftArrows(
     const link = response === null ? `${from} ${to}` : `${to} ${from}`
     const awaited = unacknowledged.get(link) ?? []
     const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
-    if (type === 'vote' || type === 'pre-vote') {
+    if (isBallot(type)) {
       // A message that arrives after its campaign has ended, as after a partition, is left out.
       const campaign = findCampaign(response === null ? from : to, message.arrivesAt)
       if (campaign !== undefined)
@@ -110,6 +110,9 @@ export function createRaftArrows(
   return arrows.sort((a, b) => a.t - b.t)
 }
 
+export const isBallot = (type: ObservedMessage['type']): boolean =>
+  type === 'vote' || type === 'pre-vote'
+
 /** Returns true if the receiver of a request responds before the sender repeats the request. */
 function hasResponse(request: ObservedMessage, messages: readonly ObservedMessage[]): boolean {
   const next = messages.find(({ type, from, to, response, sentAt }) => {
@@ -121,9 +124,22 @@ function hasResponse(request: ObservedMessage, messages: readonly ObservedMessag
   return next !== undefined && next.response !== null
 }
 
-function toArrow({ arrivesAt, from, to, response, fate }: ObservedMessage, text: string): ArrowRow {
+function toArrow(
+  { type, arrivesAt, from, to, response, fate }: ObservedMessage,
+  text: string,
+): ArrowRow {
   const isFailed = fate !== 'delivered'
   const actor = response === null ? from : to
   const style = isFailed ? 'fault' : 'plain'
-  return { kind: 'arrow', t: arrivesAt, actor, from, to, label: [text], style, isFailed }
+  return {
+    kind: 'arrow',
+    t: arrivesAt,
+    actor,
+    from,
+    to,
+    label: [text],
+    style,
+    isFailed,
+    isBallot: isBallot(type),
+  }
 }

@@ -57,6 +57,8 @@ export interface ArrowRow {
   readonly isRegistration?: boolean
   /** True for a heartbeat that explains a change of role. It is shown in any step. */
   readonly isHeartbeat?: boolean
+  /** True for a request for a vote or pre-vote, and for its response. */
+  readonly isBallot?: boolean
   /** True if a client sent the request. */
   readonly isClient?: boolean
   /** True if the request failed or the message was lost. */

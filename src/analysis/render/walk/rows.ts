@@ -97,7 +97,7 @@ const ENTRY_KINDS: ReadonlySet<string> = new Set(['raft.appended', 'store.change
 /**
  * Builds the rows of a walkthrough. Each narration step precedes the event that it matched, and
  * each violation follows the event at which it was detected. `raftMessages` are drawn in the steps
- * that show replication, and heartbeats in any step.
+ * that show replication, and heartbeats in any step. With `showsVotes`, so are votes.
  */
 export function buildWalkRows(
   events: readonly TraceRecord[],
@@ -105,7 +105,7 @@ export function buildWalkRows(
   violations: readonly Violation[],
   raftMessages: readonly ObservedMessage[] = [],
   applicationLog: readonly ApplicationLogRow[] = [],
-  { showsRepeats = false } = {},
+  { showsRepeats = false, showsVotes = false } = {},
 ): readonly WalkRow[] {
   const rows: WalkRow[] = []
   const state: RowState = {
@@ -145,7 +145,7 @@ export function buildWalkRows(
   const addArrowsBefore = (time: SimTime): void => {
     while ((pendingArrows.at(-1)?.t ?? time) < time) {
       const row = pendingArrows.pop()
-      if (state.isReplicationShown || row?.isHeartbeat) add(row)
+      if (state.isReplicationShown || row?.isHeartbeat || (showsVotes && row?.isBallot)) add(row)
     }
   }
   const pendingLog = createApplicationRows(applicationLog).toReversed()
