@@ -345,7 +345,7 @@ function cliPage(): string {
         ['3', 'An internal error in etcdsim'],
       ],
     ),
-    'After SIGINT (Ctrl-C), SIGTERM or SIGHUP, `run`, `fuzz` and `exec` abandon their unfinished runs and report the others within two seconds. Shrinking saves its smallest scenario so far. `serve` first [finishes its scenario](serve.md), and the other commands end at once. A second signal ends any command.',
+    'After SIGINT (Ctrl-C), SIGTERM or SIGHUP, `run`, `fuzz` and `exec` abandon their unfinished runs and report the others within two seconds. Shrinking saves its smallest scenario so far. `serve` first [finishes its scenario](serve.md), and the other commands end at once. A second signal ends any command. `run`, `fuzz` and `exec` also end about six seconds after the first, if a regular expression or a module keeps them busy.',
     ...listLeafCommands(program).flatMap((command) => commandSection(command, optionTable)),
   )
 }

@@ -574,6 +574,6 @@ function defineMergeReports({ program, terminal, setExitCode }: CommandContext):
     )
     .action(async (paths: string[], options) => {
       const { mergeReportsCommand } = await import('./commands/merge-reports.ts')
-      setExitCode(mergeReportsCommand(paths, options, terminal))
+      setExitCode(await mergeReportsCommand(paths, options, terminal))
     })
 }

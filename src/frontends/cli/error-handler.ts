@@ -1,5 +1,6 @@
 import { formatIssue, type Issue, SimError } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
+import { toPortablePath } from '../files/platform.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
 /** Maximum number of issues to print. The rest are only counted. */
@@ -25,6 +26,16 @@ export function handleCommandError(thrown: unknown, { err }: Pick<Terminal, 'err
 
 export const formatWarnings = (warnings: readonly Issue[]): string =>
   warnings.map((warning) => `warning: ${renderIssue(warning)}`).join('')
+
+/** A file or directory that a command has found, and does not use. */
+export interface SkippedFile {
+  readonly path: string
+  /** Completes the sentence "Skipped PATH, because". */
+  readonly reason: string
+}
+
+export const formatSkipped = (files: readonly SkippedFile[]): string =>
+  files.map(({ path, reason }) => `Skipped ${toPortablePath(path)}, because ${reason}.\n`).join('')
 
 /** Formats up to `MAX_ISSUES` issues, each with its source excerpt. */
 export function renderIssues(issues: readonly Issue[]): string {

@@ -1,23 +1,26 @@
+import { sep } from 'node:path'
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { findAssumptions } from '../../harness/scenario/errors/warnings.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
-import { formatWarnings } from './error-handler.ts'
+import { toRealPath } from '../files/real-path.ts'
+import { formatWarnings, type SkippedFile } from './error-handler.ts'
+import { pathKind } from './path-kind.ts'
 import type { InvalidFile } from './reporters/reporter.ts'
 import {
   loadResolvedFile,
   loadScenarioSource,
   type ResolvedFile,
   resolveScenarioFile,
-  resolveScenarioFiles,
+  toResolvedFile,
 } from './scenario-files.ts'
 import type { Terminal } from './terminal.ts'
 
 /**
  * Loads one scenario by path or built-in name.
  * @param terminal If given, its stderr receives the scenario's assumptions, and a warning if the
- *   scenario names an etcd patch release that is not simulated.
+ *   scenario names an etcd patch release that is not simulated. The files that are read become inputs.
  * @param seed The seed that the scenario will run with. Default: its own.
  * @param extensions The bugs and invariants of the run. A generated scenario can depend on them.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
@@ -28,7 +31,11 @@ export async function openScenario(
   seed?: string,
   extensions: Extensions = {},
 ): Promise<Scenario> {
-  const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(arg))
+  const { scenario, warnings } = await loadResolvedFile(
+    resolveScenarioFile(arg),
+    undefined,
+    terminal?.files.addInput,
+  )
   const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')
   const shown = [...notices, ...findAssumptions(arg, scenario)]
   if (shown.length > 0) terminal?.err(formatWarnings(shown))
@@ -40,7 +47,9 @@ export interface LoadedScenarios {
   readonly scenarios: readonly Scenario[]
   readonly invalidFiles: readonly InvalidFile[]
   readonly warnings: readonly Issue[]
-  /** The paths of the valid scenarios and of the files that they include. */
+  /** What directories contain that might be a scenario, but is neither loaded nor included. */
+  readonly skipped: readonly SkippedFile[]
+  /** The paths of the scenarios, of the files that they include and of the skipped files. */
   readonly paths: readonly string[]
 }
 
@@ -59,6 +68,7 @@ export async function openScenarios(
   const invalidFiles: InvalidFile[] = []
   const warnings: Issue[] = []
   const paths: string[] = []
+  const leftOut: SkippedFile[] = []
   const catchIssues = async <T>(
     file: string,
     open: () => T | Promise<T>,
@@ -72,16 +82,34 @@ export async function openScenarios(
     }
   }
   const open = async (found: ResolvedFile): Promise<void> => {
-    const opened = await catchIssues(found.displayName, () => loadResolvedFile(found, etcdVersion))
+    const opened = await catchIssues(found.displayName, () =>
+      loadResolvedFile(found, etcdVersion, (path) => paths.push(path)),
+    )
     if (opened === undefined) return
     scenarios.push(opened.scenario)
-    paths.push(found.path, ...opened.includedFiles.values())
     warnings.push(...opened.warnings, ...findAssumptions(found.displayName, opened.scenario))
   }
-  for (const arg of args) {
-    for (const found of (await catchIssues(arg, () => resolveScenarioFiles(arg))) ?? [])
-      await open(found)
+  const openDirectory = async (directory: string): Promise<void> => {
+    const { requireAllowed, searchDirectory } = await import('./scenario-directory.ts')
+    const found = searchDirectory(directory)
+    leftOut.push(...found.skipped)
+    for (const file of found.paths.map(toResolvedFile))
+      await catchIssues(file.displayName, () => {
+        requireAllowed(directory, file.path)
+        return open(file)
+      })
   }
+  for (const arg of args)
+    await catchIssues(arg, () =>
+      pathKind(arg) === 'directory' ? openDirectory(arg) : open(resolveScenarioFile(arg)),
+    )
   for (const found of extraFiles) await open(found)
-  return { scenarios, invalidFiles, warnings, paths }
+  const skipped = leftOut.filter(({ path }) => !isUsed(toRealPath(path), paths))
+  paths.push(...skipped.map(({ path }) => path))
+  return { scenarios, invalidFiles, warnings, skipped, paths }
 }
+
+/** Whether a file is included by a scenario, or a directory is there for the files that are. */
+const isUsed = (realPath: string, read: readonly string[]): boolean =>
+  read.includes(realPath) ||
+  (realPath.endsWith(`${sep}user-data`) && read.some((path) => path.startsWith(realPath + sep)))

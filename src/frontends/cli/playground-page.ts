@@ -51,9 +51,13 @@ export function readPage(use: 'serve' | 'save'): string {
 /**
  * Reads a scenario and the files that it references, and returns them with the scenario's seed.
  * Parsing the scenario here reports errors before a browser opens.
+ * @param onRead Receives the path of each of these files.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
-export function readCustomScenario(arg: string): { custom: CustomScenario; seed: string } {
+export function readCustomScenario(
+  arg: string,
+  onRead?: (path: string) => void,
+): { custom: CustomScenario; seed: string } {
   const { path, displayName: file } = resolveScenarioFile(arg)
   const text = readDocument(path)
   const included = new IncludedFiles(path)
@@ -71,6 +75,7 @@ export function readCustomScenario(arg: string): { custom: CustomScenario; seed:
       return bytes
     },
   })
+  for (const one of [path, ...included.paths.values()]) onRead?.(one)
   const edits = { ...Object.fromEntries(files), [SCENARIO_FILE]: text }
   return { custom: { name, title, file, edits }, seed }
 }

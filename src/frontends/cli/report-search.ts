@@ -36,12 +36,15 @@ export function reportSearch<Case, Result extends ReportedRun>(
       }
       reporter.add(report, problems.length > 0)
     },
-    onEnd({ tally, problems }) {
+    onEnd({ tally, problems, hasPassed }) {
       const completed = tally.runs
+      // Only an interruption or an error ends a job that has neither passed nor found anything.
+      const isAbandoned = signal?.aborted || (!hasPassed && tally.failures + problems.length === 0)
       if (current !== undefined) reporter.close?.(current)
       reporter.end({
         completed,
-        stoppedEarly: count === Infinity ? signal?.aborted || completed === 0 : completed < count,
+        stoppedEarly: count === Infinity ? isAbandoned || completed === 0 : completed < count,
+        isStopAllowed: hasPassed,
         problems,
         unmetFiles: problems.length === 0 ? [] : tally.unmetFiles,
         generatedFaults: formatCoverage && tally.faults,

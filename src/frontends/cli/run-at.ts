@@ -2,7 +2,6 @@ import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import { openScenario } from './open-scenario.ts'
 import { loadTraceFile } from './saved-trace.ts'
@@ -30,7 +29,8 @@ export async function runScenarioUntil(
   findBugs(bugs)
   rejectTraceFile(file)
   const scenario = await openScenario(file, terminal, options.seed, { bugs })
-  const at = resolveTime(scenario, options.at)
+  const { at = scenario.endsAt } = options
+  requireWithinRun('--at', at, scenario.name, scenario.endsAt)
   const simulation = Simulation.start(scenario, {
     seed: options.seed ?? scenario.seed,
     bugs,
@@ -42,12 +42,13 @@ export async function runScenarioUntil(
 export const formatSimulationTitle = ({ scenario, now, seed }: Simulation): string =>
   `${scenario.name} at ${formatDuration(now)}, seed ${seed}`
 
-function resolveTime({ endsAt, name }: Scenario, at: SimTime | undefined): SimTime {
-  if (at === undefined || at <= endsAt) return at ?? endsAt
-  return throwIssue({
+/** @throws {SimError} CLI_TIME_OUT_OF_RANGE if the time of an option is after the end of a run. */
+export function requireWithinRun(option: string, at: SimTime, name: string, endsAt: SimTime): void {
+  if (at <= endsAt) return
+  throwIssue({
     code: 'CLI_TIME_OUT_OF_RANGE',
     message: `The scenario ${name} ends at ${formatDuration(endsAt)}, before ${formatDuration(at)}.`,
-    hint: `Use an earlier time, such as \`--at ${formatDuration(endsAt)}\`.`,
+    hint: `Use an earlier time, such as \`${option} ${formatDuration(endsAt)}\`.`,
   })
 }
 

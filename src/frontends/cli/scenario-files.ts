@@ -1,6 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorMessage, throwIssue } from '../../base/errors.ts'
+import { throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { EtcdVersion } from '../../base/version.ts'
@@ -9,12 +8,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
 import { parseFuzzName } from '../../search/clusters/names.ts'
 import type { LoadedScenario } from '../files/load-scenario.ts'
-import {
-  builtinPath,
-  builtinScenarios,
-  listScenarioFiles,
-  PACKAGE_FOLDER,
-} from '../files/package.ts'
+import { builtinPath, builtinScenarios, PACKAGE_FOLDER } from '../files/package.ts'
 import { toPortablePath } from '../files/platform.ts'
 import { pathKind } from './path-kind.ts'
 
@@ -28,11 +22,13 @@ export interface ResolvedFile {
 /**
  * Loads a scenario file, or a placeholder for a name such as `fuzz:3.4`; see `loadScenarioSource`.
  * @param etcdVersion The version to simulate instead of the scenario's own.
+ * @param onRead Receives the path of the file and of each that it includes, even if it is invalid.
  * @throws {SimError} all codes of `loadScenario`.
  */
 export async function loadResolvedFile(
   { path, displayName }: ResolvedFile,
   etcdVersion?: EtcdVersion,
+  onRead?: (path: string) => void,
 ): Promise<LoadedScenario> {
   const fuzzOptions = parseFuzzName(path)
   if (fuzzOptions !== undefined) {
@@ -44,7 +40,8 @@ export async function loadResolvedFile(
     return { scenario, warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../files/load-scenario.ts')
-  return loadScenarioWithWarnings(path, displayName, etcdVersion)
+  onRead?.(path)
+  return loadScenarioWithWarnings(path, displayName, etcdVersion, onRead)
 }
 
 /** Returns the scenario to run with a seed, and with injected bugs or custom invariants. */
@@ -64,68 +61,10 @@ export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSo
 export const builtinScenarioFiles = (): readonly ResolvedFile[] =>
   builtinScenarios().map((name) => ({ path: builtinPath(name), displayName: name }))
 
-const toResolvedFile = (path: string): ResolvedFile => ({ path, displayName: toPortablePath(path) })
-
-/**
- * Resolves a command-line argument to scenario files. A directory is searched recursively, and the
- * user-data files in it are skipped.
- * @throws {SimError} CLI_NO_SCENARIO, CLI_NO_FOLDER, CLI_EMPTY_FOLDER, CLI_UNREADABLE_FOLDER.
- */
-export async function resolveScenarioFiles(arg: string): Promise<readonly ResolvedFile[]> {
-  if (pathKind(arg) !== 'directory') return [resolveScenarioFile(arg)]
-  const { isUserData } = await import('../../harness/scenario/lint-document.ts')
-  const paths = listOrThrow(arg)
-    .map((name) => join(arg, name))
-    .filter((path) => !isUserData(tryReadFile(path)))
-  if (paths.length > 0) return paths.map(toResolvedFile)
-  return throwIssue({
-    code: 'CLI_EMPTY_FOLDER',
-    file: arg,
-    message: 'This directory contains no scenarios.',
-    hint: 'Pass a directory that contains scenarios in .yaml files.',
-  })
-}
-
-/** Returns '' for a file that cannot be read. Loading it as a scenario then reports the reason. */
-function tryReadFile(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
-}
-
-function listOrThrow(folder: string): readonly string[] {
-  try {
-    return listRecursively(folder)
-  } catch (thrown) {
-    return throwIssue({
-      code: 'CLI_UNREADABLE_FOLDER',
-      file: folder,
-      message: `Cannot read the directory: ${errorMessage(thrown)}.`,
-      hint: 'Check its permissions.',
-    })
-  }
-}
-
-const IGNORED_DIRECTORIES = /^(user-data|node_modules|\..*)$/
-
-/**
- * Lists scenario files recursively, relative to `folder`. A directory's files come before its
- * subdirectories.
- */
-function listRecursively(folder: string): readonly string[] {
-  const subdirectories = readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && !IGNORED_DIRECTORIES.test(entry.name))
-    .map(({ name }) => name)
-    .sort()
-  return [
-    ...listScenarioFiles(folder),
-    ...subdirectories.flatMap((name) =>
-      listRecursively(join(folder, name)).map((file) => join(name, file)),
-    ),
-  ]
-}
+export const toResolvedFile = (path: string): ResolvedFile => ({
+  path,
+  displayName: toPortablePath(path),
+})
 
 /**
  * Resolves a command-line argument: a path, the name of a built-in scenario, `troubleshooting/NAME`,

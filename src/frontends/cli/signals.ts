@@ -3,7 +3,8 @@
 // thread only writes its output and waits for signals.
 //
 // The first signal resolves `ProcessIo.interrupted`. Its time is also put in shared memory, where a
-// running simulation sees it (base/interruption.ts). A second signal ends the process.
+// running simulation sees it (base/interruption.ts). A second signal ends the process, and so
+// does a deadline, because code such as a regular expression never looks at the shared memory.
 
 import { once } from 'node:events'
 import { type MessagePort, Worker } from 'node:worker_threads'
@@ -17,6 +18,10 @@ const ECHO_MS = 300
 /** How long simulations go on after a signal. Saving a failure needs a few short ones. */
 const GRACE_MS = 1300
 const REMINDER_MS = 2000
+/** How long a command may take to report, once its simulations should have ended. */
+const FINISH_MS = 5000
+/** How long a thread may take to end. One that is blocked in a system call never does. */
+const TERMINATE_MS = 1000
 
 /** What only the main thread can find out. */
 type ProcessFacts = Pick<ProcessIo, 'name' | 'isTerminal' | 'isErrTerminal' | 'columns'>
@@ -29,7 +34,11 @@ interface ThreadData {
 
 type ThreadMessage =
   | { readonly kind: 'stdout' | 'stderr'; readonly text: string | Uint8Array }
-  | { readonly kind: 'listen'; readonly others: readonly NodeJS.Signals[] }
+  | {
+      readonly kind: 'listen'
+      readonly others: readonly NodeJS.Signals[]
+      readonly graceMs: number
+    }
 
 /** Resolves on the first signal, and ends the process on the second. Only for the main thread. */
 export function waitForSignal(others: readonly NodeJS.Signals[] = []): Promise<void> {
@@ -53,17 +62,30 @@ export async function runInThread(entry: URL, io: ProcessFacts): Promise<number>
     signalledAt: new BigInt64Array(new SharedArrayBuffer(8)),
   }
   const thread = new Worker(entry, { argv: process.argv.slice(2), workerData })
-  const interrupt = (): void => {
+  let hasExited = false
+  const abandon = (): void => {
+    // The process may still be writing to a slow reader.
+    if (hasExited) return
+    process.stderr.write(
+      'Interrupted. The command did not stop in time, so its output is incomplete.\n',
+    )
+    void thread.terminate()
+    setTimeout(() => hasExited || process.kill(process.pid, 'SIGKILL'), TERMINATE_MS).unref()
+  }
+  const interrupt = (graceMs: number): void => {
+    if (graceMs < Infinity) setTimeout(abandon, graceMs + FINISH_MS).unref()
     Atomics.store(workerData.signalledAt, 0, BigInt(Date.now()))
     thread.postMessage('interrupt')
     const reminder = 'Still finishing. Press Ctrl-C again to quit at once.\n'
     setTimeout(() => process.stderr.write(reminder), REMINDER_MS).unref()
   }
   thread.on('message', (message: ThreadMessage) => {
-    if (message.kind === 'listen') void waitForSignal(message.others).then(interrupt)
+    if (message.kind === 'listen')
+      void waitForSignal(message.others).then(() => interrupt(message.graceMs))
     else process[message.kind].write(message.text)
   })
   const [code] = await once(thread, 'exit')
+  hasExited = true
   return code
 }
 
@@ -86,7 +108,7 @@ export function connectToMainThread(
     err: (text) => send({ kind: 'stderr', text }),
     interrupted({ others = [], graceMs = GRACE_MS } = {}) {
       interrupted ??= new Promise((resolve) => {
-        send({ kind: 'listen', others })
+        send({ kind: 'listen', others, graceMs })
         port.once('message', () => resolve()).unref()
         interruptWhen(() => {
           const at = Number(Atomics.load(signalledAt, 0))

@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { escapeOutput } from '../../base/text/escape.ts'
+import { FileGuard } from './write-file.ts'
 
 /** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error. */
 export type ExitCode = 0 | 1 | 2 | 3
@@ -56,6 +57,8 @@ export interface Terminal extends ProcessIo {
   readonly outRaw: (text: string) => unknown
   /** Replaces the progress line, or clears it for ''. Does nothing unless stderr is a TTY. */
   readonly status: (text: string) => void
+  /** The files that the command reads and writes. */
+  readonly files: FileGuard
 }
 
 /** Matches the sequences that set a color or font weight. */
@@ -79,6 +82,7 @@ export function createTerminal(io: ProcessIo): Terminal {
     err: (text) => io.err(escapeOutput(text)),
     outStyled: (text) => io.out(escapeStyled(text)),
     outRaw: io.out,
+    files: new FileGuard(),
     status(text) {
       if (io.isErrTerminal && io.env.TERM !== 'dumb') io.err(`\r\u001b[K${escapeOutput(text)}`)
     },

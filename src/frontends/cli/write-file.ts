@@ -1,9 +1,16 @@
+// The files that commands write.
+//
+// A command tells its `FileGuard` (`Terminal.files`) which files it reads, and claims each output
+// before it writes it. The outputs that the user names are claimed together, before any work
+// starts. Those whose names depend on the runs, such as traces, are claimed one by one.
+
+import { randomUUID } from 'node:crypto'
 import {
   appendFileSync,
+  type BigIntStats,
   existsSync,
-  lstatSync,
   mkdirSync,
-  realpathSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -12,39 +19,128 @@ import {
 import { dirname, join } from 'node:path'
 import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
+import { toRealPath } from '../files/real-path.ts'
+import { pathKind } from './path-kind.ts'
 
 export interface OutputFile {
   readonly path: string
   /** A valid use of the option, shown in the error hint: `--cast walk.cast`. */
   readonly example: string
+  /** Whether claiming the file creates its directory. Default: the directory must exist. */
+  readonly createsDirectory?: boolean
+}
+
+/** A file that a command reads or writes. Plain JSON data, so that it can be sent to a worker. */
+export interface FileUse {
+  readonly path: string
+  readonly role: 'input' | 'output'
+}
+
+/** Keeps each output of a command from overwriting one of its inputs or another output. */
+export class FileGuard {
+  /** By each result of `identifyFile`. */
+  private readonly byIdentity = new Map<string, FileUse>()
+
+  constructor(uses: readonly FileUse[] = []) {
+    for (const use of uses) this.add(use)
+  }
+
+  get uses(): readonly FileUse[] {
+    return [...new Set(this.byIdentity.values())]
+  }
+
+  readonly addInput = (path: string): void => this.add({ path, role: 'input' })
+
+  /**
+   * Reserves files for writing, and checks that they are writable. Changes none of them.
+   * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE.
+   */
+  claim(files: readonly OutputFile[]): void {
+    for (const file of files) {
+      const [other] = identifyFile(file.path).flatMap((key) => this.byIdentity.get(key) ?? [])
+      if (other !== undefined) throwConflict(file, other)
+      this.add({ path: file.path, role: 'output' })
+    }
+    // All directories come first, because one of them may have the name of another output.
+    for (const file of files)
+      if (file.createsDirectory) writeOrThrow(file, () => createDirectory(dirname(file.path)))
+    for (const file of files) checkWritable(file)
+  }
+
+  private add(use: FileUse): void {
+    for (const key of identifyFile(use.path)) this.byIdentity.set(key, use)
+  }
 }
 
 /**
- * Creates or overwrites a file.
- * @throws {SimError} CLI_CANNOT_WRITE.
+ * Returns keys of which two paths share one if they name the same file: the real path, and the
+ * inode for hard links. A device such as /dev/null has no content to lose, and so no key.
  */
-export function writeOutputFile({ path, example }: OutputFile, text: string | Uint8Array): void {
-  writeOrThrow({ path, example }, () => writeFileSync(path, text))
+function identifyFile(path: string): readonly string[] {
+  const realPath = toRealPath(path)
+  const stats = tryStat(path) ?? tryStat(realPath)
+  if (stats?.isFile() === false) return []
+  // Some network file systems report 0 as the inode of every file.
+  return stats?.ino ? [realPath, `${stats.dev}:${stats.ino}`] : [realPath]
 }
 
-/** @throws {SimError} CLI_CANNOT_WRITE. */
-export function appendToFile(file: OutputFile, text: string): void {
-  writeOrThrow(file, () => appendFileSync(file.path, text))
+function tryStat(path: string): BigIntStats | undefined {
+  try {
+    return statSync(path, { bigint: true, throwIfNoEntry: false })
+  } catch {
+    return undefined
+  }
 }
+
+function throwConflict({ path, example }: OutputFile, other: FileUse): never {
+  const victim = other.role === 'input' ? 'an input' : 'another output'
+  const alias = other.path === path ? '' : `, "${other.path}"`
+  return throwIssue({
+    code: 'CLI_OUTPUT_CONFLICT',
+    message: `Writing "${path}" would overwrite ${victim} of this command${alias}.`,
+    hint: `Choose another path, as in \`${example}\`.`,
+  })
+}
+
+/** Matches the names of files that the shell has opened, as for `>(gzip)`. */
+const OPEN_DESCRIPTOR = /^\/(dev\/std(out|err)|(dev|proc\/self)\/fd\/\d+)$/
+
+/** Returns true for a device, pipe or open descriptor, whose content cannot be replaced. */
+export const isStream = (path: string): boolean =>
+  OPEN_DESCRIPTOR.test(path) || tryStat(path)?.isFile() === false
 
 /**
- * Writes a temporary file and renames it, so that a full disk or an interrupt neither leaves a
- * truncated file nor destroys the previous content. Follows a symbolic link.
+ * Checks up front that a file is writable, so that a long command does not fail at its end. Leaves
+ * no empty file behind, because the command may still fail for another reason.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
-export function writeAtomically(file: OutputFile, blocks: Iterable<string>): void {
+export function checkWritable(file: OutputFile): void {
+  const { path } = file
   writeOrThrow(file, () => {
-    const previous = statSync(file.path, { throwIfNoEntry: false })
-    const path = previous === undefined ? file.path : realpathSync(file.path)
-    if (previous?.isFile() === false) throw new Error('not a regular file')
-    const partial = `${path}.partial`
+    const stats = tryStat(path)
+    // Opening a named pipe blocks until it has a reader, and closing it ends that reader.
+    if (stats?.isFIFO() && !OPEN_DESCRIPTOR.test(path)) throw new Error('it is a named pipe')
+    appendFileSync(path, '')
+    if (stats === undefined) rmSync(toRealPath(path))
+  })
+}
+
+/**
+ * Creates or replaces a file. It writes a temporary file and renames it, so that a full disk or an
+ * interrupt neither leaves a truncated file nor destroys the previous content. Follows a symbolic
+ * link.
+ * @throws {SimError} CLI_CANNOT_WRITE.
+ */
+export function writeOutputFile(file: OutputFile, blocks: Iterable<string | Uint8Array>): void {
+  writeOrThrow(file, () => {
+    if (isStream(file.path)) {
+      for (const block of blocks) appendFileSync(file.path, block)
+      return
+    }
+    const path = toRealPath(file.path)
+    const partial = join(dirname(path), `.${randomUUID()}.partial`)
     try {
-      writeFileSync(partial, '', { mode: previous?.mode })
+      writeFileSync(partial, '', { mode: statSync(path, { throwIfNoEntry: false })?.mode })
       for (const block of blocks) appendFileSync(partial, block)
       renameSync(partial, path)
     } finally {
@@ -53,46 +149,58 @@ export function writeAtomically(file: OutputFile, blocks: Iterable<string>): voi
   })
 }
 
-/** Like `writeOutputFile`, and creates the file's directory if necessary. */
-export function writeWithDirectory(file: OutputFile, text: string | Uint8Array): void {
-  try {
-    mkdirSync(dirname(file.path), { recursive: true })
-  } catch {
-    // The write below reports the error.
-  }
-  writeOutputFile(file, text)
+/**
+ * Writes one part of a file that grows while the command runs.
+ * @param isFirst True discards the previous content.
+ * @throws {SimError} CLI_CANNOT_WRITE.
+ */
+export function appendToFile(file: OutputFile, text: string, isFirst = false): void {
+  const flag = isFirst && !isStream(file.path) ? 'w' : 'a'
+  writeOrThrow(file, () => writeFileSync(file.path, text, { flag }))
 }
 
 /**
- * Writes a scenario, and next to it the files that it includes. Overwriting one of those is safe,
- * because its name is derived from its content.
- * @throws {SimError} CLI_CANNOT_WRITE.
+ * Writes a scenario to a claimed file, and next to it the files that it includes. One that already
+ * has the right content is kept, because it may be an input: its name is derived from its content.
+ * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE.
  */
-export function writeScenario(file: OutputFile, { yaml, files }: SerializedScenario): void {
-  writeOutputFile(file, yaml)
-  for (const [name, bytes] of files)
-    writeOutputFile({ ...file, path: join(dirname(file.path), name) }, Buffer.from(bytes, 'latin1'))
+export function writeScenario(
+  guard: FileGuard,
+  file: OutputFile,
+  { yaml, files }: SerializedScenario,
+): void {
+  const included = [...files]
+    .map(([name, text]) => ({
+      ...file,
+      path: join(dirname(file.path), name),
+      bytes: Buffer.from(text, 'latin1'),
+    }))
+    .filter((one) => !writeOrThrow(one, () => hasContent(one.path, one.bytes)))
+  guard.claim(included)
+  for (const one of included) writeOutputFile(one, [one.bytes])
+  writeOutputFile(file, [yaml])
 }
 
-/**
- * Checks up front that a file is writable, so that a long command does not fail at its end. Leaves
- * no empty file behind, because the command may still fail for another reason.
- * @throws {SimError} CLI_CANNOT_WRITE.
- */
-export function checkWritable({ path, example }: OutputFile): void {
-  writeOrThrow({ path, example }, () => {
-    const isNew = lstatSync(path, { throwIfNoEntry: false }) === undefined
-    appendFileSync(path, '')
-    if (isNew) rmSync(path)
-  })
-}
+export const hasContent = (path: string, bytes: Buffer): boolean =>
+  tryStat(path)?.isFile() === true && bytes.equals(readFileSync(path))
 
 /**
  * Creates a directory for output files, if it does not exist.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
 export function createOutputDirectory(directory: OutputFile): void {
-  writeOrThrow(directory, () => mkdirSync(directory.path, { recursive: true }))
+  writeOrThrow(directory, () => createDirectory(directory.path))
+}
+
+/** Node's recursive `mkdirSync` never returns for a path under /proc. */
+function createDirectory(path: string): void {
+  const parent = dirname(path)
+  if (parent !== path && pathKind(parent) === 'missing') createDirectory(parent)
+  try {
+    mkdirSync(path)
+  } catch (thrown) {
+    if (pathKind(path) !== 'directory') throw thrown
+  }
 }
 
 const NO_SPACE_CODES = ['ENOSPC', 'EDQUOT', 'EFBIG']
@@ -119,6 +227,6 @@ export function writeOrThrow<T>({ path, example }: OutputFile, write: () => T): 
 
 /** @throws {SimError} CLI_FILE_EXISTS. */
 export function requireNewFile(file: string, hint: string): void {
-  if (!existsSync(file)) return
+  if (!existsSync(toRealPath(file))) return
   throwIssue({ code: 'CLI_FILE_EXISTS', message: `The file "${file}" already exists.`, hint })
 }

@@ -1,13 +1,5 @@
-import {
-  closeSync,
-  openSync,
-  readFileSync,
-  readSync,
-  realpathSync,
-  type Stats,
-  statSync,
-} from 'node:fs'
-import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs'
+import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { requireArgument, STRING } from '../../base/arguments.ts'
 import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
@@ -16,6 +8,7 @@ import { type ScenarioArgument, toScenario } from '../../harness/scenario/build.
 import { type ParsedScenario, parseScenarioWithWarnings } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { MachineConfig } from '../../world/config.ts'
+import { toRealPath } from './real-path.ts'
 
 const MEBIBYTE = 1_048_576
 /** In bytes. Larger files cannot be scenarios or user-data, so they are not read. */
@@ -70,22 +63,23 @@ export interface LoadedScenario extends ParsedScenario {
 /**
  * Like {@link loadScenario}, but also returns warnings and the included files.
  *
+ * @param onInclude Receives the real path of each included file, even if the scenario is invalid.
  * @throws {SimError} as `loadScenario` does.
  */
 export function loadScenarioWithWarnings(
   path: string,
   displayName: string,
   etcdVersion?: EtcdVersion,
+  onInclude?: (path: string) => void,
 ): LoadedScenario {
   const text = readScenarioText(path, displayName)
   const { read, readBytes, paths } = new IncludedFiles(path)
-  const parsed = parseScenarioWithWarnings(text, {
-    file: displayName,
-    read,
-    readBytes,
-    etcdVersion,
-  })
-  return { ...parsed, includedFiles: paths }
+  try {
+    const options = { file: displayName, read, readBytes, etcdVersion }
+    return { ...parseScenarioWithWarnings(text, options), includedFiles: paths }
+  } finally {
+    for (const included of paths.values()) onInclude?.(included)
+  }
 }
 
 function readScenarioText(path: string, displayName: string): string {
@@ -228,7 +222,7 @@ export class IncludedFiles {
  *
  * @throws {SimError} SCENARIO_FILE_NOT_ALLOWED.
  */
-function resolveIncludedFile(directory: string, file: string): string {
+export function resolveIncludedFile(directory: string, file: string): string {
   const path = toRealPath(resolve(directory, file))
   const partsBelow = (root: string): readonly string[] | undefined => {
     const below = relative(toRealPath(resolve(root)), path)
@@ -247,14 +241,4 @@ function resolveIncludedFile(directory: string, file: string): string {
     message: `The file "${file}" ${problem}, so it is not read.`,
     hint: `Copy it next to the scenario. If you trust the scenario, set ETCDSIM_ALLOW_READ=${dirname(path)}.`,
   })
-}
-
-/** Resolves symbolic links in as much of an absolute path as exists. */
-function toRealPath(path: string): string {
-  try {
-    return realpathSync(path)
-  } catch {
-    const parent = dirname(path)
-    return parent === path ? path : join(toRealPath(parent), basename(path))
-  }
 }

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { toPortablePath } from './platform.ts'
 
@@ -39,16 +39,8 @@ export const builtinPath = (name: string): string =>
 
 /** Returns the names of the built-in scenarios, sorted. */
 export function builtinScenarios(): readonly string[] {
-  const names = listScenarioFiles(join(PACKAGE_FOLDER, 'scenarios')).map((file) =>
-    file.replace(/\.ya?ml$/, ''),
-  )
-  return names.sort()
-}
-
-/** Returns the names of the YAML files directly inside a directory, sorted. */
-export function listScenarioFiles(folder: string): readonly string[] {
-  return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isFile() && /\.ya?ml$/.test(entry.name))
-    .map((entry) => entry.name)
+  return readdirSync(join(PACKAGE_FOLDER, 'scenarios'))
+    .filter((file) => file.endsWith('.yaml'))
+    .map((file) => basename(file, '.yaml'))
     .sort()
 }

@@ -260,8 +260,8 @@ describe('selecting and limiting runs', () => {
 
     // A job that ran nothing must not pass.
     expect([bailed.code, timed.code]).toEqual([1, 1])
-    expect(bailed.out).toMatch(/stopped after 2 of 9 runs\n$/)
-    expect(timed.out).toMatch(/stopped after 0 of 9 runs\n$/)
+    expect(bailed.out).toMatch(/stopped after 2 of 9 runs, so 7 did not run\.\n$/)
+    expect(timed.out).toMatch(/stopped after 0 of 9 runs, so 9 did not run\.\n$/)
   })
 
   longTest('--max-time runs seeds in rounds across scenarios', async () => {
@@ -291,7 +291,9 @@ describe('selecting and limiting runs', () => {
     const { code, out } = await runCli(args, { interrupted })
 
     expect(code).toBe(1)
-    expect(out).toMatch(/<\/testsuites>\n<!-- stopped after \d of 9 runs -->\n$/)
+    expect(out).toMatch(
+      /<error message="Incomplete: stopped after \d of 9 runs.*<\/testsuites>\n$/s,
+    )
   })
 
   test('--failed reruns the failures of an earlier report', async () => {

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createBundledPackage } from '../../support/bundled-package.ts'
@@ -86,6 +87,25 @@ describe.skipIf(IS_WINDOWS)('a signal', () => {
 
     const saved = join(dirname(short), /(\S+): all steps/.exec(output)?.[1] ?? output)
     expect((await etcdsim('run', saved)).out).toContain('raft-promises-kept was violated')
+  })
+
+  test('ends a run that is stuck in a regular expression, and leaves no passing report', async () => {
+    const file = writeTempFile(
+      'backtracks.yaml',
+      `cluster: 1
+steps: [{ at: 5s, put: { key: k, value: ${'a'.repeat(60)}b } }]
+expect: [{ at: 6s, on: m1, store: { k: { matches: "^(a+)+$" } } }]
+duration: 6s
+`,
+    )
+    const report = writeTempFile('stuck.xml', '')
+    const args = ['run', file, '--module', announcing('plain'), '--reporter', `junit=${report}`]
+
+    expect(await interrupt(args, 'SIGTERM', [/simulating/])).toEqual({
+      end: 1,
+      output: expect.stringContaining('did not stop in time'),
+    })
+    expect(readFileSync(report, 'utf8')).toContain('<error message="The command did not finish')
   })
 
   test('ends the process the second time, even inside an endless predicate', async () => {

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { checkWritable, writeAtomically } from '../../../src/frontends/cli/write-file.ts'
+import { checkWritable, writeOutputFile } from '../../../src/frontends/cli/write-file.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 import { etcdsim, runCli, writeTempFile } from './run-cli.ts'
 
@@ -21,8 +22,9 @@ test('an atomic write that fails keeps the previous content', () => {
     throw new Error('disk full')
   }
 
-  expect(() => writeAtomically({ path, example: '' }, failHalfway())).toThrow('disk full')
-  expect([readFileSync(path, 'utf8'), existsSync(`${path}.partial`)]).toEqual(['old', false])
+  expect(() => writeOutputFile({ path, example: '' }, failHalfway())).toThrow('disk full')
+  expect(readFileSync(path, 'utf8')).toBe('old')
+  expect(readdirSync(dirname(path)).filter((name) => name.endsWith('.partial'))).toEqual([])
 })
 
 const scenario = writeTempFile(

@@ -17,7 +17,7 @@ import { isListedRace } from '../../confirm/departures.ts'
 import { findInstallations, readInstallation } from '../../confirm/installations.ts'
 import type { Plan } from '../../confirm/plan.ts'
 import type { RealRun } from '../../confirm/replay.ts'
-import { formatWarnings, renderIssues } from '../error-handler.ts'
+import { formatSkipped, formatWarnings, renderIssues } from '../error-handler.ts'
 import { openScenarios } from '../open-scenario.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -42,10 +42,17 @@ export async function confirmCommand(
   options: ConfirmCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { scenarios, invalidFiles, warnings } = await openScenarios(files, [], options.etcdVersion)
-  terminal.err(
-    formatWarnings(warnings) + renderIssues(invalidFiles.flatMap(({ issues }) => issues)),
+  const { scenarios, invalidFiles, warnings, skipped, paths } = await openScenarios(
+    files,
+    [],
+    options.etcdVersion,
   )
+  terminal.err(
+    formatWarnings(warnings) +
+      formatSkipped(skipped) +
+      renderIssues(invalidFiles.flatMap(({ issues }) => issues)),
+  )
+  for (const path of paths) terminal.files.addInput(path)
   if (options.logs !== undefined)
     createOutputDirectory({ path: options.logs, example: LOGS_EXAMPLE })
   const available =
@@ -60,8 +67,12 @@ export async function confirmCommand(
       code = 2
     } else runnable.push(prepared)
   }
-  for (const prepared of runnable) {
-    const confirmation = await runWithProgress(prepared, options, terminal)
+  const names = runnable.map(({ plan }) => plan.scenario.name)
+  for (const [index, prepared] of runnable.entries()) {
+    // Scenarios in different directories can have the same name.
+    const { name } = prepared.plan.scenario
+    const logName = names.indexOf(name) === index ? name : `${name}.${index + 1}`
+    const confirmation = await runWithProgress(prepared, logName, options, terminal)
     terminal.out(formatConfirmation(prepared, confirmation))
     if (confirmation.answer !== 'confirmed' && options.logs === undefined)
       terminal.out('To keep the logs of the real members, pass --logs DIR.\n')
@@ -72,6 +83,7 @@ export async function confirmCommand(
 
 async function runWithProgress(
   prepared: Prepared,
+  logName: string,
   { repeat, exactTimeouts, logs }: ConfirmCommandOptions,
   terminal: Terminal,
 ): Promise<Confirmation> {
@@ -95,8 +107,11 @@ async function runWithProgress(
     for (const [number, { name }] of hosts.entries()) {
       const own = processes.filter(([{ host }]) => host === number)
       const text = own.map(([{ label }, log]) => `-- ${label} --\n${log.text}`).join('')
-      const file = `${encodeURIComponent(`${scenario.name}-${run}-${name}`)}.log`
-      if (own.length > 0) writeOutputFile({ path: join(logs, file), example: LOGS_EXAMPLE }, text)
+      if (own.length === 0) continue
+      const path = join(logs, `${encodeURIComponent(`${logName}-${run}-${name}`)}.log`)
+      const file = { path, example: LOGS_EXAMPLE }
+      terminal.files.claim([file])
+      writeOutputFile(file, [text])
     }
   }
   try {

@@ -7,9 +7,11 @@ import { parseFuzzName } from '../../../search/clusters/names.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
 import { SearchTally } from '../../../search/tally.ts'
 import { packageVersion } from '../../files/package.ts'
+import { formatSkipped } from '../error-handler.ts'
+import { openScenarios } from '../open-scenario.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
-import { openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
+import { listReportFiles, openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { formatInconclusive } from '../reporters/pretty.ts'
 import {
   failureKey,
@@ -48,15 +50,21 @@ export interface MergeReportsOptions {
  * Implements `etcdsim merge-reports`: merges files written by `--resume` into one report. The
  * result does not depend on how the job was sharded. It fails if a planned run has no result.
  */
-export function mergeReportsCommand(
+export async function mergeReportsCommand(
   paths: readonly string[],
   { allowIncomplete = false, reporter: reporters = [] }: MergeReportsOptions,
   terminal: Terminal,
-): ExitCode {
-  const parts = paths.flatMap((path) => readResumeFiles(path, allowIncomplete))
+): Promise<ExitCode> {
+  const parts = paths.flatMap((path) => readResumeFiles(path, allowIncomplete, terminal))
   if (parts.length === 0) throwNoResults(paths)
   const jobs = mergeJobs(parts)
   const all = [...new Set(jobs.flatMap(({ runs }) => runs))].sort(byFileAndSeed)
+  // An HTML report embeds scenarios and the files that they include.
+  if (reporters.length > 0) {
+    const { paths: sources } = await openScenarios([...new Set(all.map(({ file }) => file))])
+    for (const path of sources) terminal.files.addInput(path)
+  }
+  terminal.files.claim(listReportFiles(reporters, terminal.env))
   const invalidFiles = [...new Set(jobs.flatMap(({ plan }) => plan.invalidFiles))]
   const gaps = jobs.flatMap(formatMissingRuns)
   const isComplete = gaps.length === 0 || (allowIncomplete && all.length > 0)
@@ -82,15 +90,22 @@ export function mergeReportsCommand(
   ]
   const invalid = invalidFiles.map((file) => `${file} is not a valid scenario.`)
   const versions = { etcdsim: packageVersion(), node: process.versions.node }
+  const notRun = jobs.reduce((sum, job) => sum + countMissingRuns(job), 0)
   for (const spec of reporters) {
-    // In a JUnit report every entry of `problems` is an error, so omit the missing runs if they are
-    // allowed. The HTML report only lists its problems.
-    const missing = isComplete && spec.name === 'junit' ? [] : gaps
-    const problems = [...invalid, ...searchProblems, ...missing]
-    const job = { count: all.length, invalidFiles: [], versions, bugs: [] }
+    const job = { count: all.length + notRun, invalidFiles: [], versions, bugs: [] }
     const reporter = openReporter(spec, terminal, job)
     for (const run of all) reporter.add(run)
-    reporter.end({ completed: all.length, stoppedEarly: false, problems })
+    reporter.end({
+      completed: all.length,
+      stoppedEarly: notRun > 0,
+      isStopAllowed: isComplete,
+      // In a JUnit report every problem is an error.
+      problems: [
+        ...invalid,
+        ...searchProblems,
+        ...(isComplete && spec.name === 'junit' ? [] : gaps),
+      ],
+    })
   }
   terminal.out(`${lines.join('\n')}\n`)
   const problemCount = failed.length + invalidFiles.length + searchProblems.length
@@ -98,18 +113,24 @@ export function mergeReportsCommand(
 }
 
 /**
- * Reads the resume files at a path. In a directory, other NDJSON files such as traces are skipped.
- * A file that is named directly must contain a plan.
+ * Reads the resume files at a path. In a directory, other NDJSON files such as traces are named and
+ * skipped. A file that is named directly must contain a plan.
  */
-function readResumeFiles(path: string, allowIncomplete: boolean): readonly ResumeContent[] {
-  const parts = findResultFiles(path)
-    .map((file) => {
-      const text = readNdjsonFile(file)
-      if (!allowIncomplete) requireCompleteLines(text, file)
-      return parseResumeFile(text)
-    })
-    .filter(({ plans }) => plans.length > 0)
-  return parts.length > 0 || pathKind(path) === 'directory' ? parts : throwNoResults([path])
+function readResumeFiles(
+  path: string,
+  allowIncomplete: boolean,
+  terminal: Terminal,
+): readonly ResumeContent[] {
+  return findResultFiles(path).flatMap((file) => {
+    terminal.files.addInput(file)
+    const text = readNdjsonFile(file)
+    if (!allowIncomplete) requireCompleteLines(text, file)
+    const content = parseResumeFile(text)
+    if (content.plans.length > 0) return [content]
+    if (file === path) throwNoResults([path])
+    terminal.err(formatSkipped([{ path: file, reason: 'it holds no results of --resume' }]))
+    return []
+  })
 }
 
 interface MergedJob {
@@ -135,19 +156,38 @@ const isInBatch = ({ input, seeds, faults }: PlannedBatch, run: RunRecord): bool
   (faults === undefined) === (run.fault === undefined) &&
   (typeof seeds === 'string' ? seeds === run.seed : includesSeed(seeds, run.seed))
 
-/** Describes the runs of a job that have no result. Returns no lines if the job is complete. */
-function formatMissingRuns({ plan, shards, runs }: MergedJob): readonly string[] {
-  // Remove duplicate batches. A scenario that was named twice on the command line has two batches,
-  // but only one result for each seed.
-  const batches = [...new Map(plan.batches.map((batch) => [JSON.stringify(batch), batch])).values()]
-  const isOpen = batches.some(({ seeds }) => typeof seeds !== 'string' && seeds.isOpen)
-  const planned = isOpen ? Infinity : batches.reduce((sum, batch) => sum + countRuns(batch), 0)
-  if (runs.length >= planned) return []
-  const { total } = plan.shard
-  const missing = Array.from({ length: total }, (_, index) => index + 1).filter(
+/** A scenario that was named twice on the command line has two batches, but one result for each seed. */
+const listDistinctBatches = ({ batches }: PlanRecord): readonly PlannedBatch[] => [
+  ...new Map(batches.map((batch) => [JSON.stringify(batch), batch])).values(),
+]
+
+const listMissingShards = ({
+  plan: {
+    shard: { total },
+  },
+  shards,
+}: MergedJob): readonly number[] =>
+  Array.from({ length: total }, (_, index) => index + 1).filter(
     (number) => !shards.some((shard) => shard.index === number && shard.total === total),
   )
-  if (isOpen && missing.length === 0 && runs.length > 0) return []
+
+/** Returns Infinity for an incomplete job that only a time limit ends. */
+function countMissingRuns(job: MergedJob): number {
+  const { plan, runs } = job
+  const batches = listDistinctBatches(plan)
+  if (batches.some(({ seeds }) => typeof seeds !== 'string' && seeds.isOpen))
+    return listMissingShards(job).length === 0 && runs.length > 0 ? 0 : Infinity
+  return Math.max(0, batches.reduce((sum, batch) => sum + countRuns(batch), 0) - runs.length)
+}
+
+/** Describes the runs of a job that have no result. Returns no lines if the job is complete. */
+function formatMissingRuns(job: MergedJob): readonly string[] {
+  const { plan, runs } = job
+  const planned = runs.length + countMissingRuns(job)
+  if (planned === runs.length) return []
+  const batches = listDistinctBatches(plan)
+  const { total } = plan.shard
+  const missing = listMissingShards(job)
   const name = batches.length === 1 ? batches[0]?.file : `${batches.length} scenarios`
   const cause =
     missing.length === 0
@@ -161,7 +201,7 @@ function findResultFiles(path: string): readonly string[] {
   if (kind === 'missing') throwNoResults([path])
   if (kind !== 'directory') return [path]
   return readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ndjson'))
+    .filter((name) => /\.ndjson(\.gz)?$/i.test(name))
     .sort()
     .map((name) => join(path, name))
 }

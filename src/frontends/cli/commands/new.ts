@@ -6,10 +6,11 @@ import { DEFAULT_ETCD_VERSION, type EtcdVersion, hasV3Api } from '../../../base/
 import { type StaticMember, staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import { PACKAGE_FOLDER } from '../../files/package.ts'
 import { quotePath, toPortablePath } from '../../files/platform.ts'
+import { formatSkipped } from '../error-handler.ts'
 import { pathKind } from '../path-kind.ts'
 import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { requireNewFile, writeWithDirectory } from '../write-file.ts'
+import { hasContent, requireNewFile, writeOrThrow, writeOutputFile } from '../write-file.ts'
 
 const V3_WRITE = { step: 'etcdctl: put /colour green', outcome: 'output: OK' }
 const V2_WRITE = {
@@ -85,15 +86,22 @@ export async function newCommand(
   const { yaml, included } =
     from === undefined ? { yaml: template, included: [] } : await readSource(from)
   const files = [
-    { path: file, text: `${schemaLine(file)}${yaml}` },
-    ...included.map(({ name, text }) => ({ path: join(dirname(file), name), text })),
-  ]
+    { path: file, bytes: Buffer.from(`${schemaLine(file)}${yaml}`) },
+    ...included.map(({ name, bytes }) => ({ path: join(dirname(file), name), bytes })),
+  ].map((one) => ({ ...one, example: 'new my-scenario.yaml', createsDirectory: true }))
   requireNewFile(file, 'Choose another name, or remove the file first.')
   // Scenarios may share user-data files, so existing ones are kept.
-  for (const { path, text } of files.filter((entry) => !existsSync(entry.path))) {
-    writeWithDirectory({ path, example: 'new my-scenario.yaml' }, text)
-    terminal.out(`${toPortablePath(path)}\n`)
+  const missing = files.filter(({ path }) => !existsSync(path))
+  const differing = files.filter(
+    (one) => !missing.includes(one) && !writeOrThrow(one, () => hasContent(one.path, one.bytes)),
+  )
+  terminal.files.claim(missing)
+  for (const one of missing) {
+    writeOutputFile(one, [one.bytes])
+    terminal.out(`${toPortablePath(one.path)}\n`)
   }
+  const reason = 'it exists with other content, which the copy will use'
+  terminal.err(formatSkipped(differing.map(({ path }) => ({ path, reason }))))
   terminal.err(`Run it with \`${terminal.name} run ${quotePath(file)}\`.\n`)
   return 0
 }
@@ -103,9 +111,11 @@ async function readSource(from: string) {
   const source = resolveScenarioFile(from)
   if (pathKind(source.path) !== 'file') throwInvalidSource(from)
   const { includedFiles } = await loadResolvedFile(source)
-  const included = [...includedFiles].map(([name, path]) => {
-    if (isAbsolute(name) || normalize(name).split(sep)[0] === '..') throwOutsideFile(from, name)
-    return { name, text: readFileSync(path) }
+  // Two names, such as `a` and `./a`, may be one file.
+  const distinct = new Map([...includedFiles].map(([name, path]) => [normalize(name), path]))
+  const included = [...distinct].map(([name, path]) => {
+    if (isAbsolute(name) || name.split(sep)[0] === '..') throwOutsideFile(from, name)
+    return { name, bytes: readFileSync(path) }
   })
   return { yaml: readFileSync(source.path, 'utf8').replace(SCHEMA_LINE, ''), included }
 }

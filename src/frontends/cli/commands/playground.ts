@@ -41,10 +41,14 @@ export async function playgroundCommand(
   // time.
   const [, link] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
   const params = new URLSearchParams(link ?? { p: '1', s: arg ?? 'new-cluster' })
-  const custom = readArgument(params.get('s') ?? '', {
-    ...(seed === undefined ? {} : { seed }),
-    bug,
-  })
+  const custom = readArgument(
+    params.get('s') ?? '',
+    {
+      ...(seed === undefined ? {} : { seed }),
+      bug,
+    },
+    terminal,
+  )
   if (custom !== undefined) params.set('s', custom.name)
   if (seed !== undefined) params.set('seed', seed)
   for (const { name } of findBugs(bug)) params.append('b', name)
@@ -52,7 +56,9 @@ export async function playgroundCommand(
   const needsContent = custom !== undefined || save !== undefined
   const html = needsContent ? embedInPage(page, { scenarios, start: `#${params}` }) : page
   if (save !== undefined) {
-    writeOutputFile({ path: save, example: '--save playground.html' }, html)
+    const file = { path: save, example: '--save playground.html' }
+    terminal.files.claim([file])
+    writeOutputFile(file, [html])
     terminal.out(`${pathToFileURL(resolve(save))}#${params}\n`)
     return 0
   }
@@ -86,11 +92,16 @@ export async function playgroundCommand(
  * Reads a trace or a scenario file. Returns undefined for a built-in or generated scenario, which
  * the page already has.
  */
-function readArgument(name: string, overrides: RunOverrides): CustomScenario | undefined {
+function readArgument(
+  name: string,
+  overrides: RunOverrides,
+  { files }: Terminal,
+): CustomScenario | undefined {
   if (isTwoWorldsLesson(name)) return overrides.bug?.length ? throwNotAScenario('--bug') : undefined
   if (builtinScenarios().includes(name) || isGeneratedScenario(name)) return undefined
   const saved = loadTraceFile(name, overrides)
-  if (saved === undefined) return readCustomScenario(name).custom
+  if (saved === undefined) return readCustomScenario(name, files.addInput).custom
+  files.addInput(name)
   const { title } = saved.scenario
   return {
     name: scenarioNameOf(basename(name)),

@@ -14,7 +14,7 @@ import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { tuneV8ForServer } from '../v8-flags.ts'
-import { checkWritable, writeScenario } from '../write-file.ts'
+import { type OutputFile, writeScenario } from '../write-file.ts'
 
 export interface ServeCommandOptions
   extends Pick<
@@ -40,8 +40,6 @@ export interface ServeCommandOptions
 const DEFAULT_PORT = 2379
 const DEFAULT_CONTROL_PORT = 7379
 
-const RECORD_EXAMPLE = '--record session.yaml'
-
 /**
  * Implements `etcdsim serve`: serves a scenario on real ports until interrupted, then saves the
  * session if `--record` is set, and checks the scenario's expectations.
@@ -51,7 +49,11 @@ export async function serveCommand(
   options: ServeCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { port, record, bug: bugs = [] } = options
+  const { port, bug: bugs = [] } = options
+  const record =
+    options.record === undefined
+      ? undefined
+      : { path: options.record, example: '--record session.yaml' }
   findBugs(bugs)
   const opened = await openServedScenario(file, options, terminal)
   const seed = options.seed ?? opened.seed
@@ -61,7 +63,8 @@ export async function serveCommand(
     bugs: [...new Set([...opened.bugs, ...bugs])],
     ...(options.strict && { isStrict: true }),
   }
-  if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
+  const tls = readTlsOptions(options, terminal)
+  if (record !== undefined) terminal.files.claim([record])
   const { speed, at, listenHost, advertiseHost, ipPrefix, controlHost } = options
   const serveOptions: ServeOptions = {
     speed,
@@ -73,7 +76,7 @@ export async function serveCommand(
     clients: options.clients,
     port: port ?? (ipPrefix === undefined ? DEFAULT_PORT : undefined),
     controlPort: options.control ?? (port === 0 ? 0 : DEFAULT_CONTROL_PORT),
-    tls: readTlsOptions(options),
+    tls,
     record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
   }
@@ -90,7 +93,7 @@ export async function serveCommand(
   await interrupted
   // The rest of a scenario can take long, and a second signal must not lose the session.
   if (record !== undefined && file !== undefined)
-    writeScenario({ path: record, example: RECORD_EXAMPLE }, cluster.recording())
+    writeScenario(terminal.files, record, cluster.recording())
   const failure = await cluster.close().catch((thrown: unknown) => {
     if (thrown instanceof FailedRunError) return thrown
     throw thrown
@@ -119,9 +122,10 @@ export async function openServedScenario(
     : await openScenario(file, terminal, options.seed, { bugs: options.bug ?? [] })
 }
 
-function readTlsOptions(options: ServeCommandOptions): TlsOptions | undefined {
+function readTlsOptions(options: ServeCommandOptions, terminal: Terminal): TlsOptions | undefined {
   const files = [options.certFile, options.keyFile, options.trustedCaFile]
   if (options.autoTls !== true && files.every((path) => path === undefined)) return undefined
+  for (const path of files) if (path !== undefined) terminal.files.addInput(path)
   const [cert, key, trustedCa] = files.map((path) =>
     path === undefined ? path : readPemFile(path),
   )
@@ -141,11 +145,13 @@ function readPemFile(path: string): string {
   }
 }
 
-function saveRecording(cluster: ServedCluster, path: string, terminal: Terminal): void {
-  writeScenario({ path, example: RECORD_EXAMPLE }, cluster.recording())
+function saveRecording(cluster: ServedCluster, file: OutputFile, terminal: Terminal): void {
+  writeScenario(terminal.files, file, cluster.recording())
   const { actions, fingerprint } = cluster.simulation
   const summary = `${actions.length} steps, fingerprint ${fingerprint}`
-  terminal.err(`Saved ${summary}. Replay them with \`${terminal.name} run ${quotePath(path)}\`.\n`)
+  terminal.err(
+    `Saved ${summary}. Replay them with \`${terminal.name} run ${quotePath(file.path)}\`.\n`,
+  )
 }
 
 function formatJson({

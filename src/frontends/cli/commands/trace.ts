@@ -10,6 +10,7 @@ import { packageVersion } from '../../files/package.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
+import { requireWithinRun } from '../run-at.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
@@ -41,6 +42,7 @@ export async function traceCommand(
   findBugs(bugs)
   const kinds = only === undefined ? undefined : new Set(only.flatMap(expandEventKinds))
   const run = loadTraceFile(file, options) ?? (await runFile(file, options.seed, bugs, terminal))
+  requireWithinRun('--from', from ?? 0, run.scenario.name, run.end.at)
   const lines = formatTrace(run, { format: options.format, from, to, kinds })
   for (const block of joinIntoBlocks(lines)) terminal.out(block)
   return reportVerdict(run, terminal)

@@ -42,7 +42,7 @@ import { bootstrapTimeOf } from '../../serve/server.ts'
 import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ReportedRun, reportSearch } from '../report-search.ts'
-import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
+import { listReportFiles, openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
 import type { ShrinkOptions } from '../run/shrink-failures.ts'
 import {
   chooseSeeds,
@@ -104,6 +104,9 @@ export async function execCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
+  // Any word of the command may name its script or its data.
+  for (const word of command) terminal.files.addInput(word)
+  terminal.files.claim(listReportFiles(options.reporter ?? [], terminal.env))
   const interruption = new AbortController()
   void terminal.interrupted?.({ others: OTHER_FATAL_SIGNALS }).then(() => interruption.abort())
   const { signal } = interruption
@@ -198,7 +201,7 @@ class ExecJob {
     await this.runBaseline({ ...this.base, steps })
     const executions = await this.repeat(this.base)
     const shown = executions.find(hasFailed) ?? executions[0]
-    if (shown === undefined) {
+    if (shown === undefined || (executions.length < REPLAYS && !hasFailed(shown))) {
       reporter.end({ completed: 0, stoppedEarly: true })
       return false
     }
@@ -247,7 +250,8 @@ class ExecJob {
     const hash = hashToHexId(JSON.stringify([this.clusterArgs(), this.command])).slice(0, 8)
     const file = prepareShrunkFile(join(output, `exec-${hash}-${seed}`))
     const { path } = file
-    writeScenario(file, serializeScenario(scenario))
+    terminal.files.claim([file])
+    writeScenario(terminal.files, file, serializeScenario(scenario))
     const isCutShort = smallest.length > 1 && !isMinimal
     const caveat = isCutShort ? ' Shrinking stopped early, so some may be unnecessary.' : ''
     const size = `${steps.length} of ${formatCount(faults.flat().length, 'step')}`

@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path'
 import { escapeOutput } from '../../../base/text/escape.ts'
 import { toPortablePath } from '../../files/platform.ts'
-import { appendToFile } from '../write-file.ts'
+import { appendToFile, type OutputFile } from '../write-file.ts'
 import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
 import { formatTotals, prettyReporter } from './pretty.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
@@ -33,16 +33,23 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
         outRaw(`${formatAnnotation(line, env.GITHUB_WORKSPACE)}\n`)
       for (const warning of checks.warnings) outRaw(`::warning::${escapeData(warning)}\n`)
       for (const problem of end.problems ?? []) outRaw(`::error::${escapeData(problem)}\n`)
+      const stop = formatEarlyStop(job, end)
+      if (stop !== '') outRaw(`::${end.isStopAllowed ? 'warning' : 'error'}::${stop}\n`)
       pretty.end(end)
-      const summaryFile = env.GITHUB_STEP_SUMMARY
-      if (summaryFile === undefined || summaryFile === '') return
+      const summaryFile = findSummaryFile(env)
+      if (summaryFile === undefined) return
       appendToFile(
-        { path: summaryFile, example: 'GITHUB_STEP_SUMMARY=summary.md' },
+        summaryFile,
         renderJobSummary({ job, end, count, checked: checks.totals, lines: failed.interleaved() }),
       )
     },
   }
 }
+
+export const findSummaryFile = ({
+  GITHUB_STEP_SUMMARY: path,
+}: ReportOutput['env']): OutputFile | undefined =>
+  path ? { path, example: 'GITHUB_STEP_SUMMARY=summary.md' } : undefined
 
 function formatAnnotation(failed: FailedLine, workspace: string | undefined): string {
   const { name, file, line, column, text, facts, command } = failed
@@ -86,9 +93,15 @@ const MAX_ROWS = 100
  * Renders a GitHub Actions job summary in Markdown: the totals, then a table of failures.
  */
 function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
-  const stop = formatEarlyStop(job, end)
-  const totals = `${formatTotals(count, job, end)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
-  if (lines.length === 0) return `${[totals, ...(end.problems ?? [])].join('\n\n')}\n\n`
+  const totals = [
+    `${formatTotals(count, job, end)} (${formatVersions(job)})`,
+    formatEarlyStop(job, end),
+    checked === null ? '' : formatChecked(checked),
+    ...(end.problems ?? []),
+  ]
+    .filter((paragraph) => paragraph !== '')
+    .join('\n\n')
+  if (lines.length === 0) return `${totals}\n\n`
   const rows = lines.slice(0, MAX_ROWS).map(renderRow)
   const omitted = lines.length - rows.length
   const more = omitted === 0 ? [] : ['', `... and ${omitted} more`]

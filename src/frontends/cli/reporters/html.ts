@@ -122,7 +122,7 @@ export function htmlReporter({ outRaw }: ReportOutput, job: JobInfo): Reporter {
         ...job.invalidFiles.flatMap(({ issues }) => issues.map(formatIssue)),
         ...(result.problems ?? []),
         ...checks.warnings.map((warning) => `Warning: ${warning}`),
-        ...(stop === '' ? [] : [`The job ${stop}.`]),
+        ...(stop === '' ? [] : [stop]),
       ]
       outRaw(html.render(formatVersions(job), problems))
     },

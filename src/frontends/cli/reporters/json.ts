@@ -1,5 +1,5 @@
 import { withProgramName } from '../program-name.ts'
-import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
+import { countNotRun, type JobInfo, type Reporter, type ReportOutput } from './reporter.ts'
 import { hasExpectedOutcome, type RunReport } from './run-report.ts'
 
 /**
@@ -11,7 +11,8 @@ export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporte
   return {
     add: (report) =>
       void runs.push({ ...report, reproCommand: withProgramName(report.reproCommand, name) }),
-    end({ stoppedEarly, problems = [] }) {
+    end(end) {
+      const { stoppedEarly, problems = [] } = end
       const { versions, bugs, invalidFiles, count } = job
       const passed = runs.filter(hasExpectedOutcome).length
       const summary = {
@@ -19,6 +20,7 @@ export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporte
         bugs,
         planned: count,
         stoppedEarly,
+        ...(stoppedEarly && { notRun: countNotRun(job, end) }),
         passed,
         failed: runs.length - passed,
         invalidFiles,
@@ -30,10 +32,19 @@ export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporte
   }
 }
 
-/** Writes one line of JSON per run, as soon as the run finishes. */
-export function ndjsonReporter({ out }: ReportOutput): Reporter {
+/**
+ * Writes one line of JSON per run, as soon as the run finishes. If those lines do not tell the
+ * whole result, a last line has the fields of `jsonReporter` that do.
+ */
+export function ndjsonReporter({ out }: ReportOutput, job: JobInfo): Reporter {
   return {
     add: (report) => void out(`${JSON.stringify(report)}\n`),
-    end: () => undefined,
+    end(end) {
+      const { stoppedEarly, problems = [] } = end
+      const { count: planned, invalidFiles } = job
+      if (!stoppedEarly && problems.length + invalidFiles.length === 0) return
+      const notRun = countNotRun(job, end)
+      out(`${JSON.stringify({ planned, stoppedEarly, notRun, invalidFiles, problems })}\n`)
+    },
   }
 }

@@ -6,13 +6,15 @@ import { formatOutcome, formatRunName, formatRunStats, type RunReport } from './
 /** A problem that belongs to no run. */
 interface JobError {
   readonly file: string
-  readonly name: 'load' | 'job'
+  readonly name: 'load' | 'job' | 'remaining runs'
   readonly messages: readonly string[]
+  /** True if it does not fail the job, and so appears as a skipped test. */
+  readonly isAllowed?: boolean | undefined
 }
 
 /**
  * Writes JUnit XML: a test suite per scenario, a test case per run, and an error for each invalid
- * file and each of the job's other problems.
+ * file, for each of the job's other problems and for the runs that did not run.
  */
 export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   const suites = new Map<string, RunReport[]>()
@@ -23,7 +25,8 @@ export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Report
       reports.push(report)
     },
     end(end) {
-      const errors = [
+      const stop = formatEarlyStop(job, end)
+      const errors: JobError[] = [
         ...job.invalidFiles.map(
           ({ file, issues }): JobError => ({
             file,
@@ -35,38 +38,47 @@ export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Report
           (text): JobError => ({ file: 'etcdsim', name: 'job', messages: [text] }),
         ),
       ]
-      const stop = formatEarlyStop(job, end)
+      if (stop !== '')
+        errors.push({
+          file: 'etcdsim',
+          name: 'remaining runs',
+          messages: [stop],
+          isAllowed: end.isStopAllowed,
+        })
       const lines = [
         '<?xml version="1.0" encoding="UTF-8"?>',
-        `<testsuites name="etcdsim" ${formatCounts([...suites.values()].flat(), errors.length)}>`,
+        `<testsuites name="etcdsim" ${formatCounts([...suites.values()].flat(), errors)}>`,
         ...errors.flatMap(errorLines),
         ...[...suites.values()].flatMap((reports) => suiteLines(reports, job, name)),
         '</testsuites>',
-        ...(stop === '' ? [] : [`<!-- ${stop} -->`]),
       ]
       out(`${lines.join('\n')}\n`)
     },
   }
 }
 
-function formatCounts(reports: readonly RunReport[], invalidCount = 0): string {
+function formatCounts(reports: readonly RunReport[], others: readonly JobError[] = []): string {
   const count = (verdict: RunReport['verdict']): number =>
     reports.filter((report) => report.verdict === verdict).length
-  const errors = count('crashed') + invalidCount
+  const allowed = others.filter(({ isAllowed }) => isAllowed).length
+  const errors = count('crashed') + others.length - allowed
   const seconds = reports.reduce((sum, { stats }) => sum + (stats?.seconds ?? 0), 0)
   return (
-    `tests="${reports.length + invalidCount}" failures="${count('failed')}" errors="${errors}" ` +
-    `skipped="${count('expected-failure')}" time="${seconds.toFixed(3)}"`
+    `tests="${reports.length + others.length}" failures="${count('failed')}" errors="${errors}" ` +
+    `skipped="${count('expected-failure') + allowed}" time="${seconds.toFixed(3)}"`
   )
 }
 
-function errorLines({ file, name, messages }: JobError): readonly string[] {
+function errorLines(error: JobError): readonly string[] {
+  const { file, name, messages, isAllowed } = error
   const type = name === 'load' ? 'invalid-file' : 'incomplete'
   const message = quoteAttribute(messages[0] ?? '')
   return [
-    `  <testsuite name=${quoteAttribute(file)} ${formatCounts([], 1)}>`,
+    `  <testsuite name=${quoteAttribute(file)} ${formatCounts([], [error])}>`,
     `    <testcase classname=${quoteAttribute(file)} name="${name}" file=${quoteAttribute(file)}>`,
-    `      <error message=${message} type="${type}">${escapeXml(messages.join('\n'))}</error>`,
+    isAllowed
+      ? `      <skipped message=${message}/>`
+      : `      <error message=${message} type="${type}">${escapeXml(messages.join('\n'))}</error>`,
     '    </testcase>',
     '  </testsuite>',
   ]

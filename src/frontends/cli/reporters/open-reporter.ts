@@ -1,13 +1,13 @@
 import { throwIssue } from '../../../base/errors.ts'
 import { escapeOutput } from '../../../base/text/escape.ts'
 import type { Terminal } from '../terminal.ts'
-import { appendToFile, writeWithDirectory } from '../write-file.ts'
-import { githubReporter } from './github.ts'
+import { appendToFile, isStream, type OutputFile } from '../write-file.ts'
+import { findSummaryFile, githubReporter } from './github.ts'
 import { htmlReporter } from './html.ts'
 import { jsonReporter, ndjsonReporter } from './json.ts'
 import { junitReporter } from './junit.ts'
 import { prettyReporter } from './pretty.ts'
-import type { JobInfo, Reporter, ReporterName, ReportOutput } from './reporter.ts'
+import type { JobInfo, JobResult, Reporter, ReporterName, ReportOutput } from './reporter.ts'
 import { tapReporter } from './tap.ts'
 
 /** One value of `--reporter`. */
@@ -15,6 +15,24 @@ export interface ReporterSpec {
   readonly name: ReporterName
   /** Undefined for stdout. */
   readonly file: string | undefined
+}
+
+const toOutputFile = (name: ReporterName, path: string): OutputFile => ({
+  path,
+  example: `--reporter ${name}=out/report`,
+  createsDirectory: true,
+})
+
+/** Returns the files that reporters write. A command claims them before it opens the reporters. */
+export function listReportFiles(
+  specs: readonly ReporterSpec[],
+  env: Terminal['env'],
+): readonly OutputFile[] {
+  const summary = specs.some(({ name }) => name === 'github') ? findSummaryFile(env) : undefined
+  const reports = specs.flatMap(({ name, file }) =>
+    file === undefined ? [] : toOutputFile(name, file),
+  )
+  return summary === undefined ? reports : [...reports, summary]
 }
 
 /**
@@ -51,24 +69,27 @@ function throwStdoutConflict(names: readonly string[]): never {
   })
 }
 
-/** @throws {SimError} CLI_CANNOT_WRITE. */
-function createOutput(file: string | undefined, name: string, terminal: Terminal): ReportOutput {
-  const { name: program, env, out, outRaw, status } = terminal
-  const common = { name: program, env }
-  if (file === undefined) {
-    const canRedraw = terminal.isErrTerminal && env.TERM !== 'dumb'
-    return { ...common, out, outRaw, progress: canRedraw ? status : undefined }
+function createStandardOutput(terminal: Terminal): ReportOutput {
+  const { name, env, out, outRaw, status } = terminal
+  const canRedraw = terminal.isErrTerminal && env.TERM !== 'dumb'
+  return { name, env, out, outRaw, progress: canRedraw ? status : undefined }
+}
+
+/** The first write replaces the content of the file. */
+function createFileOutput(file: OutputFile, { name, env }: Terminal): ReportOutput {
+  let isFirst = true
+  const outRaw = (text: string): void => {
+    appendToFile(file, text, isFirst)
+    isFirst = false
   }
-  const report = { path: file, example: `--reporter ${name}=out/report` }
-  // Create the file now, so that an unwritable path fails before the runs start.
-  writeWithDirectory(report, '')
-  const append = (text: string): void => appendToFile(report, text)
-  return {
-    ...common,
-    out: (text) => append(escapeOutput(text)),
-    outRaw: append,
-    progress: undefined,
-  }
+  return { name, env, out: (text) => outRaw(escapeOutput(text)), outRaw, progress: undefined }
+}
+
+/** What a report that is written at the end of a job says until then, and if the process is killed. */
+const UNFINISHED: JobResult = {
+  completed: 0,
+  stoppedEarly: true,
+  problems: ['The command did not finish, so this report has none of its results.'],
 }
 
 /** @throws {SimError} CLI_CANNOT_WRITE. */
@@ -77,7 +98,16 @@ export function openReporter(
   terminal: Terminal,
   job: JobInfo,
 ): Reporter {
-  const output = createOutput(file, name, terminal)
+  if (file === undefined) return createReporter(name, createStandardOutput(terminal), job)
+  const openFile = () => createFileOutput(toOutputFile(name, file), terminal)
+  // The report of an earlier job must not pass for the result of this one.
+  if ((name === 'junit' || name === 'json') && !isStream(file))
+    createReporter(name, openFile(), { ...job, count: Infinity }).end(UNFINISHED)
+  else openFile().outRaw('')
+  return createReporter(name, openFile(), job)
+}
+
+function createReporter(name: ReporterName, output: ReportOutput, job: JobInfo): Reporter {
   switch (name) {
     case 'pretty':
       return prettyReporter(output, job)
@@ -90,7 +120,7 @@ export function openReporter(
     case 'json':
       return jsonReporter(output, job)
     case 'ndjson':
-      return ndjsonReporter(output)
+      return ndjsonReporter(output, job)
     case 'html':
       return htmlReporter(output, job)
   }

@@ -47,6 +47,8 @@ export interface JobResult {
   readonly completed: number
   /** True if some planned runs did not run. */
   readonly stoppedEarly: boolean
+  /** True if the job passes although it stopped early, as after `--max-time`. Default: false. */
+  readonly isStopAllowed?: boolean
   /**
    * Full sentences about problems that belong to no run: why a search is inconclusive, or which
    * runs `merge-reports` is missing.
@@ -90,8 +92,14 @@ export const REPORTERS = ['pretty', 'tap', 'junit', 'github', 'json', 'ndjson', 
 export const formatVersions = ({ versions: { etcdsim, node } }: JobInfo): string =>
   `etcdsim ${etcdsim}, Node ${node}`
 
-/** Returns the message for a job that stopped early, or '' if it completed. */
-export const formatEarlyStop = (
-  { count }: JobInfo,
-  { completed, stoppedEarly }: JobResult,
-): string => (stoppedEarly ? `stopped after ${formatShare(completed, count)} runs` : '')
+/** Returns the number of planned runs without a result, or null if only a time limit ends them. */
+export const countNotRun = ({ count }: JobInfo, { completed }: JobResult): number | null =>
+  count === Infinity ? null : count - completed
+
+/** Returns the sentence that marks a job as incomplete, or '' if it completed. */
+export function formatEarlyStop(job: JobInfo, end: JobResult): string {
+  if (!end.stoppedEarly) return ''
+  const notRun = countNotRun(job, end)
+  const rest = notRun === null ? '' : `, so ${notRun} did not run`
+  return `Incomplete: stopped after ${formatShare(end.completed, job.count)} runs${rest}.`
+}

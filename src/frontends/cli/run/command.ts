@@ -5,27 +5,28 @@
 // passes the results to the reporters in plan order, so the output does not depend on `--jobs`. The
 // remaining files implement individual options, such as `--watch`, `--resume` and `--shrink`.
 
-import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { packageVersion } from '../../files/package.ts'
-import { formatWarnings, renderIssues } from '../error-handler.ts'
+import { formatSkipped, formatWarnings, renderIssues } from '../error-handler.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
 import { reportSearch } from '../report-search.ts'
-import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
+import { listReportFiles, openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { builtinScenarioFiles } from '../scenario-files.ts'
 import { iterateSeeds, type SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { openTaskPool } from '../worker-pool.ts'
-import { type ExtensionOptions, loadExtensions } from './extensions.ts'
+import { FileGuard } from '../write-file.ts'
+import { type ExtensionOptions, listModuleFiles, loadExtensions } from './extensions.ts'
 import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
 import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
 import { createPlanSubject } from './plan-subject.ts'
-import { ResumeFile } from './resume-file.ts'
+import { ResumeFile, toResumeOutput } from './resume-file.ts'
 import { RUN_TASKS, type RunSettings, type SearchSettings } from './run-task.ts'
 import type { ShrinkOptions } from './shrink-failures.ts'
+import { createTraceDirectory, toSafeName } from './trace-folder.ts'
 
 export interface RunCommandOptions extends ShrinkOptions, ExtensionOptions {
   /** Simulate this version instead of each scenario's own. */
@@ -74,7 +75,8 @@ export async function runCommand(
 ): Promise<ExitCode> {
   if (options.watch !== true) return runOnce(args, options, terminal)
   const { watchFiles } = await import('./watch.ts')
-  return watchFiles(args, () => runOnce(args, options, terminal), terminal)
+  const runAgain = () => runOnce(args, options, { ...terminal, files: new FileGuard() })
+  return watchFiles(args, runAgain, terminal)
 }
 
 async function runOnce(
@@ -82,22 +84,28 @@ async function runOnce(
   options: RunCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
+  let inputs = await loadInputs(args, options)
+  // An invalid module is reported before any worker starts.
+  loadExtensions(inputs.extensions, inputs.bugs)
+  claimOutputs(inputs, options, terminal)
   if (options.update === true) {
     const { updateExpectations } = await import('./update.ts')
-    const { loaded, bugs } = await loadInputs(args, options)
+    const { loaded, bugs } = inputs
     await updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
+    inputs = await loadInputs(args, options)
   }
-  const inputs = await loadInputs(args, options)
   const { loaded, bugs } = inputs
   if (loaded.invalidFiles.length > 0) {
     terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
-  terminal.err(formatWarnings(loaded.warnings))
+  terminal.err(formatWarnings(loaded.warnings) + formatSkipped(loaded.skipped))
+  if (inputs.isReportIncomplete)
+    terminal.err(
+      `warning: "${options.failed}" is incomplete. The runs that it lacks are not run.\n`,
+    )
   const { seed, seeds, shard, bail, maxTime, search } = options
   const isSearch = search !== undefined
-  const settings = createRunSettings(inputs, options)
-  // An invalid module is reported before any worker starts.
-  loadExtensions(settings.extensions, bugs)
+  const settings = createRunSettings(inputs, options, terminal)
   const interruption = new AbortController()
   const { signal } = interruption
   void terminal.interrupted?.().then(() => interruption.abort())
@@ -180,6 +188,8 @@ interface JobInputs {
   readonly bugs: readonly string[]
   readonly etcdVersion: EtcdVersion | undefined
   readonly extensions: ExtensionOptions
+  /** True if the job that wrote the report of `--failed` stopped early. */
+  readonly isReportIncomplete: boolean
 }
 
 const NO_FAILED_RUNS: FailedRuns = { runs: [], invalidFiles: [], bugs: [] }
@@ -196,29 +206,30 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
   const files = [...args, ...previous.invalidFiles, ...seedsByFile.keys()]
   const { etcdVersion = previous.etcdVersion } = options
   const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [], etcdVersion)
-  rejectReportsOverInputs(options.reporter ?? [], loaded)
   const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
   const { module, failOnKnownBugs, strict } = { ...previous.extensions, ...options }
   const bugs = [...new Set([...requestedBugs, ...previous.bugs])]
-  return { requests, loaded, bugs, etcdVersion, extensions: { module, failOnKnownBugs, strict } }
+  const extensions = { module, failOnKnownBugs, strict }
+  const isReportIncomplete = previous.stoppedEarly === true
+  return { requests, loaded, bugs, etcdVersion, extensions, isReportIncomplete }
 }
 
-function rejectReportsOverInputs(
-  reporters: readonly ReporterSpec[],
-  { scenarios, invalidFiles }: LoadedScenarios,
+/** @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE. */
+function claimOutputs(
+  { loaded, extensions }: JobInputs,
+  { failed, reporter = [], resume, trace }: RunCommandOptions,
+  { files, env }: Terminal,
 ): void {
-  const inputs = [...scenarios, ...invalidFiles].flatMap(({ file }) => (file ? resolve(file) : []))
-  for (const { name, file } of reporters) {
-    if (!file || !inputs.includes(resolve(file))) continue
-    throwIssue({
-      code: 'CLI_FILE_EXISTS',
-      message: `The ${name} report would overwrite the scenario "${file}".`,
-      hint: 'Choose another file for --reporter.',
-    })
-  }
+  for (const path of [...loaded.paths, ...listModuleFiles(extensions.module)]) files.addInput(path)
+  if (failed !== undefined) files.addInput(failed)
+  if (trace !== undefined) createTraceDirectory(trace)
+  files.claim([
+    ...listReportFiles(reporter, env),
+    ...(resume === undefined ? [] : [toResumeOutput(resume)]),
+  ])
 }
 
 function throwNoScenarios(): never {
@@ -239,7 +250,7 @@ function chooseJobCount(
   requested: number | undefined,
   { cores = 1 }: Terminal,
 ): number {
-  const files = new Map(scenarios.map(({ file, name }) => [file, name]))
+  const files = new Map(scenarios.map(({ file, name }) => [file, toSafeName(name).toLowerCase()]))
   const hasNameClash = trace !== undefined && new Set(files.values()).size < files.size
   if (hasNameClash) return 1
   return requested ?? (count < MIN_RUNS_FOR_WORKERS ? 1 : cores)
@@ -248,6 +259,7 @@ function chooseJobCount(
 function createRunSettings(
   { loaded: { scenarios }, bugs, etcdVersion, extensions }: JobInputs,
   options: RunCommandOptions,
+  { files }: Terminal,
 ): RunSettings {
   const { checkDeterminism = false, reporter = [], trace, traceOn = 'all' } = options
   return {
@@ -261,5 +273,6 @@ function createRunSettings(
     needsCoverage: options.resume !== undefined || options.search !== undefined,
     trace,
     traceOn,
+    fileUses: files.uses,
   }
 }

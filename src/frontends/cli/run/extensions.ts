@@ -51,6 +51,19 @@ export function loadExtensions(
   return { properties, bugs: all, failOnKnownBugs, strict, allowIdleProperties: true }
 }
 
+/**
+ * Returns the file of a loaded module, and the files that it has loaded. Node does not record
+ * those that an ES module imports.
+ */
+export function listModuleFiles(path: string | undefined): readonly string[] {
+  if (path === undefined) return []
+  const require = createRequire(import.meta.url)
+  const file = require.resolve(resolve(path))
+  const modules = new Set([require.cache[file]])
+  for (const module of modules) for (const child of module?.children ?? []) modules.add(child)
+  return [...modules].map((module) => module?.filename ?? file)
+}
+
 function readExports(path: string): Extensions {
   const exported = blameModule(path, 'cannot be loaded', () => requireModule(path))
   const { properties = [], bugs = [] }: Extensions = Object(exported)

@@ -13,6 +13,7 @@ export interface FailedRuns {
   /** The value of `--etcd-version`. */
   readonly etcdVersion?: EtcdVersion | undefined
   readonly extensions?: RunReport['extensions']
+  readonly stoppedEarly?: boolean | undefined
 }
 
 /**
@@ -25,6 +26,7 @@ export function readFailedRuns(path: string): FailedRuns {
       runs,
       bugs = [],
       invalidFiles = [],
+      stoppedEarly,
     } = JSON.parse(readFileSync(path, 'utf8')) as Partial<Report>
     if (runs?.every(({ injected }) => injected === undefined)) {
       const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'crashed')
@@ -32,6 +34,7 @@ export function readFailedRuns(path: string): FailedRuns {
         runs: failed.map(({ file, seed }) => ({ file, seed })),
         invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
+        stoppedEarly,
         etcdVersion: runs.find(({ etcdVersion }) => etcdVersion)?.etcdVersion,
         extensions: runs[0]?.extensions,
       }
@@ -47,6 +50,7 @@ export function readFailedRuns(path: string): FailedRuns {
 }
 
 interface Report {
+  readonly stoppedEarly: boolean
   readonly runs: readonly RunReport[]
   readonly invalidFiles: readonly { readonly file: string }[]
   readonly bugs: readonly string[]

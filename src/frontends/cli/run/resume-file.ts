@@ -1,13 +1,12 @@
 import { createHash } from 'node:crypto'
-import { appendFileSync, mkdirSync, readFileSync, truncateSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
 import { parseJsonObject } from '../../../base/json.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../files/package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import type { SeedRange } from '../seed-range.ts'
-import { appendToFile, writeOrThrow } from '../write-file.ts'
+import { appendToFile, isStream, type OutputFile, writeOrThrow } from '../write-file.ts'
 import type { ExtensionOptions } from './extensions.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
 import type { SearchSettings } from './run-task.ts'
@@ -101,7 +100,7 @@ export class ResumeFile {
   }
 
   private append(record: PlanRecord | RunRecord): void {
-    appendToFile({ path: this.path, example: EXAMPLE }, `${JSON.stringify(record)}\n`)
+    appendToFile(toResumeOutput(this.path), `${JSON.stringify(record)}\n`)
   }
 
   private toPlannedBatch({ scenario, seeds, faults }: Batch): PlannedBatch {
@@ -150,8 +149,8 @@ const runKey = (input: string, { seed, fault = 0 }: Pick<RunReport, 'seed' | 'fa
 
 /** Creates the file if necessary, drops a partial last line, and returns the complete lines. */
 function openForAppend(path: string): string {
-  return writeOrThrow({ path, example: EXAMPLE }, () => {
-    mkdirSync(dirname(path), { recursive: true })
+  return writeOrThrow(toResumeOutput(path), () => {
+    if (isStream(path)) throwNotAResumeFile(path)
     appendFileSync(path, '')
     const bytes = readFileSync(path)
     if (!isResumeFile(bytes.toString('utf8', 0, PLAN_PREFIX.length))) throwNotAResumeFile(path)
@@ -161,7 +160,11 @@ function openForAppend(path: string): string {
   })
 }
 
-const EXAMPLE = '--resume out/part-1.ndjson'
+export const toResumeOutput = (path: string): OutputFile => ({
+  path,
+  example: '--resume out/part-1.ndjson',
+  createsDirectory: true,
+})
 
 /** Every resume file starts with a `PlanRecord`. */
 const PLAN_PREFIX = '{"job":"'

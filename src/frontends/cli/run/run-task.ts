@@ -9,6 +9,7 @@ import type { CaseOptions, CaseResult } from '../../../search/scenario-cases.ts'
 import { rethrowWithSeed, watchBugs } from '../../../search/tally.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
+import { FileGuard, type FileUse } from '../write-file.ts'
 import type { JobCases } from './cases.ts'
 import { type ExtensionOptions, formatExtensionArgs, loadExtensions } from './extensions.ts'
 import type { PlannedRun, RunTask } from './plan.ts'
@@ -36,6 +37,8 @@ export interface RunSettings {
   /** Directory to write traces to. */
   readonly trace: string | undefined
   readonly traceOn: 'all' | 'failed'
+  /** The files that a trace must not overwrite. */
+  readonly fileUses: readonly FileUse[]
 }
 
 /** Whether a scenario gets generated faults. A generated one gets them under `run` too. */
@@ -102,10 +105,12 @@ export interface TaskResult extends RunReport {
 /** Each task is one run of one scenario. */
 export const RUN_TASKS: TaskKind<RunSettings, RunTask, TaskResult> = { createHandler }
 
-/** @throws {SimError} if the directory of `--trace` is unusable. */
 function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> {
   const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
-  const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
+  const traces =
+    settings.trace === undefined
+      ? null
+      : new TraceFolder(settings.trace, new FileGuard(settings.fileUses))
   const loaded = loadExtensions(settings.extensions, bugs)
   const watched = watchBugs(loaded.bugs)
   const extensions = { ...loaded, bugs: watched.bugs }

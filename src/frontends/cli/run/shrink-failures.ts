@@ -1,7 +1,7 @@
 // Shrinks and saves a failure of `run --shrink` or `fuzz`. It writes to stderr, because its result
 // depends on the speed of the computer and stdout may be a report.
 
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { InterruptedError } from '../../../base/interruption.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
@@ -15,7 +15,7 @@ import { quotePath, toPortablePath } from '../../files/platform.ts'
 import { formatRunName } from '../reporters/run-report.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeWithDirectory } from '../write-file.ts'
+import { writeScenario } from '../write-file.ts'
 import { JobCases } from './cases.ts'
 import { formatExtensionArgs, loadExtensions } from './extensions.ts'
 import type { PlannedRun } from './plan.ts'
@@ -44,7 +44,7 @@ export class FailureShrinker {
 
   /**
    * A failure that cannot be shrunk is mentioned, and is not an error.
-   * @throws {SimError} CLI_CANNOT_WRITE.
+   * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE.
    */
   async shrinkAndSave(run: PlannedRun, report: TaskResult, budget: ShrinkBudget): Promise<void> {
     const { terminal, settings, folders, output } = this
@@ -55,10 +55,9 @@ export class FailureShrinker {
     const folder = folders.has(name) ? `${name}-${folders.size + 1}` : name
     folders.add(folder)
     const path = toPortablePath(join(output, folder, 'shrunk.yaml'))
-    const example = '--output out'
-    writeWithDirectory({ path, example }, shrunk.yaml)
-    for (const [file, bytes] of shrunk.files)
-      writeWithDirectory({ path: join(dirname(path), file), example }, Buffer.from(bytes, 'latin1'))
+    const file = { path, example: '--output out', createsDirectory: true }
+    terminal.files.claim([file])
+    writeScenario(terminal.files, file, shrunk)
     const limit = budget.signal?.aborted ? 'interrupted' : 'time limit reached'
     const state = shrunk.isMinimal ? 'minimal' : `${limit}, may not be minimal`
     const args = [quotePath(path), ...formatExtensionArgs(settings.extensions)]

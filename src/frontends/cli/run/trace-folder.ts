@@ -4,37 +4,42 @@ import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../files/package.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import type { RunReport } from '../reporters/run-report.ts'
-import { createOutputDirectory, writeAtomically } from '../write-file.ts'
+import { createOutputDirectory, type FileGuard, writeOutputFile } from '../write-file.ts'
 
 const EXAMPLE = '--trace traces'
 
 /** Seeds are truncated to this length in file names. */
 const MAX_SEED_LENGTH = 64
 
+export const toSafeName = (text: string): string => text.replace(/[^\w.-]/g, '_')
+
 /** Returns the name of a file or directory for one run of a scenario, without an extension. */
 export const toFileName = ({ name, seed, fault }: RunReport): string =>
-  `${name}-${seed.slice(0, MAX_SEED_LENGTH)}${fault === undefined ? '' : `-fault-${fault}`}`.replace(
-    /[^\w.-]/g,
-    '_',
+  toSafeName(
+    `${name}-${seed.slice(0, MAX_SEED_LENGTH)}${fault === undefined ? '' : `-fault-${fault}`}`,
   )
 
-/** The output directory of `--trace`. */
+/** @throws {SimError} CLI_CANNOT_WRITE. */
+export const createTraceDirectory = (path: string): void =>
+  createOutputDirectory({ path, example: EXAMPLE })
+
+/** The output directory of `--trace`, which must exist. */
 export class TraceFolder {
   private readonly folder: string
+  private readonly guard: FileGuard
   private readonly version = packageVersion()
   private readonly usedNames = new Set<string>()
 
-  /** @throws {SimError} CLI_CANNOT_WRITE if the directory cannot be created. */
-  constructor(folder: string) {
+  constructor(folder: string, guard: FileGuard) {
     this.folder = folder
-    createOutputDirectory({ path: folder, example: EXAMPLE })
+    this.guard = guard
   }
 
-  /** @throws {SimError} CLI_CANNOT_WRITE. */
+  /** @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE. */
   write(run: Run, report: RunReport): void {
-    const path = join(this.folder, `${this.reserveName(report)}.ndjson`)
-    const lines = serializeTrace(run, { version: this.version })
-    writeAtomically({ path, example: EXAMPLE }, joinIntoBlocks(lines))
+    const file = { path: join(this.folder, `${this.reserveName(report)}.ndjson`), example: EXAMPLE }
+    this.guard.claim([file])
+    writeOutputFile(file, joinIntoBlocks(serializeTrace(run, { version: this.version })))
   }
 
   /**

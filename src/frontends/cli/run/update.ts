@@ -8,7 +8,7 @@ import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { pathKind } from '../path-kind.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeAtomically } from '../write-file.ts'
+import { writeOutputFile } from '../write-file.ts'
 
 /**
  * Implements `--update`: replaces the values of failed expectations with the actual ones, and lists
@@ -35,7 +35,7 @@ export async function updateExpectations(
     )
     for (const note of notes) err(`${file}:${note}\n`)
     if (count === 0) continue
-    writeAtomically({ path: file, example: '--update' }, [updated])
+    writeOutputFile({ path: file, example: '--update' }, [updated])
     err(`${file}: ${formatCount(count, 'value')} updated\n`)
   }
 }
@@ -88,7 +88,15 @@ function applyActualValues(
 ): { readonly updated: string; readonly count: number; readonly notes: readonly string[] } {
   const document = parseDocument(text)
   const notes: string[] = []
-  const changes = expectations.flatMap(({ expectation, observed }, index) => {
+  // An item of `expect` with a list in `on` has become one expectation for each machine.
+  const places = expectations.map(
+    ({ expectation: { location } }) => `${location?.line}:${location?.column}`,
+  )
+  const items = [...new Set(places)]
+  const changes = expectations.flatMap(({ expectation, observed }, position) => {
+    const place = places[position] ?? ''
+    const index = items.indexOf(place)
+    const isShared = places.indexOf(place) !== places.lastIndexOf(place)
     const { kind } = expectation.timing
     if (kind === 'always' || kind === 'never') return []
     const line = expectation.location?.line
@@ -96,7 +104,10 @@ function applyActualValues(
       const node = document.getIn(['expect', index, ...path], true)
       return { path, value, node: isNode(node) ? node : undefined }
     })
-    const refusal = differences.map(explainWeakening).find((reason) => reason !== undefined)
+    const refusal =
+      isShared && differences.length > 0
+        ? 'it applies to several machines'
+        : differences.map(explainWeakening).find((reason) => reason !== undefined)
     if (refusal !== undefined) {
       notes.push(`${line}: not updated, because ${refusal}. If that is intended, edit it by hand.`)
       return []

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { openScenarios } from '../open-scenario.ts'
+import { pathKind } from '../path-kind.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 const POLL_INTERVAL_MS = 200
@@ -30,10 +31,7 @@ export async function watchFiles(
   }
 }
 
-/**
- * Returns the scenario files and the files that they include. For an invalid scenario, only the file
- * itself is watched.
- */
+/** Returns the scenario files, even missing ones, and the files that they include. */
 async function findWatchedPaths(args: readonly string[]): Promise<readonly string[]> {
   const { paths, invalidFiles } = await openScenarios(args)
   return [...invalidFiles.map(({ file }) => file), ...paths]
@@ -42,7 +40,8 @@ async function findWatchedPaths(args: readonly string[]): Promise<readonly strin
 const statSignature = (paths: readonly string[]): string =>
   paths
     .map((path) => {
-      const stats = statSync(path, { throwIfNoEntry: false })
+      const stats =
+        pathKind(path) === 'file' ? statSync(path, { throwIfNoEntry: false }) : undefined
       return `${stats?.mtimeMs} ${stats?.size}`
     })
     .join()

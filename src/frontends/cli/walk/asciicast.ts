@@ -17,17 +17,19 @@ export interface AsciicastOptions extends WalkedRun {
 
 /**
  * Writes a walkthrough in asciinema's asciicast format.
- * @throws {SimError} CLI_CANNOT_WRITE.
+ * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE.
  */
 export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): ExitCode {
   const { scenario, seed, style, file } = options
+  const output = { path: file, example: '--cast walk.cast' }
+  if (file !== '-') terminal.files.claim([output])
   const run = options.saved ?? simulateWalk(options)
   const sections = renderWalkthroughSections(run, style)
   const { title } = scenario
   const command = run.reproCommand.replace(/^etcdsim run /, 'etcdsim walk ')
   const text = `${[...renderAsciicast(sections, { title, command, width: style.width })].join('\n')}\n`
   if (file === '-') terminal.out(text)
-  else writeOutputFile({ path: file, example: '--cast walk.cast' }, text)
+  else writeOutputFile(output, [text])
   if (file !== '-') {
     terminal.err(`${file}: ${formatDuration(run.end.at)} of ${scenario.name}, seed ${seed}\n`)
   }

@@ -70,6 +70,9 @@ export async function walkCommand(
   const seed = options.seed ?? scenario.seed
   if (options.cast !== undefined) {
     const { writeAsciicast } = await import('./asciicast.ts')
+    const { listModuleFiles } = await import('../run/extensions.ts')
+    for (const path of listModuleFiles(module)) terminal.files.addInput(path)
+    if (saved !== undefined) terminal.files.addInput(file)
     const castStyle = {
       ...style,
       width: options.width ?? DEFAULT_WIDTH,
