@@ -9,8 +9,22 @@ import type { Scenario } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import { validateScenario } from './validate.ts'
 
-/** A type that also accepts a value that is declared `as const`. */
-export type DeepReadonly<T> = T extends object ? { readonly [K in keyof T]: DeepReadonly<T[K]> } : T
+/**
+ * A type that accepts a variable with `as const`, which is read-only, or without it, in which
+ * TypeScript widens literals and tuples. Editors still suggest the literals, but only validation at
+ * run time enforces them.
+ */
+export type Widened<T> = T extends string
+  ? T | (string & {})
+  : T extends number
+    ? number
+    : T extends boolean
+      ? boolean
+      : T extends readonly (infer Item)[]
+        ? readonly Widened<Item>[]
+        : T extends object
+          ? { readonly [K in keyof T]: Widened<T[K]> }
+          : T
 
 /** Options for {@link scenario}. */
 export interface BuildOptions {
@@ -44,14 +58,14 @@ export interface BuildOptions {
  * })
  * ```
  */
-export function scenario(input: DeepReadonly<ScenarioInput>, options: BuildOptions = {}): Scenario {
+export function scenario(input: Widened<ScenarioInput>, options: BuildOptions = {}): Scenario {
   validateOptions('scenario', options, { read: FUNCTION })
   return build(input, options)
 }
 
 type InternalBuildOptions = BuildOptions & Pick<ResolveOptions, 'appHosts'>
 
-function build(input: DeepReadonly<ScenarioInput>, options: InternalBuildOptions): Scenario {
+function build(input: Widened<ScenarioInput>, options: InternalBuildOptions): Scenario {
   const result = validateScenario(toPlainData(input, 'scenario'), {
     file: null,
     read: options.read ?? (() => undefined),
@@ -68,7 +82,7 @@ function build(input: DeepReadonly<ScenarioInput>, options: InternalBuildOptions
  * which `duration` is optional; a scenario from `scenario` or `loadScenario`; or a number N, which
  * means `{ cluster: N }`.
  */
-export type ScenarioArgument = number | Partial<DeepReadonly<ScenarioInput>> | Scenario
+export type ScenarioArgument = number | Partial<Widened<ScenarioInput>> | Scenario
 
 /**
  * Returns the scenario that an argument stands for. Without a `duration`, it ends at
