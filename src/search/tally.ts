@@ -149,10 +149,11 @@ export class SearchTally {
     const before = new Map(this.checks)
     for (const check of customChecks) {
       const key = `${check.file} ${check.name}`
-      const { checked = 0, hasFailedRun = false } = this.checks.get(key) ?? {}
+      const { checked = 0, hasFailedRun = false, awaitsCluster = true } = this.checks.get(key) ?? {}
       this.checks.set(key, {
         ...check,
         checked: checked + check.checked,
+        awaitsCluster: awaitsCluster && check.awaitsCluster === true,
         runs: (before.get(key)?.runs ?? 0) + 1,
         hasFailedRun: hasFailedRun || hasFailed,
       })
@@ -213,10 +214,12 @@ export class SearchTally {
   describeUnmetProperties(): readonly string[] {
     return this.unmet
       .filter(({ file }) => file !== undefined || this.failures === 0)
-      .map(
-        ({ kind, name, file, runs }) =>
-          `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''} was never true in ${formatCount(runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`,
-      )
+      .map(({ kind, name, file, runs, awaitsCluster }) => {
+        const property = `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''}`
+        return awaitsCluster
+          ? `${property} was never checked, because the cluster never formed in ${formatCount(runs, 'run')}. To check its boot too, set "from" to power-on.`
+          : `${property} was never true in ${formatCount(runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`
+      })
   }
 
   /**

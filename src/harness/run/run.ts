@@ -128,6 +128,8 @@ export interface RunCheck {
   readonly kind?: StateProperty['kind']
   /** Present for a property that is written in a scenario file. */
   readonly file?: string
+  /** Present for an `always` or a `sometimes` that was never evaluated, because the cluster never formed. */
+  readonly awaitsCluster?: boolean
   /** True if the run never violated the invariant. */
   readonly holds: boolean
   /**
@@ -225,11 +227,13 @@ export function summarizeChecks(
 ): readonly RunCheck[] {
   const expected = new Set(listExpectedViolations(simulation.scenario))
   const { file, properties } = simulation.scenario
+  const { awaitsCluster } = simulation.properties
   return simulation.checks.results.map(({ kind, name, checked, unit, violations }) => {
     const holds = violations.length === 0 && !(kind && failures.some((one) => one.name === name))
     return {
       name,
       ...(kind && { kind }),
+      ...(kind && kind !== 'eventually' && awaitsCluster && { awaitsCluster }),
       ...(file !== null && properties?.some((one) => one.name === name) && { file }),
       checked: kind === 'eventually' ? Number(holds) : checked,
       unit,
