@@ -1,4 +1,5 @@
 import type { ClusterView } from '../../analysis/invariants/property.ts'
+import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import { requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
@@ -10,7 +11,7 @@ import {
   STRING,
   validateOptions,
 } from '../../base/arguments.ts'
-import { throwIssue } from '../../base/errors.ts'
+import { SimError, throwIssue } from '../../base/errors.ts'
 import {
   type Duration,
   formatDuration,
@@ -20,7 +21,7 @@ import {
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
+import { formatOverrun, formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { followersOf, leaderOf } from '../../harness/run/assertions/state.ts'
 import { LazyClusterView } from '../../harness/run/cluster-view.ts'
 import {
@@ -29,7 +30,6 @@ import {
   markIfIdle,
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
-import { rejectOptions } from '../../harness/run/properties.ts'
 import { formatFailures } from '../../harness/run/report/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
@@ -168,7 +168,8 @@ export class World {
   private readonly calls = new PendingCalls()
   /** The steps that `apply` has scheduled, each with an error whose stack shows the call. */
   private readonly applied = new Map<ScenarioStep, Error>()
-  private lastAlwaysAt: SimTime | undefined
+  /** The calls of `always`. */
+  private readonly watched: { readonly since: SimTime; readonly toleranceUs: Micros }[] = []
   /** The latest result of each of the body's assertions that has held. */
   private readonly asserted = new Map<Expectation, ExpectationResult>()
   private readonly warnings: RunWarning[] = []
@@ -457,25 +458,38 @@ export class World {
    * changes. The test fails as soon as the condition does not hold.
    * @param condition A function, which is called like the predicate of an `always` property, or a
    *   scenario's assertions. Events count from this call.
+   * @param options With `tolerance`, the condition may be false, or throw, for at most that long at
+   *   a time. Default: none.
    * @example
    * ```ts
    * world.always(() => lockHolders.size <= 1)
+   * world.always({ leader: 'any' }, { tolerance: '5s' })
    * ```
    */
-  always(condition: ((cluster: ClusterView) => boolean) | Assertions, ...extra: never[]): void {
-    rejectOptions('world.always', extra)
+  always(
+    condition: ((cluster: ClusterView) => boolean) | Assertions,
+    options: { readonly tolerance?: Duration } = {},
+  ): void {
+    validateOptions('world.always', options, { tolerance: CHECKED_LATER })
+    const toleranceUs = requireDuration(options.tolerance ?? '0s', 'tolerance')
     const { scheduler } = this
     const error = new Error()
     const holds =
       typeof condition === 'function' ? condition : this.toCondition('always', condition, error)
-    const observe = (cluster: ClusterView = new LazyClusterView(scheduler.lagging)): void =>
-      requireHolds('always', holds(cluster), error)
+    const timer = options.tolerance === undefined ? undefined : new ToleranceTimer(toleranceUs)
+    const observe = (cluster?: ClusterView): void => {
+      // A timer also has to see the state become right, for which the simulation must not lag.
+      const view = cluster ?? new LazyClusterView(timer ? this.simulation : scheduler.lagging)
+      const verify = () => requireHolds('always', holds(view), error)
+      if (timer === undefined) verify()
+      else tolerate(scheduler, timer, verify)
+    }
     this.failOnError(observe)
     scheduler.observers.add(observe)
-    if (this.lastAlwaysAt === undefined) wakeOn(scheduler, STATE_CHANGES)
-    if (typeof condition === 'function')
+    if (this.watched.length === 0) wakeOn(scheduler, STATE_CHANGES)
+    if (typeof condition === 'function' || timer !== undefined)
       scheduler.observeState((cluster) => this.failOnError(() => observe(cluster)))
-    this.lastAlwaysAt = scheduler.now
+    this.watched.push({ since: scheduler.now, toleranceUs })
   }
 
   /** Converts assertions to a condition, which throws `error` with the actual state if one is false. */
@@ -525,8 +539,11 @@ export class World {
     if (scheduler.failure !== undefined) throw scheduler.failure.value
     if (!hasGeneratedFaults) this.requireNoLateStep()
     await this.steps.runToEnd()
-    if (this.lastAlwaysAt === scheduler.now)
-      this.warnOfIdleCall('world.always()', 'no time passed after the call')
+    const idle = this.watched.find(({ since, toleranceUs }) => scheduler.now - since <= toleranceUs)
+    if (idle !== undefined) {
+      const time = idle.toleranceUs === 0 ? 'no time' : 'no more than its tolerance'
+      this.warnOfIdleCall('world.always()', `${time} passed after the call`)
+    }
     const apps = examineApps(parts.apps.started, parts.runtime, options)
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
@@ -650,6 +667,31 @@ export class World {
       hint: "Use fetch with world.url(), or set 'etcd-version' to '3.6'.",
     })
   }
+}
+
+/** Calls `verify`, and rethrows its error only once it has thrown for longer than the tolerance. */
+function tolerate(scheduler: Scheduler, timer: ToleranceTimer, verify: () => void): void {
+  // Another call could overwrite the message of the error that has failed the test.
+  if (scheduler.failure !== undefined) return
+  let error: Error | undefined
+  try {
+    verify()
+  } catch (thrown) {
+    if (thrown instanceof SimError && thrown.issues[0]?.code !== 'TESTING_NO_SUCH_ROLE')
+      throw thrown
+    error = toError(thrown)
+  }
+  const wasRight = timer.since === undefined
+  const overrun = timer.observe(scheduler.now, error !== undefined)
+  if (error === undefined) return
+  if (overrun !== undefined) {
+    const cause = `always() failed ${formatOverrun(overrun)}`
+    throw withMessage(error, [`${cause}: ${error.message}`])
+  }
+  // The task also restarts fast-forwarding, which thus skips only cycles that begin after this moment.
+  const at = timer.dueAt
+  if (wasRight)
+    scheduler.schedule({ at, run: () => undefined, isCancelled: () => timer.dueAt !== at })
 }
 
 /**

@@ -72,7 +72,7 @@ function validate(property: StateProperty): StateProperty {
 }
 
 /** @throws {SimError} BAD_ARGUMENT if there are further arguments, which would otherwise be ignored. */
-export function rejectOptions(callee: string, extra: readonly unknown[]): void {
+function rejectOptions(callee: string, extra: readonly unknown[]): void {
   if (extra.length === 0) return
   throwIssue({
     code: 'BAD_ARGUMENT',

@@ -498,3 +498,63 @@ longTest('`linearizable` allows a stale v2 read unless `stale-reads` is false', 
     world.assert({ linearizable: false, 'stale-reads': false })
   }),
 )
+
+describeLong('the tolerance of world.always', () => {
+  const LED = { leader: 'any' } as const
+  const crashTwice = async (world: World) => {
+    for (const _ of [1, 2]) {
+      await world.apply({ crash: 'm1', duration: '3s' })
+      await world.advance('20s')
+    }
+  }
+
+  test.each([
+    ['assertions', LED],
+    ['a function', ({ leaders }: { leaders: readonly unknown[] }) => leaders.length > 0],
+  ])('applies to each outage on its own, with %s', async (_, condition) => {
+    const run = (tolerance: '2s' | '8s') =>
+      simulate(1, { strict: true }, (world) => {
+        world.always(condition, { tolerance })
+        return crashTwice(world)
+      })
+
+    await run('8s')
+    await expect(run('2s')).rejects.toThrow(
+      /^always\(\) failed for at least 2s from [\d.]+s, longer than the tolerance of 2s: /,
+    )
+  })
+
+  test('runs out when nothing else happens', async () => {
+    const result = simulate(1, {}, (world) => {
+      world.always(() => false, { tolerance: '10m' })
+      return world.advance('1h')
+    })
+
+    await expect(result).rejects.toThrow('for at least 10m')
+  })
+
+  test('is not exceeded by a state that is wrong in each cycle of an idle cluster', () =>
+    simulate({ cluster: 3, 'etcd-version': '0.4' }, {}, (world) => {
+      world.always(({ members }) => new Set(members.map((one) => one.commitIndex)).size === 1, {
+        tolerance: '5s',
+      })
+      return world.advance('2m')
+    }))
+
+  test('gets a warning if the test is too short to exceed it', async () => {
+    const result = simulate(1, { strict: true }, (world) => {
+      world.always(() => false, { tolerance: '1m' })
+      return world.advance('10s')
+    })
+
+    await expect(result).rejects.toThrow('no more than its tolerance passed')
+  })
+
+  test('does not cover an asynchronous condition', async () => {
+    const result = simulate(1, {}, (world) =>
+      world.always((async () => true) as never, { tolerance: '1m' }),
+    )
+
+    await expect(result).rejects.toThrow('must be synchronous')
+  })
+})
