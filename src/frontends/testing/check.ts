@@ -12,7 +12,7 @@ import { SimError, throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { type Micros, ms } from '../../base/time.ts'
+import { ms } from '../../base/time.ts'
 import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
@@ -28,6 +28,7 @@ import {
   validateFaultOptions,
 } from '../../search/faults/space.ts'
 import { type Baseline, observeBaseline } from '../../search/recovery.ts'
+import type { ShrinkBudget } from '../../search/search.ts'
 import { type FaultList, listFaultPasses } from '../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../search/shrink/shrink.ts'
 import { drawFaults, listFaultsAtCall } from '../../search/strategies/clients.ts'
@@ -48,6 +49,7 @@ import {
   SEARCH_OPTIONS,
   type SearchOptions,
   type SearchResult,
+  skipsNearlyAll,
   type TestRun,
   type TestSubject,
 } from './search.ts'
@@ -118,6 +120,8 @@ interface Case {
 
 /** A shorter search is extended to this many runs before it fails for having tested no fault. */
 const MIN_RUNS_WITHOUT_EFFECT = 30
+/** A search that skips nearly all its runs gives up once it has skipped this many. */
+const MIN_SKIPS_TO_GIVE_UP = 50
 
 /**
  * Checks `properties` and the built-in invariants in many runs of a scenario, with generated faults.
@@ -145,6 +149,9 @@ export function check(
  * linearizable, if etcd exits with an error that no fault explains, or if the cluster does not
  * recover once the faults have ended. Prints the number of runs and of effective
  * faults to standard error. A search fails if no fault had an effect, or only in excused runs.
+ *
+ * `fc.pre` in the body skips a run, which does not count towards `runs`. A search fails if it skips
+ * more than 95% of its runs.
  *
  * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
  * `steps` of a scenario that is passed to `simulate`.
@@ -197,6 +204,8 @@ export async function check(
 interface BodyRun extends TestRun {
   readonly input: Case
   readonly outcome: Outcome<unknown>
+  /** False if the scenario fails without faults. */
+  readonly needsFaults: boolean
 }
 
 function checkBody(
@@ -205,7 +214,7 @@ function checkBody(
   body: (world: World) => unknown,
 ): Promise<SearchResult> {
   requireArgument('body of check', body, FUNCTION)
-  const { seed, runs, faults: given = {}, ...shared } = options
+  const { seed, runs, signal, faults: given = {}, ...shared } = options
   const initial: Case = { scenario: draw(scenarios, seed), faults: [], seed }
   const arbitrary = isArbitrary(given) ? given : undefined
   const faultOptions = isArbitrary(given) ? {} : { appHosts: shared.hosts ?? [], ...given }
@@ -213,18 +222,20 @@ function checkBody(
   if (arbitrary && options.everyStep) throwNoSteps()
   const test = identifyTest(options.name)
   const { bugs, listIdleBugs } = watchBugs(options.bugs)
-  const run = (one: Case, baseline?: Baseline) => {
+  const run = async (one: Case, baseline?: Baseline) => {
     const world = { echo: false, ...shared, bugs, faults: one.faults.flat(), seed: one.seed }
     const drawn = isArbitrary(scenarios) ? one.scenario.value : undefined
-    return runWorld(one.scenario.value, world, body, {
+    const outcome = await runWorld(one.scenario.value, world, body, {
       test,
+      signal,
       isSearch: true,
       baseline,
       drawn,
     }).catch((thrown) => blameArbitrary(thrown, one.drawnFaults?.value ?? drawn, seed))
+    return outcome.isSkipped ? { ...outcome, failure: undefined } : outcome
   }
-  const runBaseline = async (scenario: Case['scenario']) => {
-    const outcome = await run({ ...initial, scenario })
+  const runBaseline = async (scenario: Case['scenario'], worldSeed = seed) => {
+    const outcome = await run({ ...initial, scenario, seed: worldSeed })
     if (outcome.failure !== undefined) return { scenario, outcome }
     const space = createSpace(outcome, faultOptions)
     return { scenario, outcome, space, baseline: observeBaseline(outcome.simulation) }
@@ -232,16 +243,28 @@ function checkBody(
   let opened: Awaited<ReturnType<typeof runBaseline>>
   let latest: Outcome<unknown>
   let started = 0
-  /** Consecutive cases of one scenario share its baseline. */
-  const open = async (scenario: Case['scenario']) => {
+  let skipped = 0
+  /**
+   * Consecutive cases of one scenario share its baseline. A skipped baseline shows only the start of
+   * the body, so the case's own seed gets a try. If that is skipped too, the faults aim at that start.
+   */
+  const open = async ({ scenario, seed: own }: Pick<Case, 'scenario' | 'seed'>) => {
     if (scenario.value !== opened.scenario.value) opened = await runBaseline(scenario)
+    const { isSkipped, simulation } = opened.outcome
+    if (isSkipped && simulation.seed !== `${own}`) opened = await runBaseline(scenario, own)
     return opened
   }
   /** Returns the baseline of the case's scenario instead, if that fails. */
   const rerun = async (one: Case) => {
-    const { outcome, baseline } = await open(one.scenario)
+    const { outcome, baseline } = await open(one)
     return baseline === undefined ? outcome : run(one, baseline)
   }
+  /** A simpler scenario may lack what the faults need, and a signal must not lose the failure. */
+  const tryRerun = (one: Case) =>
+    rerun(one).catch((thrown) => {
+      if (!(thrown instanceof SimError || signal?.aborted)) throw thrown
+      return undefined
+    })
   const subject: TestSubject<PlannedCase, BodyRun> = {
     async listCases(tally) {
       opened = await runBaseline(initial.scenario)
@@ -249,32 +272,38 @@ function checkBody(
       const difference = findDifference(latest, await run(initial))
       // A generated scenario that fails as it is can be shrunk, like any other case.
       if (latest.failure && !difference && isArbitrary(scenarios)) return [initial]
-      requirePass(latest, difference ?? 'Failed without any fault.')
+      if (!latest.isSkipped) requirePass(latest, difference ?? 'Failed without any fault.')
       if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
       const cases = options.everyStep
         ? listEveryStepCases(() => latest, faultOptions, seed)
         : drawSeeds(seed)
-      return limitCases(cases, runs, tally)
+      return limitCases(cases, runs, tally, () => skipped)
     },
     async run(planned) {
       const scenario = draw(scenarios, planned.seed)
-      const { space, outcome: first } = await open(scenario)
+      const { space, outcome: first } = await open({ scenario, seed: planned.seed })
       const input = { scenario, ...planned, ...chooseFaults(planned, arbitrary ?? space) }
-      started += 1
       latest = await rerun(input)
+      if (latest.isSkipped) {
+        skipped += 1
+        return undefined
+      }
+      started += 1
       const coverage = space && measureClientCoverage(latest.simulation, space.profile)
       const idleBugs = listIdleBugs()
-      return { ...toTestRun(latest, first), ...coverage, idleBugs, input, outcome: latest }
+      const counts = toTestRun(latest, first.isSkipped ? latest : first)
+      const needsFaults = first.failure === undefined
+      return { ...counts, ...coverage, idleBugs, input, outcome: latest, needsFaults }
     },
-    async shrink({ input, outcome, withoutFaults }, { maxTimeUs }) {
+    async shrink({ input, outcome, needsFaults }, budget) {
       const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
-      const change = findDifference(outcome, await rerun(input))
+      const change = findDifference(outcome, (await tryRerun(input)) ?? outcome)
       if (change !== undefined) return failure.annotate(change)
-      const shrunk = await shrinkCase({ input, failure, outcome }, rerun, opened.space, maxTimeUs)
+      const shrunk = await shrinkCase({ input, failure, outcome }, tryRerun, opened.space, budget)
       const caveat = shrunk.isMinimal
         ? ''
-        : ' Shrinking reached shrinkTime, so some faults may be unnecessary.'
-      const where = withoutFaults ? `in run ${started} of` : 'without any fault in'
+        : ` Shrinking ${signal?.aborted ? 'was aborted' : 'reached shrinkTime'}, so some faults may be unnecessary.`
+      const where = needsFaults ? `in run ${started} of` : 'without any fault in'
       const note = `Failed ${where} check with seed ${seed}.${caveat}`
       return shrunk.failure.annotate(note)
     },
@@ -284,6 +313,7 @@ function checkBody(
       return toTestRun(outcome, outcome)
     },
     listProblems: (tally) => tally.listProblems(describeIdleSearch(opened.outcome, tally)),
+    countSkipped: () => skipped,
     summarize: (tally) => [`Reached: ${formatCoverage(tally)}.`],
   }
   return runSearch(subject, test, options)
@@ -304,9 +334,16 @@ const toTestRun = (
   withoutFaults: first.result,
 })
 
-function* limitCases(cases: Iterable<PlannedCase>, runs: number, tally: SearchTally) {
+function* limitCases(
+  cases: Iterable<PlannedCase>,
+  runs: number,
+  tally: SearchTally,
+  countSkipped: () => number,
+) {
   for (const one of cases) {
     yield one
+    const skipped = countSkipped()
+    if (skipped >= MIN_SKIPS_TO_GIVE_UP && skipsNearlyAll(skipped, tally.runs)) return
     const isUntested = tally.faults.effective === 0 || tally.hasOnlyExcusedFaults
     const isUndecided = isUntested && tally.runs < MIN_RUNS_WITHOUT_EFFECT
     if (tally.runs >= runs && !isUndecided) return
@@ -392,22 +429,19 @@ function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, see
   return { space, faults: new Random(`every step ${seed}`).shuffle(atCalls) }
 }
 
-/** Returns the failure of the simplest case that fails in the same way. */
+/**
+ * Returns the failure of the simplest case that fails in the same way.
+ * @param run Returns undefined for a case that could not run.
+ */
 async function shrinkCase(
   failed: { readonly input: Case; readonly failure: Failure; readonly outcome: Outcome<unknown> },
-  run: (one: Case) => Promise<Outcome<unknown>>,
+  run: (one: Case) => Promise<Outcome<unknown> | undefined>,
   space: FaultSpace | undefined,
-  maxTimeUs: Micros | undefined,
+  budget: ShrinkBudget,
 ) {
   const original = failed.input
   const target = { key: failed.failure.signature, at: 0 }
   let simplest = failed
-  // A simpler scenario may lack what the faults need.
-  const runIfValid = (one: Case) =>
-    run(one).catch((thrown) => {
-      if (!(thrown instanceof SimError)) throw thrown
-      return undefined
-    })
   const faultPasses = space === undefined || original.drawnFaults ? [] : listFaultPasses(space)
   const subject: Shrinkable<Case> = {
     passes: [
@@ -419,7 +453,7 @@ async function shrinkCase(
       (one) => one.scenario.listSimpler().map((scenario) => ({ ...one, scenario })),
     ],
     async run(candidate) {
-      const outcome = await runIfValid(candidate)
+      const outcome = await run(candidate)
       if (outcome?.failure?.signature !== target.key) return []
       simplest = { input: candidate, failure: outcome.failure, outcome }
       return [target]
@@ -429,7 +463,7 @@ async function shrinkCase(
         ? [1, 2, 3, 4].map((offset) => ({ ...one, seed: one.seed + offset }))
         : [],
   }
-  const { isMinimal } = await shrink(original, [target], subject, { maxTimeUs })
+  const { isMinimal } = await shrink(original, [target], subject, budget)
   return { failure: simplest.failure, isMinimal }
 }
 

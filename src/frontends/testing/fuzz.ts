@@ -23,6 +23,7 @@ import { COVERAGE_POINTS, collectCoverage } from '../../search/coverage.ts'
 import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
 import { generateCases } from '../../search/generated.ts'
 import type { CaseOptions, CaseResult, Cases } from '../../search/scenario-cases.ts'
+import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
 import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
@@ -161,9 +162,10 @@ export function searchScenarios<T>(
       const count = Math.min(readLimits(options).runs, shared?.count ?? Infinity)
       for (let index = 0; index < count; index += 1) yield index
     },
-    async run(index) {
+    async run(index, signal) {
       // A test runner needs the event loop to report progress and to enforce its timeout.
       await setImmediate()
+      if (signal.aborted) return undefined
       const seed = shared ? firstSeed : firstSeed + index
       const result = runCase(seed, index)
       options.onRun?.(result.run)
@@ -175,11 +177,17 @@ export function searchScenarios<T>(
         seed: `${seed}`,
       }
     },
-    async shrink(failed, { maxTimeUs }) {
+    async shrink(failed, { maxTimeUs, signal }) {
       const seed = Number(failed.seed)
       const shareUs = fixed ? 0 : maxTimeUs / 2
-      const simplest = await shrinkDrawn({ ...failed, seed }, draw(scenarios, seed), open, shareUs)
-      return shrinkFailure({ ...simplest, seed }, extensions, test, maxTimeUs - shareUs)
+      const simplest = await shrinkDrawn({ ...failed, seed }, draw(scenarios, seed), open, {
+        maxTimeUs: shareUs,
+        signal,
+      })
+      return shrinkFailure({ ...simplest, seed }, extensions, test, {
+        maxTimeUs: maxTimeUs - shareUs,
+        signal,
+      })
     },
     replay({ scenarioFile = '' }) {
       const run = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
@@ -209,7 +217,7 @@ async function shrinkDrawn<T>(
   failed: CaseResult & { readonly seed: number },
   drawn: Drawn<T>,
   open: (seed: number, scenario: Drawn<T>) => Cases,
-  maxTimeUs: number,
+  budget: ShrinkBudget,
 ): Promise<CaseResult> {
   const keyOf = ({ run }: CaseResult) =>
     `${run.verdict.kind} ${findMainFailure(run.failures)?.signature}`
@@ -217,6 +225,8 @@ async function shrinkDrawn<T>(
   let simplest: CaseResult = failed
   const run = async (candidate: Drawn<T>) => {
     for (let offset = 0; offset <= REDRAWS; offset += 1) {
+      await setImmediate()
+      if (budget.signal?.aborted) break
       const faults = offset === 0 ? simplest.faults : undefined
       const result = unlessInvalid(() => open(failed.seed + offset, candidate).run(0, faults))
       if (result === undefined || keyOf(result) !== target.key) continue
@@ -225,7 +235,7 @@ async function shrinkDrawn<T>(
     }
     return []
   }
-  await shrink(drawn, [target], { passes: [(one) => one.listSimpler()], run }, { maxTimeUs })
+  await shrink(drawn, [target], { passes: [(one) => one.listSimpler()], run }, budget)
   return simplest
 }
 
@@ -234,7 +244,7 @@ async function shrinkFailure(
   failed: CaseResult & { readonly seed: number },
   extensions: Extensions,
   test: TestIdentity,
-  shrinkTimeUs: number,
+  { maxTimeUs, signal }: ShrinkBudget,
 ): Promise<Error> {
   const { seed, run, failsWithoutFaults } = failed
   const { scenario, verdict, failures } = run
@@ -245,7 +255,8 @@ async function shrinkFailure(
   const isOwnFailure = failed.baseline === undefined
   const { yaml, files, size } = await shrinkScenario(failed, {
     extensions,
-    maxTimeUs: isOwnFailure ? 0 : shrinkTimeUs,
+    maxTimeUs: isOwnFailure ? 0 : maxTimeUs,
+    signal,
   })
   const folder = `${scenario.name}-${seed}-${hashToHexId(test.name + yaml).slice(0, 8)}`
   for (const [name, bytes] of files) writeOutput(`${folder}/${name}`, Buffer.from(bytes, 'latin1'))

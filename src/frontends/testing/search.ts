@@ -27,6 +27,11 @@ export interface SearchOptions {
    * Default: false.
    */
   readonly everyStep?: boolean
+  /**
+   * Ends the search, which then rejects with the signal's reason, or with a failure that it has
+   * already found. Pass the test's signal, so that a search does not outlive the runner's timeout.
+   */
+  readonly signal?: AbortSignal
 }
 
 export const SEARCH_OPTIONS: OptionRules<SearchOptions> = {
@@ -34,7 +39,18 @@ export const SEARCH_OPTIONS: OptionRules<SearchOptions> = {
   maxTime: CHECKED_LATER,
   shrinkTime: CHECKED_LATER,
   everyStep: BOOLEAN,
+  signal: {
+    expected: 'an AbortSignal',
+    // `instanceof` would reject a signal of another realm.
+    accepts: (value) => typeof Object(value).throwIfAborted === 'function',
+  },
 }
+
+/** A search fails if it skips more than this share of its runs. */
+const MAX_SKIPPED_SHARE = 0.95
+
+export const skipsNearlyAll = (skipped: number, runs: number): boolean =>
+  skipped > MAX_SKIPPED_SHARE * (skipped + runs)
 
 /** @throws {SimError} BAD_DURATION; BAD_ARGUMENT for permanent faults with a strategy that has none. */
 export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
@@ -57,7 +73,7 @@ export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
 export interface SearchResult {
   /** The value of the option `seed` that repeats the same runs. */
   readonly seed: number
-  /** The number of runs with faults, or 1 for a replay. */
+  /** The number of runs with faults that were not skipped, or 1 for a replay. */
   readonly runs: number
   /** The generated faults of all runs: how many were injected, and how many touched something. */
   readonly faults: FaultCounts
@@ -72,14 +88,14 @@ export interface SearchResult {
   readonly excused: Readonly<Record<string, number>>
   /** The seeds of the runs that hit a known upstream bug, by its name. */
   readonly knownBugs: Readonly<Record<string, readonly number[]>>
-  /** The evidence of the first run without faults, or of the replay. */
+  /** The evidence of the first run without faults (with faults, if that was skipped), or of the replay. */
   readonly evidence: TestResult['evidence']
   /** The warnings of that run. */
   readonly warnings: TestResult['warnings']
 }
 
 export interface TestRun extends SearchedRun {
-  /** Undefined if the run without faults has failed. */
+  /** The run's own result if the run without faults was skipped. Undefined if that has failed. */
   readonly withoutFaults: Pick<TestResult, 'evidence' | 'warnings'> | undefined
 }
 
@@ -87,6 +103,8 @@ export interface TestRun extends SearchedRun {
 export interface TestSubject<Case, Result extends TestRun> extends Subject<Case, Result, Error> {
   /** Repeats a saved run, and throws its error if it still fails. */
   replay(replay: Replay): TestRun | Promise<TestRun>
+  /** Returns the number of cases that `fc.pre` has skipped, for which `run` had no result. */
+  countSkipped?(): number
   /** Returns more lines for the summary of a search that has passed. */
   summarize?(tally: SearchTally): readonly string[]
 }
@@ -97,7 +115,8 @@ export async function runSearch<Case, Result extends TestRun>(
   test: TestIdentity,
   options: SearchOptions & { readonly seed: number },
 ): Promise<SearchResult> {
-  const { seed } = options
+  const { seed, signal } = options
+  signal?.throwIfAborted()
   const { runs: count, ...limits } = readLimits(options)
   const replay = findReplay(test)
   if (replay !== undefined) {
@@ -105,22 +124,35 @@ export async function runSearch<Case, Result extends TestRun>(
     tally.add(run)
     return toResult(seed, tally, run)
   }
+  const log = (line: string) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`)
   let first: TestRun | undefined
   const { tally, problems, counterexamples } = await search(subject, {
     ...limits,
     count,
     bail: 1,
-    log: (line) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`),
+    signal,
+    log,
     onRun(run) {
       first ??= run
     },
   })
-  if (counterexamples.length > 0) throw counterexamples[0]
+  const [failure] = counterexamples
+  // After its timeout, a test runner no longer shows the test's error.
+  if (failure !== undefined && signal?.aborted) log(failure.message)
+  if (failure !== undefined) throw failure
+  signal?.throwIfAborted()
+  const skipped = subject.countSkipped?.() ?? 0
+  const skips = `fc.pre skipped ${skipped} of ${formatCount(skipped + tally.runs, 'run')}`
+  if (skipsNearlyAll(skipped, tally.runs))
+    throw new Error(
+      `The search failed, because ${skips}. Weaken the precondition, or choose a scenario and faults that meet it.\nThe search had the seed ${seed}.`,
+    )
   if (first === undefined) throw new Error('The search made no run with faults. Raise maxTime.')
   if (problems.length > 0)
     throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
   const lines = [
     `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).`,
+    ...(skipped > 0 ? [`${skips}.`] : []),
     ...(subject.summarize?.(tally) ?? []),
     ...Object.keys(tally.knownBugs).map((name) => `It hit the known upstream bug ${name}.`),
   ]

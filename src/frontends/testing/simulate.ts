@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { Property } from '../../analysis/invariants/property.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
@@ -139,6 +140,8 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
 export interface RunSettings {
   readonly test: TestIdentity
   readonly isReplay?: boolean
+  /** Ends the run, which then throws the signal's reason. */
+  readonly signal?: AbortSignal | undefined
   /** True for a run of `check`. */
   readonly isSearch?: boolean
   /** The scenario, if an arbitrary has generated it. */
@@ -153,6 +156,8 @@ export interface Outcome<T> {
   /** Undefined if the run failed. */
   readonly result: TestResult | undefined
   readonly failure: Failure | undefined
+  /** True if the failure is that of `fc.pre`, which a search does not count. */
+  readonly isSkipped: boolean
   /** See `CaseDecision.excuse`. */
   readonly excuse: string | undefined
   readonly fingerprint: string
@@ -245,6 +250,8 @@ export async function runWorld<T>(
   const { allowViolations = [], name, faults = [], hosts = [] } = options
   const { test, isReplay = false, isSearch = false, baseline, drawn } = settings
   const hasGeneratedFaults = faults.length > 0
+  const { signal } = settings
+  signal?.throwIfAborted()
   validateAllowedViolations(options)
   requireNodeInternals()
   installShims()
@@ -272,6 +279,8 @@ export async function runWorld<T>(
   }
   const world = new World(parts)
   scheduler.observers.add(createInvariantObserver(run, options, baseline))
+  const abort = () => scheduler.fail(signal?.reason)
+  signal?.addEventListener('abort', abort)
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
   let excuse: string | undefined
@@ -280,7 +289,11 @@ export async function runWorld<T>(
     if (run.scenario.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
     parts.faults.start(faults, parsedFaults)
-    value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
+    const startBody = () => {
+      signal?.throwIfAborted()
+      return body(world)
+    }
+    value = await testProcess.run(startBody, DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
     const problem = describeBadResult(value)
     if (problem !== undefined) throw new Error(`The body of the test ${problem}`)
     bodyEndedAt = scheduler.now
@@ -293,6 +306,7 @@ export async function runWorld<T>(
     })
   } catch (thrown) {
     scheduler.fail(thrown)
+    bodyEndedAt ||= scheduler.now
   }
   const { fingerprint } = world
   const loadFailures = scheduler.failure ? listLoadFailures(apps.started) : []
@@ -303,6 +317,11 @@ export async function runWorld<T>(
   ports.closeAll()
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
+  signal?.removeEventListener('abort', abort)
+  signal?.throwIfAborted()
+  const isSkipped = fc.PreconditionFailure.isFailure(scheduler.failure?.value)
+  // The error of fast-check has no message, and `simulate` or a replay may show it.
+  if (isSkipped) Object(scheduler.failure?.value).message ||= 'The condition of fc.pre() is false.'
   printWarnings(test.name, world.result?.warnings.map(({ message }) => message) ?? run.warnings)
   const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline, drawn }
   const failed = {
@@ -326,6 +345,7 @@ export async function runWorld<T>(
     : world.result
   return {
     value,
+    isSkipped,
     result: failure ? undefined : result,
     failure,
     excuse: excused?.excuse ?? excuse,
