@@ -20,9 +20,9 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { PACKAGE_FOLDER, packageVersion } from '../src/frontends/files/package.ts'
-import { PAGES_FOR_NODE } from './docs/followed-pages.ts'
+import { PAGES, PAGES_FOR_NODE } from './docs/followed-pages.ts'
 import { findDeadLinks } from './docs/links.ts'
-import { runPage } from './docs/run-page.ts'
+import { runPage, writeTypeScriptFiles } from './docs/run-page.ts'
 
 const EXAMPLES = join(PACKAGE_FOLDER, 'docs/examples')
 
@@ -249,6 +249,15 @@ function checkExample(name: string): void {
   exec(copy, 'npm', 'test')
 }
 
+/** Compiles the examples of all pages with the settings that the installation page has created. */
+function checkTypesOfPages(project: string): void {
+  const folder = join(project, 'pages')
+  for (const page of PAGES)
+    writeTypeScriptFiles(readFileSync(join(PACKAGE_FOLDER, page), 'utf8'), join(folder, page))
+  execFileSync('npx', ['--no', 'tsc'], { cwd: project, stdio: 'inherit' })
+  rmSync(folder, { recursive: true })
+}
+
 /** Follows the installation page in a new project, and then each of the other pages from there. */
 async function followDocumentation(pages: readonly string[]): Promise<void> {
   const project = join(workspace, 'reader')
@@ -259,6 +268,7 @@ async function followDocumentation(pages: readonly string[]): Promise<void> {
     })
   mkdirSync(project)
   await follow('docs/install.md')
+  await step('the TypeScript of every page compiles', () => checkTypesOfPages(project))
   const installed = readdirSync(project)
   for (const page of pages) {
     await follow(page)

@@ -9,7 +9,7 @@ const listPages = (folder: string): readonly string[] =>
     .filter((name) => name.endsWith('.md'))
     .map((name) => `${folder}/${name}`)
 
-const PAGES = [
+export const PAGES = [
   'README.md',
   'docs/reference/report.md',
   ...listPages('docs/tutorials'),

@@ -9,7 +9,7 @@
 // - any other language: the content of the file named in its first line, in a comment.
 
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -72,18 +72,38 @@ async function runBlock(language: string, text: string, terminals: Terminals): P
       await terminals.enter(command, expected)
     }
   } else {
-    const [comment, name] = FILE_NAME.exec(text) ?? []
-    if (comment === undefined || name === undefined) {
-      throw new Error('The code block is neither a command nor a named file.')
+    writeBlock(language, text, terminals.folder)
+  }
+}
+
+function writeBlock(language: string, text: string, folder: string): void {
+  const [comment, name] = FILE_NAME.exec(text) ?? []
+  if (comment === undefined || name === undefined) {
+    throw new Error('The code block is neither a command nor a named file.')
+  }
+  const file = join(folder, name)
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(
+    file,
+    language === 'diff' ? applyDiff(readFileSync(file, 'utf8'), text.slice(comment.length)) : text,
+  )
+}
+
+/**
+ * Writes every version of a page's TypeScript files, so that one call of the compiler checks them
+ * all. A block that changes a file starts a new copy of the files, in a folder named after its line.
+ */
+export function writeTypeScriptFiles(markdown: string, folder: string): void {
+  let version = join(folder, 'first')
+  for (const { 1: language = '', 2: text = '', index } of markdown.matchAll(CODE_BLOCK)) {
+    const name = FILE_NAME.exec(text)?.[1] ?? ''
+    if (!/\.[cm]?ts$/.test(name)) continue
+    if (existsSync(join(version, name))) {
+      const next = join(folder, `line-${lineAt(markdown, index)}`)
+      cpSync(version, next, { recursive: true })
+      version = next
     }
-    const file = join(terminals.folder, name)
-    mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(
-      file,
-      language === 'diff'
-        ? applyDiff(readFileSync(file, 'utf8'), text.slice(comment.length))
-        : text,
-    )
+    writeBlock(language, text, version)
   }
 }
 

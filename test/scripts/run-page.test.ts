@@ -1,8 +1,8 @@
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { runPage } from '../../scripts/docs/run-page.ts'
+import { runPage, writeTypeScriptFiles } from '../../scripts/docs/run-page.ts'
 import { longTest } from '../support/long-suite.ts'
 
 const block = (language: string, ...lines: string[]): string =>
@@ -23,6 +23,19 @@ longTest('writes files, applies changes and compares the output', async () => {
       block('console', '$ node a.js # exits with 1', 'two (2)'),
     ),
   ).resolves.toBeUndefined()
+})
+
+test('writes every version of the TypeScript files, each beside the files that it may import', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'page-'))
+  const page = [
+    block('ts', '// a.mts', 'one'),
+    block('ts', '// b.mts', 'other'),
+    block('diff', ' // a.mts', '-one', '+two'),
+  ]
+  writeTypeScriptFiles(page.join(''), folder)
+  const read = (name: string) => readFileSync(join(folder, name), 'utf8').split('\n')[1]
+
+  expect(['first/a.mts', 'line-9/a.mts', 'line-9/b.mts'].map(read)).toEqual(['one', 'two', 'other'])
 })
 
 const SERVER = block(
