@@ -1,38 +1,44 @@
-// The verdict on a run of a search. It is that of `etcdsim run`, with two more requirements: a
-// linearizable history, and no exit that the faults do not explain (exits.ts). A failure is excused
-// if a known upstream bug or one of the subject's own steps has caused it.
+// The verdict on a run of a search. It is that of `etcdsim run`, with three more requirements: recovery,
+// a linearizable history, and no exit that the faults do not explain (exits.ts). Three rules say what counts:
+//
+// 1. What the user states must hold, whatever the user's own steps have done.
+// 2. A known upstream bug sets a run aside, for a lack of progress or for an invariant that its rule names.
+// 3. Recovery is not required of a machine that a step has left unable to work (waivers.ts), nor of
+//    the others if they lack a majority without it.
 
 import { describeKnownBug } from '../analysis/invariants/known-bugs.ts'
+import { formatNameList } from '../base/text/name-list.ts'
 import { ms } from '../base/time.ts'
 import { checkRunLinearizability } from '../harness/run/assertions/linearizable.ts'
 import { examineFaults } from '../harness/run/evidence/faults.ts'
-import { endSentence, type FailureFacts } from '../harness/run/failure.ts'
+import { endSentence, type FailureFacts, type RunWarning } from '../harness/run/failure.ts'
 import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
 import { awaitRecovery } from '../harness/run/recovery.ts'
-import { listActiveMembers, listForcedStarts, recordsOf } from '../harness/run/run-view.ts'
+import { listForcedStarts, recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
-import { type Decision, decideVerdict, type VerdictOptions } from '../harness/run/verdict.ts'
+import {
+  type Decision,
+  decideVerdict,
+  describeWarning,
+  type VerdictOptions,
+} from '../harness/run/verdict.ts'
 import type { Assertion, Expectation, Timing } from '../harness/scenario/scenario.ts'
-import { findNewestMember } from '../sim/host/cluster-status.ts'
-import type { Action } from '../world/actions/action.ts'
-import { hasProperty } from '../world/actions/action-properties.ts'
-import { isDisturbedForever } from '../world/actions/active-faults.ts'
-import { withoutTrigger } from '../world/actions/triggers.ts'
-import { isDiscoveryHost } from '../world/host-roles.ts'
+import { type Exemption, formatWaiverCause } from './exemption.ts'
 import { findUnexplainedExit, toExitKey } from './exits.ts'
-import { type Baseline, listLastingChanges, recover } from './recovery.ts'
-
-/** The excuse for a run in which a step, and not etcd, has left a member unable to run. */
-export const OWN_STEP = 'own-step'
-
-/** The excuse instead of `OWN_STEP` if the user has asked for a fault that takes a member out permanently. */
-export const IRREVERSIBLE_FAULT = 'irreversible-fault'
+import {
+  type Baseline,
+  listLastingChanges,
+  listUnhealthyWaivers,
+  recover,
+  waiveRecovery,
+} from './recovery.ts'
+import type { Waiver } from './waivers.ts'
 
 export interface CaseDecision extends Decision {
   /** The failures that only a search looks for. They are among `failures` too. */
   readonly found: readonly SearchFailure[]
-  /** See `findExcuse`. An excused run has the verdict `expected-failure`. */
-  readonly excuse: string | undefined
+  /** The checks that did not count. If one of them has failed, the verdict is `expected-failure`. */
+  readonly exemptions: readonly Exemption[]
 }
 
 /**
@@ -44,37 +50,77 @@ export function decideCase(
   baseline: Baseline | undefined,
   options: VerdictOptions = {},
 ): CaseDecision {
-  const found = baseline ? listSearchFailures(simulation, baseline) : []
-  const otherFailures = [...(options.otherFailures ?? []), ...found]
-  const { verdict, ...decision } = decideVerdict(simulation, { ...options, otherFailures })
-  if (baseline === undefined || verdict.kind !== 'failed')
-    return { ...decision, verdict, found, excuse: undefined }
-  // A test that allows a violation, such as a split cluster, also allows its consequences.
-  const isConsequence = ({ kind, signature, isUnfinishedAudit }: FailureFacts) =>
-    kind === 'invariant' || isUnfinishedAudit || found.some((one) => one.signature === signature)
-  const isAllowed =
-    simulation.violations().some(({ invariant }) => options.allowViolations?.includes(invariant)) &&
-    decision.failures.every(isConsequence)
-  const excuse = isAllowed ? OWN_STEP : findExcuse(simulation, decision.failures, baseline)
-  if (excuse === undefined) return { ...decision, verdict, found, excuse }
-  const reasons = [...verdict.reasons, ...(excuse === OWN_STEP ? [OWN_STEP_REMARK] : [])]
+  if (baseline === undefined)
+    return { ...decideVerdict(simulation, options), found: [], exemptions: [] }
+  const { otherFailures = [], deferred = [] } = options
+  const { isStrict } = baseline
+  const allowed = options.allowViolations ?? []
+  const isGenerated = baseline.unreachable !== undefined
+  const unhealthy = listNewWaivers(listUnhealthyWaivers(simulation), baseline)
+  const found = [
+    ...listSearchFailures(simulation, baseline, allowed),
+    ...(isStrict ? describeStrictWaivers(unhealthy, simulation) : []),
+  ]
+  // The model of a generated scenario promises health only if its steps have gone as predicted.
+  const isUnmodelled = isGenerated && (unhealthy.length > 0 || hasDiverged(simulation, baseline))
+  const { verdict, failures, warnings, evidence } = decideVerdict(simulation, {
+    ...options,
+    otherFailures: [...otherFailures, ...found],
+    allowViolations: [...allowed, ...baseline.violated, ...(baseline.unreachable ?? [])],
+    deferred: isUnmodelled ? [...deferred, 'eventually'] : deferred,
+  })
+
+  const isSetAside = ({ knownBug }: FailureFacts) =>
+    knownBug !== undefined && !simulation.options.failOnKnownBugs
+  const isStuck = failures.some((one) => one.isUnfinishedAudit && one.knownBug === undefined)
+  const stuck = isStuck ? waiveRecovery(simulation, baseline) : []
+  const isWaived = (failure: FailureFacts) =>
+    failure.isUnfinishedAudit &&
+    stuck.length > 0 &&
+    !(isStrict && listNewWaivers(stuck, baseline).length > 0)
+  const waivers = isStuck ? stuck : isGenerated ? [] : unhealthy
+  const waiverWarnings = isGenerated ? [] : listNewWaivers(waivers, baseline).map(toWarning)
+  const decision = { failures, evidence, found, warnings: [...warnings, ...waiverWarnings] }
+  const exemptions = [...new Set(waivers.map(({ cause }) => cause))].map(
+    (cause): Exemption => ({ kind: 'waiver', cause }),
+  )
+  if (verdict.kind !== 'failed' || !failures.every((one) => isSetAside(one) || isWaived(one)))
+    return { ...decision, verdict, exemptions }
+  const bug = failures.find(isSetAside)?.knownBug
+  const reasons = [...verdict.reasons, ...stuck.map((waiver) => toWarning(waiver).message)]
   return {
     ...decision,
     verdict: { ...verdict, kind: 'expected-failure', reasons },
-    found,
-    excuse: excuse === OWN_STEP && hasIrreversibleFault(simulation) ? IRREVERSIBLE_FAULT : excuse,
+    exemptions: bug === undefined ? exemptions : [{ kind: 'set-aside', bug }],
   }
 }
 
-const listGenerated = ({ steps }: Simulation): readonly Action[] =>
-  steps.flatMap(({ isGenerated, actions }) => (isGenerated ? actions.map(withoutTrigger) : []))
-
-const hasIrreversibleFault = (simulation: Simulation): boolean =>
-  listGenerated(simulation).some(
-    (action) =>
-      action.kind === 'wipe' ||
-      (action.kind === 'etcdctl' && action.args.join(' ').startsWith('member remove')),
+/** Leaves out the waivers of each cause that the run without faults needs as often. */
+const listNewWaivers = (waivers: readonly Waiver[], baseline: Baseline): readonly Waiver[] =>
+  waivers.filter(
+    ({ cause }) =>
+      waivers.filter((one) => one.cause === cause).length >
+      baseline.waivers.filter((one) => one.cause === cause).length,
   )
+
+const toWarning = ({ machine, cause }: Waiver): RunWarning => ({
+  kind: 'waived-recovery',
+  subject: cause,
+  message: `Recovery was not required of ${machine}, which ${formatWaiverCause(cause)}.`,
+  location: null,
+})
+
+const describeStrictWaivers = (waivers: readonly Waiver[], { now }: Simulation): SearchFailure[] =>
+  waivers.slice(0, 1).map((waiver) => {
+    const machine = formatNameList(
+      waivers.flatMap((one) => (one.cause === waiver.cause ? one.machine : [])),
+    )
+    return {
+      ...describeWarning(toWarning({ ...waiver, machine }), now),
+      ...stateAs('healthy: true', { kind: 'at', at: now }, { kind: 'healthy', expected: true }),
+      signature: 'expectation healthy',
+    }
+  })
 
 /** Decides a run whose test body or command has ended. `recovered` has the events of its failures. */
 export function recoverAndDecide(
@@ -92,59 +138,48 @@ export function recoverAndDecide(
 }
 
 /**
- * Excuses the failure of a test body or command if a temporary fault has left the cluster permanently
- * broken, because no client could cope with that. The cause must be a known upstream bug, or a
- * generated `replace-member` that the test's own steps have kept from adding the member again.
+ * Sets aside a run whose test body or command has failed to make progress, if a known upstream bug
+ * had left the cluster stuck by then, still does after the time to recover, and nothing else is wrong.
  */
-export function excuseClients(
+export function setClientsAside(
   simulation: Simulation,
   baseline: Baseline,
 ): CaseDecision | undefined {
-  const mayCollide =
-    baseline.changes.length > 0 &&
-    listGenerated(simulation).some(({ kind }) => kind === 'replace-member')
-  const findCause = (run: Simulation) =>
-    mayCollide && run.replacements.some((machine) => isTakenOut(run, machine))
-      ? OWN_STEP
-      : explainStuckCluster(run)
-  if (findCause(simulation) === undefined) return undefined
-  const recovered = recover(simulation, baseline)
-  if (recovered !== simulation) awaitRecovery(recovered, () => recovered.replacements.length === 0)
-  const excuse = findCause(recovered)
-  if (excuse === undefined || (excuse !== OWN_STEP && simulation.options.failOnKnownBugs))
+  if (simulation.options.failOnKnownBugs || explainStuckCluster(simulation) === undefined)
     return undefined
+  const recovered = recover(simulation, baseline)
+  const bug = explainStuckCluster(recovered)
+  if (bug === undefined) return undefined
   const decision = decideCase(recovered, baseline, {
     hasGeneratedFaults: true,
     deferred: ['eventually', 'sometimes'],
   })
-  // A broken cluster explains a loss of availability, but not a violation of safety.
-  const unsafe = decision.failures.filter(({ kind }) => kind === 'invariant' || kind === 'system')
-  if (unsafe.length > 0 && findExcuse(recovered, unsafe, baseline) === undefined) return undefined
-  const reasons = [excuse === OWN_STEP ? OWN_STEP_REMARK : describeKnownBug(excuse)]
+  const isUnsafe = ({ kind, knownBug }: FailureFacts) =>
+    (kind === 'invariant' || kind === 'system') && knownBug === undefined
+  if (decision.failures.some(isUnsafe)) return undefined
   return {
     ...decision,
-    excuse,
-    verdict: { ...decision.verdict, kind: 'expected-failure', reasons },
+    exemptions: [{ kind: 'set-aside', bug }],
+    verdict: { ...decision.verdict, kind: 'expected-failure', reasons: [describeKnownBug(bug)] },
   }
 }
-
-/** Whether `replace-member` got as far as removing the member. Until then the cluster is intact. */
-const isTakenOut = (run: Simulation, machine: string): boolean =>
-  run.membership.history.some(({ removed }) => machine in removed)
-
-const OWN_STEP_REMARK = 'The run is excused: a step with a lasting effect explains its failure.'
 
 /** A failure that only a search looks for, with the expectation that makes `run` find it too. */
 export type SearchFailure = FailureFacts & { readonly expectation: Expectation }
 
-function listSearchFailures(simulation: Simulation, baseline: Baseline): readonly SearchFailure[] {
+const stateAs = (text: string, timing: Timing, assertion: Assertion) => ({
+  kind: 'expectation' as const,
+  name: text,
+  location: null,
+  expectation: { timing, assertions: [assertion], text, location: null },
+})
+
+function listSearchFailures(
+  simulation: Simulation,
+  baseline: Baseline,
+  allowed: readonly string[],
+): readonly SearchFailure[] {
   const { now } = simulation
-  const describe = (text: string, timing: Timing, assertion: Assertion) => ({
-    kind: 'expectation' as const,
-    name: text,
-    location: null,
-    expectation: { timing, assertions: [assertion], text, location: null },
-  })
   const failures: SearchFailure[] = []
   const exit = findUnexplainedExit(simulation, baseline.exits)
   if (exit !== undefined) {
@@ -155,7 +190,7 @@ function listSearchFailures(simulation: Simulation, baseline: Baseline): readonl
       until: now,
     } as const
     failures.push({
-      ...describe(`never: { exit-code: ${code} }`, window, {
+      ...stateAs(`never: { exit-code: ${code} }`, window, {
         kind: 'exit',
         on: machine,
         program: 'etcd',
@@ -168,11 +203,17 @@ function listSearchFailures(simulation: Simulation, baseline: Baseline): readonl
       at,
     })
   }
-  const mustBeLinearizable = baseline.isLinearizable && !hasDisasterRecovery(simulation)
+  // A test that allows a violation, such as a split cluster, also allows the history that follows.
+  const mustBeLinearizable =
+    baseline.isLinearizable &&
+    !hasDisasterRecovery(simulation) &&
+    !simulation
+      .violations()
+      .some(({ invariant }) => [...allowed, ...baseline.violated].includes(invariant))
   const history = mustBeLinearizable ? checkRunLinearizability(simulation) : undefined
   if (history?.kind === 'violated') {
     failures.push({
-      ...describe(
+      ...stateAs(
         'linearizable: true',
         { kind: 'at', at: now },
         { kind: 'linearizable', expected: true },
@@ -186,7 +227,7 @@ function listSearchFailures(simulation: Simulation, baseline: Baseline): readonl
   if (baseline.members !== undefined && !reachesMembers(simulation, baseline)) {
     const [expected, actual] = [baseline.members, simulation.membership.current.members]
     failures.push({
-      ...describe(
+      ...stateAs(
         `members: [${expected.join(', ')}]`,
         { kind: 'at', at: now },
         { kind: 'members', machines: expected, on: null },
@@ -218,28 +259,6 @@ function reachesMembers(simulation: Simulation, baseline: Baseline): boolean {
   return awaitRecovery(fork, () => isAsPredicted(fork))
 }
 
-/** Returns a known upstream bug or `OWN_STEP` if such causes explain all the failures of a run. */
-export function findExcuse(
-  simulation: Simulation,
-  failures: readonly FailureFacts[],
-  baseline: Baseline,
-): string | undefined {
-  const excuses = failures.map((failure) => {
-    const { kind, name, knownBug } = failure
-    if (kind === 'invariant' && baseline.violated.includes(name)) return OWN_STEP
-    if (knownBug !== undefined) return simulation.options.failOnKnownBugs ? undefined : knownBug
-    if (failure.isEventual)
-      return isUnmetByOwnStep(simulation, name, baseline) ? OWN_STEP : undefined
-    if (failure.isUnfinishedAudit)
-      return isStuckByOwnStep(simulation, baseline) ? OWN_STEP : undefined
-    const isErrorExit =
-      failure.expectation?.timing.kind === 'never' &&
-      failure.expectation.assertions.some((one) => one.kind === 'exit' && one.code === 1)
-    return isErrorExit && hasDiverged(simulation, baseline) ? OWN_STEP : undefined
-  })
-  return excuses.includes(undefined) ? undefined : excuses[0]
-}
-
 /**
  * Disaster recovery discards the writes that the snapshot file or the surviving member lacks, by
  * design. If the restore fails, the member starts without any.
@@ -254,7 +273,7 @@ export const hasPermanentFault = (simulation: Simulation): boolean =>
   simulation.activeFaults.some(({ action }) => action.lastsForever)
 
 /**
- * Returns true if the steps with a lasting effect have gone differently than in the baseline. Replacing
+ * Returns true if the steps of a generated scenario have gone differently than its model says. Replacing
  * a member also counts: those steps rely on the member list, and so does the version of a cluster
  * that is being upgraded.
  */
@@ -263,74 +282,5 @@ function hasDiverged(simulation: Simulation, { changes }: Baseline): boolean {
   return (
     listLastingChanges(simulation).join() !== changes.join() ||
     (kinds.includes('replace-member') && (changes.length > 0 || kinds.includes('upgrade')))
-  )
-}
-
-/**
- * Returns true if the machines that stay off are needed for a quorum, or if the steps with a lasting
- * effect have gone differently than in the baseline and a member cannot run, is cut off or is gone.
- */
-function isStuckByOwnStep(simulation: Simulation, baseline: Baseline): boolean {
-  const problems = simulation.healthProblems() ?? []
-  const absent = problems.filter(
-    ({ kind, machine }) =>
-      (kind === 'stopped' || kind === 'not-started') && simulation.machine(machine),
-  )
-  const voters = simulation
-    .members()
-    .filter(
-      ({ machine, view }) =>
-        !isDiscoveryHost(machine) && !view.isLearner && view.members.length > 0,
-    )
-  if (absent.length > 0 && absent.length >= voters.length) return true
-  // `leader-elected` decides whether the faults that never end leave a majority that owes a leader.
-  if (hasPermanentFault(simulation) && !hasLeaderOfMajority(simulation, baseline)) return true
-  if (problems.some(({ machine }) => hasMovedUnnoticed(simulation, machine))) return true
-  const isBlocked =
-    problems.some(
-      ({ kind }) => kind === 'not-running' || kind === 'separate-cluster' || kind === 'proxy',
-    ) ||
-    simulation.activeFaults.some(
-      ({ action }) => !hasProperty(action, 'shutdown') && !action.lastsForever,
-    )
-  const isTooSmall =
-    voters.length === 0 || voters.some(({ view }) => view.members.length < baseline.serving.length)
-  return (isBlocked || isTooSmall) && hasDiverged(simulation, baseline)
-}
-
-/** A member of etcd 0.4 announces a new peer address by joining again. If that fails, it runs unlisted. */
-function hasMovedUnnoticed(simulation: Simulation, machine: string): boolean {
-  const peerUrl = recordsOf(simulation, 'server.listening', machine).at(-1)?.event.peerUrl
-  const listed = findNewestMember(listActiveMembers(simulation))?.view.members ?? []
-  const startSeq = recordsOf(simulation, 'etcd.configured', machine).at(-1)?.seq ?? 0
-  return (
-    listed.some((entry) => entry.name === machine && entry.peerUrl !== peerUrl) &&
-    recordsOf(simulation, 'cluster.join-failed', machine).some(({ seq }) => seq > startSeq)
-  )
-}
-
-/**
- * Returns true if a leader works, and no permanent fault separates it from half of the baseline's
- * members. A leader that is cut off before the others have joined it works, but stays alone.
- */
-function hasLeaderOfMajority(simulation: Simulation, { serving }: Baseline): boolean {
-  const sample = simulation.sample()
-  return sample.leaders.some((leader) => {
-    const lost = serving.filter((name) =>
-      isDisturbedForever(simulation.activeFaults, leader.machine, name),
-    )
-    return sample.asWorkingLeader(leader) !== undefined && 2 * lost.length < serving.length
-  })
-}
-
-/** Unlike the audit, an `eventually` property also sees machines that are off, and learners. */
-function isUnmetByOwnStep(simulation: Simulation, name: string, baseline: Baseline): boolean {
-  const isIncomplete = simulation
-    .healthProblems()
-    ?.some(({ kind }) => kind === 'stopped' || kind === 'not-started' || kind === 'learner')
-  return (
-    baseline.unreachable?.includes(name) ||
-    (isIncomplete && hasDiverged(simulation, baseline)) ||
-    isStuckByOwnStep(simulation, baseline)
   )
 }

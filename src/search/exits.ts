@@ -16,6 +16,7 @@ import { isEffective } from '../world/actions/effects.ts'
 import { listHosts } from '../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import type { TraceRecord } from '../world/trace-record.ts'
+import { findLastingChange, readReconfiguration } from './waivers.ts'
 
 type ErrorExit = ReturnType<typeof listErrorExits>[number]
 
@@ -44,28 +45,28 @@ interface History {
   readonly hadFailedPeer: boolean
   /** When the last leader that was elected before the process started had lost its office, if it had. */
   readonly leaderLostAt: SimTime | undefined
-  /** True if the clients of a workload may have added and removed members. */
-  readonly hasRandomMembers: boolean
+  /** True if the clients of a workload may have added and removed members, or a step has failed to. */
+  readonly hasOtherMembers: boolean
 }
 
 /** Returns true if a correct etcd can exit after this history. */
-type Excuse = (history: History) => boolean
+type Explanation = (history: History) => boolean
 
 const listOwn = ({ machine, earlier }: History): readonly Disturbance[] =>
   earlier.filter(({ action }) => 'machine' in action && action.machine === machine)
 
-const hadFullDisk: Excuse = (history) =>
+const hadFullDisk: Explanation = (history) =>
   listOwn(history).some(
     ({ action, until }) => action.kind === 'full-disk' && until >= history.startedAt,
   )
 
-const hadDnsFault: Excuse = ({ machine, earlier, startedAt }) =>
+const hadDnsFault: Explanation = ({ machine, earlier, startedAt }) =>
   earlier.some(
     ({ action, until }) =>
       action.kind === 'dns' && [machine, '*'].includes(action.from) && until >= startedAt,
   )
 
-const lostData: Excuse = (history) =>
+const lostData: Explanation = (history) =>
   listOwn(history).some(
     ({ action }) =>
       action.kind === 'wipe' ||
@@ -83,14 +84,14 @@ function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturban
   )
 }
 
-const lostDiscoveryRequest: Excuse = (history) =>
+const lostDiscoveryRequest: Explanation = (history) =>
   listOnWayToDiscovery(history).some(
     ({ action, until, recoveredAt }) =>
       (listHosts(action).some(isDiscoveryHost) ? recoveredAt : until) >= history.startedAt,
   )
 
 /** The registry shows an earlier attempt of this machine, or others have taken its place. */
-const repeatedDiscovery: Excuse = (history) =>
+const repeatedDiscovery: Explanation = (history) =>
   lostData(history) ||
   listOwn(history).some(
     ({ action }) =>
@@ -100,12 +101,12 @@ const repeatedDiscovery: Excuse = (history) =>
     listOnWayToDiscovery(history).some(({ recoveredAt }) => recoveredAt >= history.firstStartedAt))
 
 /** The discovery service of 2019 accepts a restarted peer's second registration, which a waiting machine counts twice. */
-const sawPeerRestart: Excuse = ({ earlier, startedAt, hadFailedPeer }) =>
+const sawPeerRestart: Explanation = ({ earlier, startedAt, hadFailedPeer }) =>
   hadFailedPeer ||
   earlier.some(({ until, recoveredAt }) => recoveredAt > Math.max(until, startedAt))
 
 /** A joining machine may ask any member, and etcd 0.4 also needs the members to have a leader. */
-const missedPeers: Excuse = ({ earlier, startedAt, hadFailedPeer, leaderLostAt = Infinity }) =>
+const missedPeers: Explanation = ({ earlier, startedAt, hadFailedPeer, leaderLostAt = Infinity }) =>
   hadFailedPeer ||
   earlier.some(
     ({ from, recoveredAt }) =>
@@ -113,13 +114,13 @@ const missedPeers: Excuse = ({ earlier, startedAt, hadFailedPeer, leaderLostAt =
   )
 
 /** The flags or the version of a joining machine no longer fit its cluster, or a peer is behind. */
-const joinedChangedCluster: Excuse = (history) =>
+const joinedChangedCluster: Explanation = (history) =>
   missedPeers(history) ||
-  history.hasRandomMembers ||
+  history.hasOtherMembers ||
   history.earlier.some(({ action }) => ['replace-member', 'upgrade'].includes(action.kind))
 
 /** No fault explains the reasons that are missing here, because they lie in the configuration. */
-const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Excuse>> = {
+const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>> = {
   'service-unreachable': lostDiscoveryRequest,
   'service-error': lostDiscoveryRequest,
   'previously-registered': repeatedDiscovery,
@@ -131,7 +132,7 @@ const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Excuse>> = {
 }
 
 /** For the exits without a `discovery.failed` event, by the error that etcd reports. */
-const BY_ERROR: readonly (readonly [RegExp, Excuse])[] = [
+const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/no space left on device/, hadFullDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
@@ -158,6 +159,9 @@ export function findUnexplainedExit(
   const starts = recordsOf(simulation, 'etcd.configured')
   const listening = recordsOf(simulation, 'server.listening')
   const disturbances = listDisturbances(simulation)
+  const failedChanges = recordsOf(simulation, 'action.applied').filter(
+    ({ event }) => readReconfiguration(simulation, event.action)?.isDone === false,
+  )
   const isStuckByBug = explainStuckCluster(simulation) !== undefined
   /** For each machine with an explained exit, the time at which it served again. */
   const downUntil = new Map<string, SimTime>()
@@ -165,10 +169,11 @@ export function findUnexplainedExit(
     const { machine, at, reason } = exit
     const isEarlier = (record: TraceRecord) => record.machine === machine && record.t <= at
     const failure = failures.find((record) => record.machine === machine && record.t === at)
-    const excuse = failure
+    const explain = failure
       ? BY_DISCOVERY_FAILURE[failure.event.reason]
       : BY_ERROR.find(([pattern]) => pattern.test(reason))?.[1]
     const startedAt = starts.findLast(isEarlier)?.t ?? at
+    const hasFailedChange = failedChanges.some(({ t }) => t <= at)
     const history = {
       machine,
       earlier: disturbances.filter(({ from }) => from <= at),
@@ -176,12 +181,16 @@ export function findUnexplainedExit(
       firstStartedAt: starts.find(isEarlier)?.t ?? at,
       hasServed: listening.some(isEarlier),
       leaderLostAt: findLossOfLeader(simulation, startedAt),
-      hasRandomMembers: simulation.workloads.some(({ config }) => config.joiners.length > 0),
+      hasOtherMembers:
+        simulation.workloads.some(({ config }) => config.joiners.length > 0) || hasFailedChange,
       hadFailedPeer:
         isStuckByBug ||
         [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
     }
-    if (!excuse?.(history)) return exit
+    // If a fault has kept one step from its work, the later ones may leave a machine unable to start.
+    const change = exit.code === 1 ? findLastingChange(simulation, machine, at) : undefined
+    const isLeftByStep = change === 'removed' || (change !== undefined && hasFailedChange)
+    if (!isLeftByStep && !explain?.(history)) return exit
     downUntil.set(machine, findRecovery(listening, machine, at))
   }
   return undefined

@@ -51,8 +51,7 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
       underFaults: strategy === 'random' ? underFaults : undefined,
       strategy,
     })
-  const { failures } = first.decision
-  if (failures.some(({ name }) => !first.baseline?.unreachable?.includes(name)))
+  if (first.decision.failures.length > 0)
     return findCustomViolation(first, create) ?? onlyBaseline(first)
   // The chosen kinds of fault may have no target in this scenario, but in that of another seed.
   return strategy === 'every-step' ? create() : (unlessInvalid(create) ?? onlyBaseline(first))

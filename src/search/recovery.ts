@@ -2,7 +2,6 @@
 // the end of the baseline must do so again. The check is an `audit` step, so that a saved
 // counterexample can state it.
 
-import { hasSucceeded } from '../analysis/requests/outcome.ts'
 import { formatDuration } from '../base/text/duration.ts'
 import { type Micros, type SimTime, seconds } from '../base/time.ts'
 import { checkRunLinearizability } from '../harness/run/assertions/linearizable.ts'
@@ -15,15 +14,19 @@ import {
 } from '../harness/run/recovery.ts'
 import { recordsOf } from '../harness/run/run-view.ts'
 import type { Simulation } from '../harness/run/simulation.ts'
+import { isStrictRun } from '../harness/run/verdict.ts'
 import { parseSteps } from '../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { Step } from '../harness/scenario/schema.ts'
 import { clusterStatus } from '../sim/host/cluster-status.ts'
 import { hasProperty, isFault } from '../world/actions/action-properties.ts'
+import { isDisturbedForever } from '../world/actions/active-faults.ts'
+import { withoutTrigger } from '../world/actions/triggers.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import { append, type Edit, remove, set } from './document.ts'
 import { toExitKey } from './exits.ts'
 import { startSteps } from './faults/space.ts'
+import { canOthersWork, listWaivers, readReconfiguration, type Waiver } from './waivers.ts'
 
 /** What the run without generated faults has shown. Plain JSON data. */
 export interface Baseline {
@@ -40,8 +43,12 @@ export interface Baseline {
   /** The members that the model of a generated scenario predicts for its end. */
   readonly members?: readonly string[]
   readonly isLinearizable: boolean
+  /** If true, a waiver that the baseline does not need fails a run. */
+  readonly isStrict: boolean
   /** See `listLastingChanges`. */
   readonly changes: readonly string[]
+  /** The machines that the steps leave unable to work even without faults. */
+  readonly waivers: readonly Waiver[]
 }
 
 const AUDIT_US = seconds(10)
@@ -50,7 +57,8 @@ const AUDIT_US = seconds(10)
  * Examines a baseline that has ended. Does not change it.
  * @param trustsHealth If true, a healthy cluster is assumed to pass its audit, which saves running it.
  */
-export function observeBaseline(simulation: Simulation, trustsHealth = false): Baseline {
+export function observeBaseline(ended: Simulation, trustsHealth = false): Baseline {
+  const simulation = trustsHealth ? ended : finishElection(ended)
   const problems = simulation.healthProblems() ?? []
   const members = simulation.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const serving = clusterStatus(members)
@@ -86,17 +94,67 @@ export function observeBaseline(simulation: Simulation, trustsHealth = false): B
     exits: [...new Set(listErrorExits(simulation).map(({ reason }) => toExitKey(reason)))],
     violated: [...new Set(simulation.violations().map(({ invariant }) => invariant))],
     isLinearizable: checkRunLinearizability(simulation).kind !== 'violated',
+    isStrict: isStrictRun(simulation),
     changes,
+    waivers: listUnhealthyWaivers(simulation),
   }
 }
 
+/** A test may end during an election. Returns a fork in which that is over, or else the run itself. */
+function finishElection(simulation: Simulation): Simulation {
+  const isLed = (run: Simulation) =>
+    !run.healthProblems()?.some(({ kind }) => kind === 'no-leader' || kind === 'lagging')
+  if (isLed(simulation)) return simulation
+  const fork = simulation.fork()
+  return awaitRecovery(fork, () => isLed(fork), AUDIT_US) ? fork : simulation
+}
+
 /** Returns true if the audit finishes in time. */
-function runAudit(fork: Simulation, audit: Step, withinUs?: Micros): boolean {
-  fork.scheduleSteps(parseSteps({ ...audit, as: RECOVERY_AUDIT }, fork.stepScope))
+function runAudit(fork: Simulation, audit: Step, withinUs?: Micros, id = RECOVERY_AUDIT): boolean {
+  fork.scheduleSteps(parseSteps({ ...audit, as: id }, fork.stepScope))
   const hasPassed = () =>
-    fork.workloads.some(({ config, isFinished }) => isFinished && config.id === RECOVERY_AUDIT)
+    fork.workloads.some(({ config, isFinished }) => isFinished && config.id === id)
   return awaitRecovery(fork, hasPassed, withinUs)
 }
+
+/**
+ * Lists the machines that are unhealthy because of a step. It leaves out those of a fault that a search
+ * has generated to last for ever, because the user has asked for that.
+ */
+export function listUnhealthyWaivers(simulation: Simulation): readonly Waiver[] {
+  const isPlanned = simulation.steps.some(
+    ({ isGenerated, actions }) =>
+      isGenerated && actions.map(withoutTrigger).some((one) => isFault(one) && one.lastsForever),
+  )
+  const unhealthy = simulation.healthProblems()?.map(({ machine }) => machine) ?? []
+  return listWaivers(simulation, unhealthy).filter(
+    ({ machine, cause }) =>
+      !isPlanned ||
+      (cause !== 'cut-off' && !isDisturbedForever(simulation.activeFaults, machine, machine)),
+  )
+}
+
+/**
+ * Returns the waivers that account for an audit that has not finished: the other machines lack a
+ * majority, or pass an audit of their own. Empty if the failure stands.
+ */
+export function waiveRecovery(simulation: Simulation, baseline: Baseline): readonly Waiver[] {
+  const { members, voters } = simulation.membership.current
+  const unhealthy = simulation.healthProblems()?.map(({ machine }) => machine) ?? []
+  const required = [...new Set([...baseline.serving, ...voters])]
+  const waivers = listWaivers(simulation, [...required, ...unhealthy])
+  if (waivers.length === 0 || !canOthersWork(simulation, waivers, required)) return waivers
+  const isLearner = (name: string) => members.includes(name) && !voters.includes(name)
+  const to = required.filter(
+    (name) => !isLearner(name) && !waivers.some(({ machine }) => machine === name),
+  )
+  const { 'min-members': _, ...fields } = Object(baseline.audit?.audit)
+  return runAudit(simulation.fork(), { audit: { ...fields, to } }, AUDIT_US, OTHERS_AUDIT)
+    ? waivers
+    : []
+}
+
+const OTHERS_AUDIT = 'audit-of-others'
 
 /** Returns the steps that start etcd again on the bare machines on which a fault may have ended it. */
 const listRestarts = ({ machines }: Scenario, { serving }: Baseline): readonly Step[] =>
@@ -136,19 +194,12 @@ export function recover(simulation: Simulation, baseline: Baseline): Simulation 
   return fork
 }
 
-/** The etcdctl commands and HTTP paths that change a cluster's members or its data directories. */
-const RECONFIGURATION =
-  /^(member (add|remove|update|promote)|snapshot|downgrade)|\/(members?|admin)\b/
-
 /** Describes the outcome of each step whose effect does not end by itself, with its real target and the voters at that time. */
 export function listLastingChanges(simulation: Simulation): readonly string[] {
   const applied = recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) => {
     const listVoters = () => simulation.membership.at(t)?.voters ?? []
-    if (action.kind === 'etcdctl' || action.kind === 'request') {
-      const request = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
-      const outcome = RECONFIGURATION.test(request) && simulation.outcomeOf(action.id)
-      return outcome ? `${request} ${hasSucceeded(outcome)} ${listVoters()}` : []
-    }
+    const change = readReconfiguration(simulation, action)
+    if (change !== undefined) return `${change.request} ${change.isDone} ${listVoters()}`
     const isLasting = isFault(action)
       ? action.durationUs === undefined && !action.lastsForever
       : action.kind === 'wipe' || action.kind === 'join' || hasProperty(action, 'edits-disk')

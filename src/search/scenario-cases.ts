@@ -22,13 +22,7 @@ import { mapExpectationTimes } from '../harness/scenario/timing.ts'
 import { isAudit } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
-import {
-  type CaseDecision,
-  decideCase,
-  hasPermanentFault,
-  OWN_STEP,
-  type SearchFailure,
-} from './decide.ts'
+import { type CaseDecision, decideCase, hasPermanentFault, type SearchFailure } from './decide.ts'
 import {
   append,
   type Edit,
@@ -39,6 +33,7 @@ import {
   type ScenarioDocument,
   set,
 } from './document.ts'
+import { describeUncheckedExpectations } from './exemption.ts'
 import { profileCluster, profileScenario } from './faults/cluster-profile.ts'
 import {
   createFaultSpace,
@@ -75,12 +70,14 @@ export interface CaseResult {
   readonly faults: readonly Step[]
   /** The evidence and the warnings of the run without them. */
   readonly withoutFaults: Pick<Decision, 'evidence' | 'warnings'>
+  /** Says which expectations of the scenario the run has left out. Null if there are none. */
+  readonly unchecked: string | null
   /** True if `run` is the baseline, which has failed. */
   readonly failsWithoutFaults: boolean
   /** The results of the user's properties. The baseline can satisfy a `sometimes` too. */
   readonly customChecks: readonly RunCheck[]
-  /** See `CaseDecision.excuse`. */
-  readonly excuse: string | undefined
+  /** See `CaseDecision.exemptions`. */
+  readonly exemptions: CaseDecision['exemptions']
   /** The scenario of `run`, as it is written. */
   readonly document: ScenarioDocument
   /** Undefined if the scenario's own expectations have decided the verdict. */
@@ -265,7 +262,11 @@ export class FaultCases implements Cases {
     simulation.runToEnd()
     const decision = decideCase(simulation, baseline)
     // Whether the faults that never end leave a majority depends on how the scenario's steps have gone.
-    if (decision.excuse === OWN_STEP && faults.some(lastsForever)) {
+    const isWaived = decision.exemptions.some(({ kind }) => kind === 'waiver')
+    const lacksOnlyProgress =
+      decision.failures.length > 0 &&
+      decision.failures.every((one) => one.isUnfinishedAudit || one.isEventual || one.knownBug)
+    if (isWaived && lacksOnlyProgress && faults.some(lastsForever)) {
       const end = (step: Step) => (lastsForever(step) ? { ...step, duration: '20s' } : step)
       return this.runWith(faults.map(end), cutAt)
     }
@@ -282,16 +283,18 @@ export class FaultCases implements Cases {
 /** Reports a run, and writes into its document what the search has added to the verdict. */
 function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step[]): CaseResult {
   const { simulation, baseline, decision } = decided
-  const { failures, found, excuse } = decision
+  const { failures, found, exemptions, verdict } = decision
   const names = [...new Set(failures.map((one) => one.knownBug ?? formatCheckName(one)))]
   const edits = [
     ...(found.length === 0 ? [] : [stateFailures(found, simulation)]),
-    ...(excuse === undefined ? [] : [set(['expected-failure'], names)]),
+    ...stateIntendedViolations(decided),
+    ...(baseline && verdict.kind === 'expected-failure' ? [set(['expected-failure'], names)] : []),
   ]
   const document = edit(decided.document, edits)
   const scenario = edits.length === 0 ? simulation.scenario : resolveDocument(document)
-  // Warnings are about the scenario as it is written.
-  const { warnings } = first.decision
+  // Other warnings are about the scenario as it is written.
+  const waived = decision.warnings.filter(({ kind }) => kind === 'waived-recovery')
+  const warnings = [...first.decision.warnings, ...waived]
   const run = evaluateRun(simulation, undefined, { ...decision, scenario, warnings })
   const reached = summarizeChecks(first.simulation).filter(
     ({ kind, checked }) => kind === 'sometimes' && checked > 0,
@@ -304,12 +307,22 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
     run,
     faults,
     withoutFaults: first.decision,
+    unchecked: describeUncheckedExpectations(first.simulation.scenario),
     failsWithoutFaults,
     customChecks,
-    excuse,
+    exemptions,
     document,
     baseline,
   }
+}
+
+/** Returns the edits that keep the violations of the baseline from failing the scenario under `run`. */
+function stateIntendedViolations({ simulation, baseline }: DecidedRun): readonly Edit[] {
+  const by = formatDuration(simulation.scenario.endsAt)
+  const violated = (baseline?.violated ?? []).filter((name) =>
+    simulation.violations().some(({ invariant }) => invariant === name),
+  )
+  return violated.map((name) => append('expect', [{ by, violated: name }]))
 }
 
 /**

@@ -10,7 +10,7 @@ import type { Run, RunCheck } from '../harness/run/run.ts'
 import type { Evidence, Verdict } from '../harness/run/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
-import { IRREVERSIBLE_FAULT } from './decide.ts'
+import { type Exemption, formatExemption, isSetAside } from './exemption.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
 export interface SearchedRun {
@@ -24,12 +24,20 @@ export interface SearchedRun {
   readonly customChecks?: readonly RunCheck[]
   /** The custom bugs that changed no decision in the run. */
   readonly idleBugs?: readonly string[]
-  /** Why a failure of the run does not count: the name of a known upstream bug, `own-step` or `irreversible-fault`. */
-  readonly excuse?: string | undefined
+  /** The checks of the run that did not count. */
+  readonly exemptions?: readonly Exemption[] | undefined
   /** The coverage points that the run could have reached. */
   readonly points?: readonly string[]
   /** The coverage points that it has reached. */
   readonly coverage?: readonly string[]
+}
+
+/** The runs of a search that had one exemption. */
+export type ExemptionCount = Exemption & {
+  /** The number of runs. */
+  readonly runs: number
+  /** The seed of the first. */
+  readonly seed: number
 }
 
 /** A coverage point is rare if less than this fraction of the runs reach it. */
@@ -107,13 +115,13 @@ export class SearchTally {
   runs = 0
   failures = 0
   faults = NO_FAULTS
-  /** For each excuse, the number of runs that had it. */
-  readonly excused: Record<string, number> = {}
+  /** The runs that were set aside or had a waiver, by reason. */
+  readonly exemptions: ExemptionCount[] = []
   /** For each known upstream bug, the seeds that hit it. */
   readonly knownBugs: Record<string, number[]> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number> = {}
-  /** True once a fault has had an effect in a run that was not excused. */
+  /** True once a fault has had an effect in a run that was not set aside. */
   private hasTestedFault = false
   /** The totals of each of the user's properties and invariants, over the runs that checked it. */
   private readonly checks = new Map<string, RunCheck & { runs: number; hasFailedRun: boolean }>()
@@ -122,7 +130,14 @@ export class SearchTally {
   private unusedBugs: Evidence['unusedBugs']
 
   add(run: SearchedRun): void {
-    const { evidence, excuse, generatedFaults, coverage = [], customChecks = [], idleBugs } = run
+    const {
+      evidence,
+      exemptions = [],
+      generatedFaults,
+      coverage = [],
+      customChecks = [],
+      idleBugs,
+    } = run
     this.runs += 1
     const hasFailed = run.verdict === 'failed' || run.verdict === 'crashed'
     if (hasFailed) this.failures += 1
@@ -131,7 +146,7 @@ export class SearchTally {
       this.knownBugs[name].push(Number(run.seed))
     }
     for (const name of run.points ?? []) this.coverage[name] ??= 0
-    if (excuse !== undefined) this.excused[excuse] = (this.excused[excuse] ?? 0) + 1
+    for (const exemption of exemptions) this.countExemption(exemption, Number(run.seed))
     this.idleBugs = this.idleBugs?.filter((name) => idleBugs?.includes(name) ?? true) ?? idleBugs
     if (evidence !== null) {
       const { unusedBugs = [] } = evidence
@@ -141,9 +156,7 @@ export class SearchTally {
     }
     const faults = generatedFaults ?? evidence?.faults.generated
     this.faults = addFaultCounts(this.faults, faults)
-    // No recovery is expected of an irreversible fault, so such a run has tested all that it could.
-    const isTested = excuse === undefined || excuse === IRREVERSIBLE_FAULT
-    if (isTested && faults?.effective) this.hasTestedFault = true
+    if (!isSetAside(exemptions) && faults?.effective) this.hasTestedFault = true
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     // A run lists a property twice if it includes the results of its baseline.
     const before = new Map(this.checks)
@@ -160,23 +173,31 @@ export class SearchTally {
     }
   }
 
+  private countExemption(exemption: Exemption, seed: number): void {
+    const { exemptions } = this
+    const index = exemptions.findIndex((one) => formatExemption(one) === formatExemption(exemption))
+    const counted = exemptions[index]
+    if (counted === undefined) exemptions.push({ ...exemption, runs: 1, seed })
+    else exemptions[index] = { ...counted, runs: counted.runs + 1 }
+  }
+
   /** True if the search fails because no fault has had an effect. A single run may have no fault. */
   private get hasOnlyIdleFaults(): boolean {
     return this.faults.effective === 0 && (this.faults.applied > 0 || this.runs !== 1)
   }
 
-  /** True if the search fails because it has excused every run in which a fault had an effect. */
-  get hasOnlyExcusedFaults(): boolean {
+  /** True if the search fails because it has set aside every run in which a fault had an effect. */
+  get hasOnlySetAsideFaults(): boolean {
     return this.faults.effective > 0 && !this.hasTestedFault && this.runs > 1
   }
 
-  /** Returns a phrase such as "12 of 14 faults took effect, 1 run excused by own-step". */
+  /** Returns a phrase such as "12 of 14 faults took effect, 1 run set aside for ... (seed 3)". */
   formatOutcome(): string {
     const { effective, applied } = this.faults
-    const excused = Object.entries(this.excused).map(
-      ([excuse, runs]) => `${formatCount(runs, 'run')} excused by ${excuse}`,
+    const exempt = this.exemptions.map(
+      (one) => `${formatCount(one.runs, 'run')} ${formatExemption(one)} (seed ${one.seed})`,
     )
-    return [`${effective} of ${formatCount(applied, 'fault')} took effect`, ...excused].join(', ')
+    return [`${effective} of ${formatCount(applied, 'fault')} took effect`, ...exempt].join(', ')
   }
 
   /** Returns a sentence for each of the user's invariants and bugs that no run has used. */
@@ -197,8 +218,8 @@ export class SearchTally {
   }
 
   /**
-   * The `sometimes` properties that were never true, and the `eventually` properties that were
-   * excused in every run. Omits a property if a run that checks it has failed, and may have ended early.
+   * The `sometimes` properties that were never true, and the `eventually` properties that
+   * applied to no run. Omits a property if a run that checks it has failed, and may have ended early.
    */
   private get unmet() {
     return [...this.checks.values()].flatMap(({ kind, checked, hasFailedRun, ...check }) =>
@@ -231,10 +252,10 @@ export class SearchTally {
   listProblems(advice = 'Allow more runs, or other faults.'): readonly string[] {
     if (this.failures > 0) return this.describeUnmetProperties()
     const idle = `The search failed, because none of its faults had an effect. ${advice}`
-    const excused = `The search failed, because every run in which a fault had an effect was excused (${this.formatOutcome()}). Allow more runs, or choose faults from which the cluster can recover.`
+    const setAside = `The search failed, because every run in which a fault had an effect was set aside (${this.formatOutcome()}). Allow more runs, or choose faults from which the cluster can recover.`
     return [
       ...(this.hasOnlyIdleFaults ? [idle] : []),
-      ...(this.hasOnlyExcusedFaults ? [excused] : []),
+      ...(this.hasOnlySetAsideFaults ? [setAside] : []),
       ...this.describeUnmetProperties(),
       ...this.describeIdleExtensions(),
       ...(this.unusedBugs ?? []).map(

@@ -70,9 +70,8 @@ function findLack(core: Core, { current, voterIds }: Membership): Outage['lacks'
   // A member of etcd 0.4 is a voter before it has received the log, which has the cluster ID.
   const isVoter = ({ view: { id, name, clusterId, role } }: RunningMember) =>
     voterIds.includes(id ?? name) &&
-    (clusterId === null
-      ? role !== 'discovering' && role !== 'standby'
-      : clusterId === current.clusterId)
+    role !== 'standby' &&
+    (clusterId === null ? role !== 'discovering' : clusterId === current.clusterId)
   const voters = listRunningMembers(core)
     .filter(isVoter)
     .map((member) => ({ host: numberOf(member), isLeader: member.view.role === 'leader' }))

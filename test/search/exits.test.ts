@@ -111,13 +111,13 @@ duration: 6s`
   const when = { kind: 'http.responded', machine: ['m1', 'm2', 'm3'] }
   const cut = (from: string) => ({ 'partition-oneway': { from, to: '*' } })
 
-  const { excuse } = createSubject(text, {}, '682151').run(0, [
+  const { exemptions } = createSubject(text, {}, '682151').run(0, [
     { at: '790ms', crash: 'leader', duration: '1.433s' },
     { at: '1.8s', when, nth: 3, ...cut('event-machine'), duration: '923ms' },
     { at: '2.011s', ...cut('leader'), duration: '209ms' },
   ])
 
-  expect(excuse).toBe('added-but-never-joined')
+  expect(exemptions).toEqual([{ kind: 'set-aside', bug: 'added-but-never-joined' }])
 })
 
 describe('a member whose SRV lookup fails', () => {

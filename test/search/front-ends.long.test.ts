@@ -10,6 +10,7 @@ import { documentFromScenario } from '../../src/search/document.ts'
 import { runGeneratedBaseline } from '../../src/search/generated.ts'
 import { createCases } from '../../src/search/scenario-cases.ts'
 import { etcdsim } from '../frontends/cli/run-cli.ts'
+import { nameExemptions } from './subjects.ts'
 
 const [home, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'etcdsim-front-ends-'))]
 beforeAll(() => process.chdir(folder))
@@ -28,19 +29,19 @@ const nameFailure = (report: string) => /[\w-]+(?= was violated)/.exec(report)?.
 
 const fromLibrary = (result: Promise<SearchResult>) =>
   result.then(
-    ({ excused }) => Object.keys(excused)[0] ?? 'passed',
+    (passed) => nameExemptions(passed) || 'passed',
     ({ message }) => nameFailure(message),
   )
 
 async function fromCommand(args: string, ...rest: string[]): Promise<string> {
   const { code, out, err } = await etcdsim(...args.split(' '), ...rest)
   if (code !== 0) return nameFailure(out + err)
-  return out.includes('a step with a lasting effect') ? 'irreversible-fault' : 'passed'
+  return out.includes('a step has left without its data') ? 'wiped' : 'passed'
 }
 
 test.each([
   { kind: 'kill', bugs: [], verdict: 'passed' },
-  { kind: 'wipe', bugs: [], verdict: 'irreversible-fault' },
+  { kind: 'wipe', bugs: [], verdict: 'wiped' },
   // systemd restarts etcd only after the body or the command has ended.
   { kind: 'kill', bugs: ['term-reset-on-restart'], verdict: 'raft-promises-kept' },
 ] as const)(
@@ -59,7 +60,7 @@ test.each([
     }).run()
 
     expect([
-      generated.excuse ?? generated.run.failures[0]?.name ?? 'passed',
+      nameExemptions(generated) || (generated.run.failures[0]?.name ?? 'passed'),
       await fromCommand(`fuzz case.yaml ${args} --after 15s --within 15s`),
       await fromLibrary(check(cluster, options)),
       await fromLibrary(check(cluster, options, (world) => world.advance('1s'))),

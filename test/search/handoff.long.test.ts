@@ -8,21 +8,20 @@ import { runScenario, scenario } from '../../src/index.ts'
 import { FAULT_KINDS } from '../../src/search/faults/catalogue.ts'
 import { type FaultOptions, toMicros } from '../../src/search/faults/space.ts'
 import { createCluster, createHandoff, handOff } from './handoff.ts'
-import { createSubject, listSeeds } from './subjects.ts'
+import { createSubject, listSeeds, nameExemptions } from './subjects.ts'
 
 describe.each(ETCD_VERSIONS)('every machine of etcd %s is replaced twice', (version) => {
   const options = { seed: 1, runs: 2, strict: true }
 
   test('by a scenario with generated faults', async () => {
-    expect((await check(createHandoff(version), options)).excused).toEqual({})
+    expect((await check(createHandoff(version), options)).exemptions).toEqual([])
   })
 
   test('by a test with generated faults', async () => {
-    const { excused } = await check(createCluster(version), options, handOff)
+    const { exemptions } = await check(createCluster(version), options, handOff)
 
     // On etcd 0.4, about one run in ten hits this known bug.
-    const { 'told-it-was-removed': _, ...others } = excused
-    expect(others).toEqual({})
+    expect(['', 'told-it-was-removed']).toContain(nameExemptions({ exemptions }))
   })
 })
 
@@ -96,11 +95,11 @@ describe('a generated replacement', () => {
     await world.eventually(() => world.apply({ put: { key: '/a', value: '1' } }))
   }
 
-  test("is excused if the test's own crash keeps it from ending", async () => {
-    expect((await check(3, options, crashAndWrite)).excused['own-step']).toBeGreaterThan(0)
+  test('that the test asks for counts as its own step', async () => {
+    await expect(check(3, options, crashAndWrite)).rejects.toThrow('eventually() timed out')
   })
 
-  test('excuses no failure while the cluster still works', async () => {
+  test('hides no failure while the cluster still works', async () => {
     const result = check(
       3,
       {

@@ -17,7 +17,7 @@ const sample = (text: string, faults: object) =>
 test('only with the option do some faults never end, and they spare a majority', () => {
   const results = sample(IDLE, { permanent: true })
 
-  expect(results.filter((one) => hasFailed(one) || one.excuse)).toEqual([])
+  expect(results.filter((one) => hasFailed(one) || one.exemptions.length > 0)).toEqual([])
   expect(Math.max(...results.map(countPermanent))).toBeGreaterThan(0)
   expect(Math.max(...sample(IDLE, {}).map(countPermanent))).toBe(0)
   expect(
@@ -79,7 +79,7 @@ test('a run whose lasting faults leave no majority is repeated with faults that 
 
   const result = createSubject(text).run(0, given)
 
-  expect(result).toMatchObject({ excuse: undefined, faults: [{ duration: '20s' }] })
+  expect(result).toMatchObject({ exemptions: [], faults: [{ duration: '20s' }] })
   expect(hasFailed(result)).toBe(false)
 })
 

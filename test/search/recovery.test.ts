@@ -3,9 +3,17 @@ import { runScenario, Simulation, seconds } from '../../src/index.ts'
 import { recoverAndDecide } from '../../src/search/decide.ts'
 import { formatDocument } from '../../src/search/document.ts'
 import { type Baseline, observeBaseline } from '../../src/search/recovery.ts'
+import type { CaseResult } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
-import { createSubject, findCase, hasFailed, parseText, runText } from './subjects.ts'
+import {
+  createSubject,
+  findCase,
+  hasFailed,
+  nameExemptions,
+  parseText,
+  runText,
+} from './subjects.ts'
 
 const HEALTHY = `etcd-version: "3.4"
 cluster: 3
@@ -28,7 +36,7 @@ longTest(
     )
     const shrunk = parseText((await shrinkScenario(failing, { maxTimeUs: seconds(3) })).yaml)
 
-    expect(failing).toMatchObject({ failsWithoutFaults: false, excuse: undefined })
+    expect(failing).toMatchObject({ failsWithoutFaults: false, exemptions: [] })
     expect(failing.run.failures).toMatchObject([stuck, behind])
     expect(runScenario(shrunk).failures).toContainEqual(expect.objectContaining(behind))
     expect(runScenario({ ...shrunk, bugs: [] }).verdict).toEqual({ kind: 'passed' })
@@ -43,11 +51,11 @@ test('a run ends as soon as the cluster has recovered', () => {
   expect(run.end.at).toBeLessThan(run.scenario.endsAt)
 })
 
-longTest('a known bug excuses a case and its saved file, unless known bugs must fail', () => {
+longTest('a known bug sets aside a case and its saved file, unless known bugs must fail', () => {
   const name = 'registered-but-never-started'
   const text = 'etcd-version: "3.5"\ncluster: { size: 3, bootstrap: discovery }\nduration: 8s\n'
   const faults = { kinds: ['crash'] } as const
-  const { run, document } = findCase(text, { faults }, ({ excuse }) => excuse === name)
+  const { run, document } = findCase(text, { faults }, (one) => nameExemptions(one) === name)
   const strict = createSubject(text, { faults, extensions: { failOnKnownBugs: true } }, run.seed)
 
   expect(run.verdict.kind).toBe('expected-failure')
@@ -55,14 +63,18 @@ longTest('a known bug excuses a case and its saved file, unless known bugs must 
   expect(strict.run().run.verdict).toMatchObject({ kind: 'failed', knownBugs: [name] })
 })
 
-longTest('an outage that never ends is excused by the known bug that has caused it', () => {
+longTest('an outage that never ends is set aside for the known bug that has caused it', () => {
   const name = 'registered-but-never-started'
   const text = `etcd-version: "3.5"
 cluster: { size: 3, bootstrap: discovery }
 from: power-on
 properties: [{ always: { healthy: true }, tolerance: 7s }]
 duration: 8s`
-  const { run } = findCase(text, { faults: { kinds: ['crash'] } }, ({ excuse }) => excuse === name)
+  const { run } = findCase(
+    text,
+    { faults: { kinds: ['crash'] } },
+    (one) => nameExemptions(one) === name,
+  )
 
   expect(run.failures).toContainEqual(
     expect.objectContaining({ kind: 'invariant', knownBug: name }),
@@ -99,7 +111,7 @@ longTest('a full disk explains an exit for lack of space', () => {
   expect(observeBaseline(simulation).exits.join()).toContain('no space left on device')
   expect(decide(simulation, observeBaseline(finish('')))).toMatchObject({
     failures: [],
-    excuse: undefined,
+    exemptions: [],
   })
 })
 
@@ -116,6 +128,11 @@ duration: 45s
   expect(run.verdict).toEqual({ kind: 'passed' })
 })
 
+function expectWaiver(result: CaseResult, cause: string): void {
+  expect(result.run.verdict.kind).toBe('expected-failure')
+  expect(nameExemptions(result).split(' ')).toContain(cause)
+}
+
 longTest('a join that a fault has delayed beyond a crash of the scenario is not a failure', () => {
   const text = `etcd-version: "0.4"
 cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 8s, 13s], flags: [-cluster-remove-delay=60] }
@@ -124,10 +141,10 @@ duration: 103s`
 
   const result = createSubject(text).run(0, [{ at: '7s', discovery: 'refusing', duration: '5s' }])
 
-  expect(result.excuse).toBe('own-step')
+  expectWaiver(result, 'off')
 })
 
-longTest('a removal that meets other voters than in the baseline is an own step', () => {
+longTest('a removal that meets other voters than in the baseline gets a waiver', () => {
   const text = `etcd-version: "0.4"
 cluster: { size: 4, flags: [-cluster-active-size=3, -cluster-remove-delay=20] }
 steps:
@@ -137,10 +154,10 @@ duration: 75s`
 
   const result = createSubject(text).run(0, [{ at: '31s', isolate: 'm2', duration: '2s' }])
 
-  expect(result.excuse).toBe('own-step')
+  expectWaiver(result, 'off')
 })
 
-longTest('a leader that removes itself before the others have joined is an own step', () => {
+longTest('a leader that removes itself before the others have joined gets a waiver', () => {
   const text = `etcd-version: "0.4"
 cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 10s, 10s] }
 steps:
@@ -149,10 +166,10 @@ steps:
 duration: 55s`
   const fault = { at: '8.5s', 'partition-oneway': { from: '*', to: 'm1' }, duration: '6.3s' }
 
-  expect(createSubject(text).run(0, [fault]).excuse).toBe('own-step')
+  expectWaiver(createSubject(text).run(0, [fault]), 'removed')
 })
 
-longTest('a new peer address that a fault has kept from the cluster is an own step', () => {
+longTest('a new peer address that a fault has kept from the cluster gets a waiver', () => {
   const text = `etcd-version: "0.4"
 cluster: 3
 steps:
@@ -162,10 +179,10 @@ duration: 25s`
 
   const result = createSubject(text).run(0, [{ at: '11s', isolate: 'm3', duration: '20s' }])
 
-  expect(result.excuse).toBe('own-step')
+  expectWaiver(result, 'readdressed')
 })
 
-longTest('the last old member of an upgrade cannot be replaced, which is an own step', () => {
+longTest('the last old member of an upgrade cannot be replaced, and gets a waiver', () => {
   const text = `etcd-version: "3.5"
 cluster: 3
 steps: [{ at: 6s, upgrade: { machine: m1, to: "3.6" } }, { at: 12s, upgrade: { machine: m3, to: "3.6" } }]
@@ -173,7 +190,7 @@ duration: 30s`
 
   const result = createSubject(text).run(0, [{ at: '25s', 'replace-member': 'm2', duration: '8s' }])
 
-  expect(result.excuse).toBe('own-step')
+  expectWaiver(result, 'wiped')
 })
 
 const FORCED = `etcd-version: "3.4"
@@ -220,7 +237,7 @@ longTest('a restart undoes --force-new-cluster if a fault has delayed the electi
   ])
 
   expect(result.run.failures[0]?.message).toContain('did not recover')
-  expect(result.excuse).toBe('forced-start-undone')
+  expect(nameExemptions(result)).toBe('forced-start-undone')
 })
 
 longTest('a fault that would leave the first member alone for ever is made to end', () => {

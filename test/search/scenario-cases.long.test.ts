@@ -29,16 +29,17 @@ test('keepQuorum lets no two crashes of three members overlap', () => {
 
 const WIPE = { faults: { kinds: ['wipe'], after: '10s', within: '11s' } } as const
 
-test('a member that a fault has left unable to run is excused', () => {
-  const { run, excuse } = runCase({ cluster: 3, duration: '12s' }, 1, WIPE)
+test('a member that a fault has left unable to run gets a waiver', () => {
+  const { run, exemptions } = runCase({ cluster: 3, duration: '12s' }, 1, WIPE)
 
-  expect([run.verdict.kind, excuse]).toEqual(['expected-failure', 'irreversible-fault'])
+  expect(run.verdict.kind).toBe('expected-failure')
+  expect(exemptions).toEqual([{ kind: 'waiver', cause: 'wiped' }])
 })
 
 test('a week in which a member keeps failing to start is cut short', () => {
-  const { run, excuse } = runCase({ cluster: 3, duration: '7d' }, 1, WIPE)
+  const { run, exemptions } = runCase({ cluster: 3, duration: '7d' }, 1, WIPE)
 
-  expect(excuse).toBe('irreversible-fault')
+  expect(exemptions).toEqual([{ kind: 'waiver', cause: 'wiped' }])
   expect(run.end.at).toBeLessThan(minutes(120))
 })
 

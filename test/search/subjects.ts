@@ -1,6 +1,7 @@
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { documentFromText, type ScenarioDocument } from '../../src/search/document.ts'
+import type { Exemption } from '../../src/search/exemption.ts'
 import {
   type CaseOptions,
   type CaseResult,
@@ -45,3 +46,7 @@ export function findCase(
 }
 
 export const hasFailed = ({ run }: CaseResult): boolean => run.verdict.kind === 'failed'
+
+/** Returns the known bug that has set a run aside, or the causes of its waivers, or ''. */
+export const nameExemptions = ({ exemptions }: { readonly exemptions: readonly Exemption[] }) =>
+  exemptions.map((one) => (one.kind === 'waiver' ? one.cause : one.bug)).join(' ')

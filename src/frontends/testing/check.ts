@@ -148,7 +148,7 @@ export function check(
  * and shortest faults that fail in the same way. A run also fails if its history is not
  * linearizable, if etcd exits with an error that no fault explains, or if the cluster does not
  * recover once the faults have ended. Prints the number of runs and of effective
- * faults to standard error. A search fails if no fault had an effect, or only in excused runs.
+ * faults to standard error. A search fails if no fault had an effect, or only in runs that were set aside.
  *
  * `fc.pre` in the body skips a run, which does not count towards `runs`. A search fails if it skips
  * more than 95% of its runs.
@@ -320,14 +320,14 @@ function checkBody(
 }
 
 const toTestRun = (
-  { simulation, result, excuse }: Outcome<unknown>,
+  { simulation, result, exemptions }: Outcome<unknown>,
   first: Outcome<unknown>,
 ): TestRun => ({
   seed: simulation.seed,
   verdict: result?.verdict.kind ?? 'failed',
   knownBugs: result?.verdict.knownBugs,
   evidence: result?.evidence ?? null,
-  excuse,
+  exemptions,
   customChecks: selectCustomChecks(
     [first.simulation, simulation].flatMap((one) => summarizeChecks(one)),
   ),
@@ -344,7 +344,7 @@ function* limitCases(
     yield one
     const skipped = countSkipped()
     if (skipped >= MIN_SKIPS_TO_GIVE_UP && skipsNearlyAll(skipped, tally.runs)) return
-    const isUntested = tally.faults.effective === 0 || tally.hasOnlyExcusedFaults
+    const isUntested = tally.faults.effective === 0 || tally.hasOnlySetAsideFaults
     const isUndecided = isUntested && tally.runs < MIN_RUNS_WITHOUT_EFFECT
     if (tally.runs >= runs && !isUndecided) return
   }

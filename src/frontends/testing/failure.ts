@@ -93,7 +93,7 @@ export function createFailure(failed: FailedRun, thrown: unknown): Failure {
 /** The codes of a `SimError` that depend on what happened in the run. */
 const RUN_TIME_CODES = ['TESTING_NO_SUCH_ROLE', 'TESTING_NOT_SIMULATED', 'TESTING_BODY_STUCK']
 
-const isArgumentError = (error: Error): boolean =>
+export const isArgumentError = (error: Error): boolean =>
   error instanceof SimError && !error.issues.some(({ code }) => RUN_TIME_CODES.includes(code))
 
 const listFrames = ({ stack }: Pick<Error, 'stack'>): readonly string[] =>

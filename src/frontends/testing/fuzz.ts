@@ -40,6 +40,7 @@ import {
   type TestRun,
   type TestSubject,
 } from './search.ts'
+import { printWarnings } from './simulate.ts'
 
 /** The options that `fuzz` shares with a `check` that has no body. */
 export interface ScenarioSearchOptions
@@ -95,7 +96,7 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  * no decision.
  *
  * Some scenarios end unhealthy on purpose, as with a surplus machine. An `eventually` that is false
- * in such a scenario even without faults is excused for that seed, but must hold for some other.
+ * in such a scenario even without faults does not apply to that seed, but must hold for some other.
  *
  * @throws An error with the failure of the shrunk scenario, its last events, and a command that
  *   reruns the test on it. A `SimError` for an invalid option, or if custom code makes a run throw.
@@ -148,6 +149,7 @@ export function searchScenarios<T>(
     }
   }
   let shared: Cases | undefined
+  let unchecked: string | null = null
   const runCase = (seed: number, index: number) => {
     try {
       return shared?.run(index) ?? open(seed).run()
@@ -169,6 +171,12 @@ export function searchScenarios<T>(
       const seed = shared ? firstSeed : firstSeed + index
       const result = runCase(seed, index)
       options.onRun?.(result.run)
+      unchecked ??= result.unchecked
+      const waived = result.run.warnings.filter(({ kind }) => kind === 'waived-recovery')
+      printWarnings(
+        test.name,
+        waived.map(({ message }) => message),
+      )
       const counts = { points, coverage: collectCoverage(result.run), idleBugs: listIdleBugs() }
       return {
         ...result,
@@ -189,6 +197,7 @@ export function searchScenarios<T>(
         signal,
       })
     },
+    summarize: () => (unchecked === null ? [] : [`With ${unchecked}.`]),
     replay({ scenarioFile = '' }) {
       const run = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
       if (run.verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile })

@@ -7,7 +7,7 @@ import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
-import { type SearchedRun, SearchTally } from '../../search/tally.ts'
+import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
 import { findReplay, type Replay, type TestIdentity } from './replay.ts'
 import { printWarnings } from './simulate.ts'
 import type { TestResult } from './world.ts'
@@ -84,8 +84,8 @@ export interface SearchResult {
    * `check` without a body, and for a replay.
    */
   readonly coverage: Readonly<Record<string, number>>
-  /** The number of runs whose failure was excused, by the name of a known upstream bug, `own-step` or `irreversible-fault`. */
-  readonly excused: Readonly<Record<string, number>>
+  /** The runs that a known upstream bug set aside, and those in which recovery was waived, by reason. */
+  readonly exemptions: readonly ExemptionCount[]
   /** The seeds of the runs that hit a known upstream bug, by its name. */
   readonly knownBugs: Readonly<Record<string, readonly number[]>>
   /** The evidence of the first run without faults (with faults, if that was skipped), or of the replay. */
@@ -166,7 +166,7 @@ export async function runSearch<Case, Result extends TestRun>(
 }
 
 function toResult(seed: number, tally: SearchTally, first: TestRun): SearchResult {
-  const { runs, faults, coverage, excused, knownBugs } = tally
+  const { runs, faults, coverage, exemptions, knownBugs } = tally
   const { evidence, warnings } = assertDefined(first.withoutFaults, 'the baseline has passed')
-  return { seed, runs, faults, coverage, excused, knownBugs, evidence, warnings }
+  return { seed, runs, faults, coverage, exemptions, knownBugs, evidence, warnings }
 }

@@ -25,10 +25,12 @@ import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { excuseClients, findExcuse } from '../../search/decide.ts'
+import { setClientsAside } from '../../search/decide.ts'
+import type { Exemption } from '../../search/exemption.ts'
 import type { Baseline } from '../../search/recovery.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
+import { isSafetyFailure, markClaim } from './claims.ts'
 import { loadWithAppHosts } from './cluster.ts'
 import { describeBadResult } from './condition.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
@@ -158,8 +160,8 @@ export interface Outcome<T> {
   readonly failure: Failure | undefined
   /** True if the failure is that of `fc.pre`, which a search does not count. */
   readonly isSkipped: boolean
-  /** See `CaseDecision.excuse`. */
-  readonly excuse: string | undefined
+  /** See `CaseDecision.exemptions`. */
+  readonly exemptions: readonly Exemption[]
   readonly fingerprint: string
   readonly timeline: Timeline
   readonly simulation: Simulation
@@ -283,7 +285,7 @@ export async function runWorld<T>(
   signal?.addEventListener('abort', abort)
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
-  let excuse: string | undefined
+  let exemptions: readonly Exemption[] = []
   let bodyEndedAt = 0
   try {
     if (run.scenario.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
@@ -295,10 +297,11 @@ export async function runWorld<T>(
     }
     value = await testProcess.run(startBody, DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
     const problem = describeBadResult(value)
-    if (problem !== undefined) throw new Error(`The body of the test ${problem}`)
+    if (problem !== undefined)
+      throw markClaim(new Error(`The body of the test ${problem}`), 'safety')
     bodyEndedAt = scheduler.now
     const deferred = isSearch ? (['sometimes'] as const) : []
-    excuse = await world.finish(baseline, {
+    exemptions = await world.finish(baseline, {
       hasGeneratedFaults,
       isSearch,
       deferred,
@@ -336,19 +339,20 @@ export async function runWorld<T>(
     loadFailures,
     thrower: describeThrower(apps.started, scheduler.failure?.value),
   }
-  const excused = scheduler.failure && baseline && excuseClients(run, baseline)
-  const failure = excused
+  const lacksProgress = scheduler.failure && !isSafetyFailure(scheduler.failure.value)
+  const setAside = lacksProgress && baseline ? setClientsAside(run, baseline) : undefined
+  const failure = setAside
     ? undefined
     : scheduler.failure && createFailure(failed, scheduler.failure.value)
-  const result = excused
-    ? { ...excused, evidence: { ...excused.evidence, applications: [] } }
+  const result = setAside
+    ? { ...setAside, evidence: { ...setAside.evidence, applications: [] } }
     : world.result
   return {
     value,
     isSkipped,
     result: failure ? undefined : result,
     failure,
-    excuse: excused?.excuse ?? excuse,
+    exemptions: setAside?.exemptions ?? exemptions,
     fingerprint,
     timeline,
     simulation: run,
@@ -407,31 +411,32 @@ function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simu
   })
 }
 
-/** Returns a function that ends the test at a violation, unless the verdict excuses it. */
+/** Returns a function that ends the test at a violation, unless the verdict allows it. */
 function createInvariantObserver(
   run: Simulation,
   { allowViolations = [], faults = [] }: WorldOptions,
   baseline: Baseline | undefined,
 ): () => void {
-  const excused = new Set([...allowViolations, ...listExpectedViolations(run.scenario)])
+  const unchecked = new Set([
+    ...allowViolations,
+    ...listExpectedViolations(run.scenario),
+    ...(baseline?.violated ?? []),
+  ])
   const seen = new Set<Violation>()
   return () => {
     for (const violation of run.violations()) {
       // The test continues until an outage has ended, so that the report can give its full length.
       if (seen.has(violation) || violation.isOngoing) continue
       seen.add(violation)
-      if (excused.has(violation.invariant)) continue
-      if (
-        baseline &&
-        findExcuse(run, [explainFailure(run, describeViolation(violation))], baseline)
-      )
-        continue
+      if (unchecked.has(violation.invariant)) continue
+      const maySetAside = baseline !== undefined && !run.options.failOnKnownBugs
+      if (maySetAside && explainFailure(run, describeViolation(violation)).knownBug) continue
       const deferred = ['eventually', 'sometimes'] as const
       if (decideVerdict(run, { allowViolations, deferred }).verdict.kind === 'failed') {
         violatedInvariants.set(faults, violation.invariant)
         throw new InvariantViolationError(violation)
       }
-      excused.add(violation.invariant)
+      unchecked.add(violation.invariant)
     }
   }
 }

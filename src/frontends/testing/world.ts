@@ -30,6 +30,7 @@ import {
   markIfIdle,
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
+import { needsWorkingCluster } from '../../harness/run/known-bugs/explain.ts'
 import { formatFailures } from '../../harness/run/report/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
@@ -48,6 +49,7 @@ import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { recoverAndDecide } from '../../search/decide.ts'
+import type { Exemption } from '../../search/exemption.ts'
 import type { Baseline } from '../../search/recovery.ts'
 import { latestBootOf } from '../../world/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
@@ -62,6 +64,7 @@ import {
   toAppSpec,
 } from './app.ts'
 import { type AppEvidence, type AppEvidenceOptions, examineApps } from './app-evidence.ts'
+import { markClaim } from './claims.ts'
 import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
 import { type Condition, requireHolds } from './condition.ts'
 import { toError, VerdictError } from './failure.ts'
@@ -447,7 +450,8 @@ export class World {
     const spec = { ...this.createSpec('operator', poll, {}, role), isPoll: true }
     return this.runClients([spec], withinUs, (unfinished) => {
       const cause = `eventually() timed out after ${formatDuration(withinUs)}`
-      if (last !== undefined) return withMessage(last, [`${cause}: ${last.message}`])
+      if (last !== undefined)
+        return markClaim(withMessage(last, [`${cause}: ${last.message}`]), 'progress')
       const pending = new Set(listPendingCalls(unfinished))
       return withMessage(error, [`${cause}: no attempt finished. Pending:`, ...pending])
     })
@@ -473,7 +477,8 @@ export class World {
     validateOptions('world.always', options, { tolerance: CHECKED_LATER })
     const toleranceUs = requireDuration(options.tolerance ?? '0s', 'tolerance')
     const { scheduler } = this
-    const error = new Error()
+    // A claim with a tolerance is about the length of an outage.
+    const error = markClaim(new Error(), options.tolerance === undefined ? 'safety' : 'progress')
     const holds =
       typeof condition === 'function' ? condition : this.toCondition('always', condition, error)
     const timer = options.tolerance === undefined ? undefined : new ToleranceTimer(toleranceUs)
@@ -508,7 +513,11 @@ export class World {
       const timing = { kind: 'at', from, at: simulation.now } as const
       for (const expectation of expectations) {
         const result = evaluateNow({ ...expectation, text, timing }, simulation, simulation.aliases)
-        if (!result.holds) throw withMessage(error, [`Expected { ${text} }, but ${result.actual}.`])
+        if (!result.holds) {
+          const claim = expectation.assertions.every(needsWorkingCluster) ? 'progress' : 'safety'
+          if (method === 'assert') markClaim(error, claim)
+          throw withMessage(error, [`Expected { ${text} }, but ${result.actual}.`])
+        }
         this.asserted.set(expectation, result)
       }
       return true
@@ -522,14 +531,14 @@ export class World {
 
   /**
    * Ends the test, once its body has returned, and decides the verdict.
-   * @returns The excuse of `decideCase`.
+   * @returns The exemptions of `decideCase`.
    * @throws {Error} If the test has failed.
    * @internal
    */
   async finish(
     baseline: Baseline | undefined,
     options: VerdictOptions & AppEvidenceOptions,
-  ): Promise<string | undefined> {
+  ): Promise<readonly Exemption[]> {
     const { scheduler, parts } = this
     const { hasGeneratedFaults } = options
     await this.calls.finish()
@@ -559,7 +568,7 @@ export class World {
     const { verdict, warnings, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, decision.recovered)
     this.decided = { verdict, warnings, evidence: { ...evidence, applications: apps.counts } }
-    return decision.excuse
+    return decision.exemptions
   }
 
   /** Fails if a step is due when neither the body nor the scenario is left to check its effect. */
@@ -587,7 +596,7 @@ export class World {
    * ```
    */
   assert(condition: (() => boolean) | Assertions): void {
-    const error = new Error()
+    const error = markClaim(new Error(), 'safety')
     this.failOnError(() => {
       requireHolds('assert', this.toCondition('assert', condition, error)(), error)
     })

@@ -54,8 +54,8 @@ export interface RunFailure {
 
 /** A suspicion that a run did not test what it was meant to. It fails the run only under `strict`. */
 export interface RunWarning {
-  /** Which of the four warnings this is. */
-  readonly kind: 'idle-fault' | 'idle-assertion' | 'unhealthy' | 'not-simulated'
+  /** Which warning this is. */
+  readonly kind: 'idle-fault' | 'idle-assertion' | 'unhealthy' | 'not-simulated' | 'waived-recovery'
   /** Identifies the step, assertion or state that the warning is about, equally for all seeds. */
   readonly subject: string
   /** The warning, as one line. */

@@ -40,8 +40,8 @@ export function always(
 
 /**
  * States that a predicate is true at the end of every run, or becomes true in the time that the
- * cluster then gets to recover: at least 60 s after the last fault has ended. A search excuses a run
- * in which a known upstream bug, or a step of the scenario's own, keeps a member from working.
+ * cluster then gets to recover: at least 60 s after the last fault has ended. A search sets a run
+ * aside if a known upstream bug has left its cluster stuck.
  */
 export function eventually(
   name: string,

@@ -50,7 +50,7 @@ import type { Simulation } from './simulation.ts'
 export type Verdict = (
   | { readonly kind: 'passed' }
   | { readonly kind: 'failed'; readonly reasons: readonly string[] }
-  /** The scenario has `expected-failure`, which a search adds to a run that it excuses. */
+  /** The scenario has `expected-failure`, which a search adds to a run whose failures do not count. */
   | { readonly kind: 'expected-failure'; readonly reasons: readonly string[] }
 ) & {
   /** The names of the known upstream bugs that the run hit. Absent if there are none. */
@@ -148,14 +148,13 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       }),
     ),
   ]
-  const isStrict = simulation.options.strict === true || scenario.isStrict === true
 
   // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.
   const found = [...listLimitFailures(end, simulation), ...exits, ...steps, ...claims]
   if (found.length === 0) found.push(...neverUp)
   if (found.length === 0 && simulation.options.failOnKnownBugs)
     found.push(...listKnownExits(simulation))
-  if (found.length === 0 && isStrict)
+  if (found.length === 0 && isStrictRun(simulation))
     found.push(...warnings.map((one) => describeWarning(one, now)))
   const failures = found
     .map((failure) => explainFailure(simulation, withSeedHint(simulation, failure)))
@@ -173,6 +172,10 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
     },
   }
 }
+
+/** Returns true if warnings fail the run. */
+export const isStrictRun = (run: Simulation): boolean =>
+  run.options.strict === true || run.scenario.isStrict === true
 
 /** Under generated faults a scenario's requests may fail, because unlike a test body they cannot retry. */
 function listStepFailures({ simulation, expectations, hasGeneratedFaults }: EvidenceInput) {
@@ -285,7 +288,10 @@ function findMismatch(
 
 const STRICT_HINT = 'This is a warning, which `strict` makes a failure.'
 
-const describeWarning = ({ kind, message, location }: RunWarning, at: number): FailureFacts => ({
+export const describeWarning = (
+  { kind, message, location }: RunWarning,
+  at: number,
+): FailureFacts => ({
   kind: 'warning',
   name: kind,
   message,

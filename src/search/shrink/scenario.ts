@@ -10,7 +10,7 @@ import type { SerializedScenario } from '../../harness/scenario/serialize/serial
 import { isDisruptive } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
-import { decideCase, findExcuse } from '../decide.ts'
+import { decideCase } from '../decide.ts'
 import {
   addBugs,
   append,
@@ -188,14 +188,14 @@ function runCandidate(
     { ...extensions, ...noBugs, keepSteps: false },
   )
   const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
-  const { failures, found } = decideCase(simulation, baseline, { end })
+  const { failures, found, exemptions } = decideCase(simulation, baseline, { end })
   const toKeyed = (facts: FailureFacts): KeyedFailure => {
     const { kind, received = '', expectation, hint = '', at, knownBug } = facts
     const signature = signatureOf(facts).replace(/step-\d+/, '')
     const isSymptom = kind === 'invariant' || found.some((one) => one.signature === facts.signature)
     if (baseline !== undefined || isSymptom)
       return {
-        key: `${signature} ${knownBug ?? (baseline && findExcuse(simulation, [facts], baseline))}`,
+        key: `${signature} ${knownBug ?? (facts.isUnfinishedAudit && exemptions.length > 0)}`,
         at,
         isSymptom,
       }

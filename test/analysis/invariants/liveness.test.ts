@@ -283,3 +283,13 @@ longTest.each([
 ])('no invariant is violated when %s', (_, cluster, steps) => {
   expect(listViolated(`${cluster}\nsteps: [${steps}]\nduration: 3m`)).toEqual([])
 })
+
+longTest('members of etcd 0.4 owe no progress if a dial takes longer than a heartbeat', () => {
+  expect(
+    listViolated(`
+etcd-version: "0.4"
+cluster: { size: 3, bootstrap: discovery }
+network: { latency: 40ms }
+duration: 70s`),
+  ).toEqual([])
+})

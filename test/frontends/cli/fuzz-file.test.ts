@@ -106,15 +106,15 @@ longTest('fails a cluster that never recovers, and saves a scenario that fails t
   expect(await run(`${search} --runs 20`)).toMatchObject({ code: 0 })
 })
 
-longTest('counts the excused runs, and shows the faults of one', async () => {
+longTest('counts the runs that it sets aside, and shows the faults of one', async () => {
   const { code, out } = await everyStep(CRASHES)
 
   expect(out).toMatch(/^xfail .*seed 1, fault \d+ .*Generated faults:.*crash: /s)
-  expect(out).toMatch(/as expected, \d+ excused.*not a proof/s)
+  expect(out).toMatch(/as expected, \d+ set aside.*not a proof/s)
   expect(code).toBe(0)
 })
 
-longTest('fails if every run with a fault is excused, but not when one is repeated', async () => {
+longTest('fails if every run with a fault is set aside, but not when one is repeated', async () => {
   const waiting = writeTempFile(
     'waiting.yaml',
     'etcd-version: "3.5"\ncluster: { size: 2, bootstrap: discovery-v2, boot-at: [3s, 10s] }\ndiscovery: { service: registry }\nduration: 16s\n',
@@ -124,7 +124,7 @@ longTest('fails if every run with a fault is excused, but not when one is repeat
   expect(await run(`fuzz ${three} --kind wipe --after 3s --runs 2`)).toMatchObject({ code: 0 })
   expect(await run(`${search} --runs 4`)).toMatchObject({
     code: 1,
-    err: expect.stringMatching(/was excused .* excused by registered-but-never-started/),
+    err: expect.stringMatching(/was set aside .* known upstream bug registered-but-never-started/),
   })
   expect(await run(`${search} --seed 1 --shrink-time 0s`)).toMatchObject({ code: 0 })
 })

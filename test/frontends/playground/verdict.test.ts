@@ -66,7 +66,7 @@ describe('the page gives the verdict of the CLI', () => {
   longTest('for a fuzz run and for an injected bug', async () => {
     const [fuzz, bug] = ['fuzz:0.4:bootstrap', 'assume-dead-means-new']
     const { out } = await etcdsim('run', fuzz, '--seeds', '1..60', '--reporter', 'ndjson')
-    const { seed } = JSON.parse(/.*"excuse":.*/.exec(out)?.[0] ?? '')
+    const { seed } = JSON.parse(/.*"set-aside".*/.exec(out)?.[0] ?? '')
 
     expect(await compareWithCli({ scenarioName: fuzz, seed }, fuzz, '--seed', seed)).toBe(
       'expected-failure',

@@ -128,21 +128,16 @@ describe('check', () => {
     expect(await search()).toMatch(/^Invariant member-catches-up .*did not recover/s)
   })
 
-  longTest('counts the runs in which a lasting step excuses that', async () => {
+  longTest('counts the runs in which a lasting step waives that', async () => {
     const faults = fc.constant([{ at: '0s', isolate: 'm2' }])
 
-    const { excused } = await check(3, { ...OPTIONS, runs: 1, faults }, (world) =>
+    const { exemptions } = await check(3, { ...OPTIONS, runs: 1, faults }, (world) =>
       world.advance('1s'),
     )
 
-    expect(excused).toEqual({ 'own-step': 1 })
-  })
-
-  longTest('makes more runs while all are excused, and then fails', async () => {
-    const faults = fc.constant([{ at: '0s', stop: 'm1' }])
-    const result = check(1, { ...OPTIONS, runs: 2, faults }, (world) => world.advance('1s'))
-
-    expect(await messageOf(result)).toMatch(/was excused .* 30 runs excused by own-step/)
+    expect(exemptions).toEqual([
+      { kind: 'waiver', cause: 'cut-off', runs: 1, seed: expect.any(Number) },
+    ])
   })
 
   longTest('removes a fault that is needed only with the seed of the first failure', async () => {

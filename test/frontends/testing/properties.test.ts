@@ -314,7 +314,7 @@ describe('a single run', () => {
 })
 
 describeLong('generated scenarios', () => {
-  test('excuse an `eventually` only if they end unhealthy by themselves', () => {
+  test('leave out an `eventually` only if they end unhealthy by themselves', () => {
     const run = (property: Property, steps: { at: string; stop: string }[]) => {
       const given = documentFromScenario(scenario({ cluster: 3, steps, duration: '10s' }))
       const extensions = { properties: [property] }
@@ -322,9 +322,9 @@ describeLong('generated scenarios', () => {
     }
 
     expect(run(heals, [{ at: '8s', stop: 'm1' }])).toMatchObject({
-      excuse: 'own-step',
+      exemptions: [],
       failsWithoutFaults: false,
-      run: { verdict: { kind: 'expected-failure' } },
+      run: { verdict: { kind: 'passed' } },
     })
     expect(
       run(

@@ -79,7 +79,7 @@ export class Sample {
   }
 
   /** Returns the host that accepts a member's connections to a URL, if its links are sound and fast enough. */
-  findServer({ machine, config }: SteadyMember, url: string): string | undefined {
+  findServer({ machine, config, view }: SteadyMember, url: string): string | undefined {
     const { network, worldConfig } = this.world
     const target = parseRequestTarget(url)?.endpoint
     if (!target || this.world.reachability(machine, target).kind !== 'open') return undefined
@@ -88,12 +88,12 @@ export class Sample {
     if (resolved.kind !== 'host') return undefined
     const to = resolved.number
     const host = network.hosts[to]?.name ?? ''
+    const dialUs = latencyRange(network, from, to).to + latencyRange(network, to, from).to
+    // etcd 0.4, whose members have no IDs, gives up the dial of a peer after one heartbeat interval.
+    if (view.id === undefined && dialUs > config.heartbeatUs) return undefined
     // Raft needs a round trip and an fsync to take much less time than an election timeout.
     const roundTripUs: Micros =
-      latencyRange(network, from, to).to +
-      latencyRange(network, to, from).to +
-      worldConfig.network.serviceTime.to +
-      worldConfig.network.fsyncLatency.to
+      dialUs + worldConfig.network.serviceTime.to + worldConfig.network.fsyncLatency.to
     return 2 * roundTripUs > config.electionUs || this.isDisturbed(machine, host) ? undefined : host
   }
 

@@ -15,7 +15,7 @@ import { listReportFiles, openReporter, type ReporterSpec } from '../reporters/o
 import { formatInconclusive } from '../reporters/pretty.ts'
 import {
   failureKey,
-  formatExcused,
+  formatExemptions,
   formatGeneratedFaults,
   formatKnownCauses,
   hasExpectedOutcome,
@@ -236,7 +236,7 @@ function formatSummaries(
     const okCount = runs.filter(hasExpectedOutcome).length
     if (isInconclusive(file) && okCount === runs.length)
       return formatInconclusive(file, runs.length)
-    return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExcused(runs)}`
+    return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExemptions(runs)}`
   })
 }
 

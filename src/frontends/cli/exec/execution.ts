@@ -8,7 +8,7 @@ import type { FailureFacts } from '../../../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { excuseClients, recoverAndDecide } from '../../../search/decide.ts'
+import { type CaseDecision, recoverAndDecide, setClientsAside } from '../../../search/decide.ts'
 import type { ClientCall } from '../../../search/faults/profile.ts'
 import type { Baseline } from '../../../search/recovery.ts'
 import { Bridge } from '../../serve/bridge.ts'
@@ -28,8 +28,8 @@ export interface ExecutionSettings {
 
 export interface Execution extends ProcessEnd {
   readonly run: Run
-  /** See `CaseDecision.excuse`. */
-  readonly excuse: string | undefined
+  /** See `CaseDecision.exemptions`. */
+  readonly exemptions: CaseDecision['exemptions']
   readonly simulation: Simulation
   readonly calls: readonly ClientCall[]
   /** The virtual time at which the command ended. */
@@ -88,10 +88,11 @@ export async function execute(
   simulation.decideExpectations()
   const hasGeneratedFaults = baseline !== undefined
   const decision = recoverAndDecide(simulation, baseline, { otherFailures, hasGeneratedFaults })
-  const excused =
-    baseline && otherFailures.length > 0 ? excuseClients(simulation, baseline) : undefined
-  const run = evaluateRun(decision.recovered, undefined, excused ?? decision)
-  return { ...end, run, excuse: (excused ?? decision).excuse, simulation, calls, endedAt, seconds }
+  const setAside =
+    baseline && otherFailures.length > 0 ? setClientsAside(simulation, baseline) : undefined
+  const run = evaluateRun(decision.recovered, undefined, setAside ?? decision)
+  const { exemptions } = setAside ?? decision
+  return { ...end, run, exemptions, simulation, calls, endedAt, seconds }
 }
 
 function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], timeoutUs: Micros) {

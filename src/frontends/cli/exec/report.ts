@@ -55,7 +55,7 @@ export function createReport(
     seed,
     bugs: [],
     verdict: verdict.kind,
-    excuse: execution.excuse,
+    ...(execution.exemptions.length > 0 && { exemptions: execution.exemptions }),
     ...(verdict.knownBugs === undefined ? {} : { knownBugs: verdict.knownBugs }),
     stats: { endedAt, events, fingerprint, traceHash: null, seconds: execution.seconds },
     reasons: verdict.kind === 'passed' ? [] : verdict.reasons,

@@ -1,4 +1,5 @@
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
+import { isSameJson } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount, formatShare } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
@@ -8,7 +9,7 @@ import {
   CheckTally,
   failureKey,
   formatChecked,
-  formatExcused,
+  formatExemptions,
   formatGeneratedFaults,
   formatKnownCauses,
   formatOutcome,
@@ -72,15 +73,15 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const isNewFailure = !hasExpectedOutcome(report) && !failureKeys.has(failureKey(report))
       if (isNewFailure) failureKeys.add(failureKey(report))
       const [cause] = listKnownCauses(report)
-      // Show the first run with each excuse in detail, so that the user sees the faults that lead to it.
-      const isNewExcuse =
-        report.excuse !== undefined &&
+      // Show the first run with each exemption in detail, so that the user sees the faults that lead to it.
+      const isNewExemption =
+        report.exemptions !== undefined &&
         report.injected !== undefined &&
-        !known.some(({ excuse }) => excuse === report.excuse)
+        !known.some(({ exemptions }) => isSameJson(exemptions, report.exemptions))
       if (cause !== undefined) known.push(report)
       const isShown =
         progress === undefined ||
-        isNewExcuse ||
+        isNewExemption ||
         (isNewFailure && failureKeys.size <= MAX_DETAILED_FAILURES)
       if (isShown) progress?.clear()
       const note = group?.range === null ? group.note : null
@@ -101,7 +102,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const runs = `${unit}s ${formatSeedRange({ ...range, to })}`
       const { totals } = groupChecks
       const skipped = done < planned && !range.isOpen ? `, ${planned - done} not run` : ''
-      const result = `${done - failed.length} of ${done} as expected${formatExcused(known)}${skipped}`
+      const result = `${done - failed.length} of ${done} as expected${formatExemptions(known)}${skipped}`
       const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
       const remark = note === null ? '' : `  With ${note}.\n`
       outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n${remark}`)

@@ -11,6 +11,7 @@ import { formatFacts, formatReport } from '../../../harness/run/report/format-re
 import type { Report } from '../../../harness/run/report/report.ts'
 import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
+import { type Exemption, formatWaiverCause, isSetAside } from '../../../search/exemption.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { locateTroubleshootingPage } from '../../files/package.ts'
 import { withProgramName } from '../program-name.ts'
@@ -37,10 +38,10 @@ export interface RunReport {
   readonly customChecks?: readonly RunCheck[]
   /** The bugs of `--module` that had changed no decision in this run's process. Absent without such bugs. */
   readonly idleBugs?: readonly string[]
-  /** Why a search does not count the run's failure: a known upstream bug, `own-step` or `irreversible-fault`. */
-  readonly excuse?: string | undefined
+  /** The checks that a search has set aside or waived. Absent if there are none. */
+  readonly exemptions?: readonly Exemption[]
   /**
-   * `expected-failure`: the run failed as its scenario predicts, or has an `excuse`. `crashed`: the
+   * `expected-failure`: the run failed as its scenario predicts, or its failure is exempt. `crashed`: the
    * worker process exited before reporting the run.
    */
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
@@ -330,18 +331,28 @@ export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
 
 const MAX_KNOWN_BUG_SEEDS = 10
 
-/** Names the known upstream bugs of a run, and any other excuse. */
-export function listKnownCauses({ knownBugs = [], excuse }: RunReport): readonly string[] {
-  const causes = knownBugs.map((name) => `known upstream bug ${name}`)
-  return excuse === undefined || knownBugs.includes(excuse)
-    ? causes
-    : [...causes, 'excused by a step with a lasting effect']
-}
+/** Names the known upstream bugs of a run, and its waivers. */
+export const listKnownCauses = ({
+  knownBugs = [],
+  exemptions = [],
+}: RunReport): readonly string[] => [
+  ...knownBugs.map((name) => `known upstream bug ${name}`),
+  ...exemptions.flatMap((one) =>
+    one.kind === 'waiver'
+      ? `recovery waived for a machine that ${formatWaiverCause(one.cause)},`
+      : [],
+  ),
+]
 
-/** Returns a suffix such as `, 3 excused`, or '' if no run has an excuse. */
-export function formatExcused(reports: readonly RunReport[]): string {
-  const count = reports.filter(({ excuse }) => excuse !== undefined).length
-  return count === 0 ? '' : `, ${count} excused`
+/** Returns a suffix such as `, 3 set aside, 1 with a waiver`, or '' if no run has an exemption. */
+export function formatExemptions(reports: readonly RunReport[]): string {
+  const exempt = reports.filter(({ exemptions }) => exemptions !== undefined)
+  const setAside = exempt.filter(({ exemptions }) => isSetAside(exemptions)).length
+  const waived = exempt.length - setAside
+  return (
+    (setAside > 0 ? `, ${setAside} set aside` : '') +
+    (waived > 0 ? `, ${waived} with a waiver` : '')
+  )
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { describeUncheckedExpectations } from '../../../search/exemption.ts'
 import type { RunGroup } from '../reporters/reporter.ts'
 import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 
@@ -117,7 +118,8 @@ function toBatch({ scenario, seed, faultCount }: ScenarioRequest, options: PlanO
   if (seeds === undefined || seed !== undefined) {
     return { scenario, seeds: seed ?? options.seed ?? scenario.seed, note: null }
   }
-  if (options.isSearch || (!scenario.fixedSeed && scenario.expectedFailure === null))
+  if (options.isSearch) return { scenario, seeds, note: describeUncheckedExpectations(scenario) }
+  if (!scenario.fixedSeed && scenario.expectedFailure === null)
     return { scenario, seeds, note: null }
   const reason = scenario.fixedSeed
     ? 'fixed-seed: true'

@@ -139,7 +139,9 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     return {
       ...report,
       ...(found && describeFaults(found, report)),
-      ...(found?.excuse && report.verdict !== 'failed' && { excuse: found.excuse }),
+      ...(found?.exemptions.length && report.verdict !== 'failed'
+        ? { exemptions: found.exemptions }
+        : {}),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
       ...(found && report.verdict === 'failed' && { unshrunk: cases?.format(found) }),
       ...(needsCoverage && { coverage: collectCoverage(run) }),

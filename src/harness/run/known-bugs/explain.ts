@@ -45,7 +45,7 @@ export function listKnownExits(run: RunView): readonly FailureFacts[] {
   })
 }
 
-const needsWorkingCluster = (assertion: Assertion): boolean =>
+export const needsWorkingCluster = (assertion: Assertion): boolean =>
   (assertion.kind === 'healthy' && assertion.expected) ||
   (assertion.kind === 'leader' && assertion.machine === 'any')
 

@@ -13,7 +13,7 @@ export interface KnownBugRule {
    * explains a cluster that does not recover only if their absence does.
    */
   readonly findVictims?: (run: RunView) => readonly string[]
-  /** If true, this bug does not excuse a stuck cluster that still has a quorum. */
+  /** If true, this bug does not explain a stuck cluster that still has a quorum. */
   readonly needsQuorumLoss?: boolean
   /** Returns true if the bug explains this failure: this check, on these machines, at this time. */
   readonly explains?: (run: RunView, failure: FailureFacts) => boolean
