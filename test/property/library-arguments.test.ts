@@ -93,7 +93,7 @@ const callsOf = (calls: Calls) =>
 
 /** Failures of the simulated cluster or of an assertion, which valid arguments can cause too. */
 const OUTCOMES =
-  /^(A step|The (step|fault|test|body|search)|eventually|No (fault|request)|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
+  /^(A step|The bug .* changed no decision|The (step|fault|test|body|search)|eventually|No (fault|request)|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
 
 function expectUsefulError(error: unknown): void {
   if (error instanceof testing.RpcError) return
