@@ -6,7 +6,8 @@ import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 const TOKEN = '6a28e078895c5ec737174db2419bb2f3'
 /** The IP prefix of both clusters, which run one after the other. */
 const IP_PREFIX = '127.77.2'
-const IDS = /\b[0-9a-f]{15,16}\b/g
+/** etcd prints a random ID without its leading zeros. */
+const IDS = /\b[0-9a-f]{10,16}\b/g
 
 /** The observed behaviour of real members that share a discovery token of size 3. */
 interface Observations {
