@@ -43,7 +43,7 @@ export interface Baseline {
   /** The members that the model of a generated scenario predicts for its end. */
   readonly members?: readonly string[]
   readonly isLinearizable: boolean
-  /** If true, a waiver that the baseline does not need fails a run. */
+  /** If true, a run fails if it needs a waiver of recovery that the baseline did not need. */
   readonly isStrict: boolean
   /** See `listLastingChanges`. */
   readonly changes: readonly string[]

@@ -89,7 +89,10 @@ const MAX_ROWS: Readonly<Record<Group, number>> = {
 
 /** A verbose report adds at most this many of the latest minor rows. */
 const MAX_MINOR_ROWS = 200
-/** Fewer repetitions are folded only if no step or call of a client lies among them. */
+/**
+ * An event that occurs this often always becomes one row. A rarer one does so only if no step or
+ * client call lies between its occurrences.
+ */
 const MIN_FOLDED = 3
 /** A line of etcd's log that occurs less often is minor. */
 const MIN_LOG_REPEATS = 5

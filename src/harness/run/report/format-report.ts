@@ -124,7 +124,7 @@ function formatEvents({ events, at }: Report, style: ReportStyle, printed: strin
   return [omitted === 0 ? 'Events' : `Events (${omitted} more left out)`, ...lines]
 }
 
-/** Cuts a quote after a word, unless that saves little. */
+/** Shortens a long message that the report has already quoted to its first words. */
 const shortenQuote = (quote: string): string =>
   quote.length < 2 * REPEATED_QUOTE_LENGTH
     ? quote
