@@ -1,7 +1,7 @@
 import type { FailureFacts } from '../harness/run/failure.ts'
 import { Simulation } from '../harness/run/simulation.ts'
 import type { SimulationOptions } from '../harness/run/simulation-options.ts'
-import { type Decision, decideVerdict } from '../harness/run/verdict.ts'
+import { type Decision, decideVerdict } from '../harness/run/verdict/verdict.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 
 /** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */

@@ -8,16 +8,20 @@ import { type Duration, formatDuration } from '../base/text/duration.ts'
 import type { SimTime } from '../base/time.ts'
 import { isHealthy } from '../harness/run/assertions/state.ts'
 import { Simulation } from '../harness/run/simulation.ts'
+import {
+  type Baseline,
+  listLastingChanges,
+  observeBaseline,
+} from '../harness/run/verdict/baseline.ts'
+import { decideCase } from '../harness/run/verdict/search-verdict.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
 import type { Extensions } from './attempt.ts'
 import { type Generated, generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
-import { decideCase } from './decide.ts'
 import { edit, endAt, resolveDocument, type ScenarioDocument, set } from './document.ts'
 import { allowsLastingKind, readTimes, validateFaultOptions } from './faults/space.ts'
-import { type Baseline, observeBaseline } from './recovery.ts'
 import {
   type BaselineRun,
   type CaseOptions,
@@ -81,7 +85,7 @@ export function runGeneratedBaseline(
   const prefix = {
     document: edit(document, endAt(document.input, faultsUntil)),
     simulation: fork,
-    baseline: { ...observeGenerated(fork), members },
+    baseline: observeGenerated(fork, members),
     decision: whole.decision,
   }
   return { ...whole, prefix }
@@ -95,10 +99,14 @@ function finishBaseline(document: ScenarioDocument, simulation: Simulation): Bas
   return { document, simulation, baseline, decision }
 }
 
-function observeGenerated(simulation: Simulation): Baseline {
+function observeGenerated(simulation: Simulation, members?: readonly string[]): Baseline {
   // The scenario may end with a retired machine off, or a surplus one that cannot start.
-  const unreachable = isHealthy(simulation) ? [] : simulation.properties.listFalseEventually()
-  return { ...observeBaseline(simulation, true), violated: [], isLinearizable: true, unreachable }
+  const model = {
+    isHealthy: isHealthy(simulation),
+    members,
+    changes: listLastingChanges(simulation),
+  }
+  return { ...observeBaseline(simulation, true), violated: [], isLinearizable: true, model }
 }
 
 /**

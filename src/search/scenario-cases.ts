@@ -3,7 +3,7 @@
 
 import { Random } from '../base/random.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
-import { minutes, ms, type SimTime } from '../base/time.ts'
+import { minutes, ms, type SimTime, seconds } from '../base/time.ts'
 import { formatCheckName } from '../harness/run/failure.ts'
 import {
   evaluateRun,
@@ -13,7 +13,16 @@ import {
   summarizeChecks,
 } from '../harness/run/run.ts'
 import { Simulation } from '../harness/run/simulation.ts'
-import type { Decision } from '../harness/run/verdict.ts'
+import { type Baseline, observeBaseline } from '../harness/run/verdict/baseline.ts'
+import { describeUncheckedExpectations } from '../harness/run/verdict/exemption.ts'
+import { listRestarts, recoveryTimeAfter } from '../harness/run/verdict/recovery.ts'
+import {
+  type CaseDecision,
+  decideCase,
+  type SearchFailure,
+} from '../harness/run/verdict/search-verdict.ts'
+import type { Decision } from '../harness/run/verdict/verdict.ts'
+import { hasPermanentFault } from '../harness/run/verdict/waivers.ts'
 import { parseScenario } from '../harness/scenario/parse.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { Step } from '../harness/scenario/schema.ts'
@@ -22,7 +31,6 @@ import { mapExpectationTimes } from '../harness/scenario/timing.ts'
 import { isAudit } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
-import { type CaseDecision, decideCase, hasPermanentFault, type SearchFailure } from './decide.ts'
 import {
   append,
   type Edit,
@@ -33,7 +41,6 @@ import {
   type ScenarioDocument,
   set,
 } from './document.ts'
-import { describeUncheckedExpectations } from './exemption.ts'
 import { profileCluster, profileScenario } from './faults/cluster-profile.ts'
 import {
   createFaultSpace,
@@ -42,9 +49,9 @@ import {
   type FaultSpace,
   lastsForever,
   readTimes,
+  startSteps,
   toMicros,
 } from './faults/space.ts'
-import { appendRecovery, type Baseline, observeBaseline } from './recovery.ts'
 import {
   type FaultAtStep,
   listEveryStep,
@@ -272,12 +279,29 @@ export class FaultCases implements Cases {
     }
     // A healthy baseline is audited only now, before the faults get the blame.
     const isStuck = baseline.audit && decision.failures.some((one) => one.isUnfinishedAudit)
-    if (isStuck && observeBaseline(first.simulation).audit === null) {
-      this.baseline = { ...baseline, audit: null }
+    const audited = isStuck ? observeBaseline(first.simulation) : undefined
+    if (audited?.audit === null) {
+      this.baseline = { ...baseline, audit: null, waivers: audited.waivers }
       return this.runWith(faults, cutAt)
     }
     return { document, simulation, baseline, decision, faults }
   }
+}
+
+/** Returns the edits that make a scenario end with the check of recovery from an outage. */
+function appendRecovery(
+  scenario: Scenario,
+  baseline: Baseline,
+  outage: { readonly from: SimTime; readonly until: SimTime },
+): readonly Edit[] {
+  const { audit } = baseline
+  const steps = [...listRestarts(scenario, baseline), ...(audit ? [audit] : [])]
+  const endsAt = outage.until + (audit ? recoveryTimeAfter(outage.until - outage.from) : 0)
+  return [
+    append('steps', startSteps({ at: outage.until }, steps)),
+    set(['duration'], formatDuration(seconds(Math.ceil(endsAt / seconds(1))))),
+    audit ? set(['end-with-workload'], true) : remove(['end-with-workload']),
+  ]
 }
 
 /** Reports a run, and writes into its document what the search has added to the verdict. */

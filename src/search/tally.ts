@@ -5,12 +5,16 @@ import { AssertionError } from '../base/assert.ts'
 import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { InterruptedError } from '../base/interruption.ts'
 import { formatCount } from '../base/text/format-count.ts'
-import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/run/evidence/faults.ts'
 import type { Run, RunCheck } from '../harness/run/run.ts'
-import type { Evidence, Verdict } from '../harness/run/verdict.ts'
+import {
+  addFaultCounts,
+  type FaultCounts,
+  NO_FAULTS,
+} from '../harness/run/verdict/evidence/faults.ts'
+import { type Exemption, formatExemption, isSetAside } from '../harness/run/verdict/exemption.ts'
+import type { Evidence, Verdict } from '../harness/run/verdict/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
-import { type Exemption, formatExemption, isSetAside } from './exemption.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
 export interface SearchedRun {

@@ -1,9 +1,10 @@
 // Follows whether the cluster has a quorum and a leader. Both are read from the machines and the
 // network, and not from the members' opinion of them.
 
+import { isMajority } from '../base/majority.ts'
 import type { SimTime } from '../base/time.ts'
-import { findLink } from '../sim/network/state.ts'
 import { hasProperty } from './actions/action-properties.ts'
+import { Connectivity } from './connectivity.ts'
 import type { Core } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
 import type { Membership } from './membership.ts'
@@ -64,9 +65,6 @@ export class Availability {
 }
 
 function findLack(core: Core, { current, voterIds }: Membership): Outage['lacks'] | undefined {
-  const { network } = core
-  const numberOf = ({ machine }: RunningMember) =>
-    network.hosts.findIndex(({ name }) => name === machine)
   // A member of etcd 0.4 is a voter before it has received the log, which has the cluster ID.
   const isVoter = ({ view: { id, name, clusterId, role } }: RunningMember) =>
     voterIds.includes(id ?? name) &&
@@ -74,14 +72,13 @@ function findLack(core: Core, { current, voterIds }: Membership): Outage['lacks'
     (clusterId === null ? role !== 'discovering' : clusterId === current.clusterId)
   const voters = listRunningMembers(core)
     .filter(isVoter)
-    .map((member) => ({ host: numberOf(member), isLeader: member.view.role === 'leader' }))
-    .filter(({ host }) => !core.machine(host).paused)
-  const canSend = (from: number, to: number) =>
-    !['silent', 'absent'].includes(network.hosts[from]?.mode ?? '') &&
-    findLink(network, from, to)?.cut !== true
-  const reachesMajority = ({ host: a }: { readonly host: number }) =>
-    2 * voters.filter(({ host: b }) => a === b || (canSend(a, b) && canSend(b, a))).length >
-    voterIds.length
-  if (voters.some((voter) => voter.isLeader && reachesMajority(voter))) return undefined
-  return voters.some(reachesMajority) ? 'leader' : 'quorum'
+    .filter(({ machine }) => !core.machineByName(machine).paused)
+  const connectivity = new Connectivity(core)
+  const hearsMajority = ({ machine }: RunningMember) =>
+    isMajority(
+      voters.filter((other) => connectivity.canHear(machine, other.machine)).length,
+      voterIds.length,
+    )
+  if (voters.some((voter) => voter.view.role === 'leader' && hearsMajority(voter))) return undefined
+  return voters.some(hearsMajority) ? 'leader' : 'quorum'
 }

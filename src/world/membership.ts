@@ -6,11 +6,11 @@ import { hostOf } from '../base/address.ts'
 import { isSameJson } from '../base/json.ts'
 import type { SimTime } from '../base/time.ts'
 import { clusterStatus, findNewestMember } from '../sim/host/cluster-status.ts'
-import type { DomainEvent } from '../sim/host/event.ts'
 import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
 import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
+import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceRecord } from './trace-record.ts'
 import { listRunningMembers } from './view.ts'
 
@@ -68,10 +68,13 @@ export class Membership {
     this.names = new Map(from?.names)
   }
 
-  observe({ event: { kind }, machine }: TraceRecord<DomainEvent>): void {
+  observe({ event, machine }: TraceRecord): void {
+    const { kind } = event
     // The first member of etcd 0.4 reports no `member.added` for itself.
     const mayBeFirst = this.current.clusterId === null && kind === 'raft.applied'
-    if (!(mayBeFirst || CHANGES.has(kind)) || isDiscoveryHost(machine)) return
+    // After --force-new-cluster, the old leader's exit leaves a member with a newer configuration.
+    const isExit = event.kind === 'process.exited' && isEtcd(event.program)
+    if (!(mayBeFirst || isExit || CHANGES.has(kind)) || isDiscoveryHost(machine)) return
     if (kind === 'raft.became-leader') this.lastElected = machine
     this.mayHaveChanged = true
   }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
+import { observeBaseline } from '../../src/harness/run/verdict/baseline.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { documentFromText, edit, endAt, set } from '../../src/search/document.ts'
 import { generateCases, runGeneratedBaseline } from '../../src/search/generated.ts'
-import { observeBaseline } from '../../src/search/recovery.ts'
 import { FaultCases, onlyBaseline, runBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
@@ -69,7 +69,11 @@ longTest('a life fails if it ends with other members than the model predicts', (
   const first = runBaseline(documentFromText(text, { file: 'c.yaml', read: () => undefined }), '1')
   const baseline = observeBaseline(first.simulation)
   const run = (members: readonly string[]) =>
-    new FaultCases({ ...first, baseline: { ...baseline, members } }, '1', {}).run(0, []).run
+    new FaultCases(
+      { ...first, baseline: { ...baseline, model: { isHealthy: true, members, changes: [] } } },
+      '1',
+      {},
+    ).run(0, []).run
 
   expect(run(['m1', 'm2', 'm3', 'm4']).failures).toEqual([])
   expect(run(['m1', 'm2', 'm3']).failures).toMatchObject([{ signature: 'expectation members' }])

@@ -79,8 +79,11 @@ test('a run whose lasting faults leave no majority is repeated with faults that 
 
   const result = createSubject(text).run(0, given)
 
-  expect(result).toMatchObject({ exemptions: [], faults: [{ duration: '20s' }] })
-  expect(hasFailed(result)).toBe(false)
+  expect(result).toMatchObject({
+    exemptions: [{ kind: 'waiver', cause: 'off' }],
+    faults: [{ duration: '20s' }],
+    run: { verdict: { kind: 'passed' } },
+  })
 })
 
 test('a defect that the end of a fault repairs is found only by one that never ends', async () => {

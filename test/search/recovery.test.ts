@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { type Baseline, observeBaseline } from '../../src/harness/run/verdict/baseline.ts'
+import { recoverAndDecide } from '../../src/harness/run/verdict/search-verdict.ts'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
-import { recoverAndDecide } from '../../src/search/decide.ts'
 import { formatDocument } from '../../src/search/document.ts'
-import { type Baseline, observeBaseline } from '../../src/search/recovery.ts'
+import { profileCluster } from '../../src/search/faults/cluster-profile.ts'
+import { createFaultSpace } from '../../src/search/faults/space.ts'
 import type { CaseResult } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
@@ -61,6 +64,22 @@ longTest('a known bug sets aside a case and its saved file, unless known bugs mu
   expect(run.verdict.kind).toBe('expected-failure')
   expect(runText(formatDocument(document).yaml).verdict.kind).toBe('expected-failure')
   expect(strict.run().run.verdict).toMatchObject({ kind: 'failed', knownBugs: [name] })
+})
+
+longTest('a waiver for another machine does not excuse a known bug that must fail', () => {
+  const text = `etcd-version: "3.5"
+cluster: { size: 5, bootstrap: discovery, boot-at: [3s, 3s, 3s, 3s, 10s] }
+steps: [{ at: 25s, crash: m2 }]
+duration: 30s`
+  const decide = (failOnKnownBugs: boolean) =>
+    createSubject(text, { extensions: { failOnKnownBugs } }).run(0, [{ at: '7s', kill: 'm1' }]).run
+      .verdict
+
+  expect(decide(false)).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: ['registered-but-never-started'],
+  })
+  expect(decide(true).kind).toBe('failed')
 })
 
 longTest('an outage that never ends is set aside for the known bug that has caused it', () => {
@@ -169,6 +188,34 @@ duration: 55s`
   expectWaiver(createSubject(text).run(0, [fault]), 'removed')
 })
 
+longTest('a member that has not learned of a removal still needs the removed member', () => {
+  const text = `etcd-version: "0.4"
+cluster: { size: 3, bootstrap: static, boot-at: [0s, 3s, 15s] }
+steps: [{ at: 19s, curl: { from: leader, url: "http://127.0.0.1:7001/v2/admin/machines/m1", method: DELETE } }]
+duration: 30s`
+  const subject = createSubject(text, {}, '7310014')
+
+  expect(
+    subject.run(0, [{ at: '15.3s', isolate: 'leader', duration: '800ms' }]).run.verdict.kind,
+  ).toBe('expected-failure')
+})
+
+longTest('a replacement during discovery has an effect', () => {
+  const text = 'cluster: { size: 3, bootstrap: discovery, boot-at: [0s, 0s, 9s] }\nduration: 15s'
+
+  const { run } = createSubject(text).run(0, [{ at: '4s', 'replace-member': 'm1', duration: '1s' }])
+
+  expect(run.evidence?.faults.generated).toEqual({ applied: 1, effective: 1 })
+})
+
+longTest('a run that fails anyway is not also blamed for a recovery that is waived', () => {
+  const text = 'cluster: 3\nproperties: [{ eventually: { healthy: true } }]\nduration: 8s'
+
+  const { run } = createSubject(text).run(0, [{ at: '6s', crash: ['m1', 'm2'] }])
+
+  expect(run.failures.map(({ kind }) => kind)).toEqual(['invariant'])
+})
+
 longTest('a new peer address that a fault has kept from the cluster gets a waiver', () => {
   const text = `etcd-version: "0.4"
 cluster: 3
@@ -182,15 +229,53 @@ duration: 25s`
   expectWaiver(result, 'readdressed')
 })
 
-longTest('the last old member of an upgrade cannot be replaced, and gets a waiver', () => {
-  const text = `etcd-version: "3.5"
-cluster: 3
-steps: [{ at: 6s, upgrade: { machine: m1, to: "3.6" } }, { at: 12s, upgrade: { machine: m3, to: "3.6" } }]
-duration: 30s`
+longTest.each([
+  ['{ at: 6s, upgrade: { machine: m1, to: "3.6" } }', false],
+  ['{ at: 6s, etcdctl: { run: "member update $m2 --peer-urls=http://10.10.10.2:2380" } }', false],
+  ['{ at: 6s, put: { key: k, value: v } }', true],
+])('beside the step %s, replace-member is a default fault: %s', (step, isDefault) => {
+  const text = `etcd-version: "3.5"\ncluster: 3\nsteps: [${step}]\nduration: 12s`
+  const simulation = Simulation.start(parseText(text))
+  simulation.runToEnd()
+  const cluster = profileCluster(simulation, { origin: 0, end: simulation.now })
+  const { specs } = createFaultSpace(cluster.machines, {}, undefined, cluster, 'scenario')
 
-  const result = createSubject(text).run(0, [{ at: '25s', 'replace-member': 'm2', duration: '8s' }])
+  expect(specs.some(({ kind }) => kind === 'replace-member')).toBe(isDefault)
+})
 
-  expectWaiver(result, 'wiped')
+longTest('recovery is checked although the baseline ends during an election', () => {
+  const text = 'cluster: 3\nsteps: [{ at: 9.9s, kill: leader }]\nduration: 10s'
+
+  expect(createSubject(text).run(0, []).baseline?.audit).not.toBeNull()
+})
+
+longTest('a search says so if it cannot check recovery, because no member ever serves', () => {
+  const text = `cluster: { size: 3, flags: [--nonsense] }\nallow-etcd-failure: true\nduration: 5s`
+
+  expect(nameExemptions(createSubject(text).run(0, []))).toBe('not-serving')
+})
+
+longTest('a second start that meets a running etcd is a failure of the step, not of etcd', () => {
+  const { run } = createSubject(readFileSync('scenarios/one-bad-url.yaml', 'utf8')).run(0, [
+    { at: '14s', pause: 'm1', duration: '10s' },
+  ])
+
+  expect(JSON.stringify([...run.trace.of(new Set(['etcd.failed']))])).toContain('in use')
+  expect(run.verdict.kind).not.toBe('failed')
+})
+
+longTest('a known bug does not hide an outage that was too long before the bug occurred', () => {
+  const decide = (tolerance: string) =>
+    runText(`etcd-version: "3.5"
+cluster: { size: 2, bootstrap: discovery-v2, boot-at: [3s, 10s] }
+discovery: { service: registry }
+from: power-on
+steps: [{ at: 7s, kill: m1 }]
+properties: [{ always: { leader: any }, tolerance: ${tolerance} }]
+duration: 60s`).failures.find(({ kind }) => kind === 'invariant')
+
+  expect(decide('50s')).toMatchObject({ knownBug: 'registered-but-never-started' })
+  expect(decide('5s')).toEqual(expect.not.objectContaining({ knownBug: expect.anything() }))
 })
 
 const FORCED = `etcd-version: "3.4"
@@ -238,6 +323,16 @@ longTest('a restart undoes --force-new-cluster if a fault has delayed the electi
 
   expect(result.run.failures[0]?.message).toContain('did not recover')
   expect(nameExemptions(result)).toBe('forced-start-undone')
+})
+
+longTest('a fault that would keep a machine from registering for ever is made to end', () => {
+  const text = 'cluster: { size: 3, bootstrap: discovery }\nduration: 10s'
+
+  const { faults, run } = createSubject(text).run(0, [
+    { at: '0.5s', crash: 'm1', duration: 'forever' },
+  ])
+
+  expect([faults, run.verdict]).toMatchObject([[{ duration: '20s' }], { kind: 'passed' }])
 })
 
 longTest('a fault that would leave the first member alone for ever is made to end', () => {

@@ -6,6 +6,7 @@ import {
   always,
   check,
   eventually,
+  fuzz,
   passes,
   type World,
 } from '../../src/frontends/testing/testing.ts'
@@ -78,6 +79,7 @@ describe('a known bug that leaves the cluster stuck', () => {
         { within: '5s' },
       ),
     (world: World) => world.assert({ healthy: true }),
+    (world: World) => world.runApp(() => fetch(`${world.url('m1')}/health`)),
   ])('sets aside a lack of progress', async (body) => {
     expect(await search(body)).toBe('registered-but-never-started')
   })
@@ -85,6 +87,7 @@ describe('a known bug that leaves the cluster stuck', () => {
   test.each([
     (world: World) => expect(world.leader).toBeTruthy(),
     (world: World) => world.assert({ store: { a: null }, on: 'm1' }),
+    (world: World) => world.leader ?? Promise.reject(new Error('a write was lost')),
     (world: World) => world.always(() => Boolean(world.leader)),
     (world: World) => world.assert(() => Boolean(world.leader)),
     (world: World) => world.apply({ stop: world.leader ? 'm1' : 'nowhere' }),
@@ -135,6 +138,47 @@ describe('a machine that a step has left off', () => {
     expect(runText(formatDocument(failing.document).yaml).verdict.kind).toBe('failed')
     expect(runText(yaml).verdict.kind).toBe('failed')
   })
+})
+
+test('a fault that the user has named does not excuse a property of a generated scenario', async () => {
+  const search = (kind: 'wipe' | 'pause') =>
+    fuzz({
+      seed: 1,
+      runs: 6,
+      shrinkTime: '0s',
+      generate: ['kv'],
+      properties: [healthy],
+      faults: { kinds: [kind] },
+    })
+
+  await search('pause')
+  await expect(search('wipe')).rejects.toThrow('eventually("healthy")')
+})
+
+test('the check of recovery lets no lease expire that a property could see', () => {
+  const text = `cluster: 3
+properties: [{ always: { event: { kind: lease.expired }, count: 0 } }]
+duration: 8s`
+  const { run, document } = createSubject(text).run(0, [{ at: '6s', pause: 'm1', duration: '1s' }])
+
+  expect(run.verdict.kind).toBe('passed')
+  expect(runText(formatDocument(document).yaml).fingerprint).toBe(run.fingerprint)
+})
+
+test('a member that a known bug keeps from exiting is its victim, although it still follows', async () => {
+  const faults = fc.constant([{ at: '2s', pause: 'm3', duration: 'forever' }])
+  const result = await check(
+    { 'etcd-version': '3.5', cluster: 5 },
+    { ...LOST_LEADER, faults },
+    async (world) => {
+      await world.apply({ etcdctl: 'move-leader $m5' })
+      await world.advance('11s')
+      await world.apply({ kill: { machine: 'm5', signal: 'SIGTERM' } })
+      await world.advance('17s')
+    },
+  )
+
+  expect(nameExemptions(result)).toBe('shutdown-waits-for-frozen-peer')
 })
 
 test('a scenario that intends a violation can be searched', async () => {

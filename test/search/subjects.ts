@@ -1,7 +1,7 @@
+import type { Exemption } from '../../src/harness/run/verdict/exemption.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { documentFromText, type ScenarioDocument } from '../../src/search/document.ts'
-import type { Exemption } from '../../src/search/exemption.ts'
 import {
   type CaseOptions,
   type CaseResult,

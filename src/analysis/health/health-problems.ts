@@ -8,9 +8,7 @@ import { hostOf } from '../../base/address.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { type ClusterStatus, clusterStatus } from '../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
-import type { Endpoint } from '../../sim/network/http.ts'
-import type { Reachability } from '../../sim/network/reachability.ts'
-import { parseRequestTarget } from '../../sim/network/request-url.ts'
+import type { Connectivity } from '../../world/connectivity.ts'
 import type { RunningMember } from '../../world/view.ts'
 
 /** Why a machine is not a working member of its cluster. */
@@ -19,7 +17,8 @@ export interface HealthProblem {
    * - `stopped`: a step or a generated fault stopped or paused the member.
    * - `not-running`: etcd exited, or did not start.
    * - `not-started`: it is in the member list, but nothing has tried to start it.
-   * - `no-leader`, `lagging`: it follows no leader, or does not keep up with the leader.
+   * - `no-leader`, `lagging`: it follows no leader, or not the current one in its term.
+   * - `starting`: it follows the leader, but does not serve clients yet.
    * - `cut-off`: the network drops its traffic to or from the leader.
    * - `alarm`: it refuses writes because of a NOSPACE or CORRUPT alarm.
    * - `separate-cluster`: it is in another cluster than the rest.
@@ -32,6 +31,7 @@ export interface HealthProblem {
     | 'not-started'
     | 'no-leader'
     | 'lagging'
+    | 'starting'
     | 'cut-off'
     | 'alarm'
     | 'separate-cluster'
@@ -47,8 +47,7 @@ export interface IntendedCluster {
   readonly machines: readonly string[]
   /** The etcd processes that run on those machines and are not paused. */
   readonly members: readonly RunningMember[]
-  /** Predicts the outcome of a dial from a machine. */
-  readonly reachability: (from: string, target: Endpoint) => Reachability
+  readonly connectivity: Pick<Connectivity, 'canHear'>
   /** Returns whether an entry of the member list belongs to some machine. */
   readonly hasMachine: (listed: ListedMember) => boolean
   /** Returns why a machine has no process in `members`. */
@@ -88,26 +87,12 @@ function classifyMember(
   if (isOtherLeader && view.members.length === 1) return 'separate-cluster'
   if (!following.includes(member)) return 'lagging'
   if (view.isLearner) return 'learner'
-  const entry = view.members.find(({ name, clientUrl }) => name === view.name && clientUrl !== '')
   // A member serves clients only once it has applied the entry that publishes its client URL.
-  if (entry === undefined) return 'lagging'
-  if (isCutOff(cluster, leader.machine, entry)) return 'cut-off'
+  if (!view.members.some(({ name, clientUrl }) => name === view.name && clientUrl !== ''))
+    return 'starting'
+  // The member notices a partition only after an election timeout, but cannot commit from its start.
+  if (!cluster.connectivity.canHear(leader.machine, member.machine)) return 'cut-off'
   return view.hasAlarm === true ? 'alarm' : undefined
-}
-
-/**
- * Returns true if the network drops the leader's traffic to a member. The member notices a
- * partition only after an election timeout, but is unable to commit as soon as the partition
- * begins. A firewall rule alone does not count, because it leaves established connections open.
- */
-function isCutOff(
-  { reachability }: Pick<IntendedCluster, 'reachability'>,
-  leader: string,
-  entry: ListedMember,
-): boolean {
-  const target = parseRequestTarget(entry.peerUrl)
-  const outcome = target && reachability(leader, target.endpoint)
-  return outcome?.kind === 'silent' && ['partition', 'host-silent'].includes(outcome.reason)
 }
 
 /**
@@ -121,11 +106,12 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   stopped: (names) => `etcd is down or paused on ${names}`,
   'not-running': (names) => `etcd is not running on ${names}`,
   'not-started': (names) => `etcd was never started on ${names}`,
-  'no-leader': (names) => `there is no leader on ${names}`,
-  lagging: (names) => `new writes do not reach ${names}`,
+  'no-leader': (names) => `etcd on ${names} follows no leader`,
+  lagging: (names) => `etcd on ${names} does not follow the current leader`,
+  starting: (names) => `etcd on ${names} does not serve clients yet`,
   'cut-off': (names) => `the network separates ${names} from the leader`,
   alarm: (names) => `an alarm blocks writes on ${names}`,
-  'separate-cluster': (names) => `a separate cluster runs on ${names}`,
+  'separate-cluster': (names) => `etcd on ${names} is outside the cluster of the rest`,
   learner: (names) => `the learner on ${names} does not vote or serve writes`,
   proxy: (names) => `a proxy runs on ${names} instead of the member that the cluster expects`,
 }

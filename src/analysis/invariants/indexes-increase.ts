@@ -64,7 +64,7 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   return {
     invariant: 'indexes-increase',
     message: `On ${machine}, the store index did not increase: ${event.key} changed at index ${event.storeIndex}, after index ${before.index}.`,
-    data: { machines: [machine], index: event.storeIndex, keys: [event.key] },
+    data: { machines: [machine], storeIndex: event.storeIndex, keys: [event.key] },
     at: t,
     seq,
     causes: normalizeCauses(before.seq, seq),

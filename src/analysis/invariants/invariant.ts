@@ -20,8 +20,10 @@ export interface ViolationData {
   readonly machines?: readonly string[]
   /** A Raft term. */
   readonly term?: number
-  /** An index of the Raft log or of the v2 store. */
+  /** An index of the Raft log. */
   readonly index?: number
+  /** An index of the v2 store. */
+  readonly storeIndex?: number
   /** A revision of the v3 store. */
   readonly revision?: number
   /** The keys involved, of the v2 or v3 store. */

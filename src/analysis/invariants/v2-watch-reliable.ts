@@ -146,7 +146,7 @@ function checkEvent(
       if (from <= index - HISTORY_CAPACITY) return undefined
       return {
         text: `a watch from index ${from} was rejected at index ${index}, although the event history still covers it`,
-        data: { index: from },
+        data: { storeIndex: from },
         causes: [seq],
       }
     }
@@ -228,7 +228,7 @@ function unexpectedEventViolation(
   at: number,
 ): WatchViolation {
   const text = `the watch on ${key} received an unexpected or out-of-order event at index ${index}`
-  return { text, data: { keys: [key], index }, causes: [seq, at] }
+  return { text, data: { keys: [key], storeIndex: index }, causes: [seq, at] }
 }
 
 function handleWatchStarted(
@@ -247,5 +247,5 @@ function handleWatchStarted(
   )
   if (missed === undefined) return undefined
   const text = `the watch on ${key} from index ${from} missed the change at index ${missed.index}`
-  return { text, data: { keys: [key], index: missed.index }, causes: [missed.seq, seq] }
+  return { text, data: { keys: [key], storeIndex: missed.index }, causes: [missed.seq, seq] }
 }

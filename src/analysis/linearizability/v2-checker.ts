@@ -210,7 +210,12 @@ function findRealTimeViolation({
       .find((candidate) => candidate.operation.endedAt < operation.calledAt)
     const message = `${formatOperation(operation)} took effect at index ${index}, before ${later?.operation.id}, which had completed before it was sent.`
     const requests = later === undefined ? [operation.id] : [operation.id, later.operation.id]
-    return { kind: 'violated', message, operation: operation.id, data: { index, requests } }
+    return {
+      kind: 'violated',
+      message,
+      operation: operation.id,
+      data: { storeIndex: index, requests },
+    }
   }
   return undefined
 }
@@ -233,7 +238,12 @@ function findWrongWatchEvent(
       if (actual === expected) continue
       const message = `${formatOperation(watch)} received ${actual}, but ${write.operation.id} returned ${expected}.`
       const requests = [watch.id, write.operation.id]
-      return { kind: 'violated', message, operation: watch.id, data: { index, requests } }
+      return {
+        kind: 'violated',
+        message,
+        operation: watch.id,
+        data: { storeIndex: index, requests },
+      }
     }
   }
   return undefined

@@ -24,6 +24,10 @@ const LOG_PREFIX =
 export const summarizeLogLine = (text: string): string =>
   summarizeJsonLogLine(text) ?? text.replace(LOG_PREFIX, '')
 
+/** Returns true if a line in the log of etcd 3.5 and later, 3.4 or 0.4 has the level "info". */
+export const isRoutineLogLine = (text: string): boolean =>
+  /^\{"level":"info"|^[\d :.-]+ I \| |^\[etcd\][^|]+ INFO +\| /.test(text)
+
 /**
  * The error with which a removed member stops. etcd logs it as a warning, and not as its last line.
  *

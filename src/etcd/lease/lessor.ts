@@ -97,7 +97,8 @@ export function grantLease(
   const lease: Lease = createLease(id, seconds, new Set())
   lease.expiryUs = expiryUs
   leases.byId.set(id, lease)
-  leases.digest = foldNumber(hashText(id, leases.digest), seconds)
+  // The minimum follows from a member's own election timeout, so members can differ in `seconds`.
+  leases.digest = foldNumber(hashText(id, leases.digest), ttlSeconds)
   leases.isTimerStale = true
   return lease
 }

@@ -21,7 +21,10 @@ export function inspectEtcdServer({ phase }: EtcdServer): MemberView {
       const { config, step, held } = phase.boot
       const isDiscovering = step.kind === 'discovering' || step.kind === 'discovering-v3'
       const role = isDiscovering ? 'discovering' : 'initialized'
-      const view = { ...NO_MEMBER, name: config.name, role } as const
+      const service = step.kind === 'discovering-v3' ? config.v3Discovery : null
+      const dialUs = service ? Math.min(service.dialTimeoutUs, service.requestTimeoutUs) : NEVER
+      const timeouts = { dialUs, electionUs: config.tickUs * config.electionTicks }
+      const view = { ...NO_MEMBER, name: config.name, role, timeouts } as const
       if (step.kind !== 'checking-versions' || step.query.timeoutUs !== NEVER) return view
       const unanswered = held.map(({ exchange }) => exchange)
       return { ...view, joinWait: { request: step.query.exchange, unanswered } }
@@ -57,6 +60,8 @@ function inspectServer(server: Server): MemberView {
           ? 'started'
           : undefined,
     nextExpiry: store.expiries.entries[0],
+    // The dial timeout of a peer is longer than the election timeout.
+    timeouts: { dialUs: NEVER, electionUs: config.tickUs * config.electionTicks },
     term: raft.term,
     leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
     clusterId: membership.clusterId,

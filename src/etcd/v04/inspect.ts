@@ -28,6 +28,7 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
             syncIntervalUs: standby.intervalUs,
           }
         : undefined,
+    timeouts: { dialUs: server.config.heartbeatUs, electionUs: server.config.electionUs },
     term: raft.term,
     leader: raft.leader,
     clusterId: clusterId === '' ? null : clusterId,

@@ -44,6 +44,8 @@ export interface WorkloadConfig {
   readonly minMembers: number
   /** The machines whose members the final audit covers. Default: all. */
   readonly auditedMachines?: readonly string[]
+  /** If true, the final audit creates nothing that expires. */
+  readonly skipsTtl?: boolean
   /** The machines that `membership` operations add to the cluster, in order. */
   readonly joiners: readonly WorkloadJoiner[]
 }

@@ -2,6 +2,7 @@
 // members that clients have added, and the final audit.
 
 import { hostOf } from '../../base/address.ts'
+import { isMajority } from '../../base/majority.ts'
 import { seconds } from '../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
@@ -120,7 +121,7 @@ export function listSettledMembers(
     const host = stopped ?? candidates[0]
     if (host === undefined) return { text: 'no member is running' }
     const running = listed.filter((entry) => findHost(hosts, entry)?.member).length
-    const isMinority = stopped === undefined && running > 0 && 2 * running <= listed.length
+    const isMinority = stopped === undefined && running > 0 && !isMajority(running, listed.length)
     return isMinority
       ? { text: `etcd runs on only ${running} of its ${listed.length} members` }
       : describeState(host)
@@ -172,26 +173,26 @@ const MAX_LAG = 1
 
 /**
  * Returns the calls that a voting member must serve at the end: a write, then reads of all state.
- * @param isFirst If true, they include a TTL of 1 s, so that `ttl-expires` has something to check.
+ * @param hasTtl If true, they include a TTL of 1 s, so that `ttl-expires` has something to check.
  */
 export function auditCalls(
   { config, serial }: CallContext,
   { clientUrl, hasV3Api }: SettledMember,
   revision: number,
-  isFirst: boolean,
+  hasTtl: boolean,
 ): readonly Call[] {
   const options: CallOptions = { endpoint: clientUrl, timeoutUs: seconds(1), isImmediate: true }
   const usesV2 = Object.keys(config.mix).some((feature) => feature.startsWith('v2'))
-  const write = `value=v${serial}${isFirst ? '&ttl=1' : ''}`
+  const write = `value=v${serial}${hasTtl ? '&ttl=1' : ''}`
   const v2 = [
-    keysCall('PUT', isFirst ? '/k/audit-ttl' : '/k/audit', write, options),
+    keysCall('PUT', hasTtl ? '/k/audit-ttl' : '/k/audit', write, options),
     readTree(options),
   ]
   if (!hasV3Api) return v2
   return [
     ...(usesV2 ? v2 : []),
     rpc('etcdserverpb.KV/Put', { key: 'k/audit', value: `v${serial}` }, options),
-    ...(isFirst ? [rpc('etcdserverpb.Lease/LeaseGrant', { ttl: 1 }, options)] : []),
+    ...(hasTtl ? [rpc('etcdserverpb.Lease/LeaseGrant', { ttl: 1 }, options)] : []),
     rpc('etcdserverpb.KV/Range', ALL_KEYS, options),
     rpc('etcdserverpb.Maintenance/HashKV', { revision }, options),
     rpc('etcdserverpb.Lease/LeaseLeases', {}, options),

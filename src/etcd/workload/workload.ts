@@ -357,7 +357,12 @@ function continueAudit(workload: Workload, env: WorkloadEnv): void {
     if (audited.length === 0) workload.auditRevision = workload.known.revision
     workload.auditing = member?.machine
     if (member !== undefined)
-      calls = auditCalls(context, member, workload.auditRevision, audited.length === 0)
+      calls = auditCalls(
+        context,
+        member,
+        workload.auditRevision,
+        audited.length === 0 && !context.config.skipsTtl,
+      )
     else workload.isFinished = pending.size === 0
   }
   const [call, ...plan] = calls

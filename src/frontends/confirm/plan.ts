@@ -14,10 +14,12 @@ import {
 } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
+import { isMajority } from '../../base/majority.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
+import { listActiveMembers } from '../../harness/run/run-view.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
@@ -655,14 +657,11 @@ class Planner {
   /** Returns undefined unless the leader is connected to a majority. */
   private findLeadership(): Leadership | undefined {
     const { simulation } = this
-    const active = simulation
-      .members()
-      .filter(({ machine }) => !simulation.machine(machine)?.paused)
-    const { leader, following } = clusterStatus(active)
+    const { leader, following } = clusterStatus(listActiveMembers(simulation))
     if (leader === undefined) return undefined
-    const cutOff = simulation.machine(leader.machine)?.partitionedFrom ?? []
-    const connected = following.filter(({ machine }) => !cutOff.includes(machine))
-    if (2 * connected.length <= leader.view.members.length) return undefined
+    const { connectivity } = simulation
+    const connected = following.filter((one) => connectivity.canHear(leader.machine, one.machine))
+    if (!isMajority(connected.length, leader.view.members.length)) return undefined
     const members = connected.map(
       ({ machine }) => [this.hostNumberOf(machine), this.clientUrls.get(machine) ?? ''] as const,
     )

@@ -1,11 +1,11 @@
 // Evidence that the applications of a test ran. The verdict uses it in addition to the evidence
-// from harness/run/evidence, which has no access to applications.
+// from harness/run/verdict/evidence, which has no access to applications.
 
 import { basename } from 'node:path'
 import { seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import type { Finding } from '../../harness/run/evidence/finding.ts'
 import { endSentence, type FailureFacts } from '../../harness/run/failure.ts'
+import type { Finding } from '../../harness/run/verdict/evidence/finding.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { findSourceLocation } from './failure.ts'
 import { formatExit, type ProcessRecord, type RunningApp } from './runtime/apps.ts'

@@ -15,6 +15,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { ms } from '../../base/time.ts'
 import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
+import { type Baseline, observeBaseline } from '../../harness/run/verdict/baseline.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { formatCoverage, measureClientCoverage } from '../../search/client-coverage.ts'
@@ -27,7 +28,6 @@ import {
   readTimes,
   validateFaultOptions,
 } from '../../search/faults/space.ts'
-import { type Baseline, observeBaseline } from '../../search/recovery.ts'
 import type { ShrinkBudget } from '../../search/search.ts'
 import { type FaultList, listFaultPasses } from '../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../search/shrink/shrink.ts'

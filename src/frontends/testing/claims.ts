@@ -1,7 +1,9 @@
 // Tells a false claim about safety from a lack of progress. Only the latter can be due to a cluster
 // that a known upstream bug has left stuck.
 
+import { SimError } from '../../base/errors.ts'
 import { InvariantViolationError, isArgumentError, toError } from './failure.ts'
+import type { Timeline } from './timeline.ts'
 
 type Claim = 'safety' | 'progress'
 
@@ -13,10 +15,15 @@ export function markClaim(error: Error, claim: Claim): Error {
   return error
 }
 
-/** Returns true for a violation, a wrong use of the library, and a failed assertion of any library. */
-export function isSafetyFailure(thrown: unknown): boolean {
+/**
+ * Returns true for a violation, a wrong use of the library, and a failed assertion of any library.
+ * Any other error is a lack of progress only if a timeout of ours has thrown it, or it follows a failed call.
+ */
+export function isSafetyFailure(thrown: unknown, timeline: Timeline): boolean {
   const error = toError(thrown)
+  if (error instanceof InvariantViolationError || isArgumentError(error)) return true
+  if (claims.has(error)) return claims.get(error) === 'safety'
   const isAssertion = error.name === 'AssertionError' || 'matcherResult' in error
-  const claim = claims.get(error) ?? (isAssertion ? 'safety' : 'progress')
-  return claim === 'safety' || error instanceof InvariantViolationError || isArgumentError(error)
+  const lastCall = timeline.list().findLast(({ kind }) => kind === 'call' || kind === 'failed')
+  return isAssertion || (!(error instanceof SimError) && lastCall?.kind !== 'failed')
 }

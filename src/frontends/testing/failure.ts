@@ -25,7 +25,7 @@ import { createFailureReport, type Report } from '../../harness/run/report/repor
 import { listKeyChanges } from '../../harness/run/report/writes.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import type { Decision } from '../../harness/run/verdict.ts'
+import type { Decision } from '../../harness/run/verdict/verdict.ts'
 import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'

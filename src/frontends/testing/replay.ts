@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
+import type { Baseline } from '../../harness/run/verdict/baseline.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import type { Baseline } from '../../search/recovery.ts'
 import { toPortablePath } from '../files/platform.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */

@@ -18,16 +18,16 @@ import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
 import { describeViolation, listExpectedViolations } from '../../harness/run/failure.ts'
-import { explainFailure } from '../../harness/run/known-bugs/explain.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
-import { decideVerdict } from '../../harness/run/verdict.ts'
+import type { Baseline } from '../../harness/run/verdict/baseline.ts'
+import type { Exemption } from '../../harness/run/verdict/exemption.ts'
+import { explainFailure } from '../../harness/run/verdict/known-bugs/explain.ts'
+import { setClientsAside } from '../../harness/run/verdict/search-verdict.ts'
+import { decideVerdict } from '../../harness/run/verdict/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { setClientsAside } from '../../search/decide.ts'
-import type { Exemption } from '../../search/exemption.ts'
-import type { Baseline } from '../../search/recovery.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
@@ -339,7 +339,7 @@ export async function runWorld<T>(
     loadFailures,
     thrower: describeThrower(apps.started, scheduler.failure?.value),
   }
-  const lacksProgress = scheduler.failure && !isSafetyFailure(scheduler.failure.value)
+  const lacksProgress = scheduler.failure && !isSafetyFailure(scheduler.failure.value, timeline)
   const setAside = lacksProgress && baseline ? setClientsAside(run, baseline) : undefined
   const failure = setAside
     ? undefined

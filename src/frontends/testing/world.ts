@@ -30,16 +30,19 @@ import {
   markIfIdle,
 } from '../../harness/run/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/run/failure.ts'
-import { needsWorkingCluster } from '../../harness/run/known-bugs/explain.ts'
 import { formatFailures } from '../../harness/run/report/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
+import type { Baseline } from '../../harness/run/verdict/baseline.ts'
+import type { Exemption } from '../../harness/run/verdict/exemption.ts'
+import { needsWorkingCluster } from '../../harness/run/verdict/known-bugs/explain.ts'
+import { recoverAndDecide } from '../../harness/run/verdict/search-verdict.ts'
 import {
   decideVerdict,
   type Evidence,
   type Verdict,
   type VerdictOptions,
-} from '../../harness/run/verdict.ts'
+} from '../../harness/run/verdict/verdict.ts'
 import {
   parseAssertions,
   parseSteps,
@@ -48,9 +51,6 @@ import {
 import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { recoverAndDecide } from '../../search/decide.ts'
-import type { Exemption } from '../../search/exemption.ts'
-import type { Baseline } from '../../search/recovery.ts'
 import { latestBootOf } from '../../world/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import {
@@ -450,8 +450,7 @@ export class World {
     const spec = { ...this.createSpec('operator', poll, {}, role), isPoll: true }
     return this.runClients([spec], withinUs, (unfinished) => {
       const cause = `eventually() timed out after ${formatDuration(withinUs)}`
-      if (last !== undefined)
-        return markClaim(withMessage(last, [`${cause}: ${last.message}`]), 'progress')
+      if (last !== undefined) return withMessage(last, [`${cause}: ${last.message}`])
       const pending = new Set(listPendingCalls(unfinished))
       return withMessage(error, [`${cause}: no attempt finished. Pending:`, ...pending])
     })
@@ -625,7 +624,7 @@ export class World {
   private async runClients(
     specs: readonly AppSpec[],
     limitUs: Micros,
-    describeFailure: (unfinished: readonly RunningApp[]) => unknown,
+    describeFailure: (unfinished: readonly RunningApp[]) => Error,
   ): Promise<void> {
     const { scheduler, parts } = this
     const clients = specs.map((spec) => parts.apps.start(spec))
@@ -633,7 +632,7 @@ export class World {
       clients.every(({ isStopped }) => isStopped),
     )
     const unfinished = clients.filter(({ isFinished }) => !isFinished)
-    if (unfinished.length > 0) scheduler.fail(describeFailure(unfinished))
+    if (unfinished.length > 0) scheduler.fail(markClaim(describeFailure(unfinished), 'progress'))
     for (const client of clients) parts.apps.stop(client, 'its time limit')
     if (scheduler.failure !== undefined) throw scheduler.failure.value
   }

@@ -125,7 +125,7 @@ export class IntendedMembers implements WorldSink {
     return findHealthProblems({
       machines,
       members: running.filter(({ machine }) => machines.includes(machine)),
-      reachability: (from, target) => view.reachability(from, target),
+      connectivity: view.connectivity,
       hasMachine: (entry) => {
         // If the machine's etcd knows a leader, it is working as some other member, so the machine
         // does not stand for this entry of the member list.

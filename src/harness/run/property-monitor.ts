@@ -136,6 +136,10 @@ export class PropertyMonitor implements WorldSink {
     )
   }
 
+  get count(): number {
+    return this.watched.length
+  }
+
   /** True if there are properties that will apply once the cluster is up. */
   get awaitsCluster(): boolean {
     return this.startedAt === undefined && this.watched.length > 0
@@ -208,11 +212,6 @@ export class PropertyMonitor implements WorldSink {
   /** Describes the properties that `checkEventually` has not found true. */
   describeUnmet(): readonly Violation[] {
     return this.unmet.map((watched) => this.describe(watched))
-  }
-
-  /** Returns the names of the `eventually` properties that are false now. Decides nothing. */
-  listFalseEventually(): readonly string[] {
-    return this.unmet.filter((one) => this.evaluate(one) !== true).map((one) => one.property.name)
   }
 
   /** True if `checkEventually` has anything to decide. */

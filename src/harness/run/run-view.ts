@@ -9,6 +9,7 @@ import type { Reachability } from '../../sim/network/reachability.ts'
 import type { ActiveFault } from '../../world/actions/action.ts'
 import type { PendingJoin } from '../../world/actions/joins.ts'
 import type { Outage } from '../../world/availability.ts'
+import type { Connectivity } from '../../world/connectivity.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Membership } from '../../world/membership.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
@@ -42,6 +43,7 @@ export interface RunView {
    * it has no members.
    */
   healthProblems(): readonly HealthProblem[] | null
+  readonly connectivity: Connectivity
   /** The faults that have started and have not been healed, oldest first. */
   readonly activeFaults: readonly ActiveFault[]
   /** The `join` and `replace-member` steps that are in progress. */

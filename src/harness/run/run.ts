@@ -47,7 +47,7 @@ import {
   type Evidence,
   matchNarration,
   type Verdict,
-} from './verdict.ts'
+} from './verdict/verdict.ts'
 
 /** Options for `runScenario`. */
 export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'maxEvents'> {

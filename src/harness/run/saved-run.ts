@@ -17,7 +17,7 @@ import type { ExpectationResult } from './expectation-monitor.ts'
 import { parseReport } from './report/parse-report.ts'
 import { formatReproCommand, type Run } from './run.ts'
 import { countChecks } from './totals.ts'
-import { toVerdict } from './verdict.ts'
+import { toVerdict } from './verdict/verdict.ts'
 
 /** The scenario as `serializeTrace` stores it in the trace header. */
 interface SavedScenario {

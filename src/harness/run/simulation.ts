@@ -34,6 +34,7 @@ import type { WorkloadProgress } from '../../world/actions/workloads.ts'
 import type { Outage } from '../../world/availability.ts'
 import type { ScheduledStep } from '../../world/config.ts'
 import { isV3Registry } from '../../world/config.ts'
+import type { Connectivity } from '../../world/connectivity.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
 import type { UnusedBug } from '../../world/hook-users.ts'
 import type { Membership } from '../../world/membership.ts'
@@ -56,11 +57,9 @@ import { deadlineOf } from '../scenario/timing.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
 import { isSameMemberState, LazyClusterView } from './cluster-view.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
-import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
-import { explainMissingProgress } from './known-bugs/explain.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { NotSimulatedSettings } from './not-simulated.ts'
 import { PropertyMonitor } from './property-monitor.ts'
@@ -75,6 +74,8 @@ import {
 } from './simulation-options.ts'
 import { StepMonitor } from './step-monitor.ts'
 import { TimeControl } from './time-control.ts'
+import { findFinalFailures } from './verdict/evidence/faults.ts'
+import { explainMissingProgress } from './verdict/known-bugs/explain.ts'
 
 const MAX_EVENTS = 1_000_000_000
 const END_CHECK_INTERVAL_US = 100_000
@@ -586,6 +587,11 @@ export class Simulation {
    */
   reachability(from: string, target: Endpoint): Reachability {
     return this.world.reachability(from, target)
+  }
+
+  /** @internal */
+  get connectivity(): Connectivity {
+    return this.world.connectivity
   }
 
   /**

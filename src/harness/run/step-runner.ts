@@ -14,7 +14,7 @@ import { formatFailures } from './report/format-failures.ts'
 import { formatReport } from './report/format-report.ts'
 import { createFailureReport } from './report/report.ts'
 import type { Simulation } from './simulation.ts'
-import { decideVerdict } from './verdict.ts'
+import { decideVerdict } from './verdict/verdict.ts'
 
 /** The longest time to wait for a request. */
 const REQUEST_TIMEOUT_US = minutes(5)

@@ -3,6 +3,8 @@
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import { recordsOf } from '../../harness/run/run-view.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import { listDisturbances } from '../../harness/run/verdict/exits.ts'
+import { readReconfiguration } from '../../harness/run/verdict/waivers.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
@@ -10,7 +12,6 @@ import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Configuration } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
-import { listDisturbances } from '../exits.ts'
 import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** An event of the baseline, after which a fault can be injected. */
@@ -44,7 +45,7 @@ export interface ClusterProfile {
   readonly absences: readonly MachinePeriod[]
   /** When the baseline's own steps keep a member from voting. */
   readonly outages: readonly MachinePeriod[]
-  /** True if a user's own steps remove or add a member, or take one down permanently. */
+  /** True if the baseline changes its members or their version, or takes one down permanently. */
   readonly managesMembers: boolean
   /** The machines without systemd. */
   readonly bareMachines: readonly string[]
@@ -124,13 +125,16 @@ function profileMembers(simulation: Simulation, origin: SimTime) {
   const outages = listDisturbances(simulation).flatMap(({ action, from, recoveredAt }) =>
     listSilenced(action).map((machine) => ({ machine, ...toPeriod(from, recoveredAt) })),
   )
-  const hasChanged =
+  const managesMembers =
+    recordsOf(simulation, 'action.applied').some(
+      ({ event: { action } }) =>
+        action.kind === 'upgrade' || readReconfiguration(simulation, action),
+    ) ||
     removals.length > 0 ||
     spares.some(({ machine }) => membership.current.members.includes(machine)) ||
     outages.some(
       ({ machine, until }) => until === Infinity && membership.current.members.includes(machine),
     )
-  const managesMembers = hasChanged && scenario.fuzz === undefined
   return { configurations, absences: [...spares, ...removals], outages, managesMembers }
 }
 

@@ -6,11 +6,12 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
 import { findLastChange } from '../../harness/run/report/subject.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
+import type { Baseline } from '../../harness/run/verdict/baseline.ts'
+import { decideCase } from '../../harness/run/verdict/search-verdict.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { isDisruptive } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
-import { decideCase } from '../decide.ts'
 import {
   addBugs,
   append,
@@ -22,7 +23,6 @@ import {
   type ScenarioDocument,
   set,
 } from '../document.ts'
-import type { Baseline } from '../recovery.ts'
 import { stateFailures } from '../scenario-cases.ts'
 import { REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
 import {

@@ -1,5 +1,6 @@
 // The option `keepQuorum`. Every strategy passes the faults that it has drawn through this filter.
 
+import { isMajority } from '../../base/majority.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
@@ -70,7 +71,8 @@ function leavesMajority(
       const lost = voters.filter(
         (name) => targets.includes(name) || down.some(({ machine }) => machine === name),
       )
-      return 2 * (unknown + lost.length) < (voters.length || ASSUMED_SIZE)
+      const size = voters.length || ASSUMED_SIZE
+      return isMajority(size - unknown - lost.length, size)
     })
 }
 

@@ -55,6 +55,13 @@ export type Expirable =
   /** The nth lease (default: 1) of the keys with `prefix`, a byte string, by the age of those keys. */
   | { readonly kind: 'lease'; readonly prefix: string; readonly nth?: number }
 
+/** The timeouts that limit how slow a member's network may be, in microseconds. */
+export interface MemberTimeouts {
+  /** The time after which it gives up a connection attempt: to a peer, or in v3 discovery to the service. */
+  readonly dialUs: number
+  readonly electionUs: number
+}
+
 /** A read-only view of a running etcd member, for expectations and tests. */
 export interface MemberView {
   /** The member name (`ETCD_NAME`). */
@@ -114,6 +121,12 @@ export interface MemberView {
   readonly standby?:
     | { readonly peerUrls: readonly string[]; readonly syncIntervalUs: number }
     | undefined
+  /**
+   * Absent if the process is no member, and is not becoming one.
+   *
+   * @internal
+   */
+  readonly timeouts?: MemberTimeouts
   /** The current Raft term. */
   readonly term: number
   /** Name of the leader according to this member; empty if it has none. */

@@ -158,9 +158,9 @@ const RULES: {
 
   join: always,
   'replace-member'(core, { machine }) {
-    const members = listRunningMembers(core)
+    const members = listRunningMembers(core).filter(({ view }) => view.members.length > 0)
     const isListed = members.some((one) => findEntry(core.machineByName(machine), one))
-    // Without a running member there is no member list to check yet, so assume that the machine is
+    // Without a member list to check, as during discovery, assume that the machine is
     // on it unless the machine has never been used.
     const mayBeListed = members.length === 0 && !isUnused(core, machine)
     return now(isListed || mayBeListed, `${machine} was not a member`)

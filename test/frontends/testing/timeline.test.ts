@@ -145,3 +145,12 @@ test('shows what a watch asks for, and that a fault delays the response', async 
   expect(message).toContain('{created: true} (the response is delayed by 5s)')
   expect(message).not.toMatch(/operator +process/)
 })
+
+test('shows the value "0", but no field that is zero', async () => {
+  const run = simulate(1, { seed: 1, name: 'slow', hosts: ['app'] }, async (world) => {
+    await world.runApp(() => new Etcd3({ hosts: world.url('m1') }).put('k').value('0').exec())
+    throw new Error('Wrong value.')
+  })
+
+  await expect(run).rejects.toThrow('KV/Put {key: "k", value: "0"}')
+})

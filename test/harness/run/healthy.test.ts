@@ -84,7 +84,7 @@ describe('healthy', () => {
       [
         'a lost quorum',
         [{ at: '10s', crash: ['m1', 'm2'] }],
-        'healthy: false (etcd is down or paused on m1 and m2; there is no leader on m3)',
+        'healthy: false (etcd is down or paused on m1 and m2; etcd on m3 follows no leader)',
       ],
     ]),
   )('judges %s', (_, steps, received) => {
@@ -94,7 +94,7 @@ describe('healthy', () => {
   test('does not hold for two clusters', () => {
     const machines = [{ name: 'm4', 'private-ipv4': '10.10.10.4', etcd: { flags: [] } }]
     expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([
-      'healthy: false (a separate cluster runs on m4)',
+      'healthy: false (etcd on m4 is outside the cluster of the rest)',
     ])
   })
 

@@ -117,7 +117,10 @@ longTest.each(ETCD_VERSIONS.filter(hasV3Api))('the leader is replaced on etcd %s
           expect.stringContaining('unhealthy cluster'),
           expect.stringMatching(/^etcd is down or paused on m\d/),
         ]
-      : [expect.stringContaining('had not finished'), expect.stringMatching(/^there is no leader/)],
+      : [
+          expect.stringContaining('had not finished'),
+          expect.stringMatching(/^etcd on .* follows no leader/),
+        ],
   )
 })
 

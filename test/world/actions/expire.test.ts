@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
-import { decideVerdict } from '../../../src/harness/run/verdict.ts'
+import { decideVerdict } from '../../../src/harness/run/verdict/verdict.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'

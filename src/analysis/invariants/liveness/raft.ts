@@ -3,19 +3,8 @@
 // Source: Raft thesis, 3.4, 3.5, 3.9, 3.10 and 6.2.
 
 import { formatNameList } from '../../../base/text/name-list.ts'
-import { parseRequestTarget } from '../../../sim/network/request-url.ts'
-import type { RunningMember } from '../../../world/view.ts'
 import type { LivenessInvariant } from './obligation.ts'
-import { findEntryOf, isMajority, type Sample, type SteadyMember } from './sample.ts'
-
-/** Returns true if messages can pass between two members at all, however slowly. */
-function canHear({ world }: Sample, member: SteadyMember, other: RunningMember): boolean {
-  const target = parseRequestTarget(findEntryOf(other.view, other.view)?.peerUrl ?? '')
-  if (target === undefined || world.activeFaults.length === 0) return true
-  const outcome = world.reachability(member.machine, target.endpoint)
-  const isCut = outcome.kind === 'silent' && ['partition', 'host-silent'].includes(outcome.reason)
-  return !isCut && world.machine(other.machine)?.paused === false
-}
+import { hasMajority, type Sample, type SteadyMember } from './sample.ts'
 
 /** A slow leader counts, because it keeps its followers from electing another one. */
 const hasLeader = (sample: Sample, member: SteadyMember): boolean =>
@@ -23,7 +12,7 @@ const hasLeader = (sample: Sample, member: SteadyMember): boolean =>
     (other) =>
       other.view.role === 'leader' &&
       other.view.name === member.view.leader &&
-      canHear(sample, member, other),
+      sample.connectivity.canHear(member.machine, other.machine),
   )
 
 export const leaderElected: LivenessInvariant = {
@@ -57,8 +46,10 @@ export const leaderStepsDown: LivenessInvariant = {
       const { view } = member
       // goraft has no CheckQuorum.
       if (view.id === undefined) return []
-      const heard = sample.running.filter((other) => canHear(sample, member, other))
-      if (isMajority(heard, view)) return []
+      const heard = sample.running.filter((other) =>
+        sample.connectivity.canHear(member.machine, other.machine),
+      )
+      if (hasMajority(heard, view)) return []
       return { member, key: view.term, due: 'step down', because: 'it reaches no majority' }
     }),
 }

@@ -1,14 +1,14 @@
 // The world at one moment, as the liveness invariants see it. Their preconditions are read from
 // power, faults, links and clocks, and never from a member's opinion of its peers.
 
-import type { Micros, SimTime } from '../../../base/time.ts'
+import { isMajority } from '../../../base/majority.ts'
+import type { SimTime } from '../../../base/time.ts'
 import type { TokenView } from '../../../etcd/discovery/service/token-view.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../../sim/host/member-view.ts'
 import { resolveHost } from '../../../sim/network/dns.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
-import { latencyRange } from '../../../sim/network/state.ts'
-import { disturbs } from '../../../world/actions/active-faults.ts'
+import type { Connectivity } from '../../../world/connectivity.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import type { World } from '../../../world/world.ts'
@@ -35,6 +35,7 @@ export interface WorkingLeader extends SteadyMember {
 export class Sample {
   readonly now: SimTime
   readonly world: World
+  readonly connectivity: Connectivity
   readonly registry: SampledRun['registry']
   readonly history: RunHistory
   readonly v3: V3State
@@ -47,6 +48,7 @@ export class Sample {
   constructor({ world, now, registry }: SampledRun, history: RunHistory, v3: V3State) {
     this.now = now
     this.world = world
+    this.connectivity = world.connectivity
     this.registry = registry
     this.history = history
     this.v3 = v3
@@ -59,11 +61,10 @@ export class Sample {
         record !== undefined &&
         record.startedAt < history.sampledAt &&
         !record.hasTlsFailure &&
-        2 * world.worldConfig.network.fsyncLatency.to <= record.config.electionUs &&
         !isShared &&
         !record.hasExited &&
         !history.damaged.has(view.id ?? view.name) &&
-        !this.isDisturbed(machine, machine)
+        this.connectivity.isConnected(machine, machine, view.timeouts)
       return isSteady ? { ...record, ...member } : []
     })
     const { following, notFollowing } = clusterStatus(this.steady)
@@ -74,27 +75,16 @@ export class Sample {
     return this.inRaft.filter(({ view }) => view.role === 'leader')
   }
 
-  isDisturbed(a: string, b: string): boolean {
-    return this.world.activeFaults.some(({ action }) => disturbs(action, a, b))
-  }
-
   /** Returns the host that accepts a member's connections to a URL, if its links are sound and fast enough. */
-  findServer({ machine, config, view }: SteadyMember, url: string): string | undefined {
-    const { network, worldConfig } = this.world
+  findServer({ machine, view }: SteadyMember, url: string): string | undefined {
+    const { network } = this.world
     const target = parseRequestTarget(url)?.endpoint
     if (!target || this.world.reachability(machine, target).kind !== 'open') return undefined
     const from = network.hosts.findIndex(({ name }) => name === machine)
     const resolved = resolveHost(network, from, target.host)
     if (resolved.kind !== 'host') return undefined
-    const to = resolved.number
-    const host = network.hosts[to]?.name ?? ''
-    const dialUs = latencyRange(network, from, to).to + latencyRange(network, to, from).to
-    // etcd 0.4, whose members have no IDs, gives up the dial of a peer after one heartbeat interval.
-    if (view.id === undefined && dialUs > config.heartbeatUs) return undefined
-    // Raft needs a round trip and an fsync to take much less time than an election timeout.
-    const roundTripUs: Micros =
-      dialUs + worldConfig.network.serviceTime.to + worldConfig.network.fsyncLatency.to
-    return 2 * roundTripUs > config.electionUs || this.isDisturbed(machine, host) ? undefined : host
+    const host = network.hosts[resolved.number]?.name ?? ''
+    return this.connectivity.isConnected(machine, host, view.timeouts) ? host : undefined
   }
 
   /** Returns true if `a` lists `b`, and each reaches the other at the URL that it knows. */
@@ -114,7 +104,7 @@ export class Sample {
     if (this.workingLeaders.has(leader)) return this.workingLeaders.get(leader)
     const peers = this.inRaft.filter((one) => one !== leader && this.isConnected(leader, one))
     const supporters = peers.filter(({ view }) => view.term <= leader.view.term)
-    const working = isMajority([leader, ...supporters], leader.view)
+    const working = hasMajority([leader, ...supporters], leader.view)
       ? { ...leader, peers }
       : undefined
     this.workingLeaders.set(leader, working)
@@ -132,7 +122,7 @@ export class Sample {
   /** Returns a majority of voters that have the same member list and are all connected, if there is one. */
   findMajority(candidates: readonly SteadyMember[]): readonly SteadyMember[] | undefined {
     for (const [index, first] of candidates.entries()) {
-      if (!isMajority(candidates.slice(index), first.view)) continue
+      if (!hasMajority(candidates.slice(index), first.view)) continue
       const voters = listVoters(first.view).join()
       const group: SteadyMember[] = []
       for (const next of candidates.slice(index)) {
@@ -140,7 +130,7 @@ export class Sample {
           listVoters(next.view).join() === voters &&
           group.every((member) => this.isConnected(member, next))
         if (fits) group.push(next)
-        if (isMajority(group, first.view)) return group
+        if (hasMajority(group, first.view)) return group
       }
     }
     return undefined
@@ -158,8 +148,8 @@ const listVoters = (list: MemberView): readonly string[] =>
   list.members.map((entry) => idOf(entry, list)).filter((id) => list.isVoter?.(id) ?? true)
 
 /** Returns true if the members include a majority of the voters in the member list of `list`. */
-export function isMajority(members: readonly RunningMember[], list: MemberView): boolean {
+export function hasMajority(members: readonly RunningMember[], list: MemberView): boolean {
   const voters = listVoters(list)
   const present = voters.filter((id) => members.some(({ view }) => (view.id ?? view.name) === id))
-  return 2 * present.length > voters.length
+  return isMajority(present.length, voters.length)
 }

@@ -5,7 +5,7 @@
 // describes. The first failure is shrunk, saved as a scenario and replayed.
 
 import { setMaxListeners } from 'node:events'
-import { join } from 'node:path'
+import { delimiter, join, resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { hashToHexId } from '../../../base/hash.ts'
 import { Random } from '../../../base/random.ts'
@@ -14,8 +14,9 @@ import { formatCount } from '../../../base/text/format-count.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { markGenerated } from '../../../harness/run/evidence/faults.ts'
 import { Simulation } from '../../../harness/run/simulation.ts'
+import { type Baseline, observeBaseline } from '../../../harness/run/verdict/baseline.ts'
+import { markGenerated } from '../../../harness/run/verdict/evidence/faults.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
@@ -30,7 +31,6 @@ import {
   toMicros,
 } from '../../../search/faults/space.ts'
 import { runPool } from '../../../search/pool.ts'
-import { type Baseline, observeBaseline } from '../../../search/recovery.ts'
 import type { Subject } from '../../../search/search.ts'
 import { type FaultList, removeFaults } from '../../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
@@ -94,6 +94,8 @@ const DEFAULT_TIMEOUT_US = minutes(5)
  */
 const RECOVERY_US = seconds(30)
 
+const SHELL_SEPARATOR = /[\s=,;&|<>()'"`]+/
+
 /**
  * Implements `etcdsim exec`.
  * @throws {SimError} EXEC_CANNOT_START, EXEC_NO_REQUEST, EXEC_FAILS_WITHOUT_FAULTS.
@@ -104,8 +106,15 @@ export async function execCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
-  // Any word of the command may name its script or its data.
-  for (const word of command) terminal.files.addInput(word)
+  // Any word of the command may name its script or its data, also inside an option or a shell script.
+  const parts = command.flatMap((word) => [
+    word,
+    word.replace(/^.*?=/, ''),
+    ...word.split(SHELL_SEPARATOR),
+  ])
+  for (const part of parts) terminal.files.addInput(part)
+  for (const folder of terminal.env.PATH?.split(delimiter) ?? [])
+    terminal.files.addInput(resolve(folder, command[0] ?? ''))
   terminal.files.claim(listReportFiles(options.reporter ?? [], terminal.env))
   const interruption = new AbortController()
   void terminal.interrupted?.({ others: OTHER_FATAL_SIGNALS }).then(() => interruption.abort())

@@ -7,10 +7,14 @@ import type { Micros, SimTime } from '../../../base/time.ts'
 import type { FailureFacts } from '../../../harness/run/failure.ts'
 import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
+import type { Baseline } from '../../../harness/run/verdict/baseline.ts'
+import {
+  type CaseDecision,
+  recoverAndDecide,
+  setClientsAside,
+} from '../../../harness/run/verdict/search-verdict.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { type CaseDecision, recoverAndDecide, setClientsAside } from '../../../search/decide.ts'
 import type { ClientCall } from '../../../search/faults/profile.ts'
-import type { Baseline } from '../../../search/recovery.ts'
 import { Bridge } from '../../serve/bridge.ts'
 import { runToEnd } from '../../serve/controller.ts'
 import { bootstrapTimeOf, describeEndpoints } from '../../serve/server.ts'

@@ -4,14 +4,18 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
-import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
 import type { RunFailure, RunWarning } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../../harness/run/report/format-report.ts'
 import type { Report } from '../../../harness/run/report/report.ts'
 import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
-import { type Exemption, formatWaiverCause, isSetAside } from '../../../search/exemption.ts'
+import type { FaultCounts } from '../../../harness/run/verdict/evidence/faults.ts'
+import {
+  type Exemption,
+  isSetAside,
+  WAIVER_CAUSES,
+} from '../../../harness/run/verdict/exemption.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { locateTroubleshootingPage } from '../../files/package.ts'
 import { withProgramName } from '../program-name.ts'
@@ -338,9 +342,7 @@ export const listKnownCauses = ({
 }: RunReport): readonly string[] => [
   ...knownBugs.map((name) => `known upstream bug ${name}`),
   ...exemptions.flatMap((one) =>
-    one.kind === 'waiver'
-      ? `recovery waived for a machine that ${formatWaiverCause(one.cause)},`
-      : [],
+    one.kind === 'waiver' ? `recovery waived for a machine that ${WAIVER_CAUSES[one.cause]},` : [],
   ),
 ]
 

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
-import { markGenerated } from '../../../harness/run/evidence/faults.ts'
+import { markGenerated } from '../../../harness/run/verdict/evidence/faults.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'

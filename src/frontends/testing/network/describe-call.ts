@@ -87,6 +87,9 @@ const clip = (text: string, length: number): string =>
 const shorten = (body: string | GrpcBody): string =>
   (typeof body === 'string' ? body : '').slice(0, MAX_BODY_LENGTH).trim().replace(/\s+/g, ' ')
 
+/** In any other field, "0" is a 64-bit zero. */
+const BYTES_FIELDS = /^(key|value|rangeEnd|name)$/
+
 /** Formats a message without the fields that have their default value, except for a Txn's result. */
 function formatFields(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, MAX_BODY_LENGTH))
@@ -95,7 +98,10 @@ function formatFields(value: unknown): string {
   const fields = Object.entries(value).filter(
     ([name, field]) =>
       name === 'succeeded' ||
-      (field && field !== '0' && field.length !== 0 && !OMITTED_FIELDS.has(name)),
+      (field &&
+        (field !== '0' || BYTES_FIELDS.test(name)) &&
+        field.length !== 0 &&
+        !OMITTED_FIELDS.has(name)),
   )
   return `{${fields.map(([name, field]) => `${name}: ${formatFields(field)}`).join(', ')}}`
 }

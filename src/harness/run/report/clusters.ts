@@ -303,7 +303,7 @@ function listRegistries(run: Simulation): readonly ReportRegistry[] {
       .toSorted((a, b) => (a.url < b.url ? -1 : 1))
       .map(({ url, ttlSeconds: ttl }) => {
         const expiry = ttl === null ? '' : `, TTL ${formatElapsed(seconds(ttl))}`
-        return `${url} (${traceRoute(run, 'operator', url).leadsTo}${expiry})`
+        return `${url} (-> ${traceRoute(run, 'operator', url).leadsTo}${expiry})`
       })
     const entries = [
       ...(registry.size === null ? [] : [`size ${registry.size}`]),

@@ -20,6 +20,8 @@ export interface Diagnosis {
   readonly machines: readonly string[]
   /** When it first held, in microseconds since the start of the run. */
   readonly at: SimTime
+  /** Only for `quorum-lost`: when it last held, if it no longer does. */
+  readonly until?: SimTime
 }
 
 /** A running etcd process. */
@@ -165,10 +167,15 @@ export function findDiagnoses(run: RunView): readonly Diagnosis[] {
     advance(past, machine, record)
   }
   addLongWaits(run.now)
-  for (const { lacks, from } of run.outages) {
-    if (lacks === 'quorum') add('quorum-lost', run.membership.at(from)?.members ?? [], from)
-  }
-  return [...found.values()].sort((a, b) => a.at - b.at)
+  const losses = run.outages.filter(({ lacks }) => lacks === 'quorum')
+  for (const { from } of losses) add('quorum-lost', run.membership.at(from)?.members ?? [], from)
+  const { from = 0, until: end = null } = losses.at(-1) ?? {}
+  const clusterAt = (t: SimTime) => run.membership.at(t)?.clusterId
+  // A restored cluster ends the outage, but is not the one that has lost its quorum.
+  const until = end !== null && clusterAt(end) === clusterAt(from) ? end : null
+  return [...found.values()]
+    .map((one) => (one.name === 'quorum-lost' && until !== null ? { ...one, until } : one))
+    .sort((a, b) => a.at - b.at)
 }
 
 function advance({ running, clusters, started }: Past, machine: string, record: TraceRecord): void {

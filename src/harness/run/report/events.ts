@@ -9,6 +9,7 @@ import { formatEvent } from '../../../analysis/render/format-event.ts'
 import { createIdNamer, ID_KINDS } from '../../../analysis/render/member-ids.ts'
 import { collectOutcomes, REQUEST_EVENT_KINDS } from '../../../analysis/requests/outcome.ts'
 import { partitionPoint } from '../../../base/sorted.ts'
+import { isRoutineLogLine } from '../../../base/text/log-line.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { redactText } from '../../../base/text/redact.ts'
 import { truncate } from '../../../base/text/truncate.ts'
@@ -157,6 +158,7 @@ function describeTrace(run: Simulation, subject: Subject) {
   const changes = new Map(listKeyChanges(run).map((change) => [change.record.seq, change]))
   const rows = new Map<number, Candidate>()
   const records = new Map<number, TraceRecord>()
+  const failedRequests = new Set<number | undefined>()
   let [nextSeq, lastAt, skippedAt] = [trace.first, 0, -1]
   for (const record of trace.unrepeated(undefined, trace.first)) {
     const { seq, event, machine } = record
@@ -174,7 +176,11 @@ function describeTrace(run: Simulation, subject: Subject) {
       // An application's requests are among the rows of the clients.
       if (outcome?.sentAt === record.t && (isCited || event.action.kind !== 'raw-request'))
         row = { ...toPlainRow(record), ...describeRequest(run, outcome) }
+      if (row?.topic === 'failed-request') failedRequests.add(seq)
     }
+    // What etcd logs while it handles a request that fails usually gives the reason.
+    if (isWarning(event) && failedRequests.has(findAction(trace, record)?.seq))
+      row = { ...toPlainRow(record), topic: 'message' }
     const change = changes.get(seq)
     if (change?.isUnacknowledged) row = describeUnacknowledged(record, change)
     else if (isCited) row = { ...(row ?? toPlainRow(record)), topic: 'cited' }
@@ -199,6 +205,9 @@ function describeTrace(run: Simulation, subject: Subject) {
   const candidates = [...rows.values()].filter(({ topic }) => topic !== 'detail')
   return { rows: candidates.sort((a, b) => a.seq - b.seq), skippedAt }
 }
+
+const isWarning = (event: TraceEvent): boolean =>
+  event.kind === 'journal.line' && event.source.startsWith('etcd') && !isRoutineLogLine(event.text)
 
 function* listNextEvents(trace: Trace, { seq, t, machine }: TraceRecord): Generator<TraceEvent> {
   for (const next of trace.from(seq + 1)) {

@@ -12,11 +12,11 @@ import { renameHosts } from '../../../world/actions/role-aliases.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { Scenario, ScenarioStep } from '../../scenario/scenario.ts'
 import { isHealthy } from '../assertions/state.ts'
-import { listIdleSteps } from '../evidence/faults.ts'
 import { failureNameOf, type RunFailure } from '../failure.ts'
 import type { Run } from '../run.ts'
 import { Simulation } from '../simulation.ts'
-import { decideVerdict } from '../verdict.ts'
+import { listIdleSteps } from '../verdict/evidence/faults.ts'
+import { decideVerdict } from '../verdict/verdict.ts'
 
 /** The budget of all runs together. It counts executed events, so the result is the same everywhere. */
 const MAX_EVENTS = 200_000

@@ -67,22 +67,23 @@ export const formatFindings = (
 ): readonly string[] =>
   [
     ...notes,
-    ...diagnoses.map(
-      ({ name, machines, at }) =>
-        `Diagnosis ${name} on ${formatNameList(machines)}, at ${formatTime(at, end)}: ${DIAGNOSES[name]}`,
-    ),
+    ...diagnoses.map(({ name, machines, at, until }) => {
+      const over = until === undefined ? '' : `, over since ${formatTime(until, end)}`
+      return `Diagnosis ${name} on ${formatNameList(machines)}, first at ${formatTime(at, end)}${over}: ${DIAGNOSES[name]}`
+    }),
   ].flatMap((text) => wrapSentence(style, text))
 
 /** Formats the member lists, the registries, the settings and the links. */
 export function formatState(report: Report, style: ReportStyle): string[] {
   const { isVerbose = false, troubleshootingPage = 'docs/troubleshooting/README.md' } = style
+  const isViolated = report.failures[0]?.kind === 'invariant'
   const isShown =
     style.showsMembers ||
     !report.isHealthy ||
-    report.failures[0]?.kind === 'invariant' ||
+    isViolated ||
     report.clusters.some(({ members }) => members.some(({ obstacles }) => obstacles.length > 0))
   const members = [
-    ...report.clusters.flatMap((cluster) => formatCluster(cluster, style)),
+    ...report.clusters.flatMap((cluster) => formatCluster(cluster, style, isViolated)),
     ...formatList(
       report.clusters.length > 0 ? 'Other machines' : 'Machines',
       report.otherMachines,
@@ -144,7 +145,12 @@ export function formatEventText({ text, quote, repeats }: ReportEvent, end: SimT
   return `${text}${times}${quote ? `: ${quote}` : ''}`
 }
 
-function formatCluster({ clusterId, listedBy, members }: ReportCluster, style: ReportStyle) {
+/** @param addsData If true, each row ends with the member's log and store. */
+function formatCluster(
+  { clusterId, listedBy, members }: ReportCluster,
+  style: ReportStyle,
+  addsData: boolean,
+) {
   const rows = members.map(({ name, id, isLearner, peerUrls, leadsTo, state }) => [
     `${shortId(name) || '(not started)'}${isLearner ? ' (learner)' : ''}`,
     ...(id === null ? [] : [shortId(id)]),
@@ -160,16 +166,17 @@ function formatCluster({ clusterId, listedBy, members }: ReportCluster, style: R
   return [
     ...wrapSentence(style, title),
     ...members.flatMap(({ state, obstacles, data }, index) => {
+      const facts = addsData && !style.showsMembers && data ? [...obstacles, data] : obstacles
       const cells = rows[index]?.map((cell, column) => cell.padEnd(widths?.[column] ?? 0)) ?? []
       const fits = (line: string) => line.length <= (style.layout?.width ?? Infinity)
       const row = `  ${cells.join('  ').trimEnd()}`
-      const whole = [row, ...obstacles].join('; ')
+      const whole = [row, ...facts].join('; ')
       // What does not fit in the terminal goes below the row, so that the columns stay aligned.
       const [first = '', ...below] = fits(whole)
         ? [whole]
         : fits(row)
-          ? [row, ...obstacles]
-          : [`  ${cells.slice(0, -1).join('  ').trimEnd()}`, state, ...obstacles]
+          ? [row, ...facts]
+          : [`  ${cells.slice(0, -1).join('  ').trimEnd()}`, state, ...facts]
       if (style.showsMembers && data !== '') below.push(data)
       return [
         ...wrap(style, '  ', first),

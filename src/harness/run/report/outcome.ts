@@ -18,9 +18,9 @@ import type { Outage } from '../../../world/availability.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import { readKeys } from '../cluster-view.ts'
-import { listErrorExits } from '../evidence/system.ts'
 import { listActiveMembers, type RunView } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
+import { listErrorExits } from '../verdict/evidence/system.ts'
 import { isUncommittedWrite, listKeyChanges } from './writes.ts'
 
 /** What came of a run. Plain JSON data. */

@@ -63,6 +63,7 @@ const reportSchema: z.ZodType<Report> = z.object({
       name: z.enum(Object.keys(DIAGNOSES) as DiagnosisName[]),
       machines: texts,
       at: z.int(),
+      until: z.int().exactOptional(),
     }),
   ),
   events: z.array(eventSchema),

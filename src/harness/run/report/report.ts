@@ -11,17 +11,19 @@
 
 import { formatProblems } from '../../../analysis/health/health-problems.ts'
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
+import { formatAction } from '../../../analysis/render/format-action.ts'
 import { type Rule, requireArgument } from '../../../base/arguments.ts'
-import { isSameJson } from '../../../base/json.ts'
 import { formatTime } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isHealthy } from '../assertions/state.ts'
 import { bugNames } from '../compile.ts'
 import { type FailureFacts, type RunFailure, toRunFailures } from '../failure.ts'
-import { explainStuckCluster } from '../known-bugs/explain.ts'
+import { rewind } from '../rewind.ts'
 import { Simulation } from '../simulation.ts'
-import type { Verdict } from '../verdict.ts'
+import { explainStuckCluster } from '../verdict/known-bugs/explain.ts'
+import type { Verdict } from '../verdict/verdict.ts'
 import { describeClusters, type ReportCluster, type ReportRegistry } from './clusters.ts'
 import { type Diagnosis, findDiagnoses } from './diagnoses.ts'
 import { type ClientRow, listEvents, type ReportEvent } from './events.ts'
@@ -121,7 +123,7 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
     failures,
     notes: listNotes(simulation, verdict, failures.length),
     isHealthy: isHealthy(run),
-    outcome: describeOutcome(run),
+    outcome: describeOutcome(run, first?.kind === 'invariant'),
     diagnoses: findDiagnoses(run),
     events,
     ...state,
@@ -133,19 +135,6 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
       (link, index) => links.findIndex((one) => one.anchor === link.anchor) === index,
     ),
   }
-}
-
-/**
- * Repeats a run up to an earlier time. Returns the run itself if its scenario and actions do not
- * reproduce it, as after a fork with another seed.
- */
-function rewind(run: Simulation, at: SimTime): Simulation {
-  if (at >= run.now || !run.isReproducible || !run.isTraceComplete) return run
-  const earlier = Simulation.start(run.scenario, { ...run.options, properties: [] })
-  for (const step of run.actions) earlier.schedule(step.at, step.action)
-  earlier.runUntil(at)
-  const { length } = earlier.trace
-  return isSameJson(earlier.trace.at(length), run.trace.at(length)) ? earlier : run
 }
 
 function listNotes(run: Simulation, verdict: Verdict | undefined, failureCount: number): string[] {
@@ -160,13 +149,22 @@ function listNotes(run: Simulation, verdict: Verdict | undefined, failureCount: 
   ]
 }
 
-function describeOutcome(run: Simulation): string {
+function describeOutcome(run: Simulation, isViolated: boolean): string {
   const at = `At ${formatTime(run.now, run.now)}`
   const problems = run.healthProblems()
   const led = listClusters(run).filter(({ leader }) => leader !== null)
   const outage = run.outages.find(({ until }) => until === null)
   if (problems === null) return `${at}, no machine runs a member.`
-  if (problems.length === 0) return `${at}, the cluster is healthy, and led by ${led[0]?.leader}.`
+  if (problems.length === 0) {
+    const { members } = run.membership.current
+    const faults = run.activeFaults.flatMap(({ action }) =>
+      members.some((a) => members.some((b) => disturbs(action, a, b))) ? formatAction(action) : [],
+    )
+    const under = faults.length === 0 ? '' : `, under these faults: ${faults.join('; ')}`
+    // A fault or a violation can make a cluster useless without changing the role of any member.
+    const health = isViolated || under ? '' : 'healthy, and '
+    return `${at}, the cluster is ${health}led by ${led[0]?.leader}${under}.`
+  }
   const ids = new Set(run.members().flatMap(({ view }) => view.clusterId ?? []))
   if (ids.size > 1) {
     const groups = [...ids].map((id) =>

@@ -161,9 +161,9 @@ const readEffectiveSettings = (config: RecordOf<'etcd.configured'>['event']) =>
   Object.entries({
     name: config.name,
     'initial-advertise-peer-urls': config.peerUrls.join(),
-    'listen-peer-urls': config.peerListen.join(),
+    'listens for peers on': config.peerListen.join(),
     'advertise-client-urls': config.clientUrls.join(),
-    'listen-client-urls': config.clientListen.join(),
+    'listens for clients on': config.clientListen.join(),
     'initial-cluster': config.cluster,
   }).map(([name, value]) => [name, `(${name}: ${value})`] as const)
 

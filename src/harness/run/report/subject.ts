@@ -40,6 +40,7 @@ const CHANGED_BY: { readonly [K in Assertion['kind']]?: readonly TraceEvent['kin
 const NAMED_IN = {
   term: ['raft.voted', 'raft.became-leader', 'raft.became-candidate'],
   index: ['raft.appended', 'raft.truncated', 'raft.applied', 'raft.snapshot-restored'],
+  storeIndex: ['store.changed', 'store.expired'],
   revision: ['kv.changed'],
   lease: ['lease.granted', 'lease.extended', 'lease.expired'],
 } as const

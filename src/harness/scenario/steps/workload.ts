@@ -86,10 +86,14 @@ const audit = z
       mix: mixSchema.describe(
         'The `mix` of an earlier workload. With `auth` the audit logs in as that workload did, and with `auth`, `alarm` or `v2` it also reads that state.',
       ),
+      ttl: z
+        .boolean()
+        .optional()
+        .describe('Whether it creates a key or a lease that soon expires. Default: true.'),
     }),
   ])
   .describe(
-    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads through every voter whose machine is on. It also creates a key or a lease with a TTL of 1 s. It tries until the run ends, and then fails. Ends with the event workload.finished.',
+    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads the key k/audit through every voter whose machine is on. It tries until the run ends, and then fails. Ends with the event workload.finished.',
   )
 
 export const WORKLOAD_STEPS = {
@@ -179,22 +183,24 @@ function serializeWorkload(
 
 /** An audit is a workload without clients. */
 function resolveAudit(step: StepContext, input: z.output<typeof audit>): ActionOfKind<'workload'> {
-  const { to, ...fields } = input === true ? {} : input
+  const { to, ttl, ...fields } = input === true ? {} : input
   const machines = to === undefined ? undefined : [to].flat()
   return {
     ...resolveWorkload(step, { ...fields, to: machines, for: '0s', clients: 0 }),
     ...(machines && { auditedMachines: machines }),
+    ...(ttl === false && { skipsTtl: true }),
   }
 }
 
 function serializeAudit(
-  { auditedMachines, minMembers, mix }: ActionOfKind<'workload'>,
+  { auditedMachines, minMembers, mix, skipsTtl }: ActionOfKind<'workload'>,
   { etcdVersion }: SerializeContext,
 ): z.input<typeof audit> {
   const fields = {
     ...(auditedMachines && { to: [...auditedMachines] }),
     ...(minMembers > 1 && { 'min-members': minMembers }),
     ...(!isSameJson(mix, defaultMixOf(etcdVersion)) && { mix }),
+    ...(skipsTtl && { ttl: false }),
   }
   return Object.keys(fields).length === 0 || fields
 }

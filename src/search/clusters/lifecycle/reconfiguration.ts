@@ -2,6 +2,7 @@
 //
 // Source: etcd v3.6, "Runtime reconfiguration", "Learner" and "Disaster recovery".
 
+import { majorityOf } from '../../../base/majority.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { BOOT, ELECTION, type Episode, type Life } from './life.ts'
 
@@ -9,8 +10,6 @@ import { BOOT, ELECTION, type Episode, type Life } from './life.ts'
 const CONNECTED = 6
 
 const MAX_MEMBERS = 5
-
-const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 
 export const formatAdd = (life: Life, machine: string, isLearner = false): string =>
   `member add ${machine} --peer-urls=${life.peerUrl(machine)}${isLearner ? ' --learner' : ''}`

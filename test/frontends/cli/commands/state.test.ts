@@ -38,14 +38,14 @@ longTest('distinguishes two clusters that share a discovery token', async () => 
   expect(facts).toMatch(/as m1 to m3 list it.* m1 leader.*as m4 and m5 list it.* m4 leader/)
   expect(facts).toMatch(/token 506f6c1bc729377252232a0121247119 .*_state/)
   for (const number of [1, 2, 3, 4, 5])
-    expect(facts).toContain(`http://10.10.10.${number}:7001 (m${number}, TTL 7d)`)
+    expect(facts).toContain(`http://10.10.10.${number}:7001 (-> m${number}, TTL 7d)`)
 })
 
 test('shows members waiting in discovery, and the incomplete registry', async () => {
   const facts = await factsAt('half-bootstrap', '--at', '20s')
 
   expect(facts).toMatch(/m1 and m2 .*discovering/)
-  expect(facts).toContain('size 3, http://10.10.10.1:2380 (m1), http://10.10.10.2:2380 (m2)')
+  expect(facts).toContain('size 3, http://10.10.10.1:2380 (-> m1), http://10.10.10.2:2380 (-> m2)')
 })
 
 longTest('shows standbys and powered-off machines beside the members', async () => {

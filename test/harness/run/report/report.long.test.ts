@@ -133,6 +133,14 @@ duration: 10s
     expect(text).not.toContain('hunter2')
   })
 
+  test('have the warning that etcd logs about a request that it refuses', () => {
+    const text = printReport(`cluster: 3
+steps: [{ at: 4s, stop: m3 }, { at: 5s, etcdctl: { run: member remove $m3, to: m1 }, allow-failure: true }]
+duration: 6s`)
+
+    expect(text).toContain('m1 logs: rejecting member remove request; local member has not been')
+  })
+
   test('do not count a late machine as part of the boot', () => {
     expect(printReport('cluster: { size: 3, boot-at: [0s, 0s, 20s] }\nduration: 25s')).toMatch(
       / boot cluster .* on m1 and m2, .* m3 starts etcd/s,
@@ -202,6 +210,58 @@ duration: 15s
     expect(text).toContain('as m1 to m3 list it')
   })
 
+  test('is not called healthy while a fault is active', () => {
+    const text = printReport(
+      'cluster: 3\nsteps: [{ at: 8s, slow-disk: { machine: follower, by: 1m } }]\nduration: 9s',
+    )
+
+    expect(text).toMatch(/the cluster is led by m\d, under these faults: .*disk/)
+  })
+
+  test('says when a lost quorum has returned', () => {
+    const crash = (end: string) =>
+      printReport(
+        `cluster: 3\nsteps: [{ at: 8s, crash: [m1, m2], duration: ${end} }]\nduration: 20s`,
+      )
+
+    expect(crash('2s')).toMatch(/quorum-lost on m1 to m3, first at 8.000s, over since 1\d\.\d+s:/)
+    expect(crash('1m')).toContain('quorum-lost on m1 to m3, first at 8.000s:')
+  })
+
+  test('does not say that a quorum has returned if another cluster has replaced it', () => {
+    const text = printReport(`cluster: 3
+steps:
+  - { at: 8s, etcdctl: { run: snapshot save a.db, from: m1 } }
+  - { at: 10s, crash: [m1, m2, m3] }
+  - { at: 11s, wipe: m1 }
+  - { at: 12s, etcdutl: { from: m1, run: "snapshot restore a.db --name=m1 --data-dir=m1.etcd --initial-cluster=m1=http://10.10.10.1:2380 --initial-advertise-peer-urls=http://10.10.10.1:2380" } }
+  - { at: 13s, boot: m1 }
+duration: 20s`)
+
+    expect(text).toMatch(/quorum-lost on m1 to m3, first at 10.000s:.*m1 becomes leader/s)
+  })
+
+  test('has the log and the store of each member at a violation, and is not called healthy', () => {
+    const text = printReport(`cluster: 3
+properties: [{ always: { on: leader, store: { a: null } } }]
+steps: [{ at: 8s, put: { key: a, value: "1" } }]
+duration: 9s`)
+
+    expect(text).toMatch(
+      /leader in term \d; log \d+, committed \d+, applied \d+; 1 key at revision 2/,
+    )
+    expect(text).toMatch(/the cluster is led by m\d\./)
+  })
+
+  test('has a quorum while a forced member takes over from live peers', () => {
+    const text = printReport(
+      'cluster: 3\nsteps: [{ at: 10s, reboot: { machine: m1, flags: [--force-new-cluster] } }]\nduration: 20s',
+    )
+
+    expect(text).toContain('permanently removed')
+    expect(text).not.toContain('quorum-lost')
+  })
+
   test('is left out if the cluster is healthy', () => {
     expect(printReport('cluster: 1\nduration: 4s').split('\n')).toEqual([
       'At 4.000s, the cluster is healthy, and led by m1.',
@@ -253,7 +313,7 @@ duration: 12s
     )
 
     expect(registries).toEqual([
-      { token: FRESH_TOKEN, entries: ['size 1', 'http://10.10.10.1:2380 (m1)'] },
+      { token: FRESH_TOKEN, entries: ['size 1', 'http://10.10.10.1:2380 (-> m1)'] },
     ])
   })
 })

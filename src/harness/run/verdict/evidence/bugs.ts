@@ -1,5 +1,5 @@
-import type { UnusedBug } from '../../../world/hook-users.ts'
-import type { RunWarning } from '../failure.ts'
+import type { UnusedBug } from '../../../../world/hook-users.ts'
+import type { RunWarning } from '../../failure.ts'
 import type { EvidenceInput } from './finding.ts'
 
 /** Finds the injected bugs that cannot act. A search fails if one is `unused` in all of its runs. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { listErrorExits } from '../../src/harness/run/evidence/system.ts'
-import { Simulation } from '../../src/index.ts'
-import { findUnexplainedExit } from '../../src/search/exits.ts'
-import { longTest } from '../support/long-suite.ts'
-import { createSubject, parseText } from './subjects.ts'
+import { listErrorExits } from '../../../../src/harness/run/verdict/evidence/system.ts'
+import { findUnexplainedExit } from '../../../../src/harness/run/verdict/exits.ts'
+import { Simulation } from '../../../../src/index.ts'
+import { createSubject, parseText } from '../../../search/subjects.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 function finish(scenario: string, steps: readonly string[]): Simulation {
   const simulation = Simulation.start(parseText(`${scenario}\nsteps: [${steps.join()}]`))

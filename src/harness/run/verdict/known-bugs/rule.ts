@@ -1,7 +1,7 @@
-import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
-import type { FailureFacts } from '../failure.ts'
-import type { RunView } from '../run-view.ts'
+import type { KnownBugName } from '../../../../analysis/invariants/known-bugs.ts'
+import type { EtcdVersion } from '../../../../base/version.ts'
+import type { FailureFacts } from '../../failure.ts'
+import type { RunView } from '../../run-view.ts'
 
 /** Recognizes a known upstream bug by the whole chain of events that causes it. */
 export interface KnownBugRule {

@@ -1,19 +1,21 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
 // to which the whole chain of events has happened.
 
-import { REMOVED_TERM } from '../../../base/term.ts'
-import { type SimTime, seconds } from '../../../base/time.ts'
-import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
-import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
-import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
-import { profileOf } from '../../../etcd/server/profile.ts'
-import type { MemberView } from '../../../sim/host/member-view.ts'
-import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
-import { disturbs } from '../../../world/actions/active-faults.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
-import type { TraceRecord } from '../../../world/trace-record.ts'
-import { listActiveMembers, listForcedStarts, type RunView, recordsOf } from '../run-view.ts'
+import { isMajority } from '../../../../base/majority.ts'
+import { REMOVED_TERM } from '../../../../base/term.ts'
+import { type SimTime, seconds } from '../../../../base/time.ts'
+import { type EtcdVersion, hasV3Api } from '../../../../base/version.ts'
+import { REAL_GORAFT_RULES } from '../../../../etcd/goraft/bug-hooks.ts'
+import { INVALID_AUTH_OPTIONS } from '../../../../etcd/server/boot/config-errors.ts'
+import { profileOf } from '../../../../etcd/server/profile.ts'
+import type { MemberView } from '../../../../sim/host/member-view.ts'
+import { isDisruptive, isFault } from '../../../../world/actions/action-properties.ts'
+import { disturbs } from '../../../../world/actions/active-faults.ts'
+import { isDiscoveryHost } from '../../../../world/host-roles.ts'
+import { isEtcd } from '../../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
+import type { RunningMember } from '../../../../world/view.ts'
+import { listActiveMembers, listForcedStarts, type RunView, recordsOf } from '../../run-view.ts'
 import { between, type KnownBugRule } from './rule.ts'
 
 const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
@@ -443,7 +445,7 @@ function wasCompactedBeforeHeartbeat(
 
 /**
  * A member has a longer log than the member whose last entry is the newest. Raft would let it vote
- * for that member, but goraft does not, and no other running member can get a majority either.
+ * for that member, but goraft does not, and no other connected member can get a majority either.
  *
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest. Not compared with a run of
  * real etcd.
@@ -451,13 +453,17 @@ function wasCompactedBeforeHeartbeat(
 function findMembersWithBlockingLog(run: RunView): readonly string[] {
   const members = listActiveMembers(run)
   const views = members.map(({ view }) => view)
-  const canWin = (candidate: MemberView): boolean =>
-    views.filter((voter) => acceptsLog(voter, candidate)).length >=
-    REAL_GORAFT_RULES.quorum(candidate.members.length)
+  const { connectivity } = run
+  const canWin = ({ machine: candidate, view: own }: RunningMember): boolean => {
+    const votes = members.filter(
+      ({ machine, view }) => connectivity.isConnected(machine, candidate) && acceptsLog(view, own),
+    )
+    return own.lastIndex > 0 && isMajority(votes.length, own.members.length)
+  }
   const [newest] = views.toSorted(
     (a, b) => lastTermOf(b) - lastTermOf(a) || b.lastIndex - a.lastIndex,
   )
-  if (newest === undefined || views.some((view) => view.lastIndex > 0 && canWin(view))) return []
+  if (newest === undefined || members.some(canWin)) return []
   return members.flatMap(({ machine, view }) => (acceptsLog(view, newest) ? [] : machine))
 }
 
@@ -482,17 +488,17 @@ export const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
  * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode.
  */
 function findUndoneForcedStarts(run: RunView): readonly string[] {
-  const undone = listForcedStarts(run).filter(({ machine, seq }) => {
+  return listForcedStarts(run).flatMap(({ machine, seq }) => {
     const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
       recordsOf(run, kind, machine).some(between(seq))
-    const hasPeers = run
-      .members()
-      .some((member) => member.machine === machine && member.view.members.length > 1)
-    return (
-      hasPeers && hasHappenedSince('etcd.configured') && !hasHappenedSince('raft.became-leader')
-    )
+    const listed = run.members().find((member) => member.machine === machine)?.view.members ?? []
+    const isUndone =
+      listed.length > 1 &&
+      hasHappenedSince('etcd.configured') &&
+      !hasHappenedSince('raft.became-leader')
+    // Without the bug, the absence of the old voters would not matter.
+    return isUndone ? listed.flatMap((entry) => run.membership.machineOf(entry) ?? []) : []
   })
-  return machinesOf(undone)
 }
 
 /**

@@ -1,14 +1,14 @@
 // Scenarios that look as if they checked something, and how each of them is caught.
 
 import { describe, expect, test } from 'vitest'
-import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
-import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
-import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
-import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { type Run, runScenario, SimError, Simulation } from '../../../src/index.ts'
-import { longTest, sampleCases } from '../../support/long-suite.ts'
-import { rowsOf } from '../../support/report.ts'
-import { roundTrip } from '../scenario/round-trip.ts'
+import { parseSavedRun } from '../../../../src/harness/run/saved-run.ts'
+import { serializeTrace } from '../../../../src/harness/run/view/trace.ts'
+import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
+import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
+import { type Run, runScenario, SimError, Simulation } from '../../../../src/index.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
+import { rowsOf } from '../../../support/report.ts'
+import { roundTrip } from '../../scenario/round-trip.ts'
 
 const DOWN = '{ at: 6s, crash: [m1, m2, m3], as: down }'
 const PUT = '{ at: 8s, etcdctl: put /a 100, as: w }'

@@ -1,8 +1,8 @@
 // The files in this folder examine a stopped run for the rules in verdict.ts, and count what it did.
 
-import type { ExpectationResult } from '../expectation-monitor.ts'
-import type { FailureFacts } from '../failure.ts'
-import type { Simulation } from '../simulation.ts'
+import type { ExpectationResult } from '../../expectation-monitor.ts'
+import type { FailureFacts } from '../../failure.ts'
+import type { Simulation } from '../../simulation.ts'
 
 /** A stopped simulation. Examining it must not change it. */
 export interface EvidenceInput {

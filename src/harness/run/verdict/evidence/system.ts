@@ -1,23 +1,24 @@
 // The rules of the verdict about etcd itself: it must not break without a fault, and the cluster
 // must come up. `findHealthProblems` is the only definition of a working cluster.
 
-import type { SimTime } from '../../../base/time.ts'
-import { isHarmful } from '../../../world/actions/action-properties.ts'
-import { isEffective } from '../../../world/actions/effects.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
-import type { TraceRecord } from '../../../world/trace-record.ts'
-import type { MachineView } from '../../../world/view.ts'
-import type { Assertion } from '../../scenario/scenario.ts'
-import { deadlineOf, isNegative } from '../../scenario/timing.ts'
-import { formatTimeMs } from '../assertions/actual.ts'
-import { bindAlias } from '../assertions/bind-machines.ts'
-import { matchesEvent } from '../assertions/history.ts'
-import { describeHealth, isHealthy } from '../assertions/state.ts'
-import { findEtcdError, formatEtcdErrors } from '../etcd-errors.ts'
-import { endSentence, type FailureFacts, type RunWarning } from '../failure.ts'
+import { isRoutineLogLine } from '../../../../base/text/log-line.ts'
+import type { SimTime } from '../../../../base/time.ts'
+import { isHarmful } from '../../../../world/actions/action-properties.ts'
+import { isEffective } from '../../../../world/actions/effects.ts'
+import { isDiscoveryHost } from '../../../../world/host-roles.ts'
+import { isEtcd } from '../../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
+import type { MachineView } from '../../../../world/view.ts'
+import type { Assertion } from '../../../scenario/scenario.ts'
+import { deadlineOf, isNegative } from '../../../scenario/timing.ts'
+import { formatTimeMs } from '../../assertions/actual.ts'
+import { bindAlias } from '../../assertions/bind-machines.ts'
+import { matchesEvent } from '../../assertions/history.ts'
+import { describeHealth, isHealthy } from '../../assertions/state.ts'
+import { findEtcdError, formatEtcdErrors } from '../../etcd-errors.ts'
+import { endSentence, type FailureFacts, type RunWarning } from '../../failure.ts'
+import type { Simulation } from '../../simulation.ts'
 import { explainStuckCluster } from '../known-bugs/explain.ts'
-import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput } from './finding.ts'
 
 /** Evidence that the system ran. The discovery service's own etcd does not count. */
@@ -197,12 +198,10 @@ function assertsExit({ simulation, expectations }: EvidenceInput, exit: EtcdExit
   )
 }
 
-/** The level of a routine line in the log of etcd 3.5 and later, 3.4 and 0.4. */
-const INFO_LEVEL = /^\{"level":"info"|^[\d :.-]+ I \| |^\[etcd\][^|]+ INFO +\| /
 const FAILURE_KIND = /(exited|failed|refused|rejected)$/
 
 const reportsError = ({ event }: TraceRecord): boolean =>
-  event.kind === 'journal.line' ? !INFO_LEVEL.test(event.text) : FAILURE_KIND.test(event.kind)
+  event.kind === 'journal.line' ? !isRoutineLogLine(event.text) : FAILURE_KIND.test(event.kind)
 
 /** Returns one failure for each exit code. */
 function describeExits(

@@ -1,20 +1,20 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { Checker } from '../../../src/analysis/invariants/checker.ts'
-import { type CheckerEvent, startGroup } from '../../../src/analysis/invariants/invariant.ts'
-import { KNOWN_BUGS, type KnownBugName } from '../../../src/analysis/invariants/known-bugs.ts'
-import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
-import { ms } from '../../../src/base/time.ts'
-import { V3_VERSIONS } from '../../../src/base/version.ts'
-import type { ServerProfile } from '../../../src/etcd/server/profile.ts'
-import { loadScenario } from '../../../src/frontends/files/load-scenario.ts'
-import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
-import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
-import { runScenario } from '../../../src/index.ts'
-import { generateCases } from '../../../src/search/generated.ts'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
-import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
+import { Checker } from '../../../../src/analysis/invariants/checker.ts'
+import { type CheckerEvent, startGroup } from '../../../../src/analysis/invariants/invariant.ts'
+import { KNOWN_BUGS, type KnownBugName } from '../../../../src/analysis/invariants/known-bugs.ts'
+import { v3Api } from '../../../../src/analysis/invariants/v3/v3-api.ts'
+import { ms } from '../../../../src/base/time.ts'
+import { V3_VERSIONS } from '../../../../src/base/version.ts'
+import type { ServerProfile } from '../../../../src/etcd/server/profile.ts'
+import { loadScenario } from '../../../../src/frontends/files/load-scenario.ts'
+import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
+import { DEFAULT_DISCOVERY_URL } from '../../../../src/harness/scenario/resolve/discovery.ts'
+import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../../src/index.ts'
+import { runScenario } from '../../../../src/index.ts'
+import { generateCases } from '../../../../src/search/generated.ts'
+import { CORRECT_HOOKS, type WorldHooks } from '../../../../src/world/bug-hooks.ts'
+import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
 
@@ -156,6 +156,7 @@ longTest.each([
   ['join-waits-for-frozen-peer', 'peer-lost-during-join'],
   ['told-it-was-removed', 'candidate-learned-late'],
   ['logs-block-election', 'three-votes-needed'],
+  ['logs-block-election', 'only-winner-is-slow'],
   ['logs-block-election', 'former-leader-paused'],
   ['added-but-never-joined', 'removed-and-added-again'],
 ])('%s is recognized in the variant %s', (name, fixture) => {

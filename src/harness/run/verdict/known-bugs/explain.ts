@@ -2,13 +2,14 @@
 // lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
 // recover, and unsafe.ts those for violations and panics.
 
-import { seconds } from '../../../base/time.ts'
-import { clusterStatus } from '../../../sim/host/cluster-status.ts'
-import type { ListedMember } from '../../../sim/host/member-view.ts'
-import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
-import type { Assertion } from '../../scenario/scenario.ts'
-import { describeViolation, endSentence, type FailureFacts } from '../failure.ts'
-import { listActiveMembers, type RunView, recordsOf } from '../run-view.ts'
+import { isMajority } from '../../../../base/majority.ts'
+import { seconds } from '../../../../base/time.ts'
+import { clusterStatus } from '../../../../sim/host/cluster-status.ts'
+import type { ListedMember } from '../../../../sim/host/member-view.ts'
+import { isDisturbedForever } from '../../../../world/actions/active-faults.ts'
+import type { Assertion } from '../../../scenario/scenario.ts'
+import { describeViolation, endSentence, type FailureFacts } from '../../failure.ts'
+import { listActiveMembers, type RunView, recordsOf } from '../../run-view.ts'
 import type { KnownBugRule } from './rule.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
@@ -77,6 +78,10 @@ export function explainStuckCluster(run: RunView): string | undefined {
   return (found.find((bug) => isStuckBecauseOf(run, [bug])) ?? found[0])?.name
 }
 
+/** Returns true if a known upstream bug keeps some machine out of the cluster now. */
+export const hasVictims = (run: RunView): boolean =>
+  listRules(run).some(({ findVictims }) => findVictims?.(run).length)
+
 /** Returns the known upstream bug that keeps the cluster or one of these machines from making progress. */
 export const explainMissingProgress = (
   run: RunView,
@@ -93,8 +98,8 @@ const MAX_LAG = 1
 const MAX_COMMIT_US = seconds(2)
 
 /**
- * Returns true if the absence of the bugs' victims accounts for the state of the cluster: either no
- * quorum is left, or the cluster works and only they are missing from it.
+ * Returns true if the absence of the bugs' victims accounts for the state of the cluster: either only
+ * they are missing from a majority, or the cluster works and only they are missing from it.
  */
 function isStuckBecauseOf(
   run: RunView,
@@ -106,6 +111,7 @@ function isStuckBecauseOf(
   const machineOf = (entry: ListedMember) => run.membership.machineOf(entry) ?? entry.name
   const { leader, following, notFollowing } = clusterStatus(members)
   const isVictim = (machine: string) => victims.includes(machine)
+  const { connectivity } = run
   const isAbsent = (machine: string) =>
     // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
     (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
@@ -116,8 +122,12 @@ function isStuckBecauseOf(
     !members.some((member) => member.machine === machine && member.view.isLearner)
   const lacksQuorum = (listed: readonly ListedMember[]): boolean => {
     const voters = listed.map(machineOf).filter(isVoter)
-    const lost = voters.filter((machine) => isVictim(machine) || isAbsent(machine))
-    return voters.some(isVictim) && 2 * lost.length >= voters.length
+    const others = voters.filter((machine) => !isVictim(machine) && !isAbsent(machine))
+    const { length } = connectivity.findLargestGroup(others)
+    const withVictims = length + voters.filter(isVictim).length
+    // If the others are not connected among themselves, the outage has another cause too.
+    const isOnlyCause = length === others.length && isMajority(withVictims, voters.length)
+    return isOnlyCause && !isMajority(length, voters.length)
   }
   // Member lists can differ, and one candidate with a majority of its own list is enough.
   const canWin = ({ machine: candidate, view: own }: (typeof members)[number]): boolean => {
@@ -125,14 +135,14 @@ function isStuckBecauseOf(
     const votes = notFollowing.filter(
       ({ machine, view }) =>
         voters.includes(machine) &&
-        !isDisturbedForever(run.activeFaults, machine, candidate) &&
+        connectivity.isConnected(machine, candidate) &&
         // A member that waits for a snapshot votes, but does not campaign.
         (view.role === 'snapshotting' ? machine !== candidate : !isVictim(machine)) &&
         view.members.map(machineOf).includes(candidate) &&
         acceptsLog(view, own),
     )
     const campaigns = own.lastIndex > 0 && votes.some(({ machine }) => machine === candidate)
-    return campaigns && 2 * votes.length > voters.length
+    return campaigns && isMajority(votes.length, voters.length)
   }
   if (leader === undefined) {
     if (members.some(canWin)) return false
@@ -141,10 +151,12 @@ function isStuckBecauseOf(
     const started = machines.filter(
       ({ name }) => recordsOf(run, 'etcd.configured', name).length > 0,
     )
-    return 2 * new Set(victims).size >= (discovery?.size ?? started.length)
+    const size = discovery?.size ?? started.length
+    return !isMajority(size - new Set(victims).size, size)
   }
   if (lacksQuorum(leader.view.members)) return true
   const working = following
+    .filter(({ view }) => view.shutdown === undefined)
     .filter(({ view }) => view.appliedIndex >= leader.view.commitIndex - MAX_LAG)
     .map(({ machine }) => machine)
   const missing = leader.view.members

@@ -1,9 +1,9 @@
 // The known upstream bugs that violate an invariant, or make etcd panic or exit.
 
-import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
-import { profileOf } from '../../../etcd/server/profile.ts'
-import type { FailureFacts } from '../failure.ts'
-import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../run-view.ts'
+import { capabilitiesOf, hasV3Api } from '../../../../base/version.ts'
+import { profileOf } from '../../../../etcd/server/profile.ts'
+import type { FailureFacts } from '../../failure.ts'
+import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../run-view.ts'
 import { between, type KnownBugRule } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [

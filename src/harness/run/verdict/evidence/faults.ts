@@ -1,16 +1,16 @@
 // Evidence that every fault touched something. The world counts what each action touches
 // (world/actions/effects.ts), and this file attributes those counts to the steps of a run.
 
-import { formatAction } from '../../../analysis/render/format-action.ts'
-import { hasSucceeded, type RequestOutcome } from '../../../analysis/requests/outcome.ts'
-import { formatLiteral } from '../../../base/text/format-literal.ts'
-import type { Action } from '../../../world/actions/action.ts'
-import { isHarmful } from '../../../world/actions/action-properties.ts'
-import { type Effect, isEffective } from '../../../world/actions/effects.ts'
-import { withoutTrigger } from '../../../world/actions/triggers.ts'
-import type { ScenarioStep } from '../../scenario/scenario.ts'
-import { formatTimeMs } from '../assertions/actual.ts'
-import type { FailureFacts, RunWarning } from '../failure.ts'
+import { formatAction } from '../../../../analysis/render/format-action.ts'
+import { hasSucceeded, type RequestOutcome } from '../../../../analysis/requests/outcome.ts'
+import { formatLiteral } from '../../../../base/text/format-literal.ts'
+import type { Action } from '../../../../world/actions/action.ts'
+import { isHarmful } from '../../../../world/actions/action-properties.ts'
+import { type Effect, isEffective } from '../../../../world/actions/effects.ts'
+import { withoutTrigger } from '../../../../world/actions/triggers.ts'
+import type { ScenarioStep } from '../../../scenario/scenario.ts'
+import { formatTimeMs } from '../../assertions/actual.ts'
+import type { FailureFacts, RunWarning } from '../../failure.ts'
 
 /** A number of faults. A step counts once for each machine, or once if it is a network fault. */
 export interface FaultCounts {

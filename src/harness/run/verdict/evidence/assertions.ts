@@ -1,4 +1,4 @@
-import type { RunWarning } from '../failure.ts'
+import type { RunWarning } from '../../failure.ts'
 import type { EvidenceInput } from './finding.ts'
 
 /** Counts of the assertions of a run. */

@@ -1,16 +1,16 @@
 // A pass needs evidence that the system ran and that nothing is pending.
 
 import { describe, expect, test } from 'vitest'
-import { simulate } from '../../../../src/frontends/testing/testing.ts'
-import { describeEtcdFailures } from '../../../../src/harness/run/etcd-errors.ts'
-import { signatureOf } from '../../../../src/harness/run/failure.ts'
-import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
-import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
-import { type Assertions, runScenario, Simulation, scenario } from '../../../../src/index.ts'
-import { documentFromScenario } from '../../../../src/search/document.ts'
-import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
-import { openDocument } from '../../../search/subjects.ts'
-import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
+import { simulate } from '../../../../../src/frontends/testing/testing.ts'
+import { describeEtcdFailures } from '../../../../../src/harness/run/etcd-errors.ts'
+import { signatureOf } from '../../../../../src/harness/run/failure.ts'
+import { decideVerdict } from '../../../../../src/harness/run/verdict/verdict.ts'
+import { parseScenario } from '../../../../../src/harness/scenario/parse.ts'
+import { type Assertions, runScenario, Simulation, scenario } from '../../../../../src/index.ts'
+import { documentFromScenario } from '../../../../../src/search/document.ts'
+import { runCli, writeTempFile } from '../../../../frontends/cli/run-cli.ts'
+import { openDocument } from '../../../../search/subjects.ts'
+import { describeLong, longTest, sampleCases } from '../../../../support/long-suite.ts'
 
 /** Parses the keys of a scenario in flow style. It has three members unless the keys differ. */
 function parse(keys: string) {

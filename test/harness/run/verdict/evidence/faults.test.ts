@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
-import { markGenerated } from '../../../../src/harness/run/evidence/faults.ts'
-import { Simulation } from '../../../../src/harness/run/simulation.ts'
-import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
-import { scenario } from '../../../../src/harness/scenario/build.ts'
-import { parseSteps } from '../../../../src/harness/scenario/parse-steps.ts'
-import type { ScenarioInput, Step } from '../../../../src/harness/scenario/schema.ts'
-import { longTest, sampleCases } from '../../../support/long-suite.ts'
+import { Simulation } from '../../../../../src/harness/run/simulation.ts'
+import { markGenerated } from '../../../../../src/harness/run/verdict/evidence/faults.ts'
+import { decideVerdict } from '../../../../../src/harness/run/verdict/verdict.ts'
+import { scenario } from '../../../../../src/harness/scenario/build.ts'
+import { parseSteps } from '../../../../../src/harness/scenario/parse-steps.ts'
+import type { ScenarioInput, Step } from '../../../../../src/harness/scenario/schema.ts'
+import { longTest, sampleCases } from '../../../../support/long-suite.ts'
 
 /** Returns a cluster of three in which the steps happen at 8s, unless they have their own time. */
 const build = (steps: readonly Step[], input: Partial<ScenarioInput> = {}) =>

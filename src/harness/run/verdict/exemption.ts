@@ -1,10 +1,10 @@
 // The two reasons for which a search can pass a run without having checked all of it.
 
-import { formatCount } from '../base/text/format-count.ts'
-import type { Scenario } from '../harness/scenario/scenario.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
+import type { Scenario } from '../../scenario/scenario.ts'
 
-/** How a step has left a machine, so that it cannot be required to recover. */
-export type WaiverCause = 'off' | 'wiped' | 'removed' | 'readdressed' | 'cut-off'
+/** Why a machine cannot be required to recover. `not-serving`: no member serves even without faults. */
+export type WaiverCause = 'off' | 'wiped' | 'removed' | 'readdressed' | 'cut-off' | 'not-serving'
 
 /** Why a check of a run did not count. Plain JSON data. */
 export type Exemption =
@@ -19,26 +19,25 @@ export type Exemption =
   | {
       /** Recovery is waived. */
       readonly kind: 'waiver'
-      /** How a step has left the machine. */
+      /** Why the machine cannot recover. */
       readonly cause: WaiverCause
     }
 
-const CAUSES: Readonly<Record<WaiverCause, string>> = {
-  off: 'off',
-  wiped: 'without its data',
-  removed: 'outside the cluster',
-  readdressed: 'with other addresses or settings',
-  'cut-off': 'cut off',
+/** Each cause as a clause that follows "a machine that". */
+export const WAIVER_CAUSES: Readonly<Record<WaiverCause, string>> = {
+  off: 'a step has left off',
+  wiped: 'a step has left without its data',
+  removed: 'a step has left outside the cluster',
+  readdressed: 'a step has left with another address, setting or version',
+  'cut-off': 'a step has left cut off or stalled',
+  'not-serving': 'does not serve even without faults',
 }
-
-/** Returns a clause such as `a step has left off`, which follows "a machine that". */
-export const formatWaiverCause = (cause: WaiverCause): string => `a step has left ${CAUSES[cause]}`
 
 /** Returns a phrase that follows a number of runs. */
 export const formatExemption = (exemption: Exemption): string =>
   exemption.kind === 'set-aside'
     ? `set aside for the known upstream bug ${exemption.bug}`
-    : `with recovery waived for a machine that ${formatWaiverCause(exemption.cause)}`
+    : `with recovery waived for a machine that ${WAIVER_CAUSES[exemption.cause]}`
 
 export const isSetAside = (exemptions: readonly Exemption[] = []): boolean =>
   exemptions.some(({ kind }) => kind === 'set-aside')

@@ -1,22 +1,40 @@
 // The one definition of whether a run passed. The CLI, the searches, the shrinker, the test library
 // and the playground all call `decideVerdict`. Facts fail a run, and suspicions only warn: the
 // rules are those of docs/reference/verdict.md, in the same order.
+//
+// This folder holds the whole verdict. evidence/ examines a run that has ended, and known-bugs/ finds
+// the failures that an upstream bug explains. search-verdict.ts adds the rules of a search: baseline.ts
+// reads the run without faults, recovery.ts and exits.ts check the others, and waivers.ts finds the
+// machines that cannot recover. exemption.ts has the typed reasons for which a check did not count.
 
-import type { Violation } from '../../analysis/invariants/invariant.ts'
-import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
-import { formatProperty } from '../../analysis/invariants/property.ts'
-import { formatAction } from '../../analysis/render/format-action.ts'
+import type { Violation } from '../../../analysis/invariants/invariant.ts'
+import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
+import { formatProperty } from '../../../analysis/invariants/property.ts'
+import { formatAction } from '../../../analysis/render/format-action.ts'
 import {
   bindNarration,
   explainUnbound,
   type NarrationBindings,
   narratedEventKinds,
-} from '../../analysis/render/narration.ts'
-import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import type { ActiveFault } from '../../world/actions/action.ts'
-import type { UnusedBug } from '../../world/hook-users.ts'
-import type { Scenario } from '../scenario/scenario.ts'
-import { formatFields } from '../scenario/serialize/assertions.ts'
+} from '../../../analysis/render/narration.ts'
+import type { StopReason } from '../../../sim/kernel/run-loop.ts'
+import type { ActiveFault } from '../../../world/actions/action.ts'
+import type { UnusedBug } from '../../../world/hook-users.ts'
+import type { Scenario } from '../../scenario/scenario.ts'
+import { formatFields } from '../../scenario/serialize/assertions.ts'
+import type { ExpectationResult } from '../expectation-monitor.ts'
+import {
+  describeExpectationFailure,
+  describeViolation,
+  type FailureFacts,
+  failureNameOf,
+  formatCheckName,
+  listExpectedViolations,
+  type RunWarning,
+  withTypeScriptHint,
+} from '../failure.ts'
+import { formatReason } from '../report/format-failures.ts'
+import type { Simulation } from '../simulation.ts'
 import {
   type AssertionEvidence,
   countAssertions,
@@ -27,21 +45,8 @@ import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
 import type { EvidenceInput } from './evidence/finding.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
-import type { ExpectationResult } from './expectation-monitor.ts'
-import {
-  describeExpectationFailure,
-  describeViolation,
-  type FailureFacts,
-  failureNameOf,
-  formatCheckName,
-  listExpectedViolations,
-  type RunWarning,
-  withTypeScriptHint,
-} from './failure.ts'
-import { explainFailure, explainStuckCluster, listKnownExits } from './known-bugs/explain.ts'
-import { checkEventually } from './recovery.ts'
-import { formatReason } from './report/format-failures.ts'
-import type { Simulation } from './simulation.ts'
+import { explainFailure, listKnownExits } from './known-bugs/explain.ts'
+import { checkEventually, explainStuckSince } from './recovery.ts'
 
 /**
  * Whether a run passed. `reasons` are full sentences: one for each of the run's `failures`, in
@@ -336,9 +341,9 @@ function listViolationFailures(
   const expected = [...listExpectedViolations(simulation.scenario), ...allowed]
   const isUnexplained = (failure: FailureFacts) =>
     explainFailure(simulation, failure).knownBug === undefined
-  // A known bug that leaves the cluster stuck explains an outage that lasts to the end of the run.
+  // A known bug explains an outage that lasts to the end, if it occurred before the tolerance ran out.
   const describe = (violation: Violation) => {
-    const knownBug = violation.isOngoing && explainStuckCluster(simulation)
+    const knownBug = violation.isOngoing && explainStuckSince(simulation, violation.at)
     return describeViolation(knownBug ? { ...violation, knownBug } : violation)
   }
   return simulation.checks.results

@@ -1,15 +1,15 @@
 // Evidence that every step has run. The `StepMonitor` reports the requests and joins that have
 // started but not ended.
 
-import { formatDuration } from '../../../base/text/duration.ts'
-import { isAudit } from '../../../world/actions/action-properties.ts'
-import { withoutTrigger } from '../../../world/actions/triggers.ts'
-import { formatPattern, matchesValue } from '../../../world/pattern.ts'
-import type { ScenarioStep } from '../../scenario/scenario.ts'
-import { type FailureFacts, failureNameOf } from '../failure.ts'
+import { formatDuration } from '../../../../base/text/duration.ts'
+import { isAudit } from '../../../../world/actions/action-properties.ts'
+import { withoutTrigger } from '../../../../world/actions/triggers.ts'
+import { formatPattern, matchesValue } from '../../../../world/pattern.ts'
+import type { ScenarioStep } from '../../../scenario/scenario.ts'
+import { type FailureFacts, failureNameOf } from '../../failure.ts'
+import type { Simulation } from '../../simulation.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import { RECOVERY_AUDIT } from '../recovery.ts'
-import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
 import { listErrorExits } from './system.ts'
 

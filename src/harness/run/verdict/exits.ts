@@ -2,20 +2,20 @@
 // repairs it. A fault explains an exit only if it has touched the cause: the process, its disk, or a
 // host to which it sent requests. docs/reference/search.md shows the table.
 
-import { DNS_ERROR } from '../base/text/dns-error.ts'
-import { type SimTime, seconds } from '../base/time.ts'
-import type { DiscoveryFailureReason } from '../etcd/shared/discovery-event.ts'
-import { listErrorExits } from '../harness/run/evidence/system.ts'
-import { explainStuckCluster } from '../harness/run/known-bugs/explain.ts'
-import { recordsOf } from '../harness/run/run-view.ts'
-import type { Simulation } from '../harness/run/simulation.ts'
-import { maxStallAfter } from '../sim/network/link.ts'
-import type { Action, Fault } from '../world/actions/action.ts'
-import { hasProperty, isFault, isHarmful } from '../world/actions/action-properties.ts'
-import { isEffective } from '../world/actions/effects.ts'
-import { listHosts } from '../world/actions/role-aliases.ts'
-import { isDiscoveryHost } from '../world/host-roles.ts'
-import type { TraceRecord } from '../world/trace-record.ts'
+import { DNS_ERROR } from '../../../base/text/dns-error.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
+import type { DiscoveryFailureReason } from '../../../etcd/shared/discovery-event.ts'
+import { maxStallAfter } from '../../../sim/network/link.ts'
+import type { Action, Fault } from '../../../world/actions/action.ts'
+import { hasProperty, isFault, isHarmful } from '../../../world/actions/action-properties.ts'
+import { isEffective } from '../../../world/actions/effects.ts'
+import { listHosts } from '../../../world/actions/role-aliases.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
+import { recordsOf } from '../run-view.ts'
+import type { Simulation } from '../simulation.ts'
+import { listErrorExits } from './evidence/system.ts'
+import { explainStuckSince } from './recovery.ts'
 import { findLastingChange, readReconfiguration } from './waivers.ts'
 
 type ErrorExit = ReturnType<typeof listErrorExits>[number]
@@ -141,6 +141,8 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/cannot fetch cluster info|fail joining the cluster/, missedPeers],
   [/error validating peerURLs|incompatible with current running cluster/, joinedChangedCluster],
   [DNS_ERROR, hadDnsFault],
+  // Only a step starts a second etcd, after a fault has kept the first from ending.
+  [/address already in use/, () => true],
 ]
 
 /** Removes the IDs, addresses and numbers in which two errors with the same cause differ. */
@@ -162,7 +164,7 @@ export function findUnexplainedExit(
   const failedChanges = recordsOf(simulation, 'action.applied').filter(
     ({ event }) => readReconfiguration(simulation, event.action)?.isDone === false,
   )
-  const isStuckByBug = explainStuckCluster(simulation) !== undefined
+  let isStuckByBug = false
   /** For each machine with an explained exit, the time at which it served again. */
   const downUntil = new Map<string, SimTime>()
   for (const exit of exits) {
@@ -174,6 +176,7 @@ export function findUnexplainedExit(
       : BY_ERROR.find(([pattern]) => pattern.test(reason))?.[1]
     const startedAt = starts.findLast(isEarlier)?.t ?? at
     const hasFailedChange = failedChanges.some(({ t }) => t <= at)
+    isStuckByBug ||= explainStuckSince(simulation, at) !== undefined
     const history = {
       machine,
       earlier: disturbances.filter(({ from }) => from <= at),

@@ -1,0 +1,72 @@
+// The one definition of connected members, and so of a working majority. It is read from the machines,
+// the links, the faults and etcd's timeouts, and never from a member's opinion of its peers.
+//
+// A slow or lossy link may or may not be good enough for Raft, so there are two bounds. A statement
+// that members cannot work rests on `canHear`, and a demand that they do on `isConnected`.
+
+import { assertDefined } from '../base/assert.ts'
+import type { MemberTimeouts } from '../sim/host/member-view.ts'
+import { findLink, latencyRange } from '../sim/network/state.ts'
+import { disturbs } from './actions/active-faults.ts'
+import type { Core } from './core.ts'
+import { listRunningMembers, type RunningMember } from './view.ts'
+
+/** Describes the world at one moment. Hosts are given by name. */
+export class Connectivity {
+  private readonly core: Core
+  private members: readonly RunningMember[] | undefined
+
+  constructor(core: Core) {
+    this.core = core
+  }
+
+  /** Returns true if messages can pass between two hosts in both directions, however slowly. */
+  canHear(a: string, b: string): boolean {
+    return a === b || (this.canSend(a, b) && this.canSend(b, a))
+  }
+
+  private canSend(sender: string, receiver: string): boolean {
+    const { network } = this.core
+    const from = this.numberOf(sender)
+    const link = findLink(network, from, this.numberOf(receiver))
+    const isBlocked = link && (link.cut || link.isHeld || link.losePerMillion === 1_000_000)
+    const mode = network.hosts[from]?.mode
+    return !isBlocked && mode !== 'silent' && mode !== 'absent' && !this.core.machine(from).paused
+  }
+
+  /**
+   * Returns true if no fault disturbs two hosts or the links between them, and the timeouts of the
+   * member on `from` allow for the slowest round trip. With one host twice, only its faults and its disk count.
+   */
+  isConnected(from: string, to: string, timeouts = this.timeoutsOf(from)): boolean {
+    const { faults, network, worldConfig } = this.core
+    if (faults.some(({ action }) => disturbs(action, from, to))) return false
+    if (timeouts === undefined) return true
+    const [a, b] = [this.numberOf(from), this.numberOf(to)]
+    const dialUs = latencyRange(network, a, b).to + latencyRange(network, b, a).to
+    const { serviceTime, fsyncLatency } = worldConfig.network
+    // Raft needs a round trip and an fsync to take much less time than an election timeout.
+    const requestUs = dialUs + serviceTime.to + fsyncLatency.to
+    return dialUs <= timeouts.dialUs && 2 * requestUs <= timeouts.electionUs
+  }
+
+  /** Returns those of the machines that are connected to one machine in both directions. */
+  listConnected(center: string, machines: readonly string[]): readonly string[] {
+    return machines.filter((one) => this.isConnected(center, one) && this.isConnected(one, center))
+  }
+
+  /** Returns the most of these machines that one of them could lead. They work if they are a majority. */
+  findLargestGroup(machines: readonly string[]): readonly string[] {
+    const groups = machines.map((center) => this.listConnected(center, machines))
+    return groups.toSorted((a, b) => b.length - a.length)[0] ?? []
+  }
+
+  private timeoutsOf(machine: string): MemberTimeouts | undefined {
+    this.members ??= listRunningMembers(this.core)
+    return this.members.find((member) => member.machine === machine)?.view.timeouts
+  }
+
+  private numberOf(host: string): number {
+    return assertDefined(this.core.hostNumbers.get(host), 'a host of the world')
+  }
+}
