@@ -24,6 +24,15 @@ if (parentPort === null && extension !== '.ts' && THREADED_COMMANDS.includes(arg
 } else {
   tuneV8()
   const workerUrl = new URL(`worker${extension}`, import.meta.url)
+  // The code of a user's module can call process.exit, which must not look like a pass.
+  const failEarlyExit = (code: number): void => {
+    if (code !== 0) return
+    io.err(
+      'The process was ended before the command had finished, as by process.exit in a module.\n',
+    )
+    process.exitCode = 2
+  }
+  process.once('exit', failEarlyExit)
   process.exitCode = await runCommandLine(
     args,
     Object.assign(io, {
@@ -32,6 +41,7 @@ if (parentPort === null && extension !== '.ts' && THREADED_COMMANDS.includes(arg
       forkWorker: () => fork(workerUrl, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] }),
     }),
   )
+  process.off('exit', failEarlyExit)
 }
 
 function openProcessIo(): Omit<ProcessIo, 'env'> {

@@ -6,8 +6,10 @@
 
 import { randomUUID } from 'node:crypto'
 import {
+  accessSync,
   appendFileSync,
   type BigIntStats,
+  constants,
   existsSync,
   mkdirSync,
   readFileSync,
@@ -24,8 +26,8 @@ import { pathKind } from './path-kind.ts'
 
 export interface OutputFile {
   readonly path: string
-  /** A valid use of the option, shown in the error hint: `--cast walk.cast`. */
-  readonly example: string
+  /** A valid use of the option, shown in the error hint: `--cast walk.cast`. Absent if the user cannot choose the path. */
+  readonly example?: string
   /** Whether claiming the file creates its directory. Default: the directory must exist. */
   readonly createsDirectory?: boolean
 }
@@ -42,6 +44,8 @@ export class FileGuard {
   private readonly byIdentity = new Map<string, FileUse>()
 
   constructor(uses: readonly FileUse[] = []) {
+    // The shell may have redirected these to a file.
+    for (const path of ['/dev/stdout', '/dev/stderr']) this.add({ path, role: 'output' })
     for (const use of uses) this.add(use)
   }
 
@@ -49,7 +53,14 @@ export class FileGuard {
     return [...new Set(this.byIdentity.values())]
   }
 
-  readonly addInput = (path: string): void => this.add({ path, role: 'input' })
+  /** @throws {SimError} CLI_OUTPUT_CONFLICT if the shell has redirected the output to the file. */
+  readonly addInput = (path: string): void => {
+    const input = { path, role: 'input' } as const
+    const stream = this.listUses(input).find((use) => use.role === 'output' && isStream(use.path))
+    if (stream !== undefined && !isStream(path))
+      throwConflict({ path: stream.path, example: '> out.txt' }, input)
+    this.add(input)
+  }
 
   /**
    * Reserves files for writing, and checks that they are writable. Changes none of them.
@@ -57,7 +68,8 @@ export class FileGuard {
    */
   claim(files: readonly OutputFile[]): void {
     for (const file of files) {
-      const [other] = identifyFile(file.path).flatMap((key) => this.byIdentity.get(key) ?? [])
+      // What is written to an open descriptor is appended.
+      const other = this.listUses(file).find((use) => !(isStream(use.path) && isStream(file.path)))
       if (other !== undefined) throwConflict(file, other)
       this.add({ path: file.path, role: 'output' })
     }
@@ -65,6 +77,20 @@ export class FileGuard {
     for (const file of files)
       if (file.createsDirectory) writeOrThrow(file, () => createDirectory(dirname(file.path)))
     for (const file of files) checkWritable(file)
+  }
+
+  /**
+   * Checks a claimed file again just before it is written, because it may have become a link since.
+   * @throws {SimError} CLI_OUTPUT_CONFLICT.
+   */
+  recheck(file: OutputFile): void {
+    const other = this.byIdentity.get(toRealPath(file.path))
+    if (other !== undefined && other.path !== file.path && !isStream(file.path))
+      throwConflict(file, other)
+  }
+
+  private listUses({ path }: OutputFile): readonly FileUse[] {
+    return identifyFile(path).flatMap((key) => this.byIdentity.get(key) ?? [])
   }
 
   private add(use: FileUse): void {
@@ -176,6 +202,7 @@ export function writeScenario(
       bytes: Buffer.from(text, 'latin1'),
     }))
     .filter((one) => !writeOrThrow(one, () => hasContent(one.path, one.bytes)))
+  guard.recheck(file)
   guard.claim(included)
   for (const one of included) writeOutputFile(one, [one.bytes])
   writeOutputFile(file, [yaml])
@@ -185,11 +212,14 @@ export const hasContent = (path: string, bytes: Buffer): boolean =>
   tryStat(path)?.isFile() === true && bytes.equals(readFileSync(path))
 
 /**
- * Creates a directory for output files, if it does not exist.
+ * Creates a directory for output files, if it does not exist, and checks that it is writable.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
 export function createOutputDirectory(directory: OutputFile): void {
-  writeOrThrow(directory, () => createDirectory(directory.path))
+  writeOrThrow(directory, () => {
+    createDirectory(directory.path)
+    accessSync(directory.path, constants.W_OK)
+  })
 }
 
 /** Node's recursive `mkdirSync` never returns for a path under /proc. */
@@ -202,6 +232,9 @@ function createDirectory(path: string): void {
     if (pathKind(path) !== 'directory') throw thrown
   }
 }
+
+/** The part of a system error that names the temporary file of `writeOutputFile`. */
+const TEMPORARY_FILE = /, \w+ '[^']*\.partial'.*/
 
 const NO_SPACE_CODES = ['ENOSPC', 'EDQUOT', 'EFBIG']
 
@@ -217,10 +250,12 @@ export function writeOrThrow<T>({ path, example }: OutputFile, write: () => T): 
     const isFull = NO_SPACE_CODES.includes((thrown as NodeJS.ErrnoException).code ?? '')
     return throwIssue({
       code: 'CLI_CANNOT_WRITE',
-      message: `Cannot write "${path}": ${errorMessage(thrown)}.`,
+      message: `Cannot write "${path}": ${errorMessage(thrown).replace(TEMPORARY_FILE, '')}.`,
       hint: isFull
         ? 'Free some space, or write to another disk.'
-        : `Use a writable path in an existing directory, such as \`${example}\`.`,
+        : example === undefined
+          ? 'Make the file and its directory writable.'
+          : `Use a writable path in an existing directory, such as \`${example}\`.`,
     })
   }
 }

@@ -1,6 +1,6 @@
 // No command loses a file, or reports work that it has not done.
 
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   existsSync,
   linkSync,
@@ -12,8 +12,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
+import { Simulation } from '../../../src/index.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 import { IDLE_MACHINE, runCli } from './run-cli.ts'
 
@@ -25,6 +26,7 @@ vi.mock('../../../src/frontends/cli/playground-page.ts', async (original) => ({
 
 const FAILING = `${IDLE_MACHINE}expect: [{ by: 3s, leader: m1 }]\n`
 const USER_DATA = '#cloud-config\nhostname: one\n'
+const HELPER = "export const properties = [{ kind: 'always', name: 'p', predicate: () => true }]"
 const INCLUDING = IDLE_MACHINE.replace('boot-at: 0s', 'user-data: ud.yaml')
 
 /** Creates a directory with files. In the command lines of `run`, `@` stands for that directory. */
@@ -62,6 +64,8 @@ describe.skipIf(IS_WINDOWS)('a command exits with 2 and changes no file', () => 
       'out/shrunk-1/shrunk.yaml': FAILING,
       'module.cjs': "exports.properties = require('./helper.cjs')",
       'helper.cjs': "module.exports = [{ kind: 'always', name: 'p', predicate: () => true }]",
+      'module.mjs': "export { properties } from './helper.mjs'",
+      'helper.mjs': HELPER,
       'old.xml': 'an earlier report',
       'key.pem': 'a key',
       'test.sh': 'true',
@@ -101,6 +105,7 @@ describe.skipIf(IS_WINDOWS)('a command exits with 2 and changes no file', () => 
     'run @/a.yaml --reporter tap=@/ud.yaml',
     'run @/invalid.yaml --reporter tap=@/ud.yaml',
     'run @/a.yaml --module @/module.cjs --reporter json=@/helper.cjs',
+    'run @/a.yaml --module @/module.mjs --reporter json=@/helper.mjs',
     'run @/a.yaml --reporter junit=@/old.xml --reporter json=@/old.xml',
     'run @/a.yaml --reporter junit=@/new.xml --reporter json=@/dangling',
     'run @/a.yaml --resume @/part.ndjson --reporter ndjson=@/part.ndjson',
@@ -117,6 +122,7 @@ describe.skipIf(IS_WINDOWS)('a command exits with 2 and changes no file', () => 
     'serve --port 0 --key-file @/key.pem --record @/key.pem',
     'exec --scenario @/a.yaml --reporter junit=@/soft -- true',
     'exec --reporter junit=@/test.sh -- sh @/test.sh',
+    'exec --reporter junit=@/old.xml -- true --config=@/old.xml',
     'new @/copy/ud.yaml --from @/a.yaml',
   ])('for the conflict in %s', (line) => expectRejected(line, 'CLI_OUTPUT_CONFLICT'))
 
@@ -135,11 +141,109 @@ describe.skipIf(IS_WINDOWS)('a command exits with 2 and changes no file', () => 
       : []),
   ])('for the unwritable file in %s', (line) => expectRejected(line, 'CLI_CANNOT_WRITE'))
 
+  test('for the program that `exec` finds on the PATH', async () => {
+    const { run, at, read } = await createInputs()
+    const env = { PATH: at('.') }
+
+    const { err } = await run('exec --reporter json=@/test.sh -- test.sh', { env })
+
+    expect([err, read('test.sh')]).toEqual([expect.stringContaining('CLI_OUTPUT_CONFLICT'), 'true'])
+  })
+
+  test.each([
+    ['a.yaml --reporter json=out > out', 'CLI_OUTPUT_CONFLICT'],
+    ['a.yaml >> ud.yaml', 'CLI_OUTPUT_CONFLICT'],
+    ['a.yaml --module exits.cjs', 'process.exit'],
+    ['a.yaml --module both.mjs', 'default export'],
+  ])('for the shell command `run %s`', (args, message) => {
+    const { at, read } = createProject({
+      'a.yaml': INCLUDING,
+      'ud.yaml': USER_DATA,
+      'exits.cjs': 'process.exit(0)',
+      'both.mjs': `${HELPER}\nexport default { properties }`,
+    })
+    const command = `"${process.execPath}" "${resolve('scripts/start.js')}" run ${args}`
+
+    const { status, stderr } = spawnSync('sh', ['-c', command], { cwd: at('.'), encoding: 'utf8' })
+
+    expect([status, stderr, read('ud.yaml')]).toEqual([
+      2,
+      expect.stringContaining(message),
+      USER_DATA,
+    ])
+  })
+
+  test('for a recording that has become a link to an input, and closes its ports', async () => {
+    const { at, read, run } = await createInputs()
+    const interrupted = async () => symlinkSync('a.yaml', at('session.yaml'))
+
+    const { code, out } = await run('serve @/a.yaml --port 0 --json --record @/session.yaml', {
+      interrupted,
+    })
+
+    expect([code, read('a.yaml')]).toEqual([2, INCLUDING])
+    await expect(fetch(JSON.parse(out).control)).rejects.toThrow('fetch failed')
+  })
+
+  test('for a scenario that is edited while --update runs it', async () => {
+    const { at, read, run } = await createInputs()
+    const edited = `${read('outdated.yaml')}# an edit\n`
+    const { runToEnd } = Simulation.prototype
+    const spy = vi.spyOn(Simulation.prototype, 'runToEnd')
+    spy.mockImplementation(function (this: Simulation, ...args) {
+      writeFileSync(at('outdated.yaml'), edited)
+      return runToEnd.apply(this, args)
+    })
+
+    const { code } = await run('run @/outdated.yaml --update').finally(() => spy.mockRestore())
+
+    expect([code, read('outdated.yaml')]).toEqual([2, edited])
+  })
+
   test('for a file that `new` reaches through a missing directory', () =>
     expectRejected('new @/missing/../a.yaml', 'CLI_FILE_EXISTS'))
 
   test('for a trace that starts after the end of the run', () =>
     expectRejected('inspect trace @/a.yaml --format mermaid --from 200s', 'CLI_TIME_OUT_OF_RANGE'))
+})
+
+test('--resume repeats a run after a change to a file that its module imports', async () => {
+  const { at, read, run } = createProject({
+    'a.yaml': IDLE_MACHINE,
+    'module.mjs': "export { properties } from './helper.mjs'",
+    'helper.mjs': HELPER,
+  })
+  const countRuns = async () => {
+    await run('run @/a.yaml --module @/module.mjs --resume @/runs.ndjson')
+    return read('runs.ndjson').match(/"fingerprint"/g)?.length
+  }
+
+  expect([await countRuns(), await countRuns()]).toEqual([1, 1])
+  writeFileSync(at('helper.mjs'), HELPER.replace('true', 'false'))
+  expect(await countRuns()).toBe(2)
+})
+
+test('--update leaves a value with an anchor alone', async () => {
+  const text = `cluster: 1
+expect: [{ at: 5s, on: m1, store: { a: &v "2" } }]
+steps: [{ at: 4s, put: { key: a, value: "1" } }, { at: 4s, put: { key: b, value: *v } }]
+duration: 5s
+`
+  const { read, run } = createProject({ 'a.yaml': text })
+
+  const { code, err } = await run('run @/a.yaml --update')
+
+  expect([code, err, read('a.yaml')]).toEqual([1, expect.stringContaining('YAML anchor'), text])
+})
+
+test('merge-reports names a damaged line', async () => {
+  const { at, read, run } = createProject({ 'a.yaml': IDLE_MACHINE })
+  await run('run @/a.yaml --seeds 1..2 --resume @/part.ndjson')
+  writeFileSync(at('part.ndjson'), read('part.ndjson').replace(/(?<=\n.*).{9}\n/, '\n'))
+
+  const { err } = await run('merge-reports @/part.ndjson --allow-incomplete')
+
+  expect(err).toContain('part.ndjson:2')
 })
 
 test('--update changes the failed expectation after one for several machines', async () => {

@@ -126,7 +126,13 @@ function readResumeFiles(
     const text = readNdjsonFile(file)
     if (!allowIncomplete) requireCompleteLines(text, file)
     const content = parseResumeFile(text)
-    if (content.plans.length > 0) return [content]
+    if (content.plans.length > 0) {
+      const reason = 'it is damaged or incomplete'
+      terminal.err(
+        formatSkipped(content.damagedLines.map((line) => ({ path: `${file}:${line}`, reason }))),
+      )
+      return [content]
+    }
     if (file === path) throwNoResults([path])
     terminal.err(formatSkipped([{ path: file, reason: 'it holds no results of --resume' }]))
     return []

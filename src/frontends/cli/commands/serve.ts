@@ -92,8 +92,12 @@ export async function serveCommand(
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
   // The rest of a scenario can take long, and a second signal must not lose the session.
-  if (record !== undefined && file !== undefined)
-    writeScenario(terminal.files, record, cluster.recording())
+  try {
+    if (record !== undefined && file !== undefined)
+      writeScenario(terminal.files, record, cluster.recording())
+  } catch {
+    // The ports must be closed first. Saving the complete recording then reports the error.
+  }
   const failure = await cluster.close().catch((thrown: unknown) => {
     if (thrown instanceof FailedRunError) return thrown
     throw thrown

@@ -76,9 +76,10 @@ function createStandardOutput(terminal: Terminal): ReportOutput {
 }
 
 /** The first write replaces the content of the file. */
-function createFileOutput(file: OutputFile, { name, env }: Terminal): ReportOutput {
+function createFileOutput(file: OutputFile, { name, env, files }: Terminal): ReportOutput {
   let isFirst = true
   const outRaw = (text: string): void => {
+    if (isFirst) files.recheck(file)
     appendToFile(file, text, isFirst)
     isFirst = false
   }

@@ -4,6 +4,8 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import type * as Lexer from 'es-module-lexer'
 import type * as Sucrase from 'sucrase'
 import { isStateProperty } from '../../../analysis/invariants/property.ts'
 import { startChecks } from '../../../analysis/invariants/registry.ts'
@@ -14,6 +16,7 @@ import { SIMULATION_OPTIONS } from '../../../harness/run/simulation-options.ts'
 import type { Extensions } from '../../../search/attempt.ts'
 import { describeExtensionError } from '../../../search/tally.ts'
 import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/bug-hooks.ts'
+import { pathKind } from '../path-kind.ts'
 
 /** The options that change how every run of a job is checked. Plain JSON data. */
 export interface ExtensionOptions {
@@ -51,17 +54,29 @@ export function loadExtensions(
   return { properties, bugs: all, failOnKnownBugs, strict, allowIdleProperties: true }
 }
 
-/**
- * Returns the file of a loaded module, and the files that it has loaded. Node does not record
- * those that an ES module imports.
- */
+/** Returns the file of a loaded module, and the files that it requires or imports by a literal path. */
 export function listModuleFiles(path: string | undefined): readonly string[] {
   if (path === undefined) return []
   const require = createRequire(import.meta.url)
-  const file = require.resolve(resolve(path))
-  const modules = new Set([require.cache[file]])
-  for (const module of modules) for (const child of module?.children ?? []) modules.add(child)
-  return [...modules].map((module) => module?.filename ?? file)
+  const files = new Set([require.resolve(resolve(path))])
+  for (const file of files) {
+    for (const { filename } of require.cache[file]?.children ?? []) files.add(filename)
+    for (const imported of listImportedFiles(file)) files.add(imported)
+  }
+  return [...files]
+}
+
+/** Node records what a module requires, but not what it imports. Packages are not followed. */
+function listImportedFiles(file: string): readonly string[] {
+  if (!/\.m?js$/.test(file) || file.includes('node_modules')) return []
+  const { parse }: typeof Lexer = createRequire(import.meta.url)('es-module-lexer')
+  const [imports] = parse(readFileSync(file, 'utf8'))
+  return imports.flatMap((one) => {
+    const specifier = ('specifier' in one && one.specifier) || ''
+    if (!/^(\.{0,2}\/|file:)/.test(specifier)) return []
+    const path = fileURLToPath(new URL(specifier, pathToFileURL(file)))
+    return pathKind(path) === 'file' ? path : []
+  })
 }
 
 function readExports(path: string): Extensions {
@@ -75,6 +90,8 @@ function readExports(path: string): Extensions {
     if (!accepts(value)) throwBadModule(path, `must export as "${name}" ${expected}`)
   }
   if (properties.length + bugs.length === 0) throwBadModule(path, 'exports no property and no bug')
+  if (['properties', 'bugs'].some((name) => name in Object(Object(exported).default)))
+    throwBadModule(path, 'has properties or bugs in its default export, which is not read')
   for (const [wrong, right] of Object.entries({
     property: 'properties',
     invariants: 'properties',

@@ -7,7 +7,7 @@ import { packageVersion } from '../../files/package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import type { SeedRange } from '../seed-range.ts'
 import { appendToFile, isStream, type OutputFile, writeOrThrow } from '../write-file.ts'
-import type { ExtensionOptions } from './extensions.ts'
+import { type ExtensionOptions, listModuleFiles } from './extensions.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
 import type { SearchSettings } from './run-task.ts'
 
@@ -131,7 +131,7 @@ export class ResumeFile {
         search,
         failOnKnownBugs,
         strict,
-        module && readFileSync(module, 'utf8'),
+        listModuleFiles(module).map((file) => readFileSync(file, 'utf8')),
       ])
     this.inputs.set(scenario, input)
     return input
@@ -199,20 +199,24 @@ export interface ResumeContent {
   readonly plans: readonly PlanRecord[]
   /** The recorded runs, by `runKey`. */
   readonly runs: ReadonlyMap<string, RunRecord>
+  /** The numbers of the lines that hold no complete record. */
+  readonly damagedLines: readonly number[]
 }
 
 /** Parses the contents of a resume file, skipping partial lines. */
 export function parseResumeFile(text: string): ResumeContent {
   let plans: readonly PlanRecord[] = []
   const runs = new Map<string, RunRecord>()
-  for (const line of text.split('\n')) {
+  const damagedLines: number[] = []
+  for (const [index, line] of text.split('\n').entries()) {
     const record = parseRecord(line)
+    if (record === undefined && line !== '') damagedLines.push(index + 1)
     if (record === undefined) continue
     if ('job' in record)
       plans = [...plans.filter(({ job }) => !record.replaces.includes(job)), record]
     else runs.set(runKey(record.input, record), record)
   }
-  return { plans, runs }
+  return { plans, runs, damagedLines }
 }
 
 function parseRecord(line: string): PlanRecord | RunRecord | undefined {

@@ -8,14 +8,14 @@ import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { pathKind } from '../path-kind.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeOutputFile } from '../write-file.ts'
+import { hasContent, writeOutputFile } from '../write-file.ts'
 
 /**
  * Implements `--update`: replaces the values of failed expectations with the actual ones, and lists
  * each change. The rest of each file is preserved, including comments. An expectation is left
  * failing if the update would weaken it.
  * @throws {SimError} CLI_UPDATE_IN_CI if the CI environment variable is set, because the changes
- *   would go unreviewed.
+ *   would go unreviewed. CLI_CANNOT_WRITE, also if a file has been edited during its run.
  */
 export async function updateExpectations(
   scenarios: readonly Scenario[],
@@ -33,11 +33,21 @@ export async function updateExpectations(
       text,
       runScenario(scenario, { seed, bugs: options.bugs }),
     )
+    if (count > 0) {
+      if (!hasContent(file, Buffer.from(text))) throwEditedMeanwhile(file)
+      writeOutputFile({ path: file }, [updated])
+    }
     for (const note of notes) err(`${file}:${note}\n`)
-    if (count === 0) continue
-    writeOutputFile({ path: file, example: '--update' }, [updated])
-    err(`${file}: ${formatCount(count, 'value')} updated\n`)
+    if (count > 0) err(`${file}: ${formatCount(count, 'value')} updated\n`)
   }
+}
+
+function throwEditedMeanwhile(file: string): never {
+  return throwIssue({
+    code: 'CLI_CANNOT_WRITE',
+    message: `"${file}" was not updated, because it has changed during its run.`,
+    hint: 'Run --update again.',
+  })
 }
 
 function throwUpdateInCi(): never {
@@ -104,10 +114,15 @@ function applyActualValues(
       const node = document.getIn(['expect', index, ...path], true)
       return { path, value, node: isNode(node) ? node : undefined }
     })
-    const refusal =
-      isShared && differences.length > 0
-        ? 'it applies to several machines'
-        : differences.map(explainWeakening).find((reason) => reason !== undefined)
+    const hasAnchor = ({ path }: Difference) =>
+      ['expect', index, ...path].some(
+        (_, last, keys) => Object(document.getIn(keys.slice(0, last + 1), true)).anchor,
+      )
+    const [refusal] = differences.flatMap((difference) => {
+      if (isShared) return 'it applies to several machines'
+      if (hasAnchor(difference)) return 'other parts of the file may refer to its YAML anchor'
+      return explainWeakening(difference) ?? []
+    })
     if (refusal !== undefined) {
       notes.push(`${line}: not updated, because ${refusal}. If that is intended, edit it by hand.`)
       return []

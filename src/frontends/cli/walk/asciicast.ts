@@ -29,8 +29,9 @@ export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): E
   const command = run.reproCommand.replace(/^etcdsim run /, 'etcdsim walk ')
   const text = `${[...renderAsciicast(sections, { title, command, width: style.width })].join('\n')}\n`
   if (file === '-') terminal.out(text)
-  else writeOutputFile(output, [text])
-  if (file !== '-') {
+  else {
+    terminal.files.recheck(output)
+    writeOutputFile(output, [text])
     terminal.err(`${file}: ${formatDuration(run.end.at)} of ${scenario.name}, seed ${seed}\n`)
   }
   return finishWalk(run, style, terminal)
