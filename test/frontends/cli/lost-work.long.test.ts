@@ -18,12 +18,6 @@ import { Simulation } from '../../../src/index.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 import { IDLE_MACHINE, runCli } from './run-cli.ts'
 
-// The page is built separately, and its content does not matter here.
-vi.mock('../../../src/frontends/cli/playground-page.ts', async (original) => ({
-  ...(await original<object>()),
-  readPage: () => '<body>',
-}))
-
 const FAILING = `${IDLE_MACHINE}expect: [{ by: 3s, leader: m1 }]\n`
 const USER_DATA = '#cloud-config\nhostname: one\n'
 const HELPER = "export const properties = [{ kind: 'always', name: 'p', predicate: () => true }]"
