@@ -1,4 +1,5 @@
 import { formatProperty } from '../../../analysis/invariants/property.ts'
+import { INVARIANT_NAMES } from '../../../analysis/invariants/registry.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
@@ -314,12 +315,16 @@ export const runUnit = ({ fault }: RunReport): 'seed' | 'fault' =>
 
 /**
  * Returns a key that is equal for runs that fail in the same way: they have the same scenario and
- * fail the same check. If no check is named, their first failure reasons must differ only in
- * numbers.
+ * fail the same check first, and the same properties of the user. If no check is named, their first
+ * failure reasons must differ only in numbers.
  */
-export function failureKey({ file, failures: [first], reasons }: RunReport): string {
+export function failureKey({ file, failures, reasons }: RunReport): string {
+  const [first] = failures
+  const own = failures.flatMap(({ kind, name }) =>
+    kind === 'invariant' && !INVARIANT_NAMES.includes(name) ? name : [],
+  )
   const check = first && `${first.kind} ${first.name} ${first.location?.line}`
-  return `${file} ${check ?? reasons[0]?.replace(/\d+/g, '#')}`
+  return `${file} ${check ?? reasons[0]?.replace(/\d+/g, '#')} ${own}`
 }
 
 export function formatRunStats(report: RunReport): string {
