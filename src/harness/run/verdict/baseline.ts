@@ -32,7 +32,7 @@ export interface Baseline extends RecoveryCheck {
 export interface Model {
   readonly isHealthy: boolean
   readonly members?: readonly string[] | undefined
-  /** The predictions hold only for a run that has these changes too. See `listLastingChanges`. */
+  /** The baseline's `listLastingChanges`. The model applies only to a run that has them too. */
   readonly changes: readonly string[]
 }
 

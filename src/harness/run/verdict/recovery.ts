@@ -16,7 +16,7 @@ import { explainStuckCluster, hasVictims } from './known-bugs/explain.ts'
 export interface RecoveryCheck {
   /** The step that checks recovery. Null if no member served a write at the end of the baseline. */
   readonly audit: Step | null
-  /** The machines whose member worked at that end. */
+  /** The machines whose member worked at the end of the baseline. */
   readonly serving: readonly string[]
 }
 
@@ -101,7 +101,7 @@ export function checkEventually(simulation: Simulation): readonly FailureFacts[]
   })
 }
 
-/** Returns the known upstream bug that keeps the cluster from recovering, if it had occurred by an earlier time. */
+/** Returns the known upstream bug that keeps the cluster from recovering, if it had already occurred at `at`. */
 export function explainStuckSince(simulation: Simulation, at: SimTime): string | undefined {
   const bug = explainStuckCluster(simulation)
   return bug && hasVictims(rewind(simulation, at)) ? bug : undefined

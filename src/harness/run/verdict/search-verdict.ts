@@ -163,7 +163,7 @@ export function setClientsAside(
 /** A failure that only a search looks for, with the expectation that makes `run` find it too. */
 export type SearchFailure = FailureFacts & { readonly expectation: Expectation }
 
-/** Returns the fields of a failure that an assertion at the end of the run, or in a window, would have. */
+/** Describes a search's failure as a failed expectation, by default one at the end of the run. */
 function assertAtEnd({ now }: Simulation, text: string, assertion: Assertion, window?: Timing) {
   const timing = window ?? { kind: 'at', at: now }
   const expectation = { timing, assertions: [assertion], text, location: null }
