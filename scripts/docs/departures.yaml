@@ -36,6 +36,13 @@ Membership and bootstrap:
     etcd: In some runs, the removed member exits about 4 s later. The cause is not known
     simulator: Exits earlier
     evidence: measured
+  exit-with-pending-post:
+    direction: safer
+    releases: ["3.4"]
+    when: A removed member is started again, and exits while it posts a Raft message to a peer
+    etcd: Waits up to 5 s for the read timeout of that request. It did so in 11 of 1,401 starts
+    simulator: Exits at once
+    evidence: measured
   stop-with-silent-peer:
     direction: neutral
     when: A leader stops while a peer is paused or cut off
