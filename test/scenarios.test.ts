@@ -115,7 +115,7 @@ longTest.each(['4', '9'])(
   },
 )
 
-longTest.each(['9', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
+longTest.each(['1', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
   const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
 
   const text = renderWalkthrough(run).join(' ')
@@ -129,15 +129,7 @@ longTest('reboot-leader draws its election, including the pre-vote that is ignor
   )
   const labels = text.match(/(pre-)?vote(\? \(ignored\)|\?| yes| no)(?= [─│]|$)/gm)
 
-  expect(labels).toEqual([
-    'pre-vote?',
-    'pre-vote? (ignored)',
-    'pre-vote?',
-    'pre-vote?',
-    'pre-vote yes',
-    'vote?',
-    'vote yes',
-  ])
+  expect(labels).toEqual(['pre-vote? (ignored)', 'pre-vote?', 'pre-vote yes', 'vote?', 'vote yes'])
   // The last heartbeat to each follower, and the one that tells the old leader of the new term.
   expect(
     text

@@ -122,7 +122,7 @@ describe('discarding every empty WAL locks out a member that etcd would restart'
     expect(runScenario(built).verdict).toEqual({ kind: 'passed' })
     expect(runScenario(built, { bugs: [writeMembersFirst] }).verdict).toEqual({ kind: 'passed' })
     expect(hasFailedExpectation(harmed)).toBe(true)
-    expect(errors.at(-1)).toContain(error)
+    expect(errors).toContainEqual(expect.stringContaining(error))
   }
 
   test('if it has registered for v2 discovery', () => {

@@ -1,7 +1,7 @@
 title: A member that learns of a permission from a snapshot refuses the writes that it allows
 source: injected bug stale-permission-cache
 etcd-version: "3.4"
-seed: "1"
+seed: "5"
 expected-failure: [state-machine-safety, kv-matches-model, revisions-increase, auth-enforced]
 cluster: { size: 3, flags: [--snapshot-count=1] }
 limits: { catch-up-entries: 1, inflight-messages: 1 }

@@ -16,7 +16,7 @@ steps:
   - { at: 8s, slow-disk: { machine: m3, by: 300ms } }
   - { at: 8s, etcdctl: { run: member remove $m2, to: m1 } }
   - { at: 8s, etcdctl: { run: member remove $m3, to: m1 }, allow-failure: true }
-  - { at: 8.1s, partition-oneway: { from: m1, to: "*" } }
+  - { at: 8.1s, hold: { from: m1, to: "*" } }
   - { at: 9s, etcdctl: put owner bob, allow-failure: true }
 bugs:
   - two-changes-at-once

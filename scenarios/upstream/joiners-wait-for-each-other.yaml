@@ -9,6 +9,8 @@ steps:
   # etcd accepts a second addition only if the member that has not started is a learner.
   - { at: 12s, etcdctl: { run: member add m4 --learner --peer-urls=http://10.10.10.4:2380, to: m1 } }
   - { at: 13s, etcdctl: { run: member add m5 --peer-urls=http://10.10.10.5:2380, to: m1 } }
+  # Both ask m1 for the members first. While they wait for it, both have opened their ports.
+  - { at: 13.9s, pause: m1, duration: 500ms }
   - at: 14s
     start:
       machine: m4

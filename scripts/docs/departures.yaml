@@ -9,66 +9,37 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
-  stop-with-pending-call:
-    direction: safer
-    releases: ["3.4", "3.5"]
-    when: A member without a quorum stops while a gRPC call waits, as in the runbook for quorum loss
-    etcd: The client can reach its own timeout
-    simulator: Can close the connection first, so that the call fails earlier
-    evidence: measured
-  stop-with-open-stream:
-    direction: safer
-    releases: ["3.5", "3.6", "3.7"]
-    when: SIGTERM while a client has a stream open, such as a watch
-    etcd: Refuses new clients, and waits 7 s for the stream before it stops
-    simulator: Waits only for other requests, and then closes the stream
-    evidence: measured
-  peer-inactivity-phase:
-    direction: safer
-    when: A membership change arrives 3.3 to 5 s after a member has fallen silent
-    etcd: Refuses it as `unhealthy cluster` if the silent peer's last link heartbeat is 5 s old, which varies between runs
-    simulator: Applies the same rule, but the phase of the heartbeats follows from the start times, so members that start at fixed times can give one outcome with every seed
-    evidence: measured
-  removal-with-silent-peer:
-    direction: neutral
-    releases: ["3.6", "3.7"]
-    when: A member is removed while another is paused or cut off
-    etcd: In some runs, the removed member exits about 4 s later. The cause is not known
-    simulator: Exits earlier
-    evidence: measured
   exit-with-pending-post:
     direction: safer
     releases: ["3.4"]
     when: A removed member is started again, and exits while it posts a Raft message to a peer
-    etcd: Waits up to 5 s for the read timeout of that request. It did so in 11 of 1,401 starts
+    etcd: Waits up to 5 s for the read timeout of that request. It did so in 11 of 1,401 starts, and more often in `removed-member-returns`
     simulator: Exits at once
     evidence: measured
-  stop-with-silent-peer:
+  stop-of-upstream-3-4:
+    direction: safer
+    releases: ["3.4"]
+    when: SIGTERM while a client has a stream open
+    etcd: Upstream's code waits for the stream, as 3.5 does
+    simulator: Exits at once, as Debian's build of 3.4.23 was measured to do
+    evidence: source
+  http-call-at-stop:
     direction: neutral
-    when: A leader stops while a peer is paused or cut off
-    etcd: >-
-      Waits 7 s if it hands the leadership to that peer, which it does if that one connected first. From 3.6 on, it also waits
-      up to 7 s for a pending request for the peer's version. A leader of 3.7 took 11.6 s to stop
-    simulator: Applies the same rules, but the order of the connections and the phase of the requests can differ from a real run with every seed
+    when: A member stops while a call through its JSON gateway or a v2 watch waits
+    etcd: Ends the call with status 503, and the watch with an empty response. A waiter for a lock gives up its key
+    simulator: Resets the connection. The key stays until its lease ends
     evidence: measured
-  restart-after-forced-start:
-    direction: stricter
-    releases: ["3.7"]
-    when: A member restarts between `--force-new-cluster` and its first election
-    etcd: Elects itself
-    simulator: Waits for the removed members, as 3.4 to 3.6 do in the known bug `forced-start-undone`
-    evidence: measured
-  rejoin-without-quorum:
-    direction: stricter
+  forced-start-of-learner:
+    direction: safer
     releases: ["3.6", "3.7"]
-    when: A wiped member starts again while another is down, so that there is no quorum without it
-    etcd: Served a write within 18 s of the start, in one run of each version
-    simulator: Takes just over 18 s to start the member, and then holds an election
+    when: A learner panics under `--force-new-cluster`, and later meets its old cluster without that flag
+    etcd: Its database keeps the removals that it has applied, so it tells those members that they were removed, and they exit
+    simulator: Forgets the removals when the leader overwrites their entries
     evidence: measured
   lookup-at-start:
     direction: stricter
-    when: DNS fails while a new member reads SRV records, or compares peer URLs that are spelled differently
-    etcd: Waits 20 s for SRV records from a silent server, and retries the host of a peer URL for 30 s
+    when: The DNS server is silent while a new member reads SRV records
+    etcd: Waits 20 s, and then exits
     simulator: Exits at once
     evidence: measured
   lookup-not-repeated:
@@ -84,69 +55,15 @@ Membership and bootstrap:
     etcd: In two of four runs, the upgraded member was not ready after 15 s
     simulator: The upgraded member is ready at once
     evidence: measured
-  unit-stop-timeout:
-    direction: stricter
-    releases: ["3.4", "3.5"]
-    when: systemd stops or restarts a former leader that is waiting for the version of a silent peer
-    etcd: Is killed after `TimeoutStopSec`, by default 90 s
-    simulator: Is killed after 90 s only if the machine is shutting down
-    evidence: source
-  version-request-to-silent-peer:
-    direction: safer
-    releases: ["3.4", "3.5"]
-    when: The leader asks a peer that stays silent for its version
-    etcd: Waits until TCP gives up retransmitting. A removed leader was still running 178 s after the peer had lost power
-    simulator: Gives up after 165 s, as TCP keep-alive would, and a leader that was removed or got SIGTERM then exits
-    evidence: measured
-  version-request-phase:
-    direction: safer
-    releases: ["3.4", "3.5"]
-    when: A member leads for less than 4 s after a peer has fallen silent, as an isolated leader does, and is stopped or removed
-    etcd: Does not exit if its request for that peer's version, which it sends every 4 s, fell into that time
-    simulator: Applies the same rule, but the phase of the requests follows from the start times, so every seed can give the same outcome
-    evidence: measured
-  lost-publish:
-    direction: safer
-    when: A joining member receives a snapshot while it publishes its name and client URLs
-    etcd: Restarts its peer connections, which often loses the proposal. It then serves clients only after the retry, 7 s later
-    simulator: The seed decides, but some joins are spared. The second one in the runbook for quorum loss was delayed with none of 14 seeds, and in three of five real runs
-    evidence: measured
-  exit-code-before-ready:
-    direction: safer
-    releases: ["3.5", "3.6", "3.7"]
-    when: A server stops before it was ready, such as a removed member that is started again
-    etcd: Exits with code 0, or with code 1 and `listener failed`, depending on a race
-    simulator: Exits with code 0
-    evidence: measured
-  force-new-cluster-after-crash:
-    direction: safer
-    releases: ["3.4"]
-    when: "`--force-new-cluster` after a crash, when the commit index in the WAL lags behind the database"
-    etcd: >-
-      Cuts the log there. The survivor keeps its last writes and members that join never get them, without an error
-      ([issue 14009](https://github.com/etcd-io/etcd/issues/14009); also on 3.5.16). Restore a snapshot instead, or compare
-      `etcdctl endpoint hashkv --cluster` afterwards
-    simulator: Keeps those entries, as 3.5.30 does
-    evidence: measured
   force-new-cluster-replay-race:
     direction: neutral
     when: Two members of one cluster are restarted with `--force-new-cluster`
     etcd: While it replays its log, the second dials the first, and exits as a removed member if the answer arrives in time
     simulator: The seed decides; the member exits in two of three runs
     evidence: measured
-  members-at-restart:
-    direction: safer
-    releases: ["3.6", "3.7"]
-    when: A member restarts
-    etcd: >-
-      Reads the latest members from its database before it replays the log, so it shows a change from just before
-      a crash even without a quorum. 3.7 also takes Raft's voters from there, so after a removal it can have a quorum that the simulator lacks.
-      By its source, a learner that `update-unlists-learner` has affected then gets a vote
-    simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database. Applies the change once there is a leader
-    evidence: measured
   commit-index-at-restart:
     direction: stricter
-    releases: ["3.4", "3.5"]
+    releases: ["3.4", "3.5", "3.6"]
     when: A member is killed when a membership change is the last entry of its log, and restarts without a quorum
     etcd: In some runs, its WAL has the commit index of that change, so it applies the change. After a removal, it can then have a quorum
     simulator: In the runs that were tried, the commit index was not saved, so the member waited for a quorum of the old members
@@ -164,12 +81,6 @@ Membership and bootstrap:
     etcd: Can leave a WAL without entries (`wal-without-members`)
     simulator: Leaves such a WAL only after a power failure or an invalid `--auth-token`
     evidence: source
-  simultaneous-joins:
-    direction: stricter
-    when: Two joining members are started at the same moment
-    etcd: Their start-up times vary, so only in some runs do they wait for each other (`joiners-wait-for-each-other`)
-    simulator: Both bind their ports at once, so they always do
-    evidence: measured
   ipv6-peer-url-spelling:
     direction: stricter
     releases: ["3.5", "3.6", "3.7"]
@@ -255,6 +166,12 @@ Peer transport:
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
     simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
     evidence: source
+  close-of-stalled-connection:
+    direction: safer
+    when: A program closes a connection whose data a partition is holding back
+    etcd: Linux still delivers the data if the partition heals within about 100 s, so an HTTP request can arrive after its client has given up
+    simulator: Discards the data. Use `hold` for a request that arrives late
+    evidence: source
   reset-of-paused-server:
     direction: neutral
     when: A fault resets a connection to a paused member
@@ -267,20 +184,6 @@ Peer transport:
     etcd: Waits up to 10 s for the handshake
     simulator: The handshake is part of the dial, which times out after 2 s
     evidence: source
-  resume-after-partition:
-    direction: safer
-    when: A partition heals
-    etcd: >-
-      If the packets were lost on the way, every connection resumes at its next TCP retransmission. If a filter on the sender
-      dropped them, every connection resumes at its next write
-    simulator: The peer streams of 3.5 and later wait for the retransmission. Client connections and the streams of 3.4 resume at the next write
-    evidence: measured
-  one-way-partition:
-    direction: safer
-    when: A link is cut in one direction for more than about a second
-    etcd: TCP gets no acknowledgements, so the other direction soon stops too. A member lost its new leader after 5 s, and never learned that it was removed
-    simulator: Open connections keep delivering in the other direction, so that member applies its removal and exits
-    evidence: measured
   tls-certificates:
     direction: safer
     when: TLS
@@ -560,6 +463,18 @@ etcdctl:
       server refuses, and logs in again when a watch is cancelled for its token
     simulator: Logs in once, and uses the token for every call
     evidence: source
+  etcdctl-lock-on-server:
+    direction: neutral
+    when: "`etcdctl lock` or `elect` waits on a member that is stopping"
+    etcd: The client implements the queue, and cannot read it again until it has reconnected
+    simulator: Calls the member's Lock or Election service, and so can still get its turn
+    evidence: measured
+  etcdctl-reconnect-backoff:
+    direction: safer
+    when: A member stays down for more than a few seconds while a watch or another long command needs it
+    etcd: gRPC waits 1.6 times longer after each attempt. A watch resumed 10 s after its member, which had been away for 18 s
+    simulator: Tries again every second
+    evidence: measured
   etcdctl-retries:
     direction: stricter
     when: LeaseGrant, LeaseRevoke, Alarm or MoveLeader fails with code 14

@@ -66,6 +66,11 @@ export interface NetworkConfig {
    * later use 4. Default: 0, as in the kernels of Container Linux.
    */
   readonly linearSynRetries?: number
+  /**
+   * Whether partitions are packet filters on the sending machines, as in the recordings. The kernel
+   * then knows that it has sent nothing, and a write ends a stall. Default: false.
+   */
+  readonly filtersAtSender?: boolean
 }
 
 /** Configuration of the discovery service. */

@@ -6,6 +6,7 @@
 
 import { assertDefined } from '../base/assert.ts'
 import type { MemberTimeouts } from '../sim/host/member-view.ts'
+import { dropsEverything } from '../sim/network/link.ts'
 import { findLink, latencyRange } from '../sim/network/state.ts'
 import { disturbs } from './actions/active-faults.ts'
 import type { Core } from './core.ts'
@@ -29,7 +30,7 @@ export class Connectivity {
     const { network } = this.core
     const from = this.numberOf(sender)
     const link = findLink(network, from, this.numberOf(receiver))
-    const isBlocked = link && (link.cut || link.isHeld || link.losePerMillion === 1_000_000)
+    const isBlocked = link && (link.isHeld || dropsEverything(link))
     const mode = network.hosts[from]?.mode
     return !isBlocked && mode !== 'silent' && mode !== 'absent' && !this.core.machine(from).paused
   }

@@ -131,6 +131,21 @@ describe('the comparison ignores', () => {
         'error reading from server: read tcp 10.0.0.1:1->10.0.0.2:2: read: connection reset by peer',
         'transport is closing',
       ],
+      [
+        'the lease in the key of a lock',
+        url('/'),
+        `{"key":"${btoa('job/694d77aa9e38260f')}"}`,
+        `{"key":"${btoa('job/4ff20de261521fce')}"}`,
+        `{"key":"${btoa('other/694d77aa9e38260f')}"}`,
+      ],
+      [
+        'the order of the keys of an election',
+        { etcdctl: 'get e --prefix' },
+        'e/694d77aa9e38260f\none\ne/7ff20de261521fce\ntwo\n',
+        'e/694d77aa9e38260f\ntwo\ne/7ff20de261521fce\none\n',
+        'e/694d77aa9e38260f\none\n',
+      ],
+      ['the number of renewals', { etcdctl: 'lease keep-alive 1' }, 'a\nb\n', 'a\na\nb\n', 'a\n'],
       ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],
       [
         'the order of lease keys in JSON',
@@ -181,6 +196,14 @@ test.for(
   )
 
   expect(rows.map(differs)).toEqual([true, false])
+})
+
+longTest('a row names the member that was asked, and says if there is no output', () => {
+  const plan = planSteps({ at: '6s', etcdctl: { run: 'get a', from: 'm1', to: 'm2' } })
+
+  expect(compare(plan, respond(plan, 'get a', ''))).toMatchObject([
+    { label: '6.0s etcdctl get a on m1 through m2', simulated: 'no output', real: 'no output' },
+  ])
 })
 
 longTest.for([
@@ -265,6 +288,25 @@ longTest('another seed explains the outcomes of a race, and no other', () => {
   expect(rows.filter(({ withOwnSeed }) => withOwnSeed !== undefined)).toHaveLength(1)
 })
 
+longTest('the phases of the timers vary without changing the leader', () => {
+  const steps = [
+    { at: '8s', select: { role: 'leader', as: 'head' } },
+    { at: '9s', pause: 'follower' },
+    { at: '10s', kill: { machine: 'head', signal: 'SIGTERM' } },
+  ]
+  const loaded = scenario({ 'etcd-version': '3.7', cluster: 3, steps, duration: '25s' })
+  const exits = [...'abcdefgh'].map((phaseSeed) => {
+    const plan = createPlan(loaded, { phaseSeed })
+    if ('reason' in plan) throw new Error(plan.reason)
+    return plan.subjects.find(({ kind, endedAt }) => kind === 'process' && endedAt !== undefined)
+  })
+
+  expect(new Set(exits.map((exit) => exit?.host)).size).toBe(1)
+  expect(new Set(exits.map((exit) => Math.round((exit?.endedAt ?? 0) / 1e6))).size).toBeGreaterThan(
+    1,
+  )
+})
+
 longTest.for<[string, TimedStep[], number[]]>([
   ['never on a machine that stays paused', [{ at: '6s', pause: 'm3' }], []],
   ['when its machine resumes', [{ at: '6s', pause: 'm3', duration: '3s' }], [9e6]],
@@ -307,31 +349,37 @@ longTest.for([
   },
 )
 
-longTest.for(['3.4', '3.7'] as const)(
-  'a plan has the times at which an isolated leader of %s steps down and stops',
-  (version) => {
+longTest.for([
+  ['SIGKILL', [], true],
+  ['SIGTERM', [], false],
+  ['SIGKILL', [{ at: '7.5s', etcdctl: 'put a 1' }], false],
+] as const)(
+  'a plan knows if %s came right after a membership change',
+  ([signal, more, expected]) => {
     const steps = [
-      { at: '6s', select: { role: 'leader', as: 'old' } },
-      { at: '6s', isolate: 'old' },
-      { at: '10s', stop: 'old' },
-    ] as const
-    const plan = createPlan(
-      scenario({ 'etcd-version': version, cluster: 3, steps: [...steps], duration: '11s' }),
-    )
+      { at: '7s', etcdctl: 'member add m2 --learner --peer-urls=http://10.10.10.2:2380' },
+      ...more,
+      { at: '8s', kill: { machine: 'm1', signal } },
+      { at: '9s', reboot: 'm1' },
+    ]
+    const plan = createPlan(scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '12s' }))
     if ('reason' in plan) throw new Error(plan.reason)
 
-    const stopped = plan.subjects
-      .filter((one) => one.kind === 'process')
-      .filter((one) => one.stoppingAt)
-
-    expect(stopped).toMatchObject([{ stoppingAt: expect.closeTo(10e6, -6) }])
-    expect(stopped[0]?.ledUntil).toBeGreaterThan(6e6)
-    expect(stopped[0]?.ledUntil).toBeLessThanOrEqual(8e6)
+    expect(plan.subjects.findLast(({ kind }) => kind === 'process')).toMatchObject({
+      followsMemberChange: expected,
+    })
   },
 )
 
 describe('the answer', () => {
-  const SAME: Row = { label: 'put', at: 0, simulated: 'OK', real: 'OK', caveat: undefined }
+  const SAME: Row = {
+    label: 'put',
+    at: 0,
+    simulated: 'OK',
+    real: 'OK',
+    caveat: undefined,
+    values: { kind: 'end', simulated: 0, real: 0 },
+  }
   const OTHER: Row = { ...SAME, real: 'timed out' }
   const RACING: Row = { ...OTHER, caveat: 'the request races with an election' }
 

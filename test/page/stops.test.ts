@@ -22,7 +22,7 @@ test.each([
   ['one-write', 5, 'proposal', LAPTOP],
   ['one-write', 3, 'append 9', LAPTOP],
   ['reboot-leader', 1, 'heartbeat', LAPTOP],
-  ['reboot-leader', 3, 'prevote', PHONE],
+  ['reboot-leader', 3, 'yes', PHONE],
   ['leader-partition', 4, 'vote granted', LAPTOP],
   ['leader-partition', 7, 'append ignored', LAPTOP],
   ['split-brain', 3, /^(?!.*bug).*exited/, PHONE],

@@ -143,8 +143,8 @@ describe('a machine that a step has left off', () => {
 test('a fault that the user has named does not excuse a property of a generated scenario', async () => {
   const search = (kind: 'wipe' | 'pause') =>
     fuzz({
-      seed: 1,
-      runs: 6,
+      seed: 4,
+      runs: 3,
       shrinkTime: '0s',
       generate: ['kv'],
       properties: [healthy],

@@ -56,6 +56,8 @@ export const KNOWN_BUGS = {
     'a leader that was deposed during a pause finds a lease expired by its own clock, and forwards the revocation to the new leader, which has renewed that lease',
   'forced-cluster-keeps-learner':
     '--force-new-cluster does not remove a learner that is in the snapshot (etcd issue 20893)',
+  'forced-start-splits-members':
+    '--force-new-cluster after a crash discards writes from the log that the database has, so members that join never get them (etcd issue 14009)',
   'txn-read-splits-members':
     'a transaction with a compacted, future or forbidden read fails on the member that answers it, while the others apply its writes (etcd issue 18667)',
   'told-it-was-removed':

@@ -168,6 +168,8 @@ export function formatEvent(event: TraceEvent): string {
       return `key ${event.key}: ${event.operation} at index ${event.storeIndex}`
     case 'kv.changed':
       return `key ${event.key}: ${event.operation} at revision ${event.revision}`
+    case 'kv.writes-unlogged':
+      return `discards its log from entry ${event.index} on, although its database has writes from there`
     case 'kv.reads-skipped':
       return `applies the transaction at index ${event.index} without its failing reads`
     case 'lease.granted':

@@ -8,9 +8,9 @@ import { chooseEndpoint, currentTask, type EtcdctlState, exitIfEnded } from './p
 import { type PendingRpc, startRpc, takeMessages, withChunk } from './rpc.ts'
 
 /**
- * Delay before reopening a broken stream.
+ * Delay before reopening a broken stream, or repeating a keep-alive that has no response.
  *
- * Source: etcd v3.4.23, clientv3/lease.go, retryConnWait.
+ * Source: etcd v3.4.23, clientv3/lease.go, retryConnWait and sendKeepAliveLoop.
  */
 export const STREAM_RETRY_US = ms(500)
 /**
@@ -76,8 +76,10 @@ export function beginSession(state: EtcdctlState, session: Session, system: Tool
 
 /** Sends a keep-alive for the session, opening a stream if necessary. */
 export function renewSession(state: EtcdctlState, session: Session, system: ToolSystem): void {
-  if (state.keepAliveStream !== null) sendKeepAlive(state.keepAliveStream, session, system)
-  else
+  if (state.keepAliveStream !== null) {
+    sendKeepAlive(state.keepAliveStream, session, system)
+    if (!state.isSessionExpired) system.setTimer('renew', 0, STREAM_RETRY_US)
+  } else
     state.keepAliveStream = startRpc(
       keepAliveRequest(session),
       chooseEndpoint(state, system),

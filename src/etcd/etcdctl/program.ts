@@ -67,11 +67,14 @@ const RETRY_BACKOFF_US = ms(25)
 const RECONNECT_BACKOFF_US = seconds(1)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultUnaryMaxRetries. */
 const MAX_ATTEMPTS = 100
+/** Source: etcdctl, --keepalive-time, which gRPC raises to 10 s, and --keepalive-timeout. */
+const PING_INTERVAL_US = seconds(10)
+const PING_TIMEOUT_US = seconds(6)
 
 /** Runs one `etcdctl` command, with the `simple` output format. */
 export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
   name: 'etcdctl',
-  timers: ['limit', 'resend', 'renew', 'session-expiry'],
+  timers: ['limit', 'resend', 'renew', 'session-expiry', 'ping', 'ping-timeout'],
   handlesSignals: true,
   start(system, options) {
     const { id, unexpanded } = options
@@ -92,6 +95,7 @@ export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
       isSessionExpired: false,
       isInterrupted: false,
     }
+    system.setTimer('ping', 0, PING_INTERVAL_US)
     advance(state, system)
     return state
   },
@@ -139,7 +143,7 @@ function send(state: EtcdctlState, task: Task, system: ToolSystem): void {
   if (task.kind !== 'rpc' && task.kind !== 'stream' && task.kind !== 'renew') return
   const request =
     task.kind === 'renew'
-      ? keepAliveRequest(task)
+      ? { ...keepAliveRequest(task), needsLeader: !task.isOnce }
       : { method: task.method, message: task.kind === 'rpc' ? task.message : task.message(next) }
   const taskEndpoint = task.kind === 'rpc' ? task.endpoint : undefined
   const endpoint =
@@ -176,7 +180,9 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
   } else if (input.kind === 'failed') {
     const status = closedConnectionStatus(state)
     const task = currentTask(state)
-    if (!wasSent(input.failure) || task.kind !== 'rpc' || isRetryable(pending, status)) {
+    // Real etcdctl waits for a lock or an election with a watch, which it resumes.
+    const resumes = task.kind !== 'rpc' || isWaitingToAcquire(task)
+    if (!wasSent(input.failure) || resumes || isRetryable(pending, status)) {
       const triedAllEndpoints = (state.endpointIndex + 1) % endpointsOf(state.options).length === 0
       scheduleRetry(state, triedAllEndpoints ? RECONNECT_BACKOFF_US : RETRY_BACKOFF_US, system)
     } else failTask(state, formatEtcdctlError(status), system)
@@ -219,7 +225,7 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSy
   const [message] = messages
   state.attempts += 1
   if (task.kind === 'renew') {
-    if (task.isOnce && failure !== undefined && failure.code !== UNAVAILABLE)
+    if (task.isOnce && failure !== undefined)
       exitIfEnded(state, exitWithError(formatEtcdctlError(failure), EXIT.badConnection), system)
     else scheduleRetry(state, STREAM_RETRY_US, system)
   } else if (task.kind === 'stream') {
@@ -273,19 +279,41 @@ function handleStreamMessages(state: EtcdctlState, pending: PendingRpc, system: 
 function onTimer(state: EtcdctlState, timer: string, system: ToolSystem): void {
   const { call: pending, session } = state
   const task = currentTask(state)
-  if (timer === 'session-expiry') handleSessionExpired(state, system)
+  if (timer === 'ping') ping(state, system)
+  else if (timer === 'ping-timeout') closeStalledCalls(state, system)
+  else if (timer === 'session-expiry') handleSessionExpired(state, system)
   else if (timer === 'renew') {
     if (session !== null) renewSession(state, session, system)
   } else if (task.kind === 'renew') {
     if (timer === 'limit') applyStreamUpdate(state, task.onMessage(0), system)
-    else if (pending !== null) sendKeepAlive(pending, task, system)
-    else send(state, task, system)
+    else if (pending !== null) {
+      sendKeepAlive(pending, task, system)
+      system.setTimer('resend', 0, STREAM_RETRY_US)
+    } else send(state, task, system)
   } else if (timer === 'resend') send(state, task, system)
   else if (task.kind === 'stream') exitIfEnded(state, task.fail(DEADLINE_EXCEEDED), system)
   else {
     if (pending !== null) system.abort(pending.exchange)
     system.clearTimer('resend', 0)
     failTask(state, DEADLINE_EXCEEDED, system)
+  }
+}
+
+const listOpenCalls = ({ call, keepAliveStream }: EtcdctlState): readonly PendingRpc[] =>
+  [call, keepAliveStream].filter((one) => one !== null)
+
+/** Departure: the member's kernel answers a ping, so the client stays connected to a paused member. */
+function ping(state: EtcdctlState, system: ToolSystem): void {
+  for (const { exchange } of listOpenCalls(state)) system.send(exchange, '')
+  system.setTimer('ping-timeout', 0, PING_TIMEOUT_US)
+  system.setTimer('ping', 0, PING_INTERVAL_US)
+}
+
+function closeStalledCalls(state: EtcdctlState, system: ToolSystem): void {
+  for (const { exchange } of listOpenCalls(state)) {
+    if (!system.isStalled(exchange)) continue
+    system.abort(exchange)
+    handleNetworkInput(state, { kind: 'failed', exchange, failure: 'reset' }, system)
   }
 }
 

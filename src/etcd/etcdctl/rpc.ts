@@ -46,6 +46,8 @@ const BIDI_METHODS: ReadonlySet<MethodName> = new Set([
 interface RpcRequest {
   readonly method: MethodName
   readonly message: object
+  /** Whether the server closes the stream when it has no leader. Default: true for a watch or a keep-alive. */
+  readonly needsLeader?: boolean
 }
 
 export function startRpc(
@@ -61,8 +63,7 @@ export function startRpc(
   const headers: Headers = [
     [':scheme', 'http'],
     ...(token === '' ? [] : [['token', token] as const]),
-    // Makes the server close the stream when it has no leader.
-    ...(isOpen ? [['hasleader', 'true'] as const] : []),
+    ...((rpc.needsLeader ?? isOpen) ? [['hasleader', 'true'] as const] : []),
     ...(method === 'etcdserverpb.Maintenance/Snapshot'
       ? [[PLAIN_SNAPSHOT_HEADER, 'true'] as const]
       : []),

@@ -15,12 +15,19 @@ import { createMembers, NO_MEMBERS } from './tracker.ts'
 /**
  * Starts or restarts a node from its storage, as a follower that knows no leader. Asserts that the
  * options and the stored state are consistent.
+ *
+ * @param confState The voters and learners. Default: those of the stored snapshot.
  */
-export function createRaft(config: RaftConfig, storage: Storage, context: RaftContext): Raft {
+export function createRaft(
+  config: RaftConfig,
+  storage: Storage,
+  context: RaftContext,
+  confState = storage.confState,
+): Raft {
   validateConfig(config)
   const raft = emptyRaft(config, context, createLog(storage))
   const { log, applyCursor } = raft
-  const { confState, hardState, lastIndex } = storage
+  const { hardState, lastIndex } = storage
   adoptMembership(raft, restoreMembership(confState, { ...config, lastIndex }))
   const { term, vote, commit } = hardState
   if (term !== 0 || vote !== 0 || commit !== 0) {

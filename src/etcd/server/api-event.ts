@@ -16,7 +16,7 @@ import type { Ready } from '../raft/ready.ts'
 import type { InternalLimits } from '../shared/limits.ts'
 import type { MembershipError } from './api/membership-errors.ts'
 import type { EntryCommand } from './apply/entry.ts'
-import type { MemberChangeError } from './apply/membership.ts'
+import type { MemberChangeError, StoredMembers } from './apply/membership.ts'
 import type { HexId } from './ids.ts'
 import type { V3Config } from './options/v3-config.ts'
 import type { ServerProfile } from './profile.ts'
@@ -39,6 +39,8 @@ type ApiEventDetails =
       readonly dataDir: string
       readonly raft: Pick<Raft, 'id' | 'term' | 'vote'> & { readonly lastIndex: number }
       readonly clusterId: HexId
+      /** The members that Raft has from the database, until the member has applied the log that far. */
+      readonly raftMembers: StoredMembers | null
       /** The applied index; 0 for an empty state. */
       readonly index: number
       /** 32-bit hash of the state, which together with `index` identifies a snapshot. */

@@ -1,5 +1,5 @@
 import { NEVER } from '../../base/time.ts'
-import { type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
+import { type ListedMember, type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
 import { indexAfterRevision } from '../mvcc/compaction.ts'
 import { countKeys, keyAt } from '../mvcc/range.ts'
 import { isHidden } from '../v2store/path.ts'
@@ -7,16 +7,20 @@ import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { storeIndex } from '../v2store/store.ts'
 import { canExpire } from './api/v3/expire.ts'
 import { toMemberId } from './apply/membership.ts'
+import { listReplayedMembers } from './apply/stored-members.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { toRaftId } from './ids.ts'
-import { sortedMembers } from './member.ts'
+import { type Member, sortedMembers } from './member.ts'
 import { maxMessageBytes } from './options/v3-config.ts'
+import { profileOf } from './profile.ts'
 import { digestState } from './raft/apply-entry.ts'
 import type { EtcdServer, Server } from './state.ts'
 
 /** Returns a read-only view of an etcd 3.x process for checkers and reports. */
 export function inspectEtcdServer({ phase }: EtcdServer): MemberView {
   switch (phase.kind) {
+    case 'loading':
+      return { ...NO_MEMBER, name: phase.member.config.name, role: 'initialized' }
     case 'booting': {
       const { config, step, held } = phase.boot
       const isDiscovering = step.kind === 'discovering' || step.kind === 'discovering-v3'
@@ -38,10 +42,18 @@ export function inspectEtcdServer({ phase }: EtcdServer): MemberView {
   }
 }
 
+const toListedMember = ({ name, peerUrls, clientUrls }: Member): ListedMember => ({
+  name,
+  peerUrl: peerUrls[0] ?? '',
+  clientUrl: clientUrls[0] ?? '',
+})
+
 function inspectServer(server: Server): MemberView {
   const { raft, store, backend, driver, membership, config, applied } = server
   const leaderId = toMemberId(membership, raft.leader)
   const members = sortedMembers(membership.members.values())
+  const isRaftBehind = server.storedMembers !== null && !profileOf(config).readsVotersFromDatabase
+  const replayed = isRaftBehind ? listReplayedMembers(server) : undefined
   const { stored } = server
   const held = () =>
     (stored !== null && server.applied.index < stored.index ? stored : backend).keys
@@ -65,12 +77,10 @@ function inspectServer(server: Server): MemberView {
     term: raft.term,
     leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
     clusterId: membership.clusterId,
-    members: members.map(({ name, peerUrls, clientUrls }) => ({
-      name,
-      peerUrl: peerUrls[0] ?? '',
-      clientUrl: clientUrls[0] ?? '',
-    })),
-    detailsOf: ({ peerUrl }) => members.find(({ peerUrls }) => peerUrls[0] === peerUrl),
+    members: members.map(toListedMember),
+    raftMembers: replayed?.map(toListedMember),
+    detailsOf: ({ peerUrl }) =>
+      [...members, ...(replayed ?? [])].find(({ peerUrls }) => peerUrls[0] === peerUrl),
     commitIndex: raft.log.committed,
     lastIndex: driver.storage.lastIndex,
     lastTerm: driver.storage.term(driver.storage.lastIndex) ?? 0,

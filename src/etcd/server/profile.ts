@@ -99,6 +99,10 @@ interface MembershipRules {
   readonly servesSnapshotAsLearner: boolean
   /** Whether a member refuses to start in a cluster with more learners than `--max-learners`. */
   readonly checksLearnersAtStart: boolean
+  /** Whether a member that restarts takes its member list from the database; see stored-members.ts. */
+  readonly readsMembersFromDatabase: boolean
+  /** Whether it also takes Raft's voters and learners from that list. */
+  readonly readsVotersFromDatabase: boolean
   /** Whether `--force-new-cluster` also removes the learners that are in the snapshot. */
   readonly forcesOutLearners: boolean
   /** Whether `--force-new-cluster` counts every entry that the backend has applied as committed. */
@@ -115,8 +119,10 @@ interface VersionRules {
   readonly runsOnlyDowngradeTarget: boolean
   /** Whether the peer port serves `/downgrade/enabled`, and a joining member requests it. */
   readonly checksDowngradeOnJoin: boolean
-  /** Whether a shutdown waits for pending client requests, for up to the request timeout. */
+  /** Whether a shutdown waits for the requests and streams of clients, for up to the request timeout. */
   readonly drainsClients: boolean
+  /** Whether the client listener reports an error if the server stops before it is ready. */
+  readonly failsListenerAtStop: boolean
   /** How a binary that is older than the cluster version exits. */
   readonly downgradeCrash: 'fatal' | 'panic'
   /** Whether requests for a peer's version or downgrade status fail after the request timeout. */
@@ -260,6 +266,8 @@ const V3_4: ServerProfile = {
   keepsLearnerOnUpdate: false,
   servesSnapshotAsLearner: false,
   checksLearnersAtStart: false,
+  readsMembersFromDatabase: false,
+  readsVotersFromDatabase: false,
   forcesOutLearners: false,
   forcesFromConsistentIndex: false,
   checksMessageRecipient: false,
@@ -267,6 +275,7 @@ const V3_4: ServerProfile = {
   runsOnlyDowngradeTarget: false,
   checksDowngradeOnJoin: false,
   drainsClients: false,
+  failsListenerAtStop: false,
   downgradeCrash: 'fatal',
   limitsVersionRequests: false,
   v2Requests: 'all',
@@ -335,6 +344,7 @@ const V3_5: ServerProfile = {
   runsOnlyDowngradeTarget: true,
   checksDowngradeOnJoin: true,
   drainsClients: true,
+  failsListenerAtStop: true,
   checksV2Keys: true,
   gateway: '1.16',
   missingCalls: [],
@@ -378,6 +388,7 @@ const V3_6: ServerProfile = {
   canDowngrade: true,
   keepsLearnerOnUpdate: true,
   checksLearnersAtStart: true,
+  readsMembersFromDatabase: true,
   servesGrpcOnPeerPort: false,
   runsOnlyDowngradeTarget: false,
   downgradeCrash: 'panic',
@@ -404,6 +415,7 @@ const V3_7: ServerProfile = {
   ...capabilitiesOf('3.7'),
   version: '3.7',
   advertisesSockets: true,
+  readsVotersFromDatabase: true,
   minStorageVersion: '3.6.0',
   v2Requests: 'none',
   checksV2Keys: false,

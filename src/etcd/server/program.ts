@@ -50,10 +50,11 @@ import {
 import { emitApiEvent } from './api-event.ts'
 import { SHUTDOWN_TIMER } from './apply/conf-change.ts'
 import { VERSION_MONITOR_TIMER } from './apply/membership.ts'
-import { handleBootInput, startEtcd } from './boot/boot.ts'
+import { bootMember, handleBootInput, LOADED_TIMER, startEtcd } from './boot/boot.ts'
 import { RAFT_START_TIMER } from './boot/create-wal.ts'
 import { DATABASE_LOCK_TIMER } from './boot/data-dir.ts'
 import { logRejectedHandshake } from './boot/listeners.ts'
+import { LOOKUP_RETRY_TIMER } from './boot/lookups.ts'
 import { continueShutdown, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
 import type { EtcdServerRules } from './bug-hooks.ts'
@@ -67,6 +68,8 @@ import {
   handleRaftMessage,
   handleTransportReports,
   onRaftTick,
+  onSendSnapshotsTimer,
+  SEND_SNAPSHOTS_TIMER,
   TICK_TIMER,
 } from './raft/raft-node.ts'
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
@@ -113,6 +116,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [CORRUPTION_TIMER, onCorruptionTimer],
   [DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer],
   [DATABASE_COMMIT_TIMER, commitDatabase],
+  [SEND_SNAPSHOTS_TIMER, onSendSnapshotsTimer],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void
@@ -136,6 +140,8 @@ export function createEtcdServer(rules: EtcdServerRules): Program<EtcdServer> {
       ...PROXY_TIMERS,
       ...V3_TIMER_HANDLERS.keys(),
       ...V3_DISCOVERY_TIMERS,
+      LOADED_TIMER,
+      LOOKUP_RETRY_TIMER,
     ],
     handlesSignals: true,
     start: (system, options) => ({ phase: startEtcd(rules, system, options) }),
@@ -154,6 +160,11 @@ export function createEtcdServer(rules: EtcdServerRules): Program<EtcdServer> {
 function handle(etcd: EtcdServer, input: ProgramInput, system: System): void {
   const { phase } = etcd
   switch (phase.kind) {
+    case 'loading':
+      if (input.kind === 'signal') system.exitBySignal(input.signal)
+      else if (input.kind === 'timer')
+        etcd.phase = bootMember(phase.member, system) ?? { kind: 'ended' }
+      return
     case 'booting':
       handleBooting(etcd, phase.boot, input, system)
       return

@@ -9,6 +9,7 @@ import { cloneV3ApiState, createV3ApiState } from './api/v3/state.ts'
 import { decodeSnapshotState } from './apply/apply.ts'
 import { openVersionRecord } from './apply/cluster-version.ts'
 import { cloneMembership, createMembership, recoverMembership } from './apply/membership.ts'
+import { toConfState, useStoredMembers } from './apply/stored-members.ts'
 import { cloneBackend, createBackend, recoverBackend } from './apply/v3/backend.ts'
 import type { Boot, BootStep } from './boot/state.ts'
 import { toRaftId } from './ids.ts'
@@ -27,10 +28,14 @@ import {
   type LoadedMember,
   readConsistentIndex,
   readDatabaseContent,
+  readStoredMembers,
+  readUnloggedWrites,
 } from './raft/storage.ts'
 import type { EtcdServer, ProcessPhase, Server } from './state.ts'
+import { drawPhase } from './timer-phase.ts'
 import { createTransportView } from './transport/request.ts'
 import { cloneTransport, createTransport } from './transport/state.ts'
+import { LINK_HEARTBEAT_US } from './transport/stream-writer.ts'
 
 /** Creates a member's state from its WAL and snapshot, or from empty storage for a new member. */
 export function createServer(
@@ -50,6 +55,12 @@ export function createServer(
   const { term = 0 } = snapshot ?? {}
   const { commit } = storage.hardState
   const index = snapshot === null ? 0 : rules.member.appliedIndexOnRestart(snapshot.index, commit)
+  const { readsMembersFromDatabase, readsVotersFromDatabase } = profileOf(system)
+  const inDatabase = readsMembersFromDatabase ? readStoredMembers(config, system) : undefined
+  const storedMembers = inDatabase !== undefined && inDatabase.index > index ? inDatabase : null
+  if (storedMembers !== null) useStoredMembers(membership, storedMembers)
+  const confState =
+    readsVotersFromDatabase && storedMembers ? toConfState(storedMembers) : undefined
   const raftContext = new ServerRaftContext()
   raftContext.system = system
   const settings = { ...createRaftConfig(config, rules, toRaftId(id)), applied: index }
@@ -57,25 +68,32 @@ export function createServer(
     config,
     rules,
     id,
-    raft: createRaft(settings, storage, raftContext),
+    raft: createRaft(settings, storage, raftContext, confState),
     store: saved === null ? createStore('3.4') : recoverStore(saved),
     backend,
     membership,
-    transport: createTransport(createTransportView({ id, config, membership, rules })),
+    storedMembers,
+    transport: createTransport(
+      createTransportView({ id, config, membership, rules }),
+      drawPhase(system, LINK_HEARTBEAT_US),
+    ),
     watches: new Map(),
     applied: { index, term },
     versions,
     migrationDueUs: 0,
     needsSnapshot: false,
     leaving: null,
-    driver: createDriver(storage, raftContext, index),
+    driver: {
+      ...createDriver(storage, raftContext, index),
+      unlogged: readUnloggedWrites(config, system),
+    },
     requests: createPendingRequests(`${id}-${system.wallClock()}-`),
     leadership: createLeadership(system.wallClock()),
     reads: createPendingReads(),
     metrics: createServerMetrics(),
     calls: createV3ApiState(startedUs),
     v2Sync: { isArmed: false, unreadSinceUs: system.monotonic() },
-    monitor: { inFlight: null, results: [], remaining: [], startedUs: 0 },
+    monitor: { inFlight: null, results: [], remaining: [], startedUs: 0, term: 0 },
     serving: {
       isReady: false,
       held: [],
@@ -101,7 +119,7 @@ function createDriver(
   storage: MemoryStorage,
   raftContext: ServerRaftContext,
   snapshotIndex: number,
-): RaftDriver {
+): Omit<RaftDriver, 'unlogged'> {
   const nowUs = raftContext.system?.monotonic() ?? 0
   return {
     storage,
@@ -116,6 +134,7 @@ function createDriver(
     snapshotIndex,
     heartbeats: new Map(),
     proposals: [],
+    snapshots: [],
   }
 }
 
@@ -132,6 +151,7 @@ function clonePhase(phase: ProcessPhase): ProcessPhase {
       return { kind: 'member', server: cloneServer(phase.server) }
     case 'proxy':
       return { kind: 'proxy', proxy: cloneProxy(phase.proxy) }
+    case 'loading':
     case 'ended':
       return phase
   }
@@ -148,6 +168,7 @@ function cloneBootStep(step: BootStep): BootStep {
       return { ...step, client: cloneV3Discovery(step.client) }
     case 'checking-versions':
     case 'locked-out':
+    case 'resolving':
     case 'starting':
       return step
   }

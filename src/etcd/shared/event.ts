@@ -150,6 +150,8 @@ type MemberEventDetails =
     }
   /** The member applies the transaction at `index` without the reads that would have failed it. */
   | { readonly kind: 'kv.reads-skipped'; readonly index: number }
+  /** `--force-new-cluster` cuts the log before `index`, although the database has later writes. */
+  | { readonly kind: 'kv.writes-unlogged'; readonly index: number }
   /** This member applied the grant of a lease. Not emitted when it replays its log at a restart. */
   | { readonly kind: 'lease.granted'; readonly lease: string; readonly ttlUs: number }
   /** A new leader restarted the countdown of a lease, which now expires in `ttlUs`. */

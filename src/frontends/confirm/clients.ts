@@ -151,8 +151,9 @@ export class Clients {
       const reference = parseMemberReference(arg)
       if (reference === undefined) continue
       const login = args.filter((one) => /^--(user|password)=/.test(one))
-      const list = await this.etcdctl(request, action, ['member', 'list', ...login])
-      // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on.
+      // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on. 3.6 can do without.
+      const local = request.version >= '3.6' ? ['--consistency=s'] : []
+      const list = await this.etcdctl(request, action, ['member', 'list', ...local, ...login])
       if (list.status !== 0)
         return { ...list, caveat: `\`member list\` failed, so $${reference.machine} has no ID` }
       const rows = list.text.split('\n').map((line) => line.split(', '))
@@ -221,6 +222,8 @@ export class Clients {
     const event = findEvent()
     if (event !== undefined) return { status: 0, text: event }
     if (watch.exit === 'SIGKILL') return { status: 1, text: 'Error: context deadline exceeded\n' }
+    const reason = /^watch was canceled \((.*)\)$/m.exec(watch.output)?.[1]
+    if (reason !== undefined) return { status: 1, text: `Error: ${reason}\n` }
     return { status: watch.exit ?? '', text: watch.output }
   }
 

@@ -3,14 +3,27 @@
 
 import { unescape as decodeQuery } from 'node:querystring'
 import { readOutput } from '../../analysis/requests/outcome.ts'
-import { type SimTime, seconds } from '../../base/time.ts'
+import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import type { Response } from './clients.ts'
 import { findExitReason } from './exit-reason.ts'
-import { formatTime, listSilences, type Plan, type PlannedRequest, type Subject } from './plan.ts'
+import { formatTime, type Plan, type PlannedRequest, type Subject } from './plan.ts'
 import type { Measurement, RealRun } from './replay.ts'
 
 /** Durations that are closer together agree. An election with a split vote can take this much longer. */
 const TOLERANCE_US = seconds(3)
+
+interface Outcomes {
+  readonly kind: 'outcome'
+  readonly simulated: Response
+  readonly real: Response
+}
+
+/** Durations are in microseconds, and infinite if the event did not happen. */
+interface Durations {
+  readonly kind: Measurement['kind']
+  readonly simulated: Micros
+  readonly real: Micros
+}
 
 /**
  * The simulated and the real outcome of one request or etcd process, with varying values masked.
@@ -25,8 +38,8 @@ export interface Row {
   readonly caveat: string | undefined
   /** The simulated request or process. */
   readonly subject?: Subject | undefined
-  /** The output of the real process. */
-  readonly realLog?: string | undefined
+  /** What the row compares, before it was masked and formatted. */
+  readonly values: Outcomes | Durations
   /** The ID of the known departure that explains the difference. */
   readonly departure?: string
   /** The outcome of the planned run, if it took another seed to produce the real one. */
@@ -42,26 +55,25 @@ export const differs = ({ simulated, real }: Row): boolean => simulated !== real
 export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonly Row[] {
   const mask = createMask(plan, run)
   const others = new Map(variant === plan ? [] : variant.subjects.map((one) => [one.key, one]))
-  const outcomes = [...run.responses].map(([subject, real]) => ({
-    label: subject.label,
-    at: subject.endedAt ?? plan.endsAt,
-    simulated: describe(subject, simulatedResponse(others.get(subject.key) ?? subject), mask),
-    real: describe(subject, real, mask),
-    subject: others.get(subject.key) ?? subject,
-    realLog: real.text,
-    caveat: subject.race ?? real.caveat ?? describeBlockedExit(subject, plan, run),
-  }))
+  const outcomes = [...run.responses].map(([subject, real]): Row => {
+    const counterpart = others.get(subject.key) ?? subject
+    const simulated = simulatedResponse(counterpart)
+    return {
+      label: subject.label,
+      at: subject.endedAt ?? plan.endsAt,
+      simulated: describe(subject, simulated, mask),
+      real: describe(subject, real, mask),
+      values: { kind: 'outcome', simulated, real },
+      subject: counterpart,
+      caveat: subject.race ?? real.caveat ?? describeBlockedExit(subject, plan, run),
+    }
+  })
   const durations = run.measurements.flatMap((measurement) => {
     const { subject } = measurement
     const planned = compareDuration(measurement, subject, plan)
     const other = subject && others.get(subject.key)
-    if (!differs(planned)) return []
     const row = other === undefined ? planned : compareDuration(measurement, other, variant)
-    return {
-      ...row,
-      subject: other ?? subject,
-      realLog: subject && run.responses.get(subject)?.text,
-    }
+    return differs(planned) || differs(row) ? row : []
   })
   return [...outcomes, ...durations].sort((a, b) => a.at - b.at)
 }
@@ -76,12 +88,18 @@ function describeBlockedExit(subject: Subject, plan: Plan, run: RealRun): string
     (subject.version === '3.4' || subject.version === '3.5') &&
     run.deposed.has(subject) &&
     run.responses.get(subject)?.status === 'running' &&
-    (plan.operations.some(({ kind }) => kind === 'power-off') ||
-      listSilences(plan, subject.endedAt ?? plan.endsAt).length > 0)
+    plan.operations.some((one) => silencesHost(one) && one.at <= (subject.endedAt ?? plan.endsAt))
   return mayBeBlocked
     ? 'this member won an election only in the real run, and may be waiting for a silent peer'
     : undefined
 }
+
+/** Returns true for a power loss, a pause or a cut link. */
+const silencesHost = (operation: Plan['operations'][number]): boolean =>
+  operation.kind === 'power-off' ||
+  (operation.kind === 'signal-host' && operation.signal === 'SIGSTOP') ||
+  (operation.kind === 'network' &&
+    operation.rules.some((rule) => /iifname \S+ oifname \S+ drop$/.test(rule)))
 
 function compareDuration(
   { kind, subject, at, tookUs, hasHappened, caveat }: Measurement,
@@ -103,6 +121,12 @@ function compareDuration(
     at,
     simulated: Math.abs(tookUs - simulatedUs) < TOLERANCE_US ? real : simulated,
     real,
+    values: {
+      kind,
+      simulated: doneAt === undefined ? Infinity : simulatedUs,
+      real: hasHappened ? tookUs : Infinity,
+    },
+    subject: counterpart,
     caveat: subject?.race ?? caveat,
   }
 }
@@ -120,13 +144,20 @@ function describe(subject: Subject, { status, text }: Response, mask: Mask): str
     if (typeof status === 'string') return `ended by ${status}`
     return status === 0 ? 'exit code 0' : `exit code ${status}: ${mask(findExitReason(text))}`
   }
-  const output = normalize(subject, mask(text))
+  const output = normalize(subject, mask(decodeLeaseKeys(text)))
   // A client that was interrupted, or whose machine lost power, has no exit code to compare.
   if (typeof status === 'string')
     return [/^SIG|running/.test(status) ? 'unfinished' : status, output].join('\n').trim()
   if (subject.action.kind === 'request') return `HTTP ${status} ${output}`.trim()
-  return status === 0 ? output || 'exit code 0' : `${output} (exit code ${status})`
+  return status === 0 ? output || 'no output' : `${output} (exit code ${status})`
 }
+
+/** The gateway returns keys in base64. That of a lock or an election ends with a lease ID, which must be masked. */
+const decodeLeaseKeys = (text: string): string =>
+  text.replace(/(?<="key":")[\w+/=]+/g, (encoded) => {
+    const key = Buffer.from(encoded, 'base64').toString('latin1')
+    return /\/[\da-f]{13,16}$/.test(key) ? key : encoded
+  })
 
 const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   // The client's own log, and notices about deprecated commands.
@@ -189,6 +220,13 @@ function normalize({ action }: PlannedRequest, text: string): string {
   result = result.replace(/(?<=attached keys\(\[).*(?=\]\))/, (keys) =>
     keys.split(' ').sort().join(' '),
   )
+  // The keys of a lock or an election are ordered by the IDs of their leases.
+  if (command.startsWith('get'))
+    result = result.replace(/(?:^.* ID\n.*\n)+/gm, (pairs) =>
+      (pairs.match(/.*\n.*\n/g) ?? []).sort().join(''),
+    )
+  // How many renewals fit into a run depends on timing finer than a real run keeps.
+  if (command.startsWith('lease keep-alive')) result = result.replace(/^(.*\n)\1+/gm, '$1')
   // Keep only the endpoint and the roles of a status. Sizes, terms and indexes vary between runs.
   if (command.startsWith('endpoint status'))
     result = result.replace(/^(\S+), .*?B, (\w+, \w+), .*/gm, '$1, $2')

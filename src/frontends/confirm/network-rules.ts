@@ -33,11 +33,3 @@ export function toNetworkRules(network: Network): readonly string[] {
     .map(({ name }) => `${match('oifname', name)} ${IS_SYN} ${STATEMENTS.reject}`)
   return [...drops, ...refusals, ...dials]
 }
-
-/** Returns the hosts that cannot send to a host from which they can receive. */
-export const listOneWaySenders = (rules: readonly string[]): readonly number[] =>
-  rules.flatMap((rule) => {
-    const [, from, to] = /^iifname host(\d+) oifname host(\d+) drop$/.exec(rule) ?? []
-    const reverse = [`iifname host${to} oifname host${from} drop`, `iifname host${to} drop`]
-    return from === undefined || reverse.some((one) => rules.includes(one)) ? [] : Number(from)
-  })

@@ -1,18 +1,19 @@
 // Searches for a seed with which the simulator does what real etcd did.
 //
 // A race has several outcomes, and the planned run shows only one. A variant repeats that run up to
-// a step before the difference, and continues with another seed. It explains a real outcome only if
-// it also agrees on all earlier ones, so that one seed's acknowledged write and another's missing
+// a step before the difference and continues with another seed, or has other phases of its timers.
+// It explains a real outcome only if it also agrees on all earlier ones, so that one seed's acknowledged write and another's missing
 // key cannot add up to a lost write.
 
-import { seconds } from '../../base/time.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
 import { MAX_RACING_ENDPOINTS } from '../../etcd/etcdctl/process-io.ts'
 import { compare, differs, type Row } from './compare.ts'
 import { isUnlisted, nameDepartures } from './departures.ts'
 import { createPlan, type Plan } from './plan.ts'
 import type { RealRun } from './replay.ts'
 
-const MAX_VARIANTS = 30
+/** Each round tries up to three variants for a difference. */
+const MAX_ROUNDS = 40
 
 interface Variant {
   readonly options: Plan['options']
@@ -40,6 +41,35 @@ const listTimesBeforeInterruptions = ({ scenario }: Plan): readonly number[] =>
     )
     .map(({ at }) => at - seconds(1))
 
+/**
+ * Yields the options of the variants that could explain a difference at `until`. They take turns to
+ * change the seed before a step, the latest first, to change it before an interruption, and to change
+ * only the phases of the timers.
+ */
+function* listVariants(
+  plan: Plan,
+  options: Plan['options'],
+  until: SimTime,
+): Generator<Plan['options']> {
+  const stepTimes = [...new Set([0, ...plan.scenario.steps.map(({ at }) => at)])].sort(
+    (a, b) => b - a,
+  )
+  const lists = [stepTimes, listTimesBeforeInterruptions(plan)]
+    .map((times) => times.filter((at) => at <= until))
+    .filter(({ length }) => length > 0)
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
+    const seed = `variant ${until} ${round}`
+    for (const times of lists) {
+      // Every other round returns to one of the two latest times, which decide most races.
+      const position = round % 2 === 0 ? round / 2 : ((round - 1) / 2) % 2
+      const at = Math.max(0, (times[position % times.length] ?? 0) - 1)
+      const kept = options.reseeds?.filter((reseed) => reseed.at < at) ?? []
+      yield { ...options, reseeds: [...kept, { at, seed }] }
+    }
+    yield { ...options, phaseSeed: seed }
+  }
+}
+
 /** Returns the variant whose first unexplained row comes last. */
 function search(
   plan: Plan,
@@ -47,25 +77,16 @@ function search(
   start: Variant,
   isUnexplained: (row: Row) => boolean,
 ): Variant {
-  const { scenario } = plan
   const agreesUntil = ({ rows }: Variant) =>
     rows.find(isUnexplained)?.at ?? Number.POSITIVE_INFINITY
-  const stepTimes = [...new Set([0, ...scenario.steps.map(({ at }) => at)])].sort((a, b) => b - a)
-  // The variants start from these lists in turn.
-  const lists = [stepTimes, listTimesBeforeInterruptions(plan)].filter(({ length }) => length > 0)
-  const limit = MAX_VARIANTS * lists.length
-  let best = start
-  for (let number = 0; number < limit && best.rows.some(isUnexplained); number += 1) {
-    const until = agreesUntil(best)
-    const earlier = lists[number % lists.length]?.filter((at) => at <= until) ?? []
-    const at = Math.max(0, (earlier[Math.floor(number / lists.length) % earlier.length] ?? 0) - 1)
-    const kept = best.options.reseeds?.filter((reseed) => reseed.at < at) ?? []
-    const reseeds = [...kept, { at, seed: `variant ${number}` }]
-    const variant = createPlan(scenario, { ...best.options, reseeds })
-    const candidate = 'reason' in variant ? best : evaluate(plan, run, variant)
-    if (agreesUntil(candidate) > until) best = candidate
+  const until = agreesUntil(start)
+  if (until === Number.POSITIVE_INFINITY) return start
+  for (const options of listVariants(plan, start.options, until)) {
+    const variant = createPlan(plan.scenario, options)
+    const candidate = 'reason' in variant ? start : evaluate(plan, run, variant)
+    if (agreesUntil(candidate) > until) return search(plan, run, candidate, isUnexplained)
   }
-  return best
+  return start
 }
 
 /**

@@ -15,10 +15,13 @@ import {
 import { hostOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { isMajority } from '../../base/majority.ts'
+import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
+import { PHASE_STEPS, PHASE_STREAM } from '../../etcd/server/timer-phase.ts'
+import { formatRequest } from '../../harness/run/report/requests.ts'
 import { listActiveMembers } from '../../harness/run/run-view.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
@@ -43,15 +46,13 @@ import {
 } from './probes.ts'
 
 /** Events that are closer together than this can happen in either order on a real host. */
-export const RESOLUTION_US = ms(100)
+const RESOLUTION_US = ms(100)
 /** Simulated and real elections can end this far apart. */
 const ELECTION_SPREAD_US = seconds(1)
 /** The assertions about responses and exits, all of which are compared. */
 const OUTCOME_ASSERTIONS: readonly string[] = ['response', 'command', 'exit']
 /** Matches the label of a request that adds or removes a member, with etcdctl or either HTTP API. */
-export const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
-/** Matches the line with which a member begins to stop, after a signal or its removal. */
-export const SHUTDOWN = /received.*signal.*shutting down|permanently removed/
+const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
 
 interface Lifetime {
   /**
@@ -95,10 +96,8 @@ export interface PlannedProcess extends Lifetime {
   exit?: number | string
   /** When it began to serve clients. */
   readyAt?: SimTime
-  /** When it last gave up the leadership, or began to stop as the leader. Infinite while it leads. */
-  ledUntil?: SimTime
-  /** When it began to stop, after a signal or its removal. */
-  stoppingAt?: SimTime
+  /** True if the machine's previous etcd was killed when the last entry that it had applied changed the members. */
+  readonly followsMemberChange: boolean
   log: string
   /** See `PlannedRequest.race`. */
   race?: string | undefined
@@ -149,21 +148,6 @@ export interface Plan {
   readonly subjects: readonly Subject[]
 }
 
-/** Returns when each machine or link that is paused, cut or without power at `time` fell silent. */
-export function listSilences({ operations }: Plan, time: SimTime): readonly SimTime[] {
-  let drops = new Map<string, SimTime>()
-  const pauses = new Map<number, SimTime>()
-  for (const one of operations.filter(({ at }) => at <= time)) {
-    if (one.kind === 'network') {
-      const rules = one.rules.filter((rule) => /host\d+ drop$/.test(rule))
-      drops = new Map(rules.map((rule) => [rule, drops.get(rule) ?? one.at]))
-    } else if (one.kind === 'signal-host' && one.signal === 'SIGSTOP') pauses.set(one.host, one.at)
-    else if ('host' in one && /^(signal-host|power-off)$/.test(one.kind)) pauses.delete(one.host)
-  }
-  // A machine that has not booted yet was never connected.
-  return [...drops.values(), ...pauses.values()].filter((at) => at > 0)
-}
-
 /** Why a scenario cannot run on real etcd. */
 export interface CannotRun {
   readonly reason: string
@@ -175,6 +159,8 @@ export interface PlanOptions {
   readonly bugs?: readonly string[] | undefined
   /** The times from which the run continues with another seed. */
   readonly reseeds?: readonly { readonly at: SimTime; readonly seed: string }[]
+  /** A separate seed for the phases of the members' periodic timers. */
+  readonly phaseSeed?: string
 }
 
 /** Simulates a scenario and returns the plan of its real run. It starts no real process. */
@@ -182,7 +168,19 @@ export function createPlan(scenario: Scenario, options: PlanOptions = {}): Plan 
   const reason = findStepLimit(scenario) ?? findScenarioLimit(scenario)
   if (reason !== undefined) return { reason }
   const { seed = scenario.seed, bugs = [] } = options
-  return new Planner(Simulation.start(scenario, { seed, bugs })).run(options)
+  const simulation = Simulation.start(scenario, { seed, bugs })
+  if (options.phaseSeed !== undefined) pinPhases(simulation, new Random(options.phaseSeed))
+  return new Planner(simulation).run(options)
+}
+
+/** A machine draws a phase at each start of etcd and in each term that it leads. */
+const PINNED_PHASES = 100
+
+function pinPhases(simulation: Simulation, random: Random): void {
+  for (const { name } of simulation.scenario.machines) {
+    const phases = Array.from({ length: PINNED_PHASES }, () => random.between(0, PHASE_STEPS - 1))
+    simulation.stubRandom(`${PHASE_STREAM} ${name}`, phases)
+  }
 }
 
 function findStepLimit({ steps }: Scenario): string | undefined {
@@ -230,6 +228,8 @@ class Planner {
   private readonly interrupted = new Set<Subject>()
   /** The requests on paused machines, whose clients have not started. */
   private readonly deferred = new Set<Subject>()
+  /** For each host whose last applied entry changed the members, the index of that entry. */
+  private readonly memberChanges = new Map<number, number>()
   /** The times at which a peer has been active for long enough to count as healthy. */
   private readonly healthyAt: SimTime[] = []
   /** Why all later outcomes count as races. Set at the first fault that needs exact timing. */
@@ -431,11 +431,12 @@ class Planner {
       this.cannotRunReason ??= `${machine} runs ${program}, which is not supported`
     const host = this.hostNumberOf(machine)
     const start = { host, version: etcdVersion, options: options as StartOptions }
-    const earlier = [...this.ended, ...this.running.values()].filter(
-      (one) => one.kind === 'process' && one.host === host,
-    )
+    const earlier = [...this.ended, ...this.running.values()]
+      .filter((one) => one.kind === 'process')
+      .filter((one) => one.host === host)
+    const followsMemberChange = earlier.at(-1)?.exit === 'SIGKILL' && this.memberChanges.has(host)
     const lifetime = { key: `etcd ${earlier.length} on ${machine}`, startedAt: this.simulation.now }
-    this.begin(id, { kind: 'process', label, log: '', ...start, ...lifetime })
+    this.begin(id, { kind: 'process', label, log: '', followsMemberChange, ...start, ...lifetime })
   }
 
   private begin(id: string | number, subject: Subject): void {
@@ -465,7 +466,10 @@ class Planner {
     const outcome = updateOutcomes(this.outcomes, record)
     const request = outcome && this.running.get(outcome.action.id)
     if (outcome !== undefined && request?.kind === 'request') {
-      if (outcome.firstOutputAt === t && request.outcome.firstOutputAt === null)
+      // A real watch can miss an event that comes just as it starts.
+      const isAwaited =
+        getLifetime(outcome.action) !== 'listening' || t - outcome.sentAt >= RESOLUTION_US
+      if (isAwaited && outcome.firstOutputAt === t && request.outcome.firstOutputAt === null)
         this.pending.push({ kind: 'await-output', subject: request })
       request.outcome = outcome
       if (outcome.endedAt !== null) this.end(outcome.action.id, 0)
@@ -479,14 +483,15 @@ class Planner {
       case 'journal.line': {
         if (event.text.includes('became active')) this.healthyAt.push(t + HEALTH_INTERVAL_US)
         const process = event.source.startsWith('etcd') ? this.findProcess(host) : undefined
-        if (process === undefined) return
-        process.log += `${event.text}\n`
-        if (SHUTDOWN.test(event.text)) process.stoppingAt ??= t
-        const stepsDown = event.text.includes('became follower') || process.stoppingAt !== undefined
-        if (event.text.includes('became leader')) process.ledUntil = Infinity
-        else if (stepsDown && process.ledUntil === Infinity) process.ledUntil = t
+        if (process !== undefined) process.log += `${event.text}\n`
         return
       }
+      case 'membership.applied':
+        this.memberChanges.set(host, event.index)
+        return
+      case 'raft.applied':
+        if (event.index !== this.memberChanges.get(host)) this.memberChanges.delete(host)
+        return
       case 'process.exited':
         this.end(event.process, event.code ?? event.signal ?? 0)
         return
@@ -602,7 +607,7 @@ class Planner {
     const { scenario, now } = simulation
     const label = this.probes.has(action.id)
       ? action.id
-      : `${formatTime(now)} ${formatAction(action)}`
+      : `${formatTime(now)} ${formatRequest(simulation, action)}`
     const isPublic = scenario.discovery?.service?.kind !== 'registry'
     const target = action.kind === 'request' ? simulation.network.names.get(hostOf(action.url)) : -1
     if (isPublic && isDiscoveryHost(simulation.network.hosts[target ?? -1]?.name ?? null))

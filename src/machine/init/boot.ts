@@ -8,7 +8,6 @@
 // disk.ts models the machine's disk, including the loss of unsynced writes in a crash. event.ts
 // defines the machine and process events.
 
-import { seconds } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { ProcessId, Program, ProgramInput, StartOptions } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
@@ -66,9 +65,6 @@ interface IgnitionRun {
   /** 1-based. */
   attempt: number
 }
-
-/** systemd's DefaultTimeoutStopSec. */
-const STOP_TIMEOUT_US = seconds(90)
 
 /**
  * The init program. On the first boot, Ignition runs before any unit starts (ignition/run.ts).
@@ -217,9 +213,9 @@ function handleInput(state: InitState, input: ProgramInput, systemd: Supervisor)
   } else if (input.kind === 'signal' && !state.isShuttingDown) {
     state.isShuttingDown = true
     for (const { definition } of units) requestJob(systemd, 'stop', definition.name)
-    system.setTimer('stop-timeout', 0, STOP_TIMEOUT_US)
   } else if (input.kind === 'timer' && input.timer === 'stop-timeout') {
-    for (const { process } of units) if (process > 0) system.kill(process, 'SIGKILL')
+    const process = units[input.key]?.process ?? 0
+    if (process > 0) system.kill(process, 'SIGKILL')
   } else if (input.kind === 'timer' && !state.isShuttingDown) {
     const agent = state.agents[input.key]
     if (input.timer === 'restart') handleRestart(systemd, input.key)

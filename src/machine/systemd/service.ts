@@ -109,15 +109,21 @@ function scheduleRestart({ units, system }: Supervisor, unit: Unit, inUs: Micros
   if (inUs < NEVER) system.setRetryTimer('restart', units.indexOf(unit), inUs, minUs)
 }
 
-/** Sends SIGTERM to the unit's process. The job keeps running until the process exits. */
-export function stopUnit({ system }: Supervisor, unit: Unit): JobProgress {
+/**
+ * Sends SIGTERM to the unit's process, and SIGKILL after `TimeoutStopSec=`. The job keeps running
+ * until the process exits.
+ */
+export function stopUnit({ system, units }: Supervisor, unit: Unit): JobProgress {
   // An agent has no process to signal: it stops when its unit no longer refers to it.
   if (unit.process <= 0) {
     unit.process = 0
     unit.state = 'inactive'
     return 'done'
   }
-  if (unit.state !== 'stopping') system.kill(unit.process, 'SIGTERM')
+  if (unit.state === 'stopping') return 'running'
+  const { stopTimeoutUs } = unit.definition
+  if (stopTimeoutUs < NEVER) system.setTimer('stop-timeout', units.indexOf(unit), stopTimeoutUs)
+  system.kill(unit.process, 'SIGTERM')
   unit.state = 'stopping'
   return 'running'
 }
@@ -143,7 +149,8 @@ export function recordExit(systemd: Supervisor, unit: Unit, exit: Exit): JobProg
   const ignoresStatus = state === 'stopping' || lines[unit.command]?.mayFail === true
   const isClean = exit.code === 0 || (!runsToCompletion && CLEAN_SIGNALS.has(exit.signal))
   const failure = isClean ? '' : exit.signal === null ? 'exit-code' : 'signal'
-  systemd.system.clearTimer('start-timeout', systemd.units.indexOf(unit))
+  for (const timer of ['start-timeout', 'stop-timeout'])
+    systemd.system.clearTimer(timer, systemd.units.indexOf(unit))
   unit.process = 0
   const role = isPreCommand ? 'Control' : 'Main'
   if (!ignoresStatus && !isClean)

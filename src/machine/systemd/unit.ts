@@ -5,6 +5,9 @@ import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
 import { type Assignment, parseUnitFile } from './unit-file.ts'
 import { parseTimeSpan, splitWords } from './words.ts'
 
+/** systemd's DefaultTimeoutStartSec and DefaultTimeoutStopSec. */
+const DEFAULT_TIMEOUT_US = 90_000_000
+
 /** `LogLevelMax=` values that suppress messages of level info. */
 const LEVELS_ABOVE_INFO: ReadonlySet<string> = new Set([
   'emerg',
@@ -37,6 +40,8 @@ export interface UnitDefinition {
   readonly startLimit: { readonly burst: number; readonly intervalUs: Micros }
   /** `TimeoutStartSec=`; `NEVER` if disabled. */
   readonly startTimeoutUs: Micros
+  /** `TimeoutStopSec=`; `NEVER` if disabled. */
+  readonly stopTimeoutUs: Micros
   readonly remainsAfterExit: boolean
   /** `LogLevelMax=` suppresses informational messages such as "Starting...". */
   readonly isQuiet: boolean
@@ -270,7 +275,9 @@ function toDefinition(
         10_000_000,
       ),
     },
-    startTimeoutUs: timeSpan(timeout, type === 'oneshot' ? NEVER : 90_000_000) || NEVER,
+    startTimeoutUs: timeSpan(timeout, type === 'oneshot' ? NEVER : DEFAULT_TIMEOUT_US) || NEVER,
+    stopTimeoutUs:
+      timeSpan(last('Service.TimeoutStopSec', 'Service.TimeoutSec'), DEFAULT_TIMEOUT_US) || NEVER,
     remainsAfterExit: isTrue(last('Service.RemainAfterExit')),
     isQuiet: LEVELS_ABOVE_INFO.has(last('Service.LogLevelMax')),
     requires: [...list('Unit.Requires'), ...bindsTo, ...linkedIn(`${name}.requires`, files)],
@@ -315,7 +322,7 @@ const ENUMS: ReadonlyMap<string, readonly [string, ReadonlySet<string>]> = new M
   ['LogLevelMax', ['log level', words('emerg alert crit err warning notice info debug')]],
 ])
 const TIME_SPANS = words(
-  'RestartSec TimeoutSec TimeoutStartSec StartLimitIntervalSec StartLimitInterval',
+  'RestartSec TimeoutSec TimeoutStartSec TimeoutStopSec StartLimitIntervalSec StartLimitInterval',
 )
 const BOOLEANS = words(
   'RemainAfterExit GuessMainPID RootDirectoryStartOnly NonBlocking SendSIGKILL',

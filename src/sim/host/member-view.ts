@@ -89,6 +89,12 @@ export interface MemberView {
    */
   readonly isVoter?: (id: string) => boolean
   /**
+   * 3.6 only: the members in Raft's configuration, while the member list is newer after a restart.
+   *
+   * @internal
+   */
+  readonly raftMembers?: readonly ListedMember[] | undefined
+  /**
    * 3.x only: true while the member transfers its leadership.
    *
    * @internal
@@ -225,3 +231,7 @@ export const NO_MEMBER: MemberView = {
   childrenOf: () => [],
   keys: () => ({ count: 0, v3: null, digest: 0 }),
 }
+
+/** Returns the members by which a member's Raft counts its majorities, with the learners. */
+export const listRaftMembers = (view: MemberView): readonly ListedMember[] =>
+  view.raftMembers ?? view.members

@@ -85,8 +85,8 @@ export interface System {
   /** Stops listening on a port, and resets the connections that were accepted on it. */
   closePort(port: number): void
   /**
-   * Stops listening on a port, and resets its idle connections. Returns true while a request on that
-   * port waits for its response. Streams stay open, but do not count.
+   * Stops listening on a port, and resets its idle connections. Returns true while a request or a
+   * stream on that port is still open.
    */
   drainPort(port: number): boolean
   /** Looks up the IP address of a host name or address. Even a timeout is reported at once. */
@@ -99,7 +99,7 @@ export interface System {
   writeHead(exchange: ExchangeId, head: ResponseHead): void
   /** Sends a chunk of the response body. */
   write(exchange: ExchangeId, body: Body): void
-  /** Returns true while the chunks of a response pile up because an earlier one was dropped. */
+  /** Returns true while this process's part of an exchange piles up, because a packet was not acknowledged. */
   isStalled(exchange: ExchangeId): boolean
   /** Ends a streamed response. */
   end(exchange: ExchangeId): void

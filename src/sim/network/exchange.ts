@@ -185,13 +185,15 @@ export function restartKeepAlive(env: NetworkEnv, exchange: Exchange): void {
 }
 
 /**
- * Probes a silent connection. The server's kernel answers, even if the process is paused.
+ * Probes a silent connection. The server's kernel answers, even if the process is paused. A connection
+ * with unacknowledged data is not probed, so it fails only after the last retransmission.
  *
  * Departure: a probe is answered at once, and random packet loss does not affect it.
  */
 function probeConnection(network: Network, env: NetworkEnv, exchange: Exchange): void {
   const { connection } = exchange
-  if (exchange.unansweredProbes === KEEP_ALIVE_PROBES) {
+  if (connection.unsentToServer.length > 0) restartKeepAlive(env, exchange)
+  else if (exchange.unansweredProbes === KEEP_ALIVE_PROBES) {
     failExchange(network, env, connection, exchange, 'header-timeout')
   } else if (isConnectionSevered(network, connection)) {
     exchange.unansweredProbes += 1

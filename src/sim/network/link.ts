@@ -59,6 +59,10 @@ export function createLink(options: {
   }
 }
 
+/** Returns true if no packet gets through the link, not even an acknowledgement. */
+export const dropsEverything = ({ cut, losePerMillion }: Link): boolean =>
+  cut || losePerMillion === 1_000_000
+
 /** Returns true if the link randomly drops, duplicates or reorders packets. */
 export function hasRandomFaults({
   losePerMillion,
@@ -132,7 +136,8 @@ function drawWithProbability(prng: Prng, stream: string, perMillion: number): bo
 
 const MAX_SYN_RETRIES = 6
 const MAX_DATA_RETRIES = 15
-const MIN_RTO_US = 200_000
+/** The time until the first retransmission. */
+export const MIN_RTO_US = 200_000
 const MAX_RTO_US = 120_000_000
 
 /** Returns how many retransmissions remain after the given attempt. */

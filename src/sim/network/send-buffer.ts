@@ -1,19 +1,15 @@
+import type { ExchangeId } from './http.ts'
 import type { Packet, PacketKind } from './packet.ts'
-import { type Connection, NO_PACKETS } from './state.ts'
+import { type Connection, type Network, NO_PACKETS } from './state.ts'
 
 /**
- * Returns the packets that a partition is holding in the sender's buffer.
+ * Returns the packets that a stalled connection is holding in the sender's buffer.
  *
- * A partition is modelled as a packet filter on the sending machine, so its kernel does not count
- * these packets as sent. It retries with exponential backoff, and immediately when the program
- * writes again. The whole buffer is then sent at once.
+ * A connection stalls when a packet or its acknowledgement is lost and no round trip is possible. The
+ * kernel then retransmits only the oldest packet, with exponential backoff, and sends the others once
+ * that one is acknowledged. A write does not end the stall.
  *
- * A connection with `Timeouts.hasKeepAlive` outlives long outages, so its packets are instead
- * modelled as lost in transit, also when the receiver is powered off. Only the next retransmission
- * ends such a stall, and a write does not.
- *
- * Source: Linux, net/ipv4/tcp_output.c, tcp_write_xmit; measured with a filter on both machines: a
- * 7.35 s stall ended with the next write, not with the next retry.
+ * Source: Linux, net/ipv4/tcp_timer.c, tcp_retransmit_timer; measured with a filter between the hosts.
  */
 export function getSendBuffer(
   connection: Connection,
@@ -22,12 +18,18 @@ export function getSendBuffer(
   return towards === 'server' ? connection.unsentToServer : connection.unsentToClient
 }
 
-/** Appends a packet to the send buffer. Returns false if it is already there. */
-export function addToSendBuffer(connection: Connection, packet: Packet): boolean {
+/** Returns true if what a process has sent on an exchange waits for a retransmission to get through. */
+export function isStalled(network: Network, id: ExchangeId, process: number): boolean {
+  const connection = network.exchanges.get(id)?.connection
+  if (connection === undefined) return false
+  return getSendBuffer(connection, connection.client === process ? 'server' : 'client').length > 0
+}
+
+/** Appends a packet to the send buffer, unless it is already there. */
+export function addToSendBuffer(connection: Connection, packet: Packet): void {
   const unsent = getSendBuffer(connection, packet.towards)
-  if (unsent.some(({ order }) => order === packet.order)) return false
+  if (unsent.some(({ order }) => order === packet.order)) return
   setSendBuffer(connection, packet.towards, [...unsent, packet])
-  return true
 }
 
 /** Empties the send buffer of one direction and returns its packets. */

@@ -1,14 +1,8 @@
 import type { NetworkEnv } from './environment.ts'
 import type { Body, ExchangeId, ResponseHead } from './http.ts'
 import type { PacketKind } from './packet.ts'
-import {
-  type Connection,
-  type Exchange,
-  getOrCreateLink,
-  type Network,
-  removeConnection,
-} from './state.ts'
-import { NO_PAYLOAD, sendToClient } from './transmit.ts'
+import { type Connection, type Exchange, type Network, removeConnection } from './state.ts'
+import { isConnectionSevered, NO_PAYLOAD, sendToClient } from './transmit.ts'
 
 export function sendResponseHead(
   network: Network,
@@ -26,11 +20,6 @@ export function sendResponseChunk(
   body: Body,
 ): void {
   send(network, env, id, 'chunk', null, body)
-}
-
-/** Returns true if chunks of a response are waiting for a retransmission to get through. */
-export function isResponseStalled(network: Network, id: ExchangeId): boolean {
-  return (network.exchanges.get(id)?.connection.unsentToClient.length ?? 0) > 0
 }
 
 export function endResponse(network: Network, env: NetworkEnv, id: ExchangeId): void {
@@ -99,8 +88,7 @@ function send(
 function writeToClosedClient(network: Network, env: NetworkEnv, id: ExchangeId): void {
   for (const connection of network.connections.all()) {
     if (connection.serving !== id || !connection.serverOpen || connection.clientOpen) continue
-    const link = getOrCreateLink(network, env.prng, connection.serverHost, connection.clientHost)
-    if (link.cut) return
+    if (isConnectionSevered(network, connection)) return
     sendToClient(network, env, connection, 'chunk', { ...NO_PAYLOAD, exchange: id }, 0)
     return
   }

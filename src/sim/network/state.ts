@@ -188,6 +188,8 @@ export interface NetworkRanges {
   }[]
   /** SYN retransmissions before exponential backoff starts; see `retransmitDelay`. Default: 0. */
   readonly linearSynRetries?: number
+  /** Whether a write ends a stall, as after a packet filter on the sender. Default: false. */
+  readonly filtersAtSender?: boolean
 }
 
 /** Maximum hosts per world. A link's rank is derived from `from * MAX_HOSTS + to`. */

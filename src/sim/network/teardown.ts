@@ -1,7 +1,9 @@
 import type { NetworkEnv } from './environment.ts'
 import { closeAsClient } from './exchange.ts'
+import { isGrpcBody } from './http.ts'
 import { closeAsServer } from './server.ts'
 import { type Network, removeConnection } from './state.ts'
+import { NO_PAYLOAD, sendToClient } from './transmit.ts'
 
 /**
  * Closes the connections of a process that has exited: with a FIN where it is the client, and a
@@ -29,6 +31,20 @@ export function closeProcessConnections(
   network.pools.delete(process)
 }
 
+/**
+ * Refuses the gRPC calls that wait for a process which exits before it has served clients. Their
+ * HTTP/2 handshake was never answered, so the clients have sent nothing and can safely try again.
+ */
+export function refuseWaitingCalls(network: Network, env: NetworkEnv, process: number): void {
+  for (const connection of network.connections.matching(({ server }) => server === process)) {
+    const exchange = network.exchanges.get(connection.serving)
+    if (exchange?.serving !== 'seen' || !isGrpcBody(exchange.request.body)) continue
+    if (!connection.serverOpen || !connection.clientOpen || exchange.request.isRelayed) continue
+    connection.serverOpen = false
+    sendToClient(network, env, connection, 'refuse', NO_PAYLOAD, 0)
+  }
+}
+
 /** Resets the connections that a process has accepted on a port. */
 export function closeAcceptedConnections(
   network: Network,
@@ -42,7 +58,7 @@ export function closeAcceptedConnections(
 
 /**
  * Resets the idle connections that a process has accepted on a port. Returns true if one of the
- * others has a complete request whose response has not begun.
+ * others has a request or a stream whose response has not ended.
  */
 export function drainAcceptedConnections(
   network: Network,
@@ -54,10 +70,7 @@ export function drainAcceptedConnections(
   for (const connection of accepted) {
     if (connection.serving === 0) closeAsServer(network, env, connection)
   }
-  return accepted.some(({ serving }) => {
-    const exchange = network.exchanges.get(serving)
-    return exchange?.serving === 'seen' && exchange.request.isOpen !== true
-  })
+  return accepted.some(({ serving }) => serving !== 0)
 }
 
 const acceptedConnections = ({ connections }: Network, process: number, port: number) =>

@@ -4,8 +4,10 @@ import type { Body, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
 import {
   checkLinkDrop,
   drawTransitTime,
+  dropsEverything,
   endsDropPeriod,
   type Link,
+  MIN_RTO_US,
   recordDrop,
   retransmitDelay,
   shouldDuplicate,
@@ -42,7 +44,7 @@ export function sendToServer(
   const order = connection.sentToServer
   connection.sentToServer += 1
   const packet = createPacket('server', kind, connection, link, order, env.now, payload)
-  if (bufferIfBacklogged(network, env, connection, link, packet)) return
+  if (bufferIfStalled(network, env, connection, packet)) return
   const at = Math.max(env.now + drawTransitTime(link, env.prng), connection.minArrivalAtServer)
   connection.minArrivalAtServer = at
   transmit(link, env, packet, at)
@@ -61,7 +63,7 @@ export function sendToClient(
   const order = connection.sentToClient
   connection.sentToClient += 1
   const packet = createPacket('client', kind, connection, link, order, env.now, payload)
-  if (bufferIfBacklogged(network, env, connection, link, packet)) return
+  if (bufferIfStalled(network, env, connection, packet)) return
   const transitUs = drawTransitTime(link, env.prng)
   const at = Math.max(env.now + delayUs + transitUs, connection.minArrivalAtClient)
   connection.minArrivalAtClient = at
@@ -69,39 +71,29 @@ export function sendToClient(
 }
 
 /**
- * Appends a data packet to a non-empty send buffer; see send-buffer.ts for when the buffer is
- * flushed. Returns false if the caller should send the packet itself.
+ * Keeps a new data packet if its direction of the connection is stalled. Returns false if the caller
+ * should send the packet.
+ *
+ * Departure: a FIN or reset discards the buffer. Linux would still deliver it before a FIN.
  */
-function bufferIfBacklogged(
+function bufferIfStalled(
   network: Network,
   env: NetworkEnv,
   connection: Connection,
-  link: Link,
   packet: Packet,
 ): boolean {
-  const { length } = getSendBuffer(connection, packet.towards)
-  if (length === 0) return false
+  if (getSendBuffer(connection, packet.towards).length === 0) return false
   if (!isDataPacket(packet.kind)) {
-    // A FIN or reset discards the buffer.
     drainSendBuffer(connection, packet.towards)
     return false
   }
-  const waitsForRetransmission = hasKeepAlive(network, connection)
-  if (length >= MAX_UNSENT && !waitsForRetransmission) {
-    drainSendBuffer(connection, packet.towards)
+  if (network.ranges.filtersAtSender === true && !isConnectionSevered(network, connection)) {
+    flushSendBuffer(network, env, packet)
     return false
   }
   addToSendBuffer(connection, packet)
-  if (!waitsForRetransmission && !isPartitioned(network, link))
-    flushSendBuffer(env, connection, link, packet.towards, null)
   return true
 }
-
-/** A send buffer that would exceed this number of packets is discarded. */
-const MAX_UNSENT = 1000
-
-const hasKeepAlive = ({ exchanges }: Network, connection: Connection): boolean =>
-  exchanges.get(connection.exchange)?.timeouts.hasKeepAlive === true
 
 /** Returns true if no packet of a connection can make a round trip. */
 export function isConnectionSevered(network: Network, connection: Connection): boolean {
@@ -120,22 +112,22 @@ export function isConnectionSevered(network: Network, connection: Connection): b
 function isPartitioned(network: Network, link: Link): boolean {
   const { hosts } = network
   return (
-    link.cut || dropsAllPackets(hosts[link.from]?.mode) || dropsAllPackets(hosts[link.to]?.mode)
+    dropsEverything(link) ||
+    dropsAllPackets(hosts[link.from]?.mode) ||
+    dropsAllPackets(hosts[link.to]?.mode)
   )
 }
 
-/** Sends the buffered packets, except the one that has just been `delivered`. */
-function flushSendBuffer(
-  env: NetworkEnv,
-  connection: Connection,
-  link: Link,
-  towards: Packet['towards'],
-  delivered: Packet | null,
-): void {
-  for (const packet of drainSendBuffer(connection, towards)) {
-    if (packet.order === delivered?.order) continue
-    const at = env.now + drawTransitTime(link, env.prng)
-    if (towards === 'server') connection.minArrivalAtServer = at
+/** Sends the other buffered packets, once a packet in their direction gets through. */
+function flushSendBuffer(network: Network, env: NetworkEnv, delivered: Packet): void {
+  const connection = network.connections.get(delivered.connection)
+  if (connection === undefined) return
+  const link = getOrCreateLink(network, env.prng, delivered.from, delivered.to)
+  let at = env.now
+  for (const packet of drainSendBuffer(connection, delivered.towards)) {
+    if (packet.order === delivered.order) continue
+    at = Math.max(at, env.now + drawTransitTime(link, env.prng))
+    if (packet.towards === 'server') connection.minArrivalAtServer = at
     else connection.minArrivalAtClient = at
     // Only a timeout lengthens the backoff. A lossy link can flush a packet many times in a moment.
     const resent = packet.attempt > 0 ? packet : toRetransmission(packet, connection, link)
@@ -227,14 +219,48 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
     return false
   }
   const reason = checkDrop(network, env, packet, link)
-  if (reason === undefined) {
-    if (link.dropped > 0 && endsDropPeriod(link, env.now)) endDropPeriod(network, env, link)
-    env.recordPacket(packet, 'delivered')
-    if (packet.attempt > 0) flushAfterRetransmission(network, env, packet, link)
-    return true
+  if (reason !== undefined) {
+    dropPacket(network, env, packet, reason)
+    return false
   }
-  dropPacket(network, env, packet, reason)
-  return false
+  const returnLink = findLink(network, packet.to, packet.from)
+  const isAcknowledged = returnLink === undefined || !dropsEverything(returnLink)
+  if (!isAcknowledged && isBehindUnsentData(network, packet)) {
+    retransmit(network, env, packet, link)
+    return false
+  }
+  if (link.dropped > 0 && endsDropPeriod(link, env.now)) endDropPeriod(network, env, link)
+  env.recordPacket(packet, 'delivered')
+  if (isAcknowledged) {
+    if (packet.attempt > 0) flushSendBuffer(network, env, packet)
+  } else if (isDataPacket(packet.kind)) retransmitUnacknowledged(network, env, packet, link)
+  return true
+}
+
+/** Returns true for a FIN or reset that follows data which a stalled connection has never sent. */
+function isBehindUnsentData({ connections }: Network, packet: Packet): boolean {
+  const connection = connections.get(packet.connection)
+  if (connection === undefined || !isClosingPacket(packet.kind)) return false
+  const { expectedByServer, expectedByClient } = connection
+  return packet.order > (packet.towards === 'server' ? expectedByServer : expectedByClient)
+}
+
+/**
+ * Handles a packet that has arrived, but whose acknowledgement is lost. The sender goes on writing
+ * until the first retransmission is due, and then stalls as if the packet had been dropped.
+ *
+ * Source: measured on Linux. Writes got through for 200 ms after the first one that was not acknowledged.
+ */
+function retransmitUnacknowledged(
+  network: Network,
+  env: NetworkEnv,
+  packet: Packet,
+  link: Link,
+): void {
+  const connection = network.connections.get(packet.connection)
+  if (connection === undefined) return
+  if (packet.attempt > 0) retransmit(network, env, packet, link)
+  else transmit(link, env, toRetransmission(packet, connection, link), env.now + MIN_RTO_US)
 }
 
 /** Returns true if the sender has been off at any time since it first sent the packet. */
@@ -262,18 +288,6 @@ export function dropPacket(
 
 const isForgotten = ({ forgotten }: Network, id: number): boolean =>
   forgotten.some(({ connection }) => connection === id)
-
-/** A retransmission got through, so the packets buffered after it can be sent. */
-function flushAfterRetransmission(
-  network: Network,
-  env: NetworkEnv,
-  packet: Packet,
-  link: Link,
-): void {
-  const connection = network.connections.get(packet.connection)
-  if (connection === undefined || getSendBuffer(connection, packet.towards).length === 0) return
-  flushSendBuffer(env, connection, link, packet.towards, packet)
-}
 
 function endDropPeriod(network: Network, env: NetworkEnv, link: Link): void {
   const from = network.hosts[link.from]?.name ?? ''
@@ -330,10 +344,7 @@ function retransmit(network: Network, env: NetworkEnv, packet: Packet, link: Lin
   }
   const isOpen = packet.towards === 'server' ? connection.clientOpen : connection.serverOpen
   if (!isOpen && !isClosingPacket(packet.kind)) return
-  const isStalled = hasKeepAlive(network, connection)
-    ? isConnectionSevered(network, connection)
-    : isPartitioned(network, link)
-  if (isDataPacket(packet.kind) && isStalled) {
+  if (isDataPacket(packet.kind) && isConnectionSevered(network, connection)) {
     addToSendBuffer(connection, packet)
     // Only the oldest buffered packet is retransmitted; the rest follow when it arrives.
     if (getSendBuffer(connection, packet.towards)[0]?.order !== packet.order) return

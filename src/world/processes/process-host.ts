@@ -32,10 +32,10 @@ import type {
 } from '../../sim/network/http.ts'
 import { checkReachability } from '../../sim/network/reachability.ts'
 import { writeRequestChunk } from '../../sim/network/request-stream.ts'
+import { isStalled } from '../../sim/network/send-buffer.ts'
 import {
   closeWithoutResponse,
   endResponse,
-  isResponseStalled,
   sendFullResponse,
   sendResponseChunk,
   sendResponseHead,
@@ -211,7 +211,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
   }
 
   isStalled(exchange: ExchangeId): boolean {
-    return isResponseStalled(this.core.network, exchange)
+    return isStalled(this.core.network, exchange, this.process)
   }
 
   end(exchange: ExchangeId): void {

@@ -481,6 +481,7 @@ const TABLE: FieldTable = {
     revision: 'number',
   },
   'kv.reads-skipped': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
+  'kv.writes-unlogged': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
   'lease.granted': { needs: ['etcd-3'], ...MEMBER, lease: ID, ttlUs: 'number' },
   'lease.extended': {
     needs: ['etcd-3'],

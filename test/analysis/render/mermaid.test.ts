@@ -66,7 +66,7 @@ longTest('draws messages dropped by a partition with a cross', () => {
     [
       "  p0-xp1: 15.084s lost (partition)",
       "  p0-xp2: 15.084s lost (partition)",
-      "  p2-xp0: 15.118s lost (partition)",
+      "  p2-xp0: 15.117s lost (partition)",
       "  p1-xp0: 15.157s lost (partition)",
     ]
   `)

@@ -1,6 +1,7 @@
 import { ms, seconds } from '../../../src/base/time.ts'
 import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { Server } from '../../../src/etcd/server/state.ts'
+import { PHASE_STREAM } from '../../../src/etcd/server/timer-phase.ts'
 import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
 import { DEFAULT_NETWORK, type ScheduledStep, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
@@ -37,6 +38,7 @@ export interface ReplayResult {
   readonly drawn: ReadonlyMap<string, readonly DrawnTimeout[]>
 }
 
+const MAX_PINNED_DRAWS = 100
 const MAX_EVENTS = 20_000_000
 const CLIENT_PORT = 2379
 const PEER_PORT = 2380
@@ -89,6 +91,9 @@ export function replayRecording(
   for (const machine of machines) {
     const times = startTimes(recording, machine, bootsOf(machine))
     world.stubRandom(`start-time ${MEMBER_PROGRAM}-3.4 ${machine}`, times)
+    // The recording fixes the times of the starts and elections, from which the timers count.
+    for (const stream of [PHASE_STREAM, 'load-time'])
+      world.stubRandom(`${stream} ${machine}`, Array(MAX_PINNED_DRAWS).fill(0))
     const secondaryTimes = startTimes(recording, machine, secondaryBoots(recording, machine))
     world.stubRandom(`start-time ${SECONDARY_PROGRAM}-3.4 ${machine}`, secondaryTimes)
   }
@@ -126,6 +131,7 @@ function toWorldConfig(recording: Recording, guess: Guess): WorldConfig {
       fsyncLatency: { from: 100, to: 100 },
       startTime: { from: 0, to: seconds(10) },
       linearSynRetries: 4,
+      filtersAtSender: true,
     },
     discovery: null,
     machines: toMachineConfigs(recording),

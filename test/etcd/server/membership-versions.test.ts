@@ -164,7 +164,7 @@ longTest(
     const outcomes = ['1', '2', '3', '4', '5', '6'].map((seed) =>
       exitsOf(onBare('3.5', steps, 14, seed), 'm2').join(),
     )
-    expect(new Set(outcomes)).toEqual(new Set(['', '0']))
+    expect(new Set(outcomes)).toEqual(new Set(['', '0', '1']))
   },
 )
 

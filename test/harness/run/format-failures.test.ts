@@ -32,9 +32,9 @@ duration: 15s
     expect(text).toContain(`There was no raft.became-leader with term 7.
   Expected: event: { kind: "raft.became-leader", term: 7 }
   Received: count: 0
-  Nearest:  term: 3 on m1 at 11.182s
+  Nearest:  term: 3 on m1 at 11.18s
   Source:   c.yaml:3:10`)
-    expect(text).toMatch(/10\.000s .*power loss on m2.*11\.182s +m1 +becomes leader in term 3/s)
+    expect(text).toMatch(/10\.000s .*power loss on m2.*11\.180s +m1 +becomes leader in term 3/s)
   })
 
   test('can be after the deadline', () => {

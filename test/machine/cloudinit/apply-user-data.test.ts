@@ -103,6 +103,7 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
       conflicts: ['etcd2.service'],
       startLimit: { burst: 5, intervalUs: 10_000_000 },
       startTimeoutUs: 90_000_000,
+      stopTimeoutUs: 90_000_000,
       remainsAfterExit: false,
       isQuiet: false,
       requires: [],

@@ -71,16 +71,26 @@ test.each([
   expect(rows.find((row) => row.includes('exits'))).toContain(error)
 })
 
-test('a new member exits if it cannot resolve its own entry of the initial cluster', () => {
-  const { verdict } =
-    runText(`cluster: { size: 1, flags: [--initial-cluster=m1=http://a.test:2380] }
+test.for([
+  [
+    'exits after 30 s',
+    '1m',
+    '{ by: 32s, since: 30s, on: m1, journal: "(lookup a.test: i/o timeout))" }',
+  ],
+  ['starts once it can', '20s', '{ by: 24s, since: 20s, event: { kind: server.listening } }'],
+])(
+  'a new member that cannot resolve its own entry of the initial cluster %s',
+  ([, outage, expected]) => {
+    const { verdict } =
+      runText(`cluster: { size: 1, flags: [--initial-cluster=m1=http://a.test:2380] }
 machines: [{ name: m1, names: [a.test] }]
-steps: [{ at: 0s, dns: { state: silent } }]
-expect: [{ by: 4s, on: m1, journal: "(lookup a.test: i/o timeout))" }]
-duration: 4s`)
+steps: [{ at: 0s, dns: { state: silent }, duration: ${outage} }]
+expect: [${expected}]
+duration: 32s`)
 
-  expect(verdict).toEqual(PASSED)
-})
+    expect(verdict).toEqual(PASSED)
+  },
+)
 
 longTest.each(['0.4', '3.4', '3.6'])(
   'discovery of etcd %s succeeds once DNS is back',

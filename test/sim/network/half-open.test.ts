@@ -99,16 +99,17 @@ test('delivers a request in flight when its client loses power, and leaks no con
   expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })
 
-test('the first write after a partition heals flushes the send buffer', () => {
+test('a write after a partition has healed waits for the next retransmission', () => {
   const sim = new RequestWorld().startServer('streaming').startClient('10.0.0.1', 'no-timeout')
   sim.run(ms(400))
   sim.do(PARTITION).run(ms(120))
   sim.do({ kind: 'kill', machine: 'b', program: 'test-client', signal: 'SIGKILL' })
   sim.run(ms(3100))
 
-  // The FIN itself is not retransmitted until 6.2 s after it was first sent.
-  sim.do(HEAL).run(ms(100))
-
+  // Retransmissions are due 3 s and 6.2 s after the first loss.
+  sim.do(HEAL).run(ms(2900))
+  expect(sim.count('toy.aborted')).toBe(0)
+  sim.run(ms(300))
   expect(sim.count('toy.aborted')).toBe(1)
 })
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hours, minutes, ms, seconds } from '../../../src/base/time.ts'
 import { compile } from '../../../src/harness/run/compile.ts'
-import { scenario } from '../../../src/harness/scenario/build.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
 import type { WorldConfig } from '../../../src/world/config.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
@@ -131,6 +131,14 @@ test('a packet is dropped after its last retransmission, with or without fast-fo
   const skipped = simulate(idle04('1'), schedule, [minutes(24.5)], false)
 
   expect(skipped === simulate(idle04('1'), schedule, [minutes(24.5)], true)).toBe(true)
+})
+
+test('a week with a one-way cut is skipped', () => {
+  const steps = [{ at: '10s', 'partition-oneway': { from: 'follower', to: 'leader' } }]
+  const week = scenario({ 'etcd-version': '3.6', cluster: 3, steps, duration: '7d' })
+
+  // A week of heartbeats alone has 30 million events.
+  expect(runScenario(week, { maxEvents: 1_000_000 }).verdict).toEqual({ kind: 'passed' })
 })
 
 test('a long-held lock and its expiry are the same with or without fast-forwarding', () => {

@@ -5,7 +5,11 @@ import { isMajority } from '../../../base/majority.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { TokenView } from '../../../etcd/discovery/service/token-view.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
-import type { ListedMember, MemberView } from '../../../sim/host/member-view.ts'
+import {
+  type ListedMember,
+  listRaftMembers,
+  type MemberView,
+} from '../../../sim/host/member-view.ts'
 import { resolveHost } from '../../../sim/network/dns.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import type { Connectivity } from '../../../world/connectivity.ts'
@@ -145,7 +149,9 @@ export const findEntryOf = (member: MemberView, list: MemberView): ListedMember 
   list.members.find((entry) => idOf(entry, list) === (member.id ?? member.name))
 
 const listVoters = (list: MemberView): readonly string[] =>
-  list.members.map((entry) => idOf(entry, list)).filter((id) => list.isVoter?.(id) ?? true)
+  listRaftMembers(list)
+    .map((entry) => idOf(entry, list))
+    .filter((id) => list.isVoter?.(id) ?? true)
 
 /** Returns true if the members include a majority of the voters in the member list of `list`. */
 export function hasMajority(members: readonly RunningMember[], list: MemberView): boolean {

@@ -27,7 +27,7 @@ export function startRaftTrack(
   { source, raft, clusterId }: ApiEventOf<'api.state-loaded'>,
   promised: RaftTrack['promised'],
 ): RaftTrack {
-  const id = BigInt(`0x${source.member || 0}`).toString()
+  const id = toDecimalId(source.member)
   state.memberIds.set(raft.id, id)
   startTerm(state, clusterId, raft.term)
   return {
@@ -55,16 +55,25 @@ function startTerm({ lastTerms }: V3State, clusterId: string, term: number): voi
   if (term > (lastTerms.get(clusterId) ?? 0)) lastTerms.set(clusterId, term)
 }
 
-/** Records the model's current voters. Call it whenever the model's members may have changed. */
-export function trackVoters({
-  shadow: { raft },
-  history,
-}: Pick<Context, 'shadow' | 'history'>): void {
-  const voters = [...history.model.members].flatMap(([id, member]) =>
-    member === null || member.isLearner ? [] : id,
-  )
+/**
+ * Records the voters at an applied index: those of the model, unless Raft has later ones from the
+ * database. Call it whenever the model's members may have changed.
+ */
+export function trackVoters(
+  { shadow: { raft, settings }, history }: Pick<Context, 'shadow' | 'history'>,
+  index: number,
+): void {
+  const stored = settings.raftMembers
+  const voters =
+    stored !== null && index < stored.index
+      ? stored.members.flatMap(({ id, isLearner }) => (isLearner ? [] : toDecimalId(id)))
+      : [...history.model.members].flatMap(([id, member]) =>
+          member?.isLearner === false ? id : [],
+        )
   raft.voterSets = [...raft.voterSets, voters]
 }
+
+const toDecimalId = (hexId: string): string => BigInt(`0x${hexId || 0}`).toString()
 
 /**
  * Returns the votes and acknowledgements that each member has sent in a term, by decimal member ID.
@@ -192,9 +201,10 @@ function checkCandidate(context: Context, { term, context: reason }: Message): v
   const { state, shadow } = context
   const { raft, settings } = shadow
   const report = (problem: string) => context.report('raft-quorum', problem, { term })
-  if (isLearner(context)) report('a learner stood for election')
   if (shadow.history !== undefined && !raft.voterSets.some((voters) => voters.includes(raft.id)))
-    report('a member that is not a voter stood for election')
+    report(
+      `${isLearner(context) ? 'a learner' : 'a member that is not a voter'} stood for election`,
+    )
   if (reason !== TRANSFER_CONTEXT) return
   if (supportIn(state, settings.clusterId, term - 1).get(raft.id)?.isTransferTarget) return
   report(

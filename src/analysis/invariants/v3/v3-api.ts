@@ -325,7 +325,7 @@ function onApiEvent(
   else if (event.kind === 'raft.read-requested') trackReadRequest(context, event)
   else if (event.kind === 'raft.confirmation-received') trackConfirmation(context, event)
   else if (event.kind === 'api.state-loaded') {
-    restore(context, loadHistory(state, key, event))
+    restore(context, loadHistory(state, key, event), event.index)
     if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)
   } else if (event.kind === 'api.state-saved') {
     saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
@@ -436,7 +436,7 @@ function loadHistory(
   return cloneHistory(saved.history)
 }
 
-function restore(context: Context, history: History | undefined): void {
+function restore(context: Context, history: History | undefined, index: number): void {
   const { shadow } = context
   if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv)
   // Calls that arrived while the member had no model cannot be checked against the new model.
@@ -447,7 +447,7 @@ function restore(context: Context, history: History | undefined): void {
   shadow.activeAt = context.now
   if (history === undefined) return
   trackLogins({ ...context, history })
-  trackVoters({ shadow, history })
+  trackVoters({ shadow, history }, index)
 }
 
 function receive(
@@ -496,7 +496,7 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
   let expected: CallEntry['expected']
   if (command.api === 'members') {
     expected = applyMemberChange(context, command.memberChange, refusal)
-    trackVoters(context)
+    trackVoters(context, index)
   } else if (command.api === 'v3') {
     const { user } = command.logged.authInfo
     if (call?.user !== undefined && user !== '' && user !== call.user) {

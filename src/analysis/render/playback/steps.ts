@@ -79,13 +79,19 @@ export function createSteps(source: StepSource) {
  * to the next step, except that a summary ends on the first heartbeat of the idle cluster.
  */
 function countOwnFrames(range: readonly Frame[], isSummary: boolean): number {
-  const lastTraced = range.findLastIndex(({ source }) => source === 'trace')
-  const end = range.findIndex(
-    ({ t, source }, at) =>
-      at > Math.max(0, lastTraced) &&
-      (source !== 'raft' || t - (range[at - 1]?.t ?? 0) > EXCHANGE_GAP_US),
+  let last = Math.max(
+    0,
+    range.findLastIndex(({ source }) => source === 'trace'),
   )
-  return end < 0 ? range.length : end + Number(isSummary && range[end]?.source === 'heartbeat')
+  for (const [at, { t, source }] of range.entries()) {
+    if (at <= last) continue
+    if (t - (range[last]?.t ?? 0) > EXCHANGE_GAP_US) break
+    // A heartbeat can fall into the exchange.
+    if (source === 'raft') last = at
+    else if (source !== 'heartbeat') break
+  }
+  const end = Math.min(last + 1, range.length)
+  return end + Number(isSummary && range[end]?.source === 'heartbeat')
 }
 
 /**

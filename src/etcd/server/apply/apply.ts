@@ -105,6 +105,7 @@ export function applySnapshot(
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
   recoverMembership(replica.membership, saved.nodes)
+  replica.storedMembers = null
   const { backend, rules } = replica
   const { granted } = backend.users
   recoverBackend(backend, saved.v3, rules.member)

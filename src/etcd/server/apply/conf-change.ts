@@ -8,6 +8,7 @@ import { emitEvent } from '../../shared/emit.ts'
 import { compareIds, toRaftId } from '../ids.ts'
 import { logEvent } from '../logger.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
+import { profileOf } from '../profile.ts'
 import { releaseStreamDials } from '../transport/stream-reader.ts'
 import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
 import { applyingProfile } from './cluster-version.ts'
@@ -89,7 +90,10 @@ export function applyMemberChange(
     return { kind: 'rejected', reason }
   }
   const appliesToRaft = memberChange.kind !== 'remove' || replica.rules.member.appliesRemovalToRaft
-  applyConfChange(replica.raft, appliesToRaft ? change : toNoop(change))
+  const isInRaft =
+    profileOf(system).readsVotersFromDatabase &&
+    replica.applied.index <= (replica.storedMembers?.index ?? 0)
+  if (!isInRaft) applyConfChange(replica.raft, appliesToRaft ? change : toNoop(change))
   updateMembership(replica, memberChange, system)
   const { name } = replica.config
   const { clusterId, members } = replica.membership

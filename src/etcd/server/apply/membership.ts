@@ -24,6 +24,13 @@ export interface Membership {
   downgradeTarget: string | null
 }
 
+/** The members as of a log index, in the backend database; see stored-members.ts. */
+export interface StoredMembers {
+  readonly index: number
+  readonly members: readonly Member[]
+  readonly removed: readonly HexId[]
+}
+
 /** Creates an empty membership that knows only the local member's ID. */
 export function createMembership(clusterId: HexId, ownId: HexId): Membership {
   const idsByRaftId = new Map([[toRaftId(ownId), ownId]])
@@ -246,6 +253,14 @@ export function recordMemberIds({ idsByRaftId }: Membership, entries: readonly S
 
 /** Rebuilds the membership from a saved store, such as a snapshot. */
 export function recoverMembership(membership: Membership, entries: readonly SavedKey[]): void {
+  const valueAt = (key: string) => entries.find(({ path }) => path === key)?.value
+  membership.version = valueAt(CLUSTER_VERSION_PATH) ?? null
+  membership.downgradeTarget = valueAt(DOWNGRADE_PATH) || null
+  recoverMembers(membership, entries)
+}
+
+/** Rebuilds the current and the removed members from a saved store. */
+export function recoverMembers(membership: Membership, entries: readonly SavedKey[]): void {
   recordMemberIds(membership, entries)
   const values = new Map<string, string>()
   for (const { path, value } of entries) {
@@ -253,8 +268,6 @@ export function recoverMembership(membership: Membership, entries: readonly Save
   }
   membership.members = new Map()
   membership.removed.clear()
-  membership.version = values.get(CLUSTER_VERSION_PATH) ?? null
-  membership.downgradeTarget = values.get(DOWNGRADE_PATH) || null
   for (const [path, value] of values) {
     const [, removed] = /^\/0\/removed_members\/([0-9a-f]+)$/.exec(path) ?? []
     if (removed !== undefined) membership.removed.add(removed)

@@ -10,7 +10,7 @@ import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import type { Transport } from '../transport/state.ts'
-import type { MemberChangeError, Membership } from './membership.ts'
+import type { MemberChangeError, Membership, StoredMembers } from './membership.ts'
 import type { Backend } from './v3/backend.ts'
 
 /**
@@ -26,6 +26,8 @@ export interface Replica {
   /** The v3 backend. */
   readonly backend: Backend
   readonly membership: Membership
+  /** The members from the database, while they are newer than the applied entries. */
+  storedMembers: StoredMembers | null
   readonly transport: Transport
   /** Open v2 watch requests, keyed by the store's watcher number. */
   readonly watches: Map<number, ExchangeId>
@@ -42,8 +44,8 @@ export interface Replica {
 
 /** The reason for a shutdown in progress. */
 export type ShutdownState =
-  /** The member accepts no more clients, and finishes their pending requests. */
-  | { readonly kind: 'draining'; readonly signal: 'SIGTERM' | 'SIGINT' }
+  /** The member accepts no more clients on a port, and finishes their pending requests. */
+  | { readonly kind: 'draining'; readonly signal: 'SIGTERM' | 'SIGINT'; readonly port: number }
   | {
       readonly kind: 'transferring'
       readonly to: HexId

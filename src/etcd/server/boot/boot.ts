@@ -4,7 +4,7 @@
 // `startEtcd` runs the synchronous part: it binds the listeners (`listeners.ts`), opens the data
 // directory (`data-dir.ts`) and decides whether to bootstrap, join, restart or proxy
 // (`bootstrap-mode.ts`). Each wait after that is a `BootStep` (`state.ts`) that `handleBootInput`
-// advances: the database lock, discovery, a peer's member list, the peers' versions
+// advances: the database lock, DNS (`lookups.ts`), discovery, a peer's member list, the peers' versions
 // (`version-check.ts`), or the fsyncs that create the WAL (`create-wal.ts`). The result
 // is a `RaftPlan` for `../start-member.ts`.
 //
@@ -13,7 +13,7 @@
 
 import { formatGoDuration } from '../../../base/go/duration.ts'
 import { formatUrlFailure, parseUrl } from '../../../base/go/url.ts'
-import { type Micros, seconds } from '../../../base/time.ts'
+import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { ProgramInput, StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { V2DiscoveryOutcome } from '../../discovery/v2/client.ts'
@@ -36,7 +36,7 @@ import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
-import { inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
+import { inspectDataDir, isWalCorrupt, readStoredMembers } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   type MembersFetchResult,
@@ -81,7 +81,8 @@ import {
 } from './discovery-failure.ts'
 import { exitWithError, failStart, logServerClosed } from './exit.ts'
 import { bindListeners, bindMetrics } from './listeners.ts'
-import type { Boot, BootStep, MemberBootstrapMode, NonMemberPhase, RaftPlan } from './state.ts'
+import { checkWithLookups, LOOKUP_RETRY_TIMER } from './lookups.ts'
+import type { Boot, BootStep, MemberBoot, NonMemberPhase, RaftPlan } from './state.ts'
 import {
   advanceVersionCheck,
   exitIfDataIsUnsupported,
@@ -96,6 +97,18 @@ import {
  */
 const BOOTSTRAP_TIMEOUT_US = seconds(1)
 const FETCH_CLUSTER_TIMEOUT_US = seconds(10)
+
+/** Timer for the moment at which a joining member binds its ports. */
+export const LOADED_TIMER = 'loaded'
+
+/**
+ * How much the time until etcd binds its ports varies. It decides whether a joining member finds
+ * the port of another one open, and waits for an answer. For other starts, it is part of the time
+ * until Raft starts; see create-wal.ts.
+ *
+ * Source: measured with 3.5.30. Two members that were started together waited in 4 of 20 runs.
+ */
+const MAX_LOAD_US = ms(40)
 
 /**
  * Starts a process: reads the configuration, inspects the data directory, binds the ports and
@@ -181,7 +194,10 @@ function readAndBoot(
   if (mode.kind !== 'proxy') {
     const { hasMember } = dataDir
     const { hasAllFiles = false } = options
-    return bootMember({ config, rules, hasMember, branch: mode.kind, files, hasAllFiles }, system)
+    const member = { config, rules, hasMember, branch: mode.kind, files, hasAllFiles }
+    if (mode.kind !== 'join') return bootMember(member, system)
+    system.setTimer(LOADED_TIMER, 0, system.randomInt('load-time', 0, MAX_LOAD_US))
+    return { kind: 'loading', member }
   }
   const error = dataDir.hasProxy ? undefined : validateProxyConfig(config, system)
   if (error !== undefined) return exitWithError(error, system)
@@ -209,16 +225,8 @@ function validateProxyConfig(config: Config, system: System): string | undefined
   return typeof resolved === 'string' ? resolved : undefined
 }
 
-interface MemberBoot {
-  readonly config: Config
-  readonly rules: EtcdServerRules
-  readonly hasMember: boolean
-  readonly branch: MemberBootstrapMode
-  readonly files: NonNullable<StartOptions['files']>
-  readonly hasAllFiles: boolean
-}
-
-function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefined {
+/** Binds the ports of a member and continues until the first wait. */
+export function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefined {
   const { config: given, rules, hasMember, branch, files } = member
   // Upstream validates the configuration again in StartEtcd, so its warnings are logged twice.
   printOutputLines(given.logLines, system)
@@ -330,16 +338,26 @@ function firstStep(
     if (isWalCorrupt(config, system))
       return failStart(config, 'server', 'walpb: crc mismatch', system)
     if (exitIfDataIsUnsupported(config, system)) return undefined
-    const error = validateLearnerCount(config, readLearnerCount(config, system))
+    const members = readStoredMembers(config, system)?.members ?? []
+    const error = validateLearnerCount(config, countLearners(members))
     if (error !== undefined) return failStart(config, 'server', error, system)
     if (!profileOf(system).hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
     return createStartingStep({ kind: 'restart' }, system)
   }
+  if (branch === 'new') return checkBootstrap(config, system.monotonic(), system)
   const urls = initialUrlsMap(config)
-  const error =
-    branch === 'join' ? validateJoinExisting(config, urls) : validateBootstrap(config, urls, system)
-  if (error !== undefined) return failStart(config, 'server', error, system)
-  return branch === 'join' ? joinStep(config, urls, system) : bootstrapStep(config, urls, system)
+  const error = validateJoinExisting(config, urls)
+  return error === undefined
+    ? joinStep(config, urls, system)
+    : failStart(config, 'server', error, system)
+}
+
+function checkBootstrap(config: Config, sinceUs: Micros, system: System): BootStep | undefined {
+  const urls = initialUrlsMap(config)
+  const check = checkWithLookups((dns) => validateBootstrap(config, urls, dns), sinceUs, system)
+  if (check === 'retry') return { kind: 'resolving', sinceUs, fetched: null }
+  if (check.result !== undefined) return failStart(config, 'server', check.result, system)
+  return bootstrapStep(config, urls, system)
 }
 
 /** Returns the initial cluster. With discovery, it contains only the local member. */
@@ -428,13 +446,19 @@ export function handleBootInput(
       boot.step = openDirectory({ ...boot, ...step }, step.waitStartUs, system) ?? step
       return undefined
     }
+    case 'resolving':
+      if (input.kind !== 'timer' || input.timer !== LOOKUP_RETRY_TIMER) return undefined
+      if (step.fetched !== null)
+        return handleFetchedCluster(boot, step.fetched, step.sinceUs, system)
+      boot.step = checkBootstrap(boot.config, step.sinceUs, system) ?? step
+      return undefined
     case 'checking-bootstrapped': {
       const fetched = advanceMembersFetch(step.fetch, input, system)
       return fetched && handleBootstrapCheck(boot, step, fetched, system)
     }
     case 'fetching-cluster': {
       const fetched = advanceMembersFetch(step.fetch, input, system)
-      return fetched && handleFetchedCluster(boot, fetched, system)
+      return fetched && handleFetchedCluster(boot, fetched, system.monotonic(), system)
     }
     case 'checking-versions':
       return handleVersionCheck(boot, advanceVersionCheck(boot, step, input, system), system)
@@ -513,7 +537,12 @@ function handleBootstrapCheck(
   return prepareRaftStart(boot, { kind: 'bootstrap', ...plan }, system)
 }
 
-function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: System): undefined {
+function handleFetchedCluster(
+  boot: Boot,
+  fetched: MembersFetchResult,
+  sinceUs: Micros,
+  system: System,
+): undefined {
   const { config } = boot
   if (fetched.kind === 'failed') {
     return failStart(
@@ -523,12 +552,17 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
       system,
     )
   }
-  const match = matchExistingCluster(
-    config.name,
-    createInitialMembers(initialUrlsMap(config), clusterToken(config)),
-    fetched,
+  const listed = createInitialMembers(initialUrlsMap(config), clusterToken(config))
+  const lookup = checkWithLookups(
+    (dns) => matchExistingCluster(config.name, listed, fetched, dns),
+    sinceUs,
     system,
   )
+  if (lookup === 'retry') {
+    boot.step = { kind: 'resolving', sinceUs, fetched }
+    return undefined
+  }
+  const match = lookup.result
   if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
   const { clusterId, members } = fetched
   const check = startVersionCheck(boot, { id: match.id, clusterId, members }, system)

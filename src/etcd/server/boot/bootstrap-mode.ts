@@ -14,7 +14,7 @@ import type { BootstrapPlan } from './state.ts'
 /** Peer URLs by member name, as in `--initial-cluster`. */
 export type UrlsMap = ReadonlyMap<string, readonly string[]>
 
-type Resolver = Pick<System, 'lookUpAddress'>
+export type Resolver = Pick<System, 'lookUpAddress'>
 
 type LocalMember = Pick<Config, 'name' | 'advertisePeerUrls' | 'discovery'>
 
@@ -166,8 +166,6 @@ const formatGoList = (urls: readonly string[]): string =>
 /**
  * Compares two sets of URLs after resolving their host names. Returns etcd's description of the
  * difference, or undefined if they are equal.
- *
- * Departure: a failed lookup is final; etcd retries it for 30 s.
  */
 function urlDifference(
   a: readonly string[],

@@ -14,7 +14,7 @@ import { runRaftAction } from '../raft/raft-node.ts'
 import { commitDatabase, flushWal } from '../raft/storage.ts'
 import type { Server } from '../state.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
-import { logServerClosed } from './exit.ts'
+import { exitAsRemoved, logServerClosed } from './exit.ts'
 
 const TRANSFER_POLL_US = ms(100)
 
@@ -30,8 +30,8 @@ const SHUTDOWN_DELAY_US = ms(5)
  */
 export function continueShutdown(server: Server, system: System): void {
   const { leaving } = server
-  if (leaving?.kind === 'draining' && !drainClients(server, system))
-    stopServing(server, leaving.signal, system)
+  if (leaving?.kind === 'draining' && !system.drainPort(leaving.port))
+    drainClients(server, leaving.signal, portsAfter(server, leaving.port), system)
   if (leaving?.kind === 'lingering' && server.monitor.inFlight === null) {
     if (leaving.signal !== null) {
       stopAndExit(server, leaving.signal, system)
@@ -107,24 +107,42 @@ export function onSignal(server: Server, signal: 'SIGTERM' | 'SIGINT', system: S
   const { leaving } = server
   if (leaving !== null && 'signal' in leaving && leaving.signal !== null) return
   logInterrupt(signal, system)
-  if (leaving === null && profileOf(system).drainsClients && drainClients(server, system)) {
-    server.leaving = { kind: 'draining', signal }
-    system.setTimer(SHUTDOWN_TIMER, 0, requestTimeoutUs(server))
-  } else stopServing(server, signal, system)
+  const isDraining = leaving === null && profileOf(system).drainsClients
+  drainClients(server, signal, isDraining ? clientPorts(server) : [], system)
 }
 
-const clientPorts = ({ config }: Server): readonly number[] =>
-  [...config.clientListen, ...config.httpListen, ...config.metricsListen].map(({ port }) => port)
+const clientPorts = ({ config }: Server): readonly number[] => [
+  ...new Set(
+    [...config.clientListen, ...config.httpListen, ...config.metricsListen].map(({ port }) => port),
+  ),
+]
+
+function portsAfter(server: Server, port: number): readonly number[] {
+  const ports = clientPorts(server)
+  return ports.slice(ports.indexOf(port) + 1)
+}
 
 /**
- * Refuses new clients, and returns true while requests are pending.
+ * Closes one port after the other. Each waits for up to the request timeout while requests are pending
+ * on it or streams, such as watches, are open.
  *
- * Departure: etcd also waits for streams, such as watches.
+ * Departure: etcd closes each listen URL on its own, in a random order.
+ * Source: etcd v3.5.30, embed/etcd.go, Close and stopServers; measured on 3.5 to 3.7.
  */
-const drainClients = (server: Server, system: System): boolean =>
-  clientPorts(server)
-    .map((port) => system.drainPort(port))
-    .includes(true)
+function drainClients(
+  server: Server,
+  signal: 'SIGTERM' | 'SIGINT',
+  ports: readonly number[],
+  system: System,
+): void {
+  const port = ports.find((one) => system.drainPort(one))
+  if (port === undefined) {
+    stopServing(server, signal, system)
+    return
+  }
+  server.leaving = { kind: 'draining', signal, port }
+  system.setTimer(SHUTDOWN_TIMER, 0, requestTimeoutUs(server))
+}
 
 function stopServing(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   if (server.leaving?.kind === 'draining') server.leaving = null
@@ -193,7 +211,8 @@ export function onShutdownTimer(server: Server, system: System): void {
   const { leaving } = server
   if (leaving === null || leaving.kind === 'lingering') return
   if (leaving.kind === 'draining') {
-    stopServing(server, leaving.signal, system)
+    system.closePort(leaving.port)
+    drainClients(server, leaving.signal, portsAfter(server, leaving.port), system)
     return
   }
   if (leaving.kind !== 'transferring') {
@@ -205,7 +224,7 @@ export function onShutdownTimer(server: Server, system: System): void {
       return
     }
     stopServer(server, system)
-    system.exit(0)
+    exitAsRemoved(server.serving.isReady, system)
     return
   }
   const { to, sinceUs, signal } = leaving

@@ -1,4 +1,5 @@
 import type { Micros } from '../../../base/time.ts'
+import type { StartOptions } from '../../../sim/host/program.ts'
 import type { V2DiscoveryClient } from '../../discovery/v2/client.ts'
 import type { V3DiscoveryClient } from '../../discovery/v3/client.ts'
 import type { IncomingRequest } from '../api/state.ts'
@@ -8,11 +9,12 @@ import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import type { V2Proxy } from '../proxy/state.ts'
 import type { MemberQuery } from '../transport/member-query.ts'
-import type { MembersFetch } from '../transport/members-fetch.ts'
+import type { MembersFetch, MembersFetchResult } from '../transport/members-fetch.ts'
 import type { OpenDatabaseResult } from './data-dir.ts'
 
 /** The phases of a process other than running as a member. */
 export type NonMemberPhase =
+  | { readonly kind: 'loading'; readonly member: MemberBoot }
   | { readonly kind: 'booting'; readonly boot: Boot }
   | { readonly kind: 'proxy'; readonly proxy: V2Proxy }
   | { readonly kind: 'ended' }
@@ -37,6 +39,12 @@ export interface Boot {
 export type BootStep =
   /** Another process holds the lock on the backend database. */
   | (Extract<OpenDatabaseResult, { kind: 'locked-out' }> & { readonly branch: MemberBootstrapMode })
+  /** A lookup has failed while the member checked its flags, or compared them with the `fetched` cluster. */
+  | {
+      readonly kind: 'resolving'
+      readonly sinceUs: Micros
+      readonly fetched: MembersFetchResult | null
+    }
   /** Checks with the other initial members whether this member was already bootstrapped. */
   | {
       readonly kind: 'checking-bootstrapped'
@@ -70,6 +78,13 @@ export interface StartingStep {
   readonly kind: 'starting'
   readonly plan: RaftPlan
   readonly syncsLeft: number
+}
+
+/** What a process knows before it binds the ports of a member. */
+export interface MemberBoot extends Pick<Boot, 'config' | 'rules' | 'hasMember'> {
+  readonly branch: MemberBootstrapMode
+  readonly files: NonNullable<StartOptions['files']>
+  readonly hasAllFiles: boolean
 }
 
 /** The bootstrap modes that start a member rather than a proxy. */

@@ -1,12 +1,13 @@
 import { hashCombine } from '../../../base/hash.ts'
 import type { System } from '../../../sim/host/system.ts'
+import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
 import { emitApiEvent } from '../api-event.ts'
 import { applyCommand } from '../apply/apply.ts'
 import { applyingProfile } from '../apply/cluster-version.ts'
-import { decodeEntry } from '../apply/entry.ts'
+import { decodeEntry, type EntryCommand } from '../apply/entry.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
 import { promoteLeases } from '../apply/v3/leases.ts'
@@ -23,6 +24,8 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   const { index, term } = entry
   // After a restart, the log may still hold entries that the snapshot already covers.
   if (index <= server.applied.index) return
+  for (const unlogged of server.driver.unlogged)
+    if (unlogged.index === index) applyUnloggedWrites(server, unlogged.writes, system)
   const { name } = server.config
   const clusterId = server.membership.clusterId
   const { command: decoded, id, isSync, digest } = decodeEntry(entry)
@@ -42,28 +45,13 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   if (command.api === 'v3') addToBatch(server, command.logged.operation, system)
   const applied = applyCommand(server, command, system)
   const exchange = completeRequest(server.requests, id, applied, system)?.exchange ?? 0
-  if (command.api !== 'v2') {
-    const refusal = refusalOf(applied)
-    emitApiEvent(
-      server,
-      {
-        kind: 'api.applied',
-        profile: applyingProfile(server),
-        index,
-        term,
-        command,
-        exchange,
-        refusal,
-      },
-      system,
-    )
-  }
+  if (command.api !== 'v2') emitApplied(server, command, applied, exchange, system)
   if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)
   }
   if (command.api === 'v3') commitBatchIfDue(server, command.logged.operation, applied, system)
+  if (command.api === 'members' || command.api === 'cluster') commitMembers(server, system)
   if (command.api === 'members') {
-    commitMembers(server, system)
     const isRemoval = command.memberChange.kind === 'remove' && applied.kind !== 'rejected'
     if (isRemoval && profileOf(system).commitsDeletionsAtOnce) commitDatabase(server, system)
   }
@@ -82,6 +70,29 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
     digest,
     store,
   })
+}
+
+function applyUnloggedWrites(server: RaftMember, writes: readonly Entry[], system: System): void {
+  for (const entry of writes) {
+    const { command } = decodeEntry(entry)
+    emitApplied(server, command, applyCommand(server, command, system), 0, system)
+  }
+}
+
+function emitApplied(
+  server: RaftMember,
+  command: EntryCommand,
+  result: ApplyResult,
+  exchange: ExchangeId,
+  system: System,
+): void {
+  const { index, term } = server.applied
+  const details = { index, term, command, exchange, refusal: refusalOf(result) }
+  emitApiEvent(
+    server,
+    { kind: 'api.applied', profile: applyingProfile(server), ...details },
+    system,
+  )
 }
 
 function refusalOf(applied: ApplyResult) {
@@ -106,6 +117,7 @@ export function emitStateLoaded(
     dataDir,
     raft: { id, term, vote, lastIndex: server.driver.storage.lastIndex },
     clusterId,
+    raftMembers: profileOf(system).readsVotersFromDatabase ? server.storedMembers : null,
     profile: profileOf(system),
     electionTicks,
     tickUs,

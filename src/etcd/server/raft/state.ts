@@ -44,6 +44,20 @@ export interface RaftDriver {
   readonly heartbeats: Map<number, Micros>
   /** Proposals that are queued until a leader is known. */
   proposals: readonly Proposal[]
+  /** The MsgSnap messages whose snapshots have yet to be taken. */
+  snapshots: readonly Message[]
+  readonly unlogged: readonly UnloggedWrites[]
+}
+
+/**
+ * Writes that `--force-new-cluster` has discarded from the log, although the database has them. The
+ * simulated backend is rebuilt from the log, so they are applied just before the entry at `index`.
+ *
+ * Departure: etcd also skips any later v3 request whose index is not above theirs.
+ */
+export interface UnloggedWrites {
+  readonly index: number
+  readonly writes: readonly Entry[]
 }
 
 /** The v3 requests that have been applied since the last commit of the backend database. */

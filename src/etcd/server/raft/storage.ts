@@ -2,7 +2,7 @@ import { memoize } from '../../../base/memoize.ts'
 import { DAMAGED_RECORD, type Disk, TORN_RECORD } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { createLessor } from '../../lease/lessor.ts'
-import { EMPTY_ENTRY, type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
+import { type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
 import { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
@@ -10,7 +10,8 @@ import { emitEvent } from '../../shared/emit.ts'
 import { decodeSnapshotState, encodeSnapshotState, type SnapshotState } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { decodeEntry } from '../apply/entry.ts'
-import { countLearners, createMembership, recoverMembership } from '../apply/membership.ts'
+import type { StoredMembers } from '../apply/membership.ts'
+import { createMembership, recoverMembership } from '../apply/membership.ts'
 import { type DatabaseSnapshot, saveDatabase } from '../apply/v3/snapshot-db.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
@@ -18,7 +19,7 @@ import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { defaultSnapshotCount } from '../options/config-check.ts'
 import { profileOf } from '../profile.ts'
-import type { RaftMember, WalRecord } from './state.ts'
+import type { RaftMember, UnloggedWrites, WalRecord } from './state.ts'
 
 /** The first WAL record, which identifies the member and its cluster. */
 interface WalMetadata {
@@ -127,10 +128,9 @@ interface DatabaseFile {
   readonly compacted: number
   /** Index of the last v3 request that the database has committed. */
   readonly consistentIndex: number
-  /** The number of learners in the member list. Default: 0. */
-  readonly learners?: number
-  /** Index of the last change of the member list that the database has. Default: 0. */
-  readonly membersIndex?: number
+  /** Absent until the member has applied a change of the member list. */
+  readonly members?: StoredMembers | undefined
+  readonly unlogged?: readonly UnloggedWrites[]
   /** True from `snapshot restore` until the member's first start. */
   readonly isRestored: boolean
   /**
@@ -155,12 +155,11 @@ export function commitDatabase({ config, backend, driver }: RaftMember, system: 
   driver.batch = null
   system.clearTimer(DATABASE_COMMIT_TIMER, 0)
   const { compacted } = backend.keys
-  const { learners = 0, membersIndex = 0 } = readDatabase(config, system.disk)
+  const { content: _, ...stored } = readDatabase(config, system.disk)
   const file: DatabaseFile = {
+    ...stored,
     compacted,
     consistentIndex: batch.lastIndex,
-    learners,
-    membersIndex,
     isRestored: false,
   }
   system.disk.commit(databaseFile(config), file)
@@ -197,16 +196,28 @@ export function readDatabaseContent(
 export const readConsistentIndex = (config: Config, system: System): number =>
   readDatabase(config, system.disk).consistentIndex
 
-/** Returns the number of learners in the member list of the backend database. */
-export const readLearnerCount = (config: Config, system: System): number =>
-  readDatabase(config, system.disk).learners ?? 0
+/** Returns the writes of the backend database that are no longer in the log. */
+export const readUnloggedWrites = (config: Config, system: System): readonly UnloggedWrites[] =>
+  readDatabase(config, system.disk).unlogged ?? []
 
-/** Records in the backend database that the member list has changed. */
+/** Returns the member list of the backend database, if it has one. */
+export const readStoredMembers = (config: Config, system: System): StoredMembers | undefined =>
+  readDatabase(config, system.disk).members
+
+/**
+ * Writes the member list to the backend database, unless that has a later one.
+ *
+ * Departure: etcd commits only a removal at once, and other changes with the next batch.
+ */
 export function commitMembers({ config, membership, applied }: RaftMember, system: System): void {
   const stored = readDatabase(config, system.disk)
-  const learners = countLearners(membership.members.values())
-  const membersIndex = Math.max(stored.membersIndex ?? 0, applied.index)
-  system.disk.commit(databaseFile(config), { ...stored, learners, membersIndex })
+  if (applied.index <= (stored.members?.index ?? 0)) return
+  const members = {
+    index: applied.index,
+    members: [...membership.members.values()],
+    removed: [...membership.removed],
+  }
+  system.disk.commit(databaseFile(config), { ...stored, members } satisfies DatabaseFile)
 }
 
 /** Returns the contents of the snapshot file, if there is one. */
@@ -386,8 +397,8 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     fields: { 'snapshot-index': applied.index },
     capnslog: [['I', 'etcdserver', `saved snapshot at index ${applied.index}`]],
   })
-  const compactTo = applied.index - catchUpEntriesOf(server)
-  if (compactTo > storage.firstIndex) {
+  const compactTo = findCompactionIndex(server)
+  if (compactTo >= storage.firstIndex) {
     storage.compact(compactTo)
     logLine(system, 'I', 'etcdserver', `compacted raft log at ${compactTo}`)
   }
@@ -400,8 +411,12 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
   })
 }
 
-const catchUpEntriesOf = ({ rules, config }: RaftMember): number =>
-  rules.limits.catchUpEntries ?? config.catchUpEntries
+/**
+ * Returns the last entry that a compaction of the log discards. The first always goes, so every
+ * member that joins afterwards needs a snapshot.
+ */
+const findCompactionIndex = ({ rules, config, applied }: RaftMember): number =>
+  Math.max(1, applied.index - (rules.limits.catchUpEntries ?? config.catchUpEntries))
 
 function encodeState({ store, backend, rules }: RaftMember): string {
   const includesLeases = rules.member.savesLeases
@@ -420,8 +435,9 @@ function encodeState({ store, backend, rules }: RaftMember): string {
 function compactLogIfDue(server: RaftMember, system: System): void {
   const { applied, driver, raft } = server
   const { storage } = driver
-  const compactTo = applied.index - catchUpEntriesOf(server)
-  if (compactTo - storage.firstIndex < profileOf(system).logCompactionEntries) return
+  const compactTo = findCompactionIndex(server)
+  const backlog = storage.firstIndex === 1 ? applied.index - 1 : compactTo - storage.firstIndex
+  if (backlog < profileOf(system).logCompactionEntries) return
   const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, '')
   if (typeof snapshot !== 'string') storage.compact(compactTo)
 }
@@ -437,11 +453,9 @@ export function captureSnapshot(server: RaftMember): Snapshot {
  * that remove all other members.
  *
  * The commit index in the WAL can lag behind the backend, because it is written without an fsync.
- * From 3.5 on, the entries that the backend has applied are kept. In 3.4, a v3 request that the
- * backend has committed survives even if its entry is discarded.
+ * From 3.5 on, the entries that the backend has applied are kept. 3.4 discards them, so that their
+ * writes survive only in this member's database (etcd issue 14009).
  *
- * Departure: the entries of those requests are kept in 3.4 too. etcd 3.4.23 discards them, so
- * members that join later never get those writes (etcd issue 14009).
  * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode, getIDs,
  * createConfigChangeEnts.
  */
@@ -452,17 +466,29 @@ export function forceNewCluster(
 ): LoadedMember {
   const { term, vote, commit: storedCommit } = loaded.storage.hardState
   const { lastIndex } = loaded.storage
-  const { consistentIndex, membersIndex = 0 } = readDatabase(config, system.disk)
-  const { forcesFromConsistentIndex } = profileOf(config)
-  const applied = Math.max(consistentIndex, forcesFromConsistentIndex ? membersIndex : 0)
-  const commit = Math.max(storedCommit, Math.min(applied, lastIndex))
-  const keptUpTo = forcesFromConsistentIndex ? commit : storedCommit
-  const kept = entriesUpTo(loaded.storage, commit).map((entry) =>
-    entry.index <= keptUpTo || decodeEntry(entry).command.api === 'v3'
-      ? entry
-      : { ...EMPTY_ENTRY, term: entry.term, index: entry.index },
+  const database = readDatabase(config, system.disk)
+  const applied = Math.min(
+    Math.max(database.consistentIndex, database.members?.index ?? 0),
+    lastIndex,
   )
-  const lost = lastIndex - keptUpTo
+  const commit = profileOf(config).forcesFromConsistentIndex
+    ? Math.max(storedCommit, applied)
+    : storedCommit
+  const kept = entriesUpTo(loaded.storage, commit)
+  const writes = entriesUpTo(loaded.storage, Math.min(database.consistentIndex, lastIndex)).filter(
+    (entry) => entry.index > commit && decodeEntry(entry).command.api === 'v3',
+  )
+  if (writes.length > 0) {
+    const unlogged = [...(database.unlogged ?? []), { index: commit + 1, writes }]
+    system.disk.commit(databaseFile(config), { ...database, unlogged } satisfies DatabaseFile)
+    emitEvent(system, {
+      kind: 'kv.writes-unlogged',
+      name: config.name,
+      memberId: loaded.id,
+      index: commit + 1,
+    })
+  }
+  const lost = lastIndex - commit
   if (lost > 0) {
     logLine(system, 'I', 'etcdserver', `discarding ${lost} uncommitted WAL entries `)
   }

@@ -14,6 +14,7 @@ import type { HexId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
 import { sortedMembers } from '../member.ts'
 import { profileOf } from '../profile.ts'
+import { drawPhase } from '../timer-phase.ts'
 import {
   advanceMemberQuery,
   type MemberQuery,
@@ -36,6 +37,8 @@ export interface VersionMonitor {
   remaining: readonly HexId[]
   /** Start of the round, on the monotonic clock. */
   readonly startedUs: Micros
+  /** The Raft term in which the previous round ended. */
+  term: number
 }
 
 /** Source: etcd v3.4.23, etcdserver/server.go, monitorVersionInterval. */
@@ -61,7 +64,7 @@ export function onVersionTimer(server: VersionMonitorMember, system: System): vo
     return
   }
   const remaining = sortedMembers(server.membership.members.values()).map(({ id }) => id)
-  server.monitor = { inFlight: null, results: [], remaining, startedUs: system.monotonic() }
+  server.monitor = { ...server.monitor, results: [], remaining, startedUs: system.monotonic() }
   queryNextMember(server, system)
 }
 
@@ -130,7 +133,11 @@ function decideVersion(server: VersionMonitorMember, system: System): void {
   // Departure: upstream starts the interval when the round ends, so rounds drift by a few
   // milliseconds. Aligning them to whole seconds keeps an idle cluster periodic.
   const driftUs = (system.monotonic() - monitor.startedUs) % seconds(1)
-  system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US - driftUs)
+  // Departure: upstream counts from the election. The seed shortens the first interval, because a
+  // real election is not at the same time in every run.
+  const phaseUs = monitor.term === server.raft.term ? 0 : drawPhase(system, INTERVAL_US - driftUs)
+  monitor.term = server.raft.term
+  system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US - driftUs - phaseUs)
   if (!server.leadership.isLeader) return
   const known = monitor.results.filter((release) => release !== null).map(toClusterVersion)
   const [lowest] = known.length === monitor.results.length ? known.sort() : []

@@ -48,6 +48,8 @@ export const STREAM_KINDS: readonly StreamKind[] = ['msgapp', 'message']
 /** A member's connections to all other members. Upstream: `rafthttp.Transport`. */
 export interface Transport {
   readonly view: TransportView
+  /** By how much the first link heartbeat to each peer is early. */
+  readonly heartbeatPhaseUs: Micros
   /** Links to the members in the member list, by Raft ID. */
   readonly peers: PeerLinks<PeerLink>
   /** Links to members that contacted this one before it applied their addition, by Raft ID. */
@@ -187,9 +189,10 @@ export type TransportCall =
     }
   | { readonly kind: 'probe'; readonly link: number; readonly prober: ProberKind }
 
-export function createTransport(view: TransportView): Transport {
+export function createTransport(view: TransportView, heartbeatPhaseUs: Micros = 0): Transport {
   return {
     view,
+    heartbeatPhaseUs,
     peers: new PeerLinks(),
     remotes: new PeerLinks(),
     calls: new InFlightMap(),

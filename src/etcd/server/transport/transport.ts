@@ -91,7 +91,7 @@ export function addPeer(transport: Transport, peer: TransportPeer, system: Syste
     )
     dialStream(transport, { link, stream }, system)
   }
-  system.setTimer(LINK_HEARTBEAT_TIMER, link.number, LINK_HEARTBEAT_US)
+  system.setTimer(LINK_HEARTBEAT_TIMER, link.number, LINK_HEARTBEAT_US - transport.heartbeatPhaseUs)
   startProbing(link, system)
 }
 

@@ -58,7 +58,8 @@ export function describeRequest(
   }
 }
 
-function formatRequest(run: RunView, action: RequestAction): string {
+/** Formats a request with the machine that sends it and, if that is another one, the member that it asks. */
+export function formatRequest(run: RunView, action: RequestAction): string {
   const from = action.from === 'operator' ? '' : ` on ${action.from}`
   if (action.kind === 'raw-request') return `${action.method} ${action.path}${from}`
   if (action.kind === 'request')

@@ -28,7 +28,7 @@ export const CONNECTION_STEPS = {
   'half-open': defineInstantStep(
     hostStep(
       'half-open',
-      "Closes the server's end of the connections from and to these hosts, silently. A client finds out only when it next sends, so a watch without keepalive waits for ever.",
+      "Closes the server's end of the connections from and to these hosts, silently. A client finds out only when it next sends, so a watch without keepalive waits for ever. etcdctl pings every 10s.",
     ),
   ),
   'idle-drop': defineFaultStep(

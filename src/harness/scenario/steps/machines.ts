@@ -364,7 +364,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service. The program `app` is the applications of a test, which restart after 1s.',
+        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service. After SIGTERM, etcd 3.5 and later waits up to 7s for open requests and watches. The program `app` is the applications of a test, which restart after 1s.',
       ),
     resolve(step, input) {
       const defaults = { program: 'etcd', signal: 'SIGKILL' } as const

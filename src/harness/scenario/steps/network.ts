@@ -148,7 +148,11 @@ export const NETWORK_STEPS = {
     isFault: true,
   },
   'partition-oneway': defineFaultStep({
-    schema: z.strictObject(linkFields).describe('Drops all packets in one direction.'),
+    schema: z
+      .strictObject(linkFields)
+      .describe(
+        'Drops all packets in one direction. TCP then gets no acknowledgements, so the other direction stalls too: what `to` writes on a connection gets through for 200 ms from its next write. To keep the other direction working, use `hold`.',
+      ),
     resolve: (step, input) =>
       resolveLinks(step, input).map((link) => ({ kind: 'partition-oneway', ...link })),
     serialize: (action: ActionOfKind<'partition-oneway'>) => serializeLink(action),

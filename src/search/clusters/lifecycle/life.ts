@@ -186,7 +186,10 @@ export class Life {
     this.data[key] = value
     this.do({ put: { key, value, to: this.anyMember() } }, 0.5)
     this.expect({ members: [...this.members], store: { ...this.data }, on: [...this.members] })
-    const machine = nameMachines(this.machineCount).filter((name) => !this.failing.has(name))
+    // A removed member that starts again can exit with code 1.
+    const machine = nameMachines(this.machineCount).filter(
+      (name) => !this.failing.has(name) && !this.retired.includes(name),
+    )
     if (machine.length > 0)
       this.expectNoneSince(this.episodeStart, {
         kind: 'process.exited',

@@ -440,7 +440,7 @@ describe.each(sampleCases(V3_VERSIONS))(
     }
 
     test('answers once it has caught up', () => {
-      expect(readBehind(1)).toMatchObject({ failure: undefined, messages: [{ count: 1 }] })
+      expect(readBehind(3)).toMatchObject({ failure: undefined, messages: [{ count: 1 }] })
     })
 
     test('rejects the token from 3.5 on, if it has missed nothing else', () => {

@@ -78,6 +78,21 @@ test.each(
   expect(times).toEqual([end, end])
 })
 
+test.each(
+  sampleCases([
+    ['3.4', 13],
+    ['3.5', 20],
+    ['3.6', 20],
+    ['3.7', 20],
+  ]),
+)('on %s, a member with an open watch exits at %d s', (version, end) => {
+  const [exit] = stopLeader(version, [
+    { at: '12s', etcdctl: { run: 'watch a', to: 'head', from: 'operator' } },
+  ])
+
+  expect(exit).toBe(end)
+})
+
 test('a leader refuses clients while it transfers its leadership to a silent peer', () => {
   const [exit, refusal] = stopLeader('3.6', [
     { at: '12.9s', pause: 'followers' },

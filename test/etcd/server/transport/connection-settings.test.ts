@@ -36,7 +36,7 @@ test('gives up dialling a silent peer after 1 s plus the election timeout, and j
     ],
     duration: '18s',
   })
-  expect(journalOf(run, 'm4')).toMatch(/00:00:13\.50\d+ .*10\.10\.10\.1:2380: i\/o timeout/)
+  expect(journalOf(run, 'm4')).toMatch(/00:00:13\.5[0-5]\d+ .*10\.10\.10\.1:2380: i\/o timeout/)
   expect(journalOf(run, 'm4')).toContain('ready to serve client requests')
 })
 

@@ -88,9 +88,9 @@ describe('a member that loses power', () => {
       { at: '27s', etcdctl: { run: 'member remove $m1', to: 'm2' } },
       { ...get('45s', '--consistency=s'), as: 'serializable' },
       { ...get('45s', '--consistency=l'), as: 'linearizable' },
-      { ...get('200s', '--consistency=s'), as: 'later' },
+      { ...get('900s', '--consistency=s'), as: 'later' },
     ]
-    expect(resultsOf(runScenario(withLeaderM1(version, steps, '205s')))).toMatchObject({
+    expect(resultsOf(runScenario(withLeaderM1(version, steps, '905s')))).toMatchObject({
       serializable: expect.stringContaining(read),
       linearizable: expect.stringMatching(/^1 /),
       later: expect.stringMatching(/^1 /),

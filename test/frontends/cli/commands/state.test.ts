@@ -64,7 +64,9 @@ longTest('shows learners and v3 keys', async () => {
 })
 
 longTest('does not take different member lists for different keys', async () => {
-  const { clusters }: Report = JSON.parse(await stateAt('one-bad-url', '--json')).report
+  const { clusters }: Report = JSON.parse(
+    await stateAt('one-bad-url', '--at', '20s', '--json'),
+  ).report
   const keysOf = (name: string) =>
     clusters[0]?.members.find((member) => member.name === name)?.data.replace(/^[^;]*; /, '')
 

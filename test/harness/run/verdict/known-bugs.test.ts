@@ -150,6 +150,7 @@ longTest.each([
   ['removed-before-commit-spread', 'removed-member-restarts'],
   ['removed-before-commit-spread', 'unwritten-commit-index'],
   ['removed-before-commit-spread', 'removal-blocks-joiner'],
+  ['removed-before-commit-spread', 'removal-only-in-database'],
   ['stuck-snapshotting', 'snapshot-before-heartbeat'],
   ['snapshot-drops-pending-write', 'sync-dropped-by-snapshot'],
   ['snapshot-from-deposed-leader', 'term-lost-by-snapshot'],
@@ -230,6 +231,7 @@ longTest('read-from-removed-leader: a read is not excused if Raft still has seve
 steps:
   - { at: 8s, etcdctl: move-leader $m1 }
   - { at: 9s, etcdctl: { run: put k old, to: m1 } }
+  - { at: 11s, slow-disk: { machine: m3, by: 50ms } }
   - { at: 12s, etcdctl: { run: member remove $m3, to: m1 } }
   - { at: 13s, etcdctl: { run: member remove $m1, to: m1 } }
   - { at: 13.2s, isolate: m2 }

@@ -3,6 +3,7 @@
 
 import { isRoutineLogLine } from '../../../../base/text/log-line.ts'
 import type { SimTime } from '../../../../base/time.ts'
+import { STOPPED_BEFORE_READY } from '../../../../etcd/server/boot/exit.ts'
 import { isHarmful } from '../../../../world/actions/action-properties.ts'
 import { isEffective } from '../../../../world/actions/effects.ts'
 import { isDiscoveryHost } from '../../../../world/host-roles.ts'
@@ -69,7 +70,9 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   const records = [...simulation.eventsOfKind(new Set(['raft.became-leader', 'process.exited']))]
   const ofCluster = records.filter(({ machine }) => !isDiscoveryHost(machine))
   const elections = ofCluster.filter(({ event }) => event.kind === 'raft.became-leader')
-  const exits = ofCluster.flatMap((record) => toExit(simulation, record))
+  // A skipped exit repeats an earlier one, and reading the events around it is slow.
+  const executed = new Set(listExecutedExits(simulation).map(({ seq }) => seq))
+  const exits = listExits(simulation, ofCluster, executed)
   const isStopping = ({ name }: MachineView): boolean =>
     simulation.activeFaults.some(({ action }) => action.kind === 'stop' && action.machine === name)
   const counts = {
@@ -83,8 +86,6 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   const firstFault = simulation.effects.all.find(
     (effect) => isHarmful(effect.action) && (!effect.isFinal || isEffective(effect)),
   )
-  // A skipped exit repeats an earlier one, and reading the events around it is slow.
-  const executed = new Set(listExecutedExits(simulation).map(({ seq }) => seq))
   const unintended = listUnintendedExits(input, exits, executed)
   const panicking = new Set<string>()
   const repeatsOrIsPanic = (exit: EtcdExit): boolean => {
@@ -112,14 +113,12 @@ const listExecutedExits = (simulation: Simulation): readonly TraceRecord[] => [
 
 /** Returns the cluster's exits of etcd with an error, each with the error that etcd reported. */
 export const listErrorExits = (simulation: Simulation) =>
-  listExecutedExits(simulation)
-    .flatMap((record) => (isDiscoveryHost(record.machine) ? [] : toExit(simulation, record)))
-    .map((exit) => ({
-      machine: exit.machine,
-      at: exit.at,
-      code: exit.code,
-      reason: findReason(exit),
-    }))
+  listExits(simulation, listExecutedExits(simulation)).map((exit) => ({
+    machine: exit.machine,
+    at: exit.at,
+    code: exit.code,
+    reason: findReason(exit),
+  }))
 
 const isPanic = (exit: EtcdExit): boolean =>
   exit.code === PANIC_CODE && !FLAG_ERROR.test(findReason(exit))
@@ -130,9 +129,30 @@ const listMachines = (simulation: Simulation): readonly MachineView[] =>
 const isRunning = ({ programs, paused }: MachineView): boolean => !paused && programs.some(isEtcd)
 
 /**
- * Returns the exit if it is etcd's and reports an error. An etcd that is killed has no exit code,
- * and one that was removed from its cluster exits with 0.
+ * Returns the exits of the cluster's etcd that report an error. That of a removed member is none,
+ * although its code can be 1.
+ *
+ * @param executed The exits that fast-forwarding has not skipped. Default: all.
  */
+function listExits(
+  simulation: Simulation,
+  records: readonly TraceRecord[],
+  executed?: ReadonlySet<number>,
+): readonly EtcdExit[] {
+  const isRemoved = new Map<string, boolean>()
+  return records
+    .flatMap((record) => (isDiscoveryHost(record.machine) ? [] : toExit(simulation, record)))
+    .filter((exit) => {
+      if (executed?.has(exit.seq) ?? true)
+        isRemoved.set(exit.machine, exit.listRecords().some(reportsRemoval))
+      return !isRemoved.get(exit.machine)
+    })
+}
+
+const reportsRemoval = ({ event }: TraceRecord): boolean =>
+  event.kind === 'journal.line' && event.text.includes(`"error":"${STOPPED_BEFORE_READY}"`)
+
+/** Returns the exit if it is etcd's and its code is not 0. An etcd that is killed has no exit code. */
 function toExit({ trace }: Simulation, record: TraceRecord): readonly EtcdExit[] {
   const { event, machine, seq, t: at } = record
   if (event.kind !== 'process.exited' || !isEtcd(event.program) || machine === null) return []

@@ -5,7 +5,11 @@
 import { isMajority } from '../../../../base/majority.ts'
 import { seconds } from '../../../../base/time.ts'
 import { clusterStatus } from '../../../../sim/host/cluster-status.ts'
-import type { ListedMember } from '../../../../sim/host/member-view.ts'
+import {
+  type ListedMember,
+  listRaftMembers,
+  type MemberView,
+} from '../../../../sim/host/member-view.ts'
 import { isDisturbedForever } from '../../../../world/actions/active-faults.ts'
 import type { Assertion } from '../../../scenario/scenario.ts'
 import { describeViolation, endSentence, type FailureFacts } from '../../failure.ts'
@@ -120,8 +124,14 @@ function isStuckBecauseOf(
     recordsOf(run, 'etcd.configured', machine).length === 0
   const isVoter = (machine: string) =>
     !members.some((member) => member.machine === machine && member.view.isLearner)
-  const lacksQuorum = (listed: readonly ListedMember[]): boolean => {
-    const voters = listed.map(machineOf).filter(isVoter)
+  // A learner that has not received the log does not know that it is one.
+  const votersOf = (view: MemberView): readonly string[] =>
+    listRaftMembers(view)
+      .filter((entry) => view.detailsOf?.(entry)?.isLearner !== true)
+      .map(machineOf)
+      .filter(isVoter)
+  const lacksQuorum = (view: MemberView): boolean => {
+    const voters = votersOf(view)
     const others = voters.filter((machine) => !isVictim(machine) && !isAbsent(machine))
     const { length } = connectivity.findLargestGroup(others)
     const withVictims = length + voters.filter(isVictim).length
@@ -131,7 +141,7 @@ function isStuckBecauseOf(
   }
   // Member lists can differ, and one candidate with a majority of its own list is enough.
   const canWin = ({ machine: candidate, view: own }: (typeof members)[number]): boolean => {
-    const voters = own.members.map(machineOf).filter(isVoter)
+    const voters = votersOf(own)
     const votes = notFollowing.filter(
       ({ machine, view }) =>
         voters.includes(machine) &&
@@ -146,15 +156,15 @@ function isStuckBecauseOf(
   }
   if (leader === undefined) {
     if (members.some(canWin)) return false
-    const lists = members.map(({ view }) => view.members).filter(({ length }) => length > 0)
-    if (lists.length > 0) return lists.some(lacksQuorum)
+    const views = members.map(({ view }) => view).filter((view) => view.members.length > 0)
+    if (views.length > 0) return views.some(lacksQuorum)
     const started = machines.filter(
       ({ name }) => recordsOf(run, 'etcd.configured', name).length > 0,
     )
     const size = discovery?.size ?? started.length
     return !isMajority(size - new Set(victims).size, size)
   }
-  if (lacksQuorum(leader.view.members)) return true
+  if (lacksQuorum(leader.view)) return true
   const working = following
     .filter(({ view }) => view.shutdown === undefined)
     .filter(({ view }) => view.appliedIndex >= leader.view.commitIndex - MAX_LAG)

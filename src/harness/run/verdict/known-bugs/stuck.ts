@@ -8,7 +8,7 @@ import { type EtcdVersion, hasV3Api } from '../../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../../etcd/server/boot/config-errors.ts'
 import { profileOf } from '../../../../etcd/server/profile.ts'
-import type { MemberView } from '../../../../sim/host/member-view.ts'
+import { listRaftMembers, type MemberView } from '../../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../../world/actions/action-properties.ts'
 import { disturbs } from '../../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../../world/host-roles.ts'
@@ -54,7 +54,8 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
   },
   {
     name: 'forced-start-undone',
-    affects: hasV3Api,
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).readsVotersFromDatabase,
     findVictims: findUndoneForcedStarts,
   },
   {
@@ -491,7 +492,8 @@ function findUndoneForcedStarts(run: RunView): readonly string[] {
   return listForcedStarts(run).flatMap(({ machine, seq }) => {
     const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
       recordsOf(run, kind, machine).some(between(seq))
-    const listed = run.members().find((member) => member.machine === machine)?.view.members ?? []
+    const view = run.members().find((member) => member.machine === machine)?.view
+    const listed = view === undefined || view.isLearner ? [] : listRaftMembers(view)
     const isUndone =
       listed.length > 1 &&
       hasHappenedSince('etcd.configured') &&

@@ -11,7 +11,13 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
     name: 'txn-read-splits-members',
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).appliesTxnReadsEverywhere,
-    explains: isSplitByTxnRead,
+    explains: (run, failure) => isSplitBy('kv.reads-skipped', run, failure),
+  },
+  {
+    name: 'forced-start-splits-members',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).forcesFromConsistentIndex,
+    explains: (run, failure) => isSplitBy('kv.writes-unlogged', run, failure),
   },
   {
     name: 'proxy-cannot-restart',
@@ -124,10 +130,14 @@ function isLearnerLeftByForce(run: RunView, { expectation, at }: FailureFacts): 
 const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-matches-model']
 
 /**
- * The stores first differ at an entry whose reads a member skipped. Later comparisons between the
- * members then fail too.
+ * The stores first differ at the entry that an event of this kind names. Later comparisons between
+ * the members then fail too.
  */
-function isSplitByTxnRead(run: RunView, { name, data, at }: FailureFacts): boolean {
+function isSplitBy(
+  kind: 'kv.reads-skipped' | 'kv.writes-unlogged',
+  run: RunView,
+  { name, data, at }: FailureFacts,
+): boolean {
   const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
   // `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
   const isComparison =
@@ -135,9 +145,7 @@ function isSplitByTxnRead(run: RunView, { name, data, at }: FailureFacts): boole
     (name !== 'kv-matches-model' || data?.revision !== undefined)
   return (
     isComparison &&
-    recordsOf(run, 'kv.reads-skipped').some(
-      ({ t, event }) => t <= at && event.index === split?.data?.index,
-    )
+    recordsOf(run, kind).some(({ t, event }) => t <= at && event.index === split?.data?.index)
   )
 }
 
