@@ -9,7 +9,7 @@ import type { MessageInit } from '../../../../src/etcd/api/schema.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../../src/index.ts'
 import type { HttpRequest } from '../../../../src/sim/network/http.ts'
-import { sampleCases } from '../../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
 
 /** Starts a cluster, with helpers that send requests to m1. */
@@ -403,7 +403,7 @@ describe.each(sampleCases(V3_VERSIONS))('etcd %s', (version) => {
       expect(remaining < 75).toBe(isGate)
     })
 
-  test('the CORRUPT alarm names the differing member from 3.6 on (source)', () => {
+  longTest('the CORRUPT alarm names the differing member from 3.6 on (source)', () => {
     const run = runSteps(
       version,
       `
