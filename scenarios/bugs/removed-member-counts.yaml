@@ -14,7 +14,7 @@ steps:
   - { at: 0s, start: { machine: m2, program: etcd, env: {}, flags: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380", --enable-v2=true, --strict-reconfig-check=false ] } }
   - { at: 0s, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380", --enable-v2=true, --strict-reconfig-check=false ] } }
   - { at: 0s, start: { machine: m4, program: etcd, env: {}, flags: [ --name=m4, --listen-peer-urls=http://10.10.10.4:2380, --initial-advertise-peer-urls=http://10.10.10.4:2380, --listen-client-urls=http://10.10.10.4:2379, --advertise-client-urls=http://10.10.10.4:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380", --enable-v2=true, --strict-reconfig-check=false ] } }
-  - { at: 7s, etcdctl: member remove $m4 }
+  - { at: 7s, remove-member: m4 }
   - { at: 9s, kill: m3 }
   - { at: 13s, curl: { url: http://10.10.10.1:2379/v2/keys/owner, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=bob, redirects: 3, timeout: 10s }, as: write }
 bugs:

@@ -90,8 +90,8 @@ events:
   snapshot.restored: A data directory was created from a snapshot file.
   app.requested: The request of a test's application reached its server. Recorded only while a step waits for it.
   app.responded: The response to a test's application left the server. Recorded only while a step waits for it.
-  join.finished: The machine of a `join` or `replace-member` step has become a member and serves clients.
-  join.failed: A `join` or `replace-member` step gave up.
+  member-change.finished: A `join`, `promote`, `remove-member` or `replace-member` step has taken effect. A new member then serves clients.
+  member-change.failed: A `join`, `promote`, `remove-member` or `replace-member` step gave up.
   workload.finished: An `audit` step, or the final audit of a workload, succeeded.
   action.applied: A step was carried out.
   fault.healed: A fault ended.
@@ -176,6 +176,7 @@ event-fields:
   revision: A revision of the v3 store.
   scheme: "`http` or `https`."
   signal: The signal that ended the process, or null.
+  since: The time at which the step began, in microseconds.
   source: The unit or syslog identifier that logged the line.
   sources: The datasources that are polled.
   status: The HTTP status code.

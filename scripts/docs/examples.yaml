@@ -414,6 +414,21 @@ steps:
       - { at: 19s, healthy: true }
       - { at: 30s, members: [m1, m2, m3, m4, m5] }
     duration: 30s
+  promote: |
+    cluster: 3
+    steps:
+      - { at: 10s, join: { machine: m4, learner: true } }
+      - { at: 11s, promote: m4 }
+    expect:
+      - { by: 25s, event: { kind: member.promoted, machine: m4 } }
+    duration: 25s
+  remove-member: |
+    cluster: 3
+    steps:
+      - { at: 10s, remove-member: m1 }
+    expect:
+      - { at: 20s, members: [m2, m3] }
+    duration: 20s
   replace-member: |
     cluster: 3
     steps:

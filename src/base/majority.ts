@@ -1,5 +1,5 @@
 /** Returns the number of votes that decide among this many voters. */
-export const majorityOf = (voterCount: number): number => Math.floor(voterCount / 2) + 1
+const majorityOf = (voterCount: number): number => Math.floor(voterCount / 2) + 1
 
 export const isMajority = (count: number, voterCount: number): boolean =>
   count >= majorityOf(voterCount)

@@ -97,9 +97,13 @@ export const edit = (document: ScenarioDocument, edits: readonly Edit[]): Scenar
 })
 
 /** Returns the edits that end a scenario at a time, without the steps and expectations after it. */
-export function endAt({ steps = [], expect = [] }: ScenarioInput, end: SimTime): readonly Edit[] {
-  const removeLate = (key: string, times: readonly unknown[]) =>
-    times.flatMap((time, index) => (toMicros(time) > end ? remove([key, index]) : [])).reverse()
+export function endAt(
+  { steps = [], expect = [] }: ScenarioInput,
+  end: SimTime,
+  lastStepAt = end,
+): readonly Edit[] {
+  const removeLate = (key: string, times: readonly unknown[], last = end) =>
+    times.flatMap((time, index) => (toMicros(time) > last ? remove([key, index]) : [])).reverse()
   return [
     ...expect.flatMap(({ until }, index) =>
       toMicros(until) > end ? remove(['expect', index, 'until']) : [],
@@ -111,6 +115,7 @@ export function endAt({ steps = [], expect = [] }: ScenarioInput, end: SimTime):
     ...removeLate(
       'steps',
       steps.map(({ at }) => at),
+      lastStepAt,
     ),
     set(['duration'], formatDuration(end)),
     remove(['end-with-workload']),

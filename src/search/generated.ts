@@ -5,7 +5,6 @@ import type { Violation } from '../analysis/invariants/invariant.ts'
 import { isStateProperty } from '../analysis/invariants/property.ts'
 import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
-import type { SimTime } from '../base/time.ts'
 import { isHealthy } from '../harness/run/assertions/state.ts'
 import { Simulation } from '../harness/run/simulation.ts'
 import {
@@ -18,7 +17,7 @@ import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
 import type { Extensions } from './attempt.ts'
-import { type Generated, generateScenario } from './clusters/generate.ts'
+import { generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
 import { edit, endAt, resolveDocument, type ScenarioDocument, set } from './document.ts'
 import { allowsLastingKind, readTimes, validateFaultOptions } from './faults/space.ts'
@@ -27,7 +26,8 @@ import {
   type CaseOptions,
   type Cases,
   FaultCases,
-  lastBootOf,
+  findEarlyEnd,
+  MAX_GENERATED_EVENTS,
   onlyBaseline,
 } from './scenario-cases.ts'
 
@@ -35,7 +35,7 @@ import {
 export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOptions = {}): Cases {
   const { faults = {}, strategy = 'random' } = options
   validateFaultOptions(faults)
-  const { input, faultsFrom, modelled, underFaults } = generateScenario(fuzz, seed)
+  const { input, faultsFrom, members, underFaults } = generateScenario(fuzz, seed)
   const after = formatDuration(Math.min(faultsFrom, readTimes(faults).withinUs)) as Duration
   const extensions = { ...options.extensions, strict: false }
   const hasProperties = extensions.properties?.some(isStateProperty) ?? false
@@ -43,9 +43,9 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
     set(['seed'], seed),
     ...(faultsFrom === 0 && hasProperties ? [set(['from'], 'power-on')] : []),
   ])
-  const { prefix, ...first } = runGeneratedBaseline(document, extensions, modelled)
+  const first = runGeneratedBaseline(document, extensions, members)
   const create = (): Cases =>
-    new FaultCases(prefix ?? first, seed, {
+    new FaultCases(first, seed, {
       extensions,
       faults: {
         permanent: !hasProperties && allowsLastingKind(faults),
@@ -62,38 +62,25 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
 }
 
 /**
- * @param modelled If given, the scenario ends at the first expectation that fails, and `prefix` is the
- *   part of the run that gets faults.
+ * Runs a generated scenario. It ends early if it has used up its events, or at the first prediction
+ * that fails: the later ones say nothing once the cluster has left its model.
+ * @param members Those that the model predicts for the end, if the scenario has a model.
  */
 export function runGeneratedBaseline(
   document: ScenarioDocument,
   extensions: Extensions,
-  modelled?: Generated['modelled'],
-): BaselineRun & { readonly prefix?: BaselineRun } {
+  members?: readonly string[],
+): BaselineRun {
   const simulation = Simulation.start(resolveDocument(document), extensions)
-  if (modelled === undefined) return finishBaseline(document, simulation)
-  const { faultsUntil, members } = modelled
-  const earlyFailure = findEarlyFailure(simulation, faultsUntil)
-  const fork = simulation.fork()
-  const failedAt =
-    earlyFailure ?? findEarlyFailure(simulation, simulation.scenario.steps.at(-1)?.at ?? 0)
-  if (failedAt !== undefined) {
-    const end = Math.max(failedAt, lastBootOf(simulation.scenario))
-    return runGeneratedBaseline(edit(document, endAt(document.input, end)), extensions)
-  }
-  const whole = finishBaseline(document, simulation)
-  const prefix = {
-    document: edit(document, endAt(document.input, faultsUntil)),
-    simulation: fork,
-    baseline: observeGenerated(fork, members),
-    decision: whole.decision,
-  }
-  return { ...whole, prefix }
-}
-
-function finishBaseline(document: ScenarioDocument, simulation: Simulation): BaselineRun {
+  const listFailures = () =>
+    simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
+  const lastStepAt = simulation.scenario.steps.at(-1)?.at ?? 0
+  const end = members && findEarlyEnd(simulation, lastStepAt, MAX_GENERATED_EVENTS, listFailures)
+  // A request that is sent at the very end would be reported as pending.
+  if (end !== undefined)
+    return runGeneratedBaseline(edit(document, endAt(document.input, end, end - 1)), extensions)
   simulation.runToEnd()
-  const baseline = observeGenerated(simulation)
+  const baseline = observeGenerated(simulation, members)
   // Warnings are for the author of a scenario.
   const decision = { ...decideCase(simulation, baseline), warnings: [] }
   return { document, simulation, baseline, decision }
@@ -107,19 +94,6 @@ function observeGenerated(simulation: Simulation, members?: readonly string[]): 
     changes: listLastingChanges(simulation),
   }
   return { ...observeBaseline(simulation, true), violated: [], isLinearizable: true, model }
-}
-
-/**
- * Runs a scenario up to a time, and returns the time of the first expectation that fails. The later
- * ones say nothing once the cluster has left its model, and a broken cluster idles slowly.
- */
-function findEarlyFailure(simulation: Simulation, until: SimTime): SimTime | undefined {
-  while (simulation.now < until && !simulation.isFlooded) {
-    simulation.runUntil(until, { maxEvents: 100_000 })
-    const times = simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
-    if (times.length > 0) return Math.min(...times)
-  }
-  return undefined
 }
 
 /**

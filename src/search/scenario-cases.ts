@@ -22,7 +22,6 @@ import {
   type SearchFailure,
 } from '../harness/run/verdict/search-verdict.ts'
 import type { Decision } from '../harness/run/verdict/verdict.ts'
-import { hasPermanentFault } from '../harness/run/verdict/waivers.ts'
 import { parseScenario } from '../harness/scenario/parse.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { Step } from '../harness/scenario/schema.ts'
@@ -264,8 +263,11 @@ export class FaultCases implements Cases {
       ...this.options.extensions,
       strict: false,
     })
-    if (cutAt === Infinity && staysStuck(simulation, until))
-      return this.runWith(faults, Math.max(simulation.now, lastBootOf(scenario)))
+    const maxEvents = first.simulation.executedEventCount + MAX_GENERATED_EVENTS
+    // The last minutes are cheaper to run than to cut off.
+    const end =
+      cutAt === Infinity ? findEarlyEnd(simulation, until - minutes(10), maxEvents) : undefined
+    if (end !== undefined) return this.runWith(faults, end)
     simulation.runToEnd()
     const decision = decideCase(simulation, baseline)
     // Whether the faults that never end leave a majority depends on how the scenario's steps have gone.
@@ -274,8 +276,8 @@ export class FaultCases implements Cases {
       decision.failures.length > 0 &&
       decision.failures.every((one) => one.isUnfinishedAudit || one.isEventual || one.knownBug)
     if (isWaived && lacksOnlyProgress && faults.some(lastsForever)) {
-      const end = (step: Step) => (lastsForever(step) ? { ...step, duration: '20s' } : step)
-      return this.runWith(faults.map(end), cutAt)
+      const limit = (step: Step) => (lastsForever(step) ? { ...step, duration: '20s' } : step)
+      return this.runWith(faults.map(limit), cutAt)
     }
     // A healthy baseline is audited only now, before the faults get the blame.
     const isStuck = baseline.audit && decision.failures.some((one) => one.isUnfinishedAudit)
@@ -350,27 +352,32 @@ function stateIntendedViolations({ simulation, baseline }: DecidedRun): readonly
 }
 
 /**
- * Runs most of a long scenario, unless a member keeps failing to start or to find a leader in a way
- * that is not fast-forwarded. A week of that would take minutes. Returns true if it stopped for that reason.
+ * The events that a generated scenario may execute, and that faults may add to any scenario. A typical
+ * run needs a fifth of them. A week of an outage that cannot be fast-forwarded would take minutes.
  */
-function staysStuck(simulation: Simulation, endsAt: SimTime): boolean {
-  const until = endsAt - minutes(10)
-  for (let failed = 0; simulation.now < until && !simulation.isFlooded; ) {
-    const { kind } = simulation.runUntil(until, { maxEvents: 50_000 })
-    const isStuck =
-      hasPermanentFault(simulation) ||
-      simulation
-        .healthProblems()
-        ?.some((one) => one.kind === 'no-leader' || one.kind === 'not-running')
-    failed = kind === 'max-events' && isStuck ? failed + 1 : 0
-    if (failed === 4) return true
-  }
-  return false
-}
+export const MAX_GENERATED_EVENTS = 100_000
 
-/** A scenario cannot end before this time. */
-export const lastBootOf = ({ machines }: Scenario): SimTime =>
-  Math.max(...machines.map(latestBootOf))
+/**
+ * Runs a scenario up to a time. Returns an earlier time at which it should end instead, because it has
+ * executed `maxEvents` by then, or because that is the first of the times that `listFailures` returns.
+ */
+export function findEarlyEnd(
+  simulation: Simulation,
+  until: SimTime,
+  maxEvents: number,
+  listFailures = (): readonly SimTime[] => [],
+): SimTime | undefined {
+  while (simulation.now < until && !simulation.isFlooded) {
+    const isSpent = simulation.executedEventCount >= maxEvents
+    if (!isSpent) simulation.runUntil(until, { maxEvents: 20_000 })
+    const { now, scenario } = simulation
+    // The run is repeated up to its new end, and the rest of a long pause is not worth that.
+    const pauseFrom = Math.max(0, ...scenario.steps.flatMap(({ at }) => (at <= now ? at : [])))
+    const ends = isSpent ? [now, pauseFrom + minutes(5)] : listFailures()
+    if (ends.length > 0) return Math.max(Math.min(...ends), ...scenario.machines.map(latestBootOf))
+  }
+  return undefined
+}
 
 /** Returns the edit that adds the expectations with which `run` finds the failures of a search. */
 export const stateFailures = (

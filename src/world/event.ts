@@ -1,3 +1,4 @@
+import type { SimTime } from '../base/time.ts'
 import type { ClientEvent } from '../etcd/client/event.ts'
 import type { EtcdctlEvent, SnapshotEvent } from '../etcd/etcdctl/event.ts'
 import type { DiscoveryEvent } from '../etcd/shared/discovery-event.ts'
@@ -8,7 +9,7 @@ import type { MachineEvent } from '../machine/init/event.ts'
 import type { UnitEvent } from '../machine/systemd/event.ts'
 import type { HostEvent } from '../sim/host/event.ts'
 import type { NetworkEvent } from '../sim/network/event.ts'
-import type { Action, Fault } from './actions/action.ts'
+import type { Action, Fault, MemberChange } from './actions/action.ts'
 import type { AppCallEvent } from './app-call.ts'
 
 /** An external action was applied. */
@@ -24,11 +25,17 @@ export interface FaultHealed {
   readonly action: Fault
 }
 
-/** The end of a `join` or `replace-member` action, recorded on the machine that joins. */
-export type JoinEvent =
-  | { readonly kind: 'join.finished' }
-  /** `reason` is a clause, such as `m2 is already a member`. */
-  | { readonly kind: 'join.failed'; readonly reason: string }
+/** The end of a `join`, `promote`, `remove-member` or `replace-member`, recorded on its machine. */
+export type MemberChangeEvent =
+  | { readonly kind: 'member-change.finished'; readonly action: MemberChange }
+  | {
+      readonly kind: 'member-change.failed'
+      readonly action: MemberChange
+      /** When the action was applied. */
+      readonly since: SimTime
+      /** A clause, such as `m2 is already a member`. */
+      readonly reason: string
+    }
 
 /** Any event that a world can record. */
 export type WorldEvent =
@@ -43,7 +50,7 @@ export type WorldEvent =
   | EtcdctlEvent
   | SnapshotEvent
   | WorkloadFinished
-  | JoinEvent
+  | MemberChangeEvent
   | AppCallEvent
   | ActionApplied
   | FaultHealed

@@ -205,6 +205,13 @@ export function findEntry({ config }: Machine, { view }: RunningMember): ListedM
   return view.members.find(({ peerUrl }) => hosts.includes(hostOf(peerUrl)))
 }
 
+/** Like `findEntry`, but also finds a member of the machine's name whose peer URL leads elsewhere. */
+export const findEntryOrNamesake = (
+  machine: Machine,
+  member: RunningMember,
+): ListedMember | undefined =>
+  findEntry(machine, member) ?? member.view.members.find(({ name }) => name === machine.name)
+
 /** Returns the members running on one host, oldest first. */
 export function membersOn(core: Core, host: number): readonly MemberView[] {
   return runningOn(core, host).flatMap((process) => inspect(core, process) ?? [])

@@ -52,7 +52,7 @@ function listTrueExpectations({ scenario }: Subject, percent: number): readonly 
   run.runUntil(Math.ceil((run.scenario.endsAt * percent) / 100))
   const time = formatDuration(run.now)
   const healthy = run.healthProblems()?.length === 0
-  const absent = ['member.removed', 'machine.paused', 'join.failed'].filter(
+  const absent = ['member.removed', 'machine.paused', 'member-change.failed'].filter(
     (kind) => [...run.eventsOfKind(new Set([kind]))].length === 0,
   )
   return [

@@ -31,7 +31,9 @@ const WORDINGS: readonly (readonly [RegExp, RegExp])[] = [
   [/^(commits|key) /, /^(kv|store)\./],
   [/^(\S+ )?logs$/, /^journal.line/],
   [/^cannot connect/, /^dial\./],
-  [/^(cannot join|joins|has joined)/, /^(cluster.)?join/],
+  [/^(cannot join through|joins)/, /^cluster.join/],
+  [/^(has joined|is a voter|is no longer a member)/, /^member-change.finished/],
+  [/^cannot (join|be promoted|be removed)/, /^member-change.failed/],
   [
     /^(looks up|registers|creates _state|finds|reads back|waits for|fails discovery)/,
     /^discovery\./,
@@ -76,7 +78,9 @@ function checkRow(row: ReportEvent, simulation: Simulation): void {
 
 /** The longest run of plain words, which neither folding nor the naming of IDs has changed. */
 const longestWords = (text: string): string =>
-  (text.match(/\b[a-z]{3,}( [a-z]{3,})*\b/g) ?? []).sort((a, b) => b.length - a.length)[0] ?? ''
+  (text.replaceAll(' or others', ',').match(/\b[a-z]{3,}( [a-z]{3,})*\b/g) ?? []).sort(
+    (a, b) => b.length - a.length,
+  )[0] ?? ''
 
 const listOutput = ({ trace }: Simulation, { machine, seq }: TraceRecord): string =>
   JSON.stringify([...trace.unrepeated()].filter((one) => one.machine === machine && one.seq <= seq))

@@ -140,6 +140,8 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   workload: fc.record({ for: duration, clients: fc.integer({ min: 1, max: 5 }), pause: duration }),
   bug: fc.constant('assume-dead-means-new'),
   join: fc.oneof(machine, fc.record({ machine, learner: fc.boolean(), timeout: duration })),
+  promote: fc.oneof(machine, fc.record({ machine, timeout: duration })),
+  'remove-member': fc.oneof(machine, fc.record({ machine, timeout: duration })),
   'replace-member': machine,
 }
 

@@ -130,7 +130,9 @@ test("a replacement ends although a lagging peer gives the joiner its predecesso
   const { trace, failures } = runScenario(loadScenario('test/fixtures/stale-member-id.yaml'))
 
   expect(failures).toEqual([])
-  expect([...trace.of(new Set(['join.finished']))].map(({ machine }) => machine)).toContain('m2')
+  expect(
+    [...trace.of(new Set(['member-change.finished']))].map(({ machine }) => machine),
+  ).toContain('m2')
   expect(
     [...trace.of(new Set(['machine.crashed']))].filter(
       ({ event }) => Object(event).disk === 'wiped',

@@ -17,7 +17,7 @@ export const createHandoff = (version: string): ScenarioInput => ({
     { at: `${15 * n}s`, join: { machine: `m${n + 3}`, timeout: '5m' } },
     {
       at: `${15 * n}s`,
-      when: { kind: 'join.finished', machine: `m${n + 3}` },
+      when: { kind: 'member-change.finished', machine: `m${n + 3}` },
       'replace-member': `m${n}`,
     },
     { at: `${15 * n + 13}s`, put: { key: '/generation', value: `${n}` } },
@@ -29,6 +29,7 @@ export const createHandoff = (version: string): ScenarioInput => ({
 export async function handOff(world: World): Promise<void> {
   for (const n of REPLACED) {
     await world.apply({ join: { machine: `m${n + 3}`, timeout: '4m' } })
+    // After `remove-member`, etcd 0.4 would go on running and join again.
     await world.apply({ 'replace-member': `m${n}` })
     await world.eventually(() => !world.members.includes(`m${n}`))
     await world.eventually(() => world.apply({ put: { key: '/generation', value: `${n}` } }))

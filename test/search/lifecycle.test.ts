@@ -2,32 +2,39 @@ import { expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { observeBaseline } from '../../src/harness/run/verdict/baseline.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
-import { documentFromText, edit, endAt, set } from '../../src/search/document.ts'
+import { documentFromText, edit, set } from '../../src/search/document.ts'
+import { toMicros } from '../../src/search/faults/space.ts'
 import { generateCases, runGeneratedBaseline } from '../../src/search/generated.ts'
-import { FaultCases, onlyBaseline, runBaseline } from '../../src/search/scenario-cases.ts'
+import {
+  FaultCases,
+  MAX_GENERATED_EVENTS,
+  onlyBaseline,
+  runBaseline,
+} from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import { listSeeds, runText } from './subjects.ts'
 
-/** Returns the first life that mentions `text` in the episodes that get faults. */
-function findLife(etcdVersion: EtcdVersion, text: string) {
+/** Returns the first life that mentions `text`. */
+function findLife(etcdVersion: EtcdVersion, text: string | RegExp) {
   const fuzz = { etcdVersion, kinds: ['lifecycle'] } as const
   for (const seed of listSeeds(1000)) {
-    const { input, modelled } = generateScenario(fuzz, seed)
+    const { input, members } = generateScenario(fuzz, seed)
     const identity = { name: 'life', file: 'life', fuzz }
     const document = edit({ input, identity, edits: [], files: new Map() }, [set(['seed'], seed)])
-    const prefix = edit(document, endAt(input, modelled?.faultsUntil ?? 0))
-    if (JSON.stringify(prefix.input).includes(text)) return { document, modelled }
+    const json = JSON.stringify(input)
+    if (typeof text === 'string' ? json.includes(text) : text.test(json))
+      return { document, members }
   }
   throw new Error(`No life mentions "${text}".`)
 }
 
 /** Runs the baseline of that life, with a flag that its model does not know. */
 function runLife(etcdVersion: EtcdVersion, text: string, flags: readonly string[]) {
-  const { document, modelled } = findLife(etcdVersion, text)
+  const { document, members } = findLife(etcdVersion, text)
   const all = [...Object(document.input.cluster).flags, ...flags]
   const changed = edit(document, [set(['cluster', 'flags'], all)])
-  return onlyBaseline(runGeneratedBaseline(changed, {}, modelled)).run()
+  return onlyBaseline(runGeneratedBaseline(changed, {}, members)).run()
 }
 
 longTest.each<[EtcdVersion, string, string]>([
@@ -36,8 +43,8 @@ longTest.each<[EtcdVersion, string, string]>([
   ['3.5', 'cluster.bootstrapped', '--no-such-flag'],
   ['3.5', '/v2/members', '--enable-v2=false'],
   ['0.4', '"status":307', '-cluster-active-size=9'],
-  ['0.4', '"status":307', '-cluster-remove-delay=40'],
-  ['0.4', '"status":307', '-cluster-sync-interval=600'],
+  ['0.4', 'standby.promoted', '-cluster-sync-interval=600'],
+  ['0.4', '"removeDelay\\":60', '-cluster-remove-delay=40'],
 ])('a life of etcd %s with "%s" passes, but not with %s', (version, text, flag) => {
   expect(runLife(version, text, []).run.verdict.kind).toBe('passed')
   expect(runLife(version, text, [flag]).run.verdict.kind).toBe('failed')
@@ -54,15 +61,59 @@ longTest('a shrunk life fails only because etcd differs from the model', async (
   expect(repaired.expectations.filter(({ holds }) => !holds)).toEqual([])
 })
 
-longTest.each<[EtcdVersion, string]>([
-  ['0.4', 'no-peer-listed'],
-  ['0.4', 'Peer address has existed'],
-  ['3.5', '--force-new-cluster'],
-  ['3.6', 'cluster is full'],
-  ['3.6', 'has already been bootstrapped'],
-])('on etcd %s, the episode with "%s" is among those that get faults', (etcdVersion, text) => {
-  expect(() => findLife(etcdVersion, text)).not.toThrow()
+longTest.each<[string, EtcdVersion, RegExp]>([
+  [
+    'updates a learner',
+    '3.6',
+    /"join":\{"machine":"(m\d)","learner":true.*member update \$\1 .*"promote":"\1"/,
+  ],
+  ['forces a cluster after a promotion', '3.6', /"promote":.*--force-new-cluster/],
+  ['starts a member that it had only added', '3.7', /member add (m\d) .*"join":"\1"/],
+  [
+    'removes a member that is down, and starts it',
+    '3.5',
+    /"crash":"(m\d)".*"remove-member":"\1".*"boot":"\1"/,
+  ],
+  ['starts a member of the cluster before a restore', '3.4', /snapshot restore.*"boot":"m\d"/],
+  [
+    'removes a member that is down',
+    '0.4',
+    /"crash":"(m\d)"\},[^}]*\}\},\{"at":"\w+","remove-member":"\1"/,
+  ],
+])('the operator %s on etcd %s, as the model predicts', (_, etcdVersion, pattern) => {
+  const { document, members } = findLife(etcdVersion, pattern)
+
+  expect(runGeneratedBaseline(document, {}, members).decision.failures).toEqual([])
 })
+
+longTest('faults start during the last command of a life too', () => {
+  const isLate = (seed: string) => {
+    const fuzz = { etcdVersion: '3.7', kinds: ['lifecycle'] } as const
+    const lastAt = toMicros(generateScenario(fuzz, seed).input.steps?.at(-3)?.at)
+    return generateCases(fuzz, seed)
+      .run()
+      .faults.some(({ at }) => toMicros(at) >= lastAt)
+  }
+
+  expect(listSeeds(30).some(isLate)).toBe(true)
+})
+
+longTest(
+  'a generated scenario that cannot be fast-forwarded ends when it has used up its events',
+  () => {
+    const text = `
+cluster: 3
+steps:
+  - { at: 10s, packet-loss: { from: m1, to: m2, rate: 1% } }
+  - { at: 8d, audit: true }
+duration: 8d10s`
+    const document = documentFromText(text, { file: 'c.yaml', read: () => undefined })
+    const { simulation, decision } = runGeneratedBaseline(document, {}, ['m1', 'm2', 'm3'])
+
+    expect(simulation.executedEventCount).toBeLessThan(1.1 * MAX_GENERATED_EVENTS)
+    expect(decision.failures).toEqual([])
+  },
+)
 
 longTest('a life fails if it ends with other members than the model predicts', () => {
   const text = 'etcd-version: "0.4"\ncluster: { size: 4 }\nduration: 30s'
@@ -179,11 +230,4 @@ longTest('faults start after a bootstrap in which the operator edits the registr
 
   expect(starts.length).toBeGreaterThan(10)
   expect(starts).not.toContain(0)
-})
-
-longTest('a machine that gets a new peer URL without having joined founds no cluster', () => {
-  const { run } = generateCases({ etcdVersion: '3.7', kinds: ['lifecycle'] }, '23012655').run()
-
-  expect(JSON.stringify(run.scenario.steps)).toMatch(/"reboot".*10\.10\.10\.3:3021/)
-  expect(run.verdict.kind).not.toBe('failed')
 })

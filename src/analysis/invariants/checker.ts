@@ -1,4 +1,5 @@
 import { assertDefined } from '../../base/assert.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
@@ -86,6 +87,11 @@ export class Checker implements WorldSink {
       const checks = receivers[index % period.length]
       if (checks?.length) this.dispatch(events.at(index), false, checks)
     }
+  }
+
+  skip(from: SimTime, to: SimTime): void {
+    this.flush()
+    for (const { group, state } of this.checks) group.onTimeSkipped?.(state, to - from)
   }
 
   emitTransient(event: TraceRecord<DomainEvent>): void {

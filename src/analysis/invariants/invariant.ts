@@ -1,6 +1,6 @@
 import { describeArgument, isThenable } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
 import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -157,6 +157,8 @@ export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds'> {
   onEvent(state: S, record: CheckerEvent, isTransient: boolean): Violation | undefined
   countChecked(state: S, name: string): number
   onLoopSkipped?(state: S, since: number): void
+  /** Called when time has been fast-forwarded without its transient events. */
+  onTimeSkipped?(state: S, lengthUs: Micros): void
 }
 
 /** Wraps a single invariant in an `InvariantGroup`. */

@@ -158,6 +158,8 @@ const OTHER_ACTIONS: {
     shows: 'note',
     format: ({ machine, isLearner }) => `join ${machine}${isLearner ? ' as a learner' : ''}`,
   },
+  promote: { shows: 'note', format: ({ machine }) => `promote ${machine}` },
+  'remove-member': { shows: 'note', format: ({ machine }) => `remove the member on ${machine}` },
   trigger: { shows: 'lane', format: formatTrigger },
   kill: {
     shows: 'note',

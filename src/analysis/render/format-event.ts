@@ -13,6 +13,7 @@ import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
+import type { MemberChangeEvent } from '../../world/event.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { formatAction, formatClockChange, formatHealedFault } from './format-action.ts'
 
@@ -152,10 +153,10 @@ export function formatEvent(event: TraceEvent): string {
       return `an application's request ${event.path} reaches ${event.to}`
     case 'app.responded':
       return `${event.to} responds to an application's request ${event.path}`
-    case 'join.finished':
-      return 'has joined the cluster'
-    case 'join.failed':
-      return `cannot join: ${event.reason}`
+    case 'member-change.finished':
+      return formatMemberChangeEnd(event)
+    case 'member-change.failed':
+      return `${formatMemberChangeEnd(event)}: ${event.reason}`
     case 'workload.finished':
       return `every member has passed the final audit, after ${event.requests} requests`
     case 'action.applied':
@@ -344,3 +345,14 @@ function formatRaftEvent(event: Of<'raft'>): string {
       return unreachable(event)
   }
 }
+
+const MEMBER_CHANGE_ENDS = {
+  join: ['has joined the cluster', 'cannot join'],
+  promote: ['is a voter', 'cannot be promoted'],
+  'remove-member': ['is no longer a member', 'cannot be removed'],
+  'replace-member': ['has joined the cluster', 'cannot join'],
+} as const
+
+/** Says how a change of members has ended for its machine, without the reason of a failure. */
+export const formatMemberChangeEnd = ({ kind, action }: MemberChangeEvent): string =>
+  MEMBER_CHANGE_ENDS[action.kind][kind === 'member-change.finished' ? 0 : 1]

@@ -70,6 +70,8 @@ export function findActionLimit(action: Action): string | undefined {
     case 'partition':
     case 'partition-oneway':
     case 'pause':
+    case 'promote':
+    case 'remove-member':
     case 'replace-member':
     case 'request':
     case 'respawn':

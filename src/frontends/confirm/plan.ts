@@ -30,7 +30,7 @@ import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isDisruptive, isRequestAction } from '../../world/actions/action-properties.ts'
-import { isPartOfJoin } from '../../world/actions/joins.ts'
+import { isByOperator } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { Process } from '../../world/processes/processes.ts'
@@ -74,16 +74,16 @@ export interface PlannedRequest extends Lifetime {
   /** The value of `$revision`. */
   readonly revision: number
   readonly label: string
-  readonly isPartOfJoin: boolean
+  readonly isByOperator: boolean
   /** The simulated outcome at the end of the run. */
   outcome: RequestOutcome
   /** Why the outcome depends on finer timing than a real run keeps, if it does. */
   race?: string | undefined
 }
 
-/** Returns true if etcd rejected a join because the members had not been connected for long enough. */
-export const isEarlyJoinAttempt = (request: PlannedRequest, output: string): boolean =>
-  request.isPartOfJoin && output.includes('unhealthy cluster')
+/** Returns true if etcd refused a change because the members had yet to connect or to catch up. */
+export const isEarlyAttempt = (request: PlannedRequest, output: string): boolean =>
+  request.isByOperator && /unhealthy cluster|in sync with leader/.test(output)
 
 /** An etcd process of the simulated run. */
 export interface PlannedProcess extends Lifetime {
@@ -453,7 +453,7 @@ class Planner {
     subject.endedAt = this.simulation.now
     subject.key += this.faults
     if (subject.kind === 'process') subject.exit = exit
-    else if (isEarlyJoinAttempt(subject, subject.outcome.text)) return
+    else if (isEarlyAttempt(subject, subject.outcome.text)) return
     else if (this.interrupted.has(subject) && hasFailed(subject.outcome))
       this.race ??= `a fault follows "${subject.label}" within 100 ms`
     subject.race ??= this.race
@@ -643,7 +643,7 @@ class Planner {
       version: this.findClientVersion(action.from),
       revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
       label,
-      isPartOfJoin: isPartOfJoin(action, new Set()),
+      isByOperator: isByOperator(action),
       outcome,
     }
   }

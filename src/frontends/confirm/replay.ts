@@ -20,7 +20,7 @@ import { Clients, type Response } from './clients.ts'
 import { listTokenCommands, redirectDiscovery, toBackendOptions } from './discovery.ts'
 import type { Installation } from './installations.ts'
 import {
-  isEarlyJoinAttempt,
+  isEarlyAttempt,
   type Leadership,
   type Operation,
   type Plan,
@@ -367,13 +367,12 @@ class Replay {
     )
   }
 
-  /** Sends a request. Retries a request of a join while etcd rejects it as too early. */
+  /** Sends a request. Retries a change of members while etcd rejects it as too early. */
   private async send(request: PlannedRequest): Promise<Response> {
     const deadline = performance.now() + WAIT_TIMEOUT_MS / 2
     for (;;) {
       const response = await this.clients.send(request)
-      if (!isEarlyJoinAttempt(request, response.text) || performance.now() > deadline)
-        return response
+      if (!isEarlyAttempt(request, response.text) || performance.now() > deadline) return response
       await sleep(500)
     }
   }

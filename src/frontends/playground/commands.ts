@@ -55,9 +55,12 @@ export function collectResults(
 }
 
 function findJoinResult({ trace }: EventSource, joiner: string, since: SimTime): CommandResult {
-  for (const { t, machine, event } of trace.of(new Set(['join.finished', 'join.failed']))) {
+  for (const { t, machine, event } of trace.of(
+    new Set(['member-change.finished', 'member-change.failed']),
+  )) {
     if (machine !== joiner || t < since) continue
-    return event.kind === 'join.failed'
+    if ('action' in event && event.action.kind !== 'join') continue
+    return event.kind === 'member-change.failed'
       ? { isOk: false, endedAt: t, output: `Failed, because ${event.reason}.` }
       : { isOk: true, endedAt: t, output: 'Joined.' }
   }

@@ -22,6 +22,7 @@ export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.t
 export type { FaultKind } from '../../search/faults/catalogue.ts'
 export type { FaultOptions } from '../../search/faults/space.ts'
 export type { ExemptionCount } from '../../search/tally.ts'
+export type { EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export type { AppEvidence } from './app-evidence.ts'
 export { type CheckOptions, check, type ScenarioCheckOptions } from './check.ts'

@@ -52,7 +52,8 @@ import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { latestBootOf } from '../../world/config.ts'
-import type { EventKind } from '../../world/trace/emitter.ts'
+import type { EventKind, EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
+import { flattenRecord } from '../../world/trace/ndjson.ts'
 import {
   type App,
   createService,
@@ -76,7 +77,7 @@ import type { Scheduler } from './runtime/scheduler.ts'
 import type { TestProcess } from './runtime/test-process.ts'
 import { V3Client, type V3Options } from './v3.ts'
 
-/** Creates the runner of a test's steps, and wakes it when a request or join that it awaits has a result. */
+/** Creates the runner of a test's steps, and wakes it when a request or a change of members that it awaits has a result. */
 function createStepRunner(scheduler: Scheduler): StepRunner {
   const runner = new StepRunner(scheduler)
   const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
@@ -85,7 +86,7 @@ function createStepRunner(scheduler: Scheduler): StepRunner {
       if (runner.isAwaiting(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
     })
   }
-  wakeOn(scheduler, ['join.finished', 'join.failed'])
+  wakeOn(scheduler, ['member-change.finished', 'member-change.failed'])
   return runner
 }
 
@@ -192,7 +193,7 @@ export class World {
     return (members.length > 0 ? members : machines).map((machine) => this.url(machine))
   }
 
-  /** The underlying simulation, for inspecting its state and subscribing to its events. */
+  /** The underlying simulation, for inspecting its state. */
   get simulation(): Simulation {
     this.parts.faults.startFirst()
     return this.scheduler.simulation
@@ -268,7 +269,8 @@ export class World {
    * Applies a step or a list of steps, written as in a scenario. Applications keep running, and may
    * call this method too.
    *
-   * Resolves once the step has taken effect, for a `join` when the new member serves clients.
+   * Resolves once the step has taken effect, for a `join` when the new member serves clients, and
+   * for `promote` and `remove-member` when the leader's member list shows the change.
    * A request resolves with its result when it has ended,
    * or when a command such as `lock` has printed, but after five minutes at the latest. The steps of
    * a list start together, and the result is that of the last request. A step with `when`, or with
@@ -494,6 +496,37 @@ export class World {
     if (typeof condition === 'function' || timer !== undefined)
       scheduler.observeState((cluster) => this.failOnError(() => observe(cluster)))
     this.watched.push({ since: scheduler.now, toleranceUs })
+  }
+
+  /**
+   * Calls `listener` for each later event of a kind, of a group such as `'raft.*'`, or of any kind
+   * for `'*'`. The event has the fields of a line of a trace file: `t` in microseconds, `machine`,
+   * `kind`, and those of its kind. The listener runs at the event's virtual time, as a timer of its
+   * caller would, and may call the world. An error that it throws fails the test.
+   * @returns A function that ends the subscription.
+   * @throws {SimError} EVENT_UNKNOWN_KIND; EVENT_IMPOSSIBLE if this scenario has no such events.
+   * @example
+   * ```ts
+   * const leaders: (string | null)[] = []
+   * world.on('raft.became-leader', ({ machine }) => leaders.push(machine))
+   * ```
+   */
+  on<P extends EventKindPattern>(
+    pattern: P,
+    listener: (event: FlatEvent<P>) => unknown,
+  ): () => void {
+    requireArgument('listener', listener, FUNCTION)
+    const owner = currentProcess() ?? this.parts.testProcess
+    let isEnded = false
+    for (const kind of this.simulation.selectEventKinds(pattern)) {
+      this.scheduler.on(kind, (record) => {
+        const call = () => listener(flattenRecord(record) as FlatEvent<P>)
+        if (!isEnded) owner.schedule(0, call, () => isEnded)
+      })
+    }
+    return () => {
+      isEnded = true
+    }
   }
 
   /** Converts assertions to a condition, which throws `error` with the actual state if one is false. */

@@ -5,6 +5,7 @@ import {
 } from '../../analysis/health/health-problems.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/actions/action.ts'
+import { addsMember } from '../../world/actions/member-changes.ts'
 import type { MachineConfig } from '../../world/config.ts'
 import { type Configuration, listInitialMachines } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -61,14 +62,18 @@ export class IntendedMembers implements WorldSink {
         if (isEtcd(event.program) && (progress.get(machine)?.kind ?? 'expected') === 'expected')
           progress.set(machine, { kind: 'started' })
         break
-      case 'join.failed':
-        if (progress.get(machine)?.kind === 'expected') progress.delete(machine)
+      case 'member-change.failed':
+        if (addsMember(event.action) && progress.get(machine)?.kind === 'expected')
+          progress.delete(machine)
         break
       case 'proxy.started':
         progress.set(machine, { kind: 'proxy' })
         break
       case 'standby.started':
         progress.set(machine, { kind: 'standby' })
+        break
+      case 'standby.promoted':
+        progress.set(machine, { kind: 'started' })
         break
       case 'cluster.created':
       case 'cluster.bootstrapped':
@@ -118,7 +123,9 @@ export class IntendedMembers implements WorldSink {
     const { membership } = view
     const machines = [...states.keys()].filter((machine) => {
       const isLeader = running.some((own) => own.machine === machine && own.view.role === 'leader')
-      const isJoining = view.pendingJoins.some((join) => join.machine === machine)
+      const isJoining = view.pendingChanges.some(
+        ({ action }) => action.machine === machine && addsMember(action),
+      )
       return isLeader || isJoining || this.isIntended(machine, membership.current)
     })
     if (machines.length === 0) return null

@@ -7,7 +7,7 @@ import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { ActiveFault } from '../../world/actions/action.ts'
-import type { PendingJoin } from '../../world/actions/joins.ts'
+import type { PendingChange } from '../../world/actions/member-changes.ts'
 import type { Outage } from '../../world/availability.ts'
 import type { Connectivity } from '../../world/connectivity.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -46,8 +46,8 @@ export interface RunView {
   readonly connectivity: Connectivity
   /** The faults that have started and have not been healed, oldest first. */
   readonly activeFaults: readonly ActiveFault[]
-  /** The `join` and `replace-member` steps that are in progress. */
-  readonly pendingJoins: readonly PendingJoin[]
+  /** The changes of members that are in progress. */
+  readonly pendingChanges: readonly PendingChange[]
   /** Returns the invariant violations so far, oldest first. */
   violations(): readonly Violation[]
   /** Returns whether the v3 KV history so far is linearizable. */
@@ -57,6 +57,8 @@ export interface RunView {
    * @param which `unrepeated` may omit fast-forwarded repetitions, of which there can be millions.
    */
   eventsOfKind(kinds: ReadonlySet<string>, which?: 'unrepeated'): Iterable<TraceRecord>
+  /** The number of events recorded so far. */
+  readonly eventCount: number
   /** False if the start of the trace was discarded, which rules out diagnoses. */
   readonly isTraceComplete: boolean
   /** The periods without a quorum or a leader so far, oldest first. */
@@ -68,16 +70,22 @@ export type Aliases = ReadonlyMap<string, readonly string[]>
 
 export type RecordOf<K> = TraceRecord<Extract<TraceEvent, { readonly kind: K }>>
 
+/** The events of each kind that have been read from a run. A rule may ask again for each of thousands of restarts. */
+const recordsByRun = new WeakMap<object, Map<string, readonly [number, readonly TraceRecord[]]>>()
+
 /** Returns the events of one kind, in order: those on one machine, or else all. */
 export function recordsOf<K extends TraceEvent['kind']>(
-  run: Pick<RunView, 'eventsOfKind'>,
+  run: Pick<RunView, 'eventsOfKind' | 'eventCount'>,
   kind: K,
   machine?: string | null,
 ): readonly RecordOf<K>[] {
   // In a skipped loop, these kinds can only be read by executing it.
   const which = /^(http\.|journal\.|raft\.app)/.test(kind) ? 'unrepeated' : undefined
-  // The cast is safe: `eventsOfKind` yields only events of the given kinds.
-  const records = [...run.eventsOfKind(new Set([kind]), which)] as RecordOf<K>[]
+  const byKind = recordsByRun.get(run) ?? new Map()
+  if (byKind.get(kind)?.[0] !== run.eventCount)
+    byKind.set(kind, [run.eventCount, [...run.eventsOfKind(new Set([kind]), which)]])
+  recordsByRun.set(run, byKind)
+  const records: readonly RecordOf<K>[] = byKind.get(kind)[1]
   return machine === undefined ? records : records.filter((record) => record.machine === machine)
 }
 

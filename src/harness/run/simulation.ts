@@ -28,7 +28,7 @@ import type { Reachability } from '../../sim/network/reachability.ts'
 import type { Network } from '../../sim/network/state.ts'
 import type { Action, ActiveFault } from '../../world/actions/action.ts'
 import type { Effects } from '../../world/actions/effects.ts'
-import type { PendingJoin } from '../../world/actions/joins.ts'
+import type { PendingChange } from '../../world/actions/member-changes.ts'
 import type { ArmedTrigger } from '../../world/actions/triggers.ts'
 import type { WorkloadProgress } from '../../world/actions/workloads.ts'
 import type { Outage } from '../../world/availability.ts'
@@ -42,7 +42,7 @@ import type { ProcessObserver } from '../../world/processes/processes.ts'
 import type { RaftHistory } from '../../world/raft-history.ts'
 import type { RaftObserver } from '../../world/raft-observer.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
-import { eventFieldsOf } from '../../world/trace/event-schema.ts'
+import { eventFieldsOf, expandEventKinds } from '../../world/trace/event-schema.ts'
 import { FanOut } from '../../world/trace/fan-out.ts'
 import { PacketLog } from '../../world/trace/packets.ts'
 import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
@@ -408,12 +408,12 @@ export class Simulation {
   }
 
   /**
-   * The `join` and `replace-member` steps that are in progress.
+   * The changes of members that are in progress.
    *
    * @internal
    */
-  get pendingJoins(): readonly PendingJoin[] {
-    return this.world.pendingJoins
+  get pendingChanges(): readonly PendingChange[] {
+    return this.world.pendingChanges
   }
 
   /**
@@ -501,8 +501,26 @@ export class Simulation {
     return this
   }
 
+  /**
+   * Returns the kinds that a pattern such as `raft.*` selects.
+   * @throws {SimError} EVENT_UNKNOWN_KIND; EVENT_IMPOSSIBLE if this scenario can produce none of them.
+   * @internal
+   */
+  selectEventKinds(pattern: string): readonly EventKind[] {
+    requireArgument('event kind', pattern, STRING)
+    if (pattern === '*' || (this.hasCustomEvents && !pattern.endsWith('*')))
+      return [pattern as EventKind]
+    const kinds = expandEventKinds(pattern)
+    if (!this.hasCustomEvents) requirePossibleKind(this.scenario, kinds, 'The listener')
+    return kinds as EventKind[]
+  }
+
+  private get hasCustomEvents(): boolean {
+    return (this.options.programs ?? []).length > 0
+  }
+
   private validateListener(kind: string, listener: unknown): void {
-    const hasCustomEvents = (this.options.programs ?? []).length > 0
+    const { hasCustomEvents } = this
     requireArgument('event kind', kind, hasCustomEvents ? STRING : EVENT_KIND)
     requireArgument('listener', listener, FUNCTION)
     if (!hasCustomEvents) requirePossibleKind(this.scenario, [kind], 'The listener')
@@ -682,9 +700,9 @@ export class Simulation {
    * @internal
    */
   collectStepFailures(): () => readonly FailureFacts[] {
-    const { failedJoins } = this.stepMonitor
-    const [effects, joins] = [this.effects.all.length, failedJoins.length]
-    return () => [...findFinalFailures(this, effects), ...failedJoins.slice(joins)]
+    const { failedChanges } = this.stepMonitor
+    const [effects, changes] = [this.effects.all.length, failedChanges.length]
+    return () => [...findFinalFailures(this, effects), ...failedChanges.slice(changes)]
   }
 
   /**

@@ -14,7 +14,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
-import { isJoinAction } from '../../world/actions/joins.ts'
+import type { PendingChange } from '../../world/actions/member-changes.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import { responseNameOf, StepIndex } from '../scenario/parse-steps.ts'
@@ -30,13 +30,8 @@ interface MonitoredRequest {
   readonly outcome: RequestOutcome | null
 }
 
-interface AppliedAction {
-  readonly action: Action
-  readonly at: SimTime
-}
-
 /**
- * Finds the steps that failed: requests that returned an error or never finished, and joins.
+ * Finds the steps that failed: requests that returned an error or never finished, and changes of members.
  * Only steps with a `check` are examined. evidence/faults.ts finds the steps that had no effect.
  */
 export class StepMonitor implements WorldSink {
@@ -45,10 +40,8 @@ export class StepMonitor implements WorldSink {
   private readonly requests: Map<string, MonitoredRequest>
   /** The scenario's steps, followed by those that were added during the run. */
   readonly index: StepIndex
-  /** The `join` and `replace-member` steps that have failed so far. */
-  readonly failedJoins: FailureFacts[]
-  /** The `join` and `replace-member` actions that have not ended. */
-  private readonly joins: AppliedAction[]
+  /** The changes of members that have failed so far. */
+  readonly failedChanges: FailureFacts[]
   /**
    * The failures that were already thrown to a test as errors. A failed request is identified by
    * its name, and any other failure by its message.
@@ -60,8 +53,7 @@ export class StepMonitor implements WorldSink {
     this.view = view
     this.requests = new Map(from?.requests ?? listRequests(scenario))
     this.index = new StepIndex(from?.index.steps ?? scenario.steps)
-    this.failedJoins = [...(from?.failedJoins ?? [])]
-    this.joins = [...(from?.joins ?? [])]
+    this.failedChanges = [...(from?.failedChanges ?? [])]
     this.reported = new Set(from?.reported)
   }
 
@@ -80,10 +72,8 @@ export class StepMonitor implements WorldSink {
   emit(event: TraceRecord<DomainEvent>): void {
     // Sinks are typed with the base event type, but the world only emits TraceEvents.
     const recorded = event as TraceRecord
-    if (recorded.event.kind === 'action.applied' && isJoinAction(recorded.event.action)) {
-      this.joins.push({ action: recorded.event.action, at: event.t })
-    }
-    if (this.joins.length > 0) this.checkJoin(recorded)
+    if (recorded.event.kind === 'member-change.failed')
+      this.failedChanges.push(...this.describeChangeFailure(recorded.event, 'failed', event.t))
     const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
     const request = id === undefined ? undefined : this.requests.get(id)
     if (id === undefined || request === undefined) return
@@ -96,12 +86,10 @@ export class StepMonitor implements WorldSink {
   /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
   failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
     const requests = this.requestFailures([...this.requests.keys()], expectations, now)
-    const joins = this.view.pendingJoins.flatMap(({ machine, reason }) => {
-      const applied = this.joins.find(({ action }) => isOn(action, machine))
-      const outcome = 'had not finished when the run ended'
-      return applied === undefined ? [] : this.describeJoinFailure(applied, outcome, reason, now)
-    })
-    return [...this.failedJoins, ...requests, ...joins]
+    const changes = this.view.pendingChanges.flatMap((change) =>
+      this.describeChangeFailure(change, 'had not finished when the run ended', now),
+    )
+    return [...this.failedChanges, ...requests, ...changes]
       .filter(({ name, message }) => !this.reported.has(name) && !this.reported.has(message))
       .sort((a, b) => a.at - b.at)
   }
@@ -123,33 +111,21 @@ export class StepMonitor implements WorldSink {
       .sort((a, b) => a.at - b.at)
   }
 
-  /**
-   * Handles the end of a join. If two joins of one machine are pending, the later one is rejected
-   * as a duplicate before the earlier one ends.
-   */
-  private checkJoin({ event, machine, t }: TraceRecord): void {
-    if (event.kind !== 'join.finished' && event.kind !== 'join.failed') return
-    const index = this.joins.findLastIndex(({ action }) => isOn(action, machine))
-    const [applied] = this.joins.splice(index, 1)
-    if (applied === undefined || event.kind === 'join.finished') return
-    this.failedJoins.push(...this.describeJoinFailure(applied, 'failed', event.reason, t))
-  }
-
-  private describeJoinFailure(
-    applied: AppliedAction,
+  private describeChangeFailure(
+    change: PendingChange,
     outcome: string,
-    reason: string,
     at: SimTime,
   ): readonly FailureFacts[] {
-    const check = this.findStep(applied)?.check
+    const { action, since, reason } = change
+    const check = this.findStep(change)?.check
     if (check === undefined) return []
-    const step = `The step at ${formatDuration(applied.at)} (${formatAction(applied.action)})`
+    const step = `The step at ${formatDuration(since)} (${formatAction(action)})`
     return [
       {
         kind: 'step',
-        name: applied.action.kind,
+        name: action.kind,
         message: `${step} ${outcome}, because ${reason}.`,
-        expected: 'the machine to join',
+        expected: 'the change to take effect',
         received: reason,
         hint: 'Change the step, or add `allow-failure: true` to it.',
         at,
@@ -158,8 +134,8 @@ export class StepMonitor implements WorldSink {
     ]
   }
 
-  /** Finds the step of a join. The step may name a role or an alias instead of the machine. */
-  private findStep({ action, at }: AppliedAction): ScenarioStep | undefined {
+  /** Finds the step of a change. The step may name a role or an alias instead of the machine. */
+  private findStep({ action, since: at }: PendingChange): ScenarioStep | undefined {
     const { machines } = this.scenario
     const isSource = (planned: Action): boolean =>
       planned.kind === action.kind &&

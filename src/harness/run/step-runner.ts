@@ -5,6 +5,8 @@ import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcom
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
+import { isFault } from '../../world/actions/action-properties.ts'
+import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
@@ -64,9 +66,8 @@ export class StepRunner {
   }
 
   /**
-   * Schedules steps, and waits until those without a delay have run and their requests and joins
-   * have ended.
-   * Returns the result of the last such request.
+   * Schedules steps, and waits until those without a delay have run and their requests and changes
+   * of members have ended. Returns the result of the last such request.
    * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
    */
   async apply(steps: readonly ScenarioStep[], error: Error): Promise<RequestResult | undefined> {
@@ -77,7 +78,8 @@ export class StepRunner {
     simulation.scheduleSteps(steps)
     this.steps.push(...steps)
     await clock.runUntil(dueAt)
-    if (steps.some((step) => step.at <= dueAt && isJoin(step))) await this.waitForJoins()
+    if (steps.some((step) => step.at <= dueAt && changesMembers(step)))
+      await this.waitForMemberChanges()
     const ineffective = listFailures()
     const names = steps
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
@@ -103,7 +105,7 @@ export class StepRunner {
     const end = [...deadlines, ...allSteps.map(({ at }) => at)].reduce(laterIfFinite, 0)
     if (end > clock.now) await clock.runUntil(end)
     if (endsAt < MAX_DURATION_US) return
-    if (allSteps.some(isJoin)) await this.waitForJoins()
+    if (allSteps.some(changesMembers)) await this.waitForMemberChanges()
     await this.waitForWorkloads()
     const checked = allSteps.filter(({ check }) => check !== undefined)
     const names = checked.flatMap((step) => responseNameOf(step) ?? [])
@@ -133,9 +135,9 @@ export class StepRunner {
     return outcome != null && getLifetime(outcome.action) === 'listening'
   }
 
-  private async waitForJoins(): Promise<void> {
+  private async waitForMemberChanges(): Promise<void> {
     const { clock } = this
-    const isDone = () => clock.lagging.pendingJoins.every(({ kind }) => kind !== 'join')
+    const isDone = () => clock.lagging.pendingChanges.every(({ action }) => isFault(action))
     if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
   }
 
@@ -156,7 +158,8 @@ export class StepRunner {
   }
 }
 
-const isJoin = ({ actions }: ScenarioStep): boolean => actions.some(({ kind }) => kind === 'join')
+const changesMembers = ({ actions }: ScenarioStep): boolean =>
+  actions.some((action) => isMemberChange(action) && !isFault(action))
 
 /**
  * Returns the later of two times, but ignores `MAX_DURATION_US`. That time stands for the end of a

@@ -35,19 +35,19 @@ export interface Generated {
   readonly input: ScenarioInput
   /** The time from which faults are most useful. */
   readonly faultsFrom: Micros
-  /** For a scenario with a model: when its runs with faults end, and the members at that time. */
-  readonly modelled?: { readonly faultsUntil: Micros; readonly members: readonly string[] }
+  /** For a scenario with a model: the members at its end. */
+  readonly members?: readonly string[]
   /** See `CaseOptions.underFaults`. */
   readonly underFaults?: readonly Edit[]
 }
 
 /** The default weight of each kind of scenario. */
 const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
-  [20, 'lifecycle'],
-  [24, 'bootstrap'],
+  [30, 'lifecycle'],
+  [23, 'bootstrap'],
   [14, 'traffic'],
   [5, 'membership'],
-  [35, 'operations'],
+  [26, 'operations'],
   [2, 'upgrade'],
 ]
 

@@ -99,25 +99,6 @@ const isolateMember: OperationGenerator = (random) => ({
   ],
 })
 
-/** A learner that never starts must not count towards the quorum. */
-const addAbsentLearner: OperationGenerator = (random) => ({
-  steps: [
-    { at: at(0), etcdctl: ADD_ABSENT_LEARNER },
-    { at: at(1), crash: random.pick(MEMBERS) },
-  ],
-})
-
-/** A member that is down learns of a new member from a snapshot, and must then be able to lead it. */
-const missNewMember: OperationGenerator = () => ({
-  steps: [
-    { at: at(0), crash: 'follower', as: 'absent', duration: formatSeconds(4) },
-    { at: at(1), join: { machine: 'm4', learner: true } },
-    ...fillLog(2, 'leader'),
-    { at: at(20), etcdctl: { run: 'move-leader $absent', to: 'leader' } },
-    { at: at(21), etcdctl: { run: 'member promote $m4', to: 'absent' } },
-  ],
-})
-
 /**
  * The members restart from a snapshot whose latest revision is a deletion and is compacted. Clients
  * that keep writing never leave a store in that state.
@@ -286,7 +267,7 @@ const removeAbsentMember: OperationGenerator = (random) => ({
   steps: [
     { at: at(0), select: { role: random.pick(['leader', 'follower']), as: 'absent' } },
     { at: at(0), ...takeOut(random, 'absent', 10) },
-    { at: at(8), etcdctl: { run: 'member remove $absent', to: 'leader' } },
+    { at: at(8), 'remove-member': 'absent' },
     { at: at(18), crash: 'absent' },
   ],
   expect: [
@@ -363,21 +344,6 @@ const useV2Keys: OperationGenerator = () => ({
   ],
 })
 
-/** A machine joins, and an old member leaves. The scenario is short, so generated faults hit the changes. */
-const replaceByJoining: OperationGenerator = (random) => {
-  const learner = random.chance(50)
-  return {
-    steps: [
-      { at: at(0), join: { machine: 'm4', learner } },
-      ...(learner ? [{ at: at(10), etcdctl: { run: 'member promote $m4', to: 'follower' } }] : []),
-      { at: at(11), select: { role: random.pick(['leader', 'follower']), as: 'old' } },
-      { at: at(11), etcdctl: { run: 'member remove $old', to: 'leader' }, 'allow-failure': true },
-      { at: at(16), crash: 'old' },
-    ],
-    expect: [{ by: at(16), since: at(11), event: { kind: 'process.exited', machine: 'old' } }],
-  }
-}
-
 const OPERATIONS = [
   serveClients,
   abandonLeases,
@@ -386,8 +352,6 @@ const OPERATIONS = [
   transferToAbsentMember,
   isolateMember,
   leadAfterAbsence,
-  addAbsentLearner,
-  missNewMember,
   removeAbsentMember,
   interruptSnapshot,
   leadAfterAbsence,
@@ -395,7 +359,6 @@ const OPERATIONS = [
   readFromLaggingFollower,
   useExpiringLease,
   loseLeaderDuringCalls,
-  replaceByJoining,
   cutOneLink,
   abandonLeases,
 ]

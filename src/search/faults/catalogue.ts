@@ -261,11 +261,15 @@ const CATALOGUE = defineFaults([
     weight: 0.25,
     keepsQuorum: true,
     atStep: [0.25],
-    // `storage-down` is left out: a restarting etcd 0.4 briefly reports that it has no tokens, and a
-    // client that sees this gives up permanently, as the real one does.
     create: ({ strength, duration }) => [
       {
-        discovery: byStrength(strength, ['refusing', 'silent', 'hanging', 'unknown-host']),
+        discovery: byStrength(strength, [
+          'refusing',
+          'silent',
+          'hanging',
+          'unknown-host',
+          'storage-down',
+        ]),
         duration,
       },
     ],

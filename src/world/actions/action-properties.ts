@@ -86,6 +86,8 @@ const PROPERTIES = {
   workload: ['instant', 'traffic', 'reactive'],
 
   join: ['instant', 'recovery'],
+  promote: ['instant'],
+  'remove-member': ['instant'],
   'replace-member': ['fault', 'disruptive'],
 
   select: ['instant', 'reactive'],

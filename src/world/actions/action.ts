@@ -201,7 +201,7 @@ export type InstantAction =
   | ({ readonly kind: 'boot'; readonly machine: string } & BootOptions)
   /** Shuts a machine down cleanly, then boots it. */
   | ({ readonly kind: 'reboot'; readonly machine: string } & BootOptions)
-  /** Erases a machine's disk, adds the machine to the cluster and starts its etcd. See joins.ts. */
+  /** Erases a machine's disk, adds the machine to the cluster and starts its etcd. See member-changes.ts. */
   | {
       readonly kind: 'join'
       readonly machine: string
@@ -211,6 +211,10 @@ export type InstantAction =
        */
       readonly timeoutUs: Micros
     }
+  /** Makes the learner on a machine a voter. */
+  | { readonly kind: 'promote'; readonly machine: string; readonly timeoutUs: Micros }
+  /** Removes the member on a machine from the cluster, and leaves the machine as it is. */
+  | { readonly kind: 'remove-member'; readonly machine: string; readonly timeoutUs: Micros }
   /** Takes a backup of a machine's disk, replacing the previous backup. */
   | { readonly kind: 'backup-disk'; readonly machine: string }
   /**
@@ -373,3 +377,9 @@ export type InstantAction =
   | { readonly kind: 'disconnect'; readonly id: string }
   /** Enables an injected bug (see `world/bugs/`) in the processes that start from now on. */
   | { readonly kind: 'bug'; readonly name: string }
+
+/** The actions that member-changes.ts carries out. */
+export type MemberChange = Extract<
+  Action,
+  { readonly kind: 'join' | 'promote' | 'remove-member' | 'replace-member' }
+>

@@ -1,4 +1,4 @@
-import { isLoopbackAddress } from '../../base/address.ts'
+import { hostOf, isLoopbackAddress } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { capabilitiesOf } from '../../base/version.ts'
 import {
@@ -17,7 +17,7 @@ import type { Core } from '../core.ts'
 import type { Configuration } from '../membership.ts'
 import { signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
 import type { Process } from '../processes/processes.ts'
-import { findEntry, listRunningMembers } from '../view.ts'
+import { findEntryOrNamesake, listRunningMembers } from '../view.ts'
 import type { Action } from './action.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -30,7 +30,7 @@ function runClient(core: Core, via: string, program: string, options: object): v
 
 export function sendHttpRequest(core: Core, action: Of<'request'>): void {
   const { id, from, method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
-  const url = replaceMemberVariable(action.url, (name) => expandMemberId(core, name))
+  const url = replaceMemberVariable(action.url, (name) => expandMemberId(core, name, action.url))
   const base = { method, url, headers, body, redirects, timeoutUs }
   const request = connectTimeoutUs === undefined ? base : { ...base, connectTimeoutUs }
   runClient(core, from, 'curl', { id, request })
@@ -40,10 +40,15 @@ export function sendHttpRequest(core: Core, action: Of<'request'>): void {
  * Returns the ID of a machine's member. If the machine is not on the member list, returns its name
  * instead, so that etcd reports the error.
  */
-function expandMemberId(core: Core, name: string): string {
+function expandMemberId(core: Core, name: string, url: string): string {
   const machine = core.machines.find((one) => one.name === name && one.config !== null)
-  const newest = findNewestMember(listRunningMembers(core))
-  const entry = machine && newest && findEntry(machine, newest)
+  const members = listRunningMembers(core)
+  // A former member of another cluster may still run, so the cluster is that of the server.
+  const server = members.find((one) => hostOf(clientUrlOf(core, one.machine)) === hostOf(url))
+  const newest = findNewestMember(
+    members.filter(({ view }) => server === undefined || view.clusterId === server.view.clusterId),
+  )
+  const entry = machine && newest && findEntryOrNamesake(machine, newest)
   return (entry && newest?.view.detailsOf?.(entry)?.id) ?? name
 }
 

@@ -157,6 +157,8 @@ const RULES: {
   workload: always,
 
   join: always,
+  promote: always,
+  'remove-member': always,
   'replace-member'(core, { machine }) {
     const members = listRunningMembers(core).filter(({ view }) => view.members.length > 0)
     const isListed = members.some((one) => findEntry(core.machineByName(machine), one))

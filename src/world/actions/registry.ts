@@ -212,6 +212,8 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   // `World` handles these actions itself.
   workload: { hosts: ({ joiners }) => joiners.map(({ machine }) => machine), apply() {} },
   join: { hosts: onMachine, apply() {} },
+  promote: { hosts: onMachine, apply() {} },
+  'remove-member': { hosts: onMachine, apply() {} },
   'replace-member': { hosts: onMachine, start() {}, heal() {} },
   trigger: { hosts: noHosts, apply() {} },
   select: { hosts: noHosts, apply() {} },

@@ -2,8 +2,8 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import { InFlightMap } from '../../sim/network/in-flight.ts'
 import type { Action } from './action.ts'
 
-/** What a scheduled step does: apply an action, or call `Workloads.wake` or `Joins.wake`. */
-export type StepWork = Action | 'workloads' | 'joins'
+/** What a scheduled step does: apply an action, or call `Workloads.wake` or `MemberChanges.wake`. */
+export type StepWork = Action | 'workloads' | 'member-changes'
 
 interface PendingStep {
   readonly at: SimTime

@@ -14,6 +14,17 @@ export type TraceRecordOf<K extends EventKind> = K extends '*'
 /** Receives a trace record. The return value is ignored. */
 export type RunListener<K extends EventKind = '*'> = (record: TraceRecordOf<K>) => void
 
+type GroupOf<K> = K extends `${infer Group}.${string}` ? Group : never
+
+/** An event kind, or the kinds with one prefix, such as `raft.*`, `raft.became-*` or `*`. */
+export type EventKindPattern = EventKind | `${GroupOf<TraceEvent['kind']>}.${string}*`
+
+type KindsOf<P extends string> = P extends `${infer Prefix}*` ? `${Prefix}${string}` : P
+
+/** An event of one of the selected kinds, with the fields of a line of a trace file. */
+export type FlatEvent<P extends EventKindPattern = '*'> = Omit<TraceRecord, 'event'> &
+  Extract<TraceEvent, { readonly kind: KindsOf<P> }>
+
 type RunEventMap = { [K in EventKind]: [recorded: TraceRecordOf<K>] }
 
 interface Registration {

@@ -43,5 +43,6 @@ export class FanOut implements WorldSink {
 
   skip(from: SimTime, to: SimTime): void {
     this.packets.skip?.(from, to)
+    for (const sink of this.sinks) sink.skip?.(from, to)
   }
 }

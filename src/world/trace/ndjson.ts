@@ -90,12 +90,15 @@ export function hashEvents(events: Iterable<TraceRecord>): string {
   return hash.text
 }
 
-/** Serializes a record as one JSON line: the common fields, then the event's own. */
-export function serializeRecord(record: TraceRecord): string {
-  const { seq, t, machine, cause, event } = record
+/** Returns the fields of a record as a trace file has them: the common ones, then the event's own. */
+export function flattenRecord({ seq, t, machine, cause, event }: TraceRecord): object {
   const { kind, ...payload } = event
-  return JSON.stringify({ seq, t, machine, kind, cause, ...payload }, replaceInfinity)
+  return { seq, t, machine, kind, cause, ...payload }
 }
+
+/** Serializes a record as one JSON line. */
+export const serializeRecord = (record: TraceRecord): string =>
+  JSON.stringify(flattenRecord(record), replaceInfinity)
 
 /** JSON cannot represent infinity, so `NEVER` is written as "never". */
 function replaceInfinity(_name: string, value: unknown): unknown {

@@ -12,3 +12,14 @@ test('apply waits for a join, and rejects with the reason if it fails', () =>
     await world.apply({ 'replace-member': 'm3', 'allow-failure': true })
     await expect(world.apply({ join: 'm3' })).rejects.toThrow(/already joining or being replaced/)
   }))
+
+test('apply waits for a promotion and a removal', () =>
+  simulate({ cluster: { size: 1, spares: 1 } }, { seed: 1 }, async (world) => {
+    await world.apply([{ join: { machine: 'm2', learner: true } }, { promote: 'm2' }])
+    expect(world.simulation.membership.current.voters).toEqual(['m1', 'm2'])
+    await world.apply({ 'remove-member': 'm2' })
+    expect(world.members).toEqual(['m1'])
+    await expect(world.apply({ promote: { machine: 'm2', timeout: '1s' } })).rejects.toThrow(
+      /m2 is not a member/,
+    )
+  }))

@@ -177,3 +177,9 @@ test.each([
   // Executing every event would produce about a million packets.
   expect(packets).toBeLessThan(60_000)
 })
+
+test('does not take a lease that is renewed during a fast-forward for overdue', () => {
+  const input = { cluster: 3, steps: [{ at: '10s', etcdctl: 'lock a' }], duration: '2h' } as const
+
+  expect(runScenario(scenario(input)).violations).toEqual([])
+})

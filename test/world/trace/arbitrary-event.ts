@@ -71,10 +71,13 @@ const discoveryFailures = fc.constantFrom(
   'service-unreachable',
 )
 
+const memberChange = fc.constant<Action>({ kind: 'promote', machine: 'm1', timeoutUs: 1 })
+
 const anyEvent: fc.Arbitrary<TraceEvent> = fc
   .constantFrom(...EVENT_KINDS)
   .chain((kind) => {
     const fields = [...(eventFieldsOf(kind) ?? [])].map(([field, type]) => {
+      if (kind.startsWith('member-change.') && field === 'action') return [field, memberChange]
       const isDiscoveryFailure = kind === 'discovery.failed' && field === 'reason'
       return [field, isDiscoveryFailure ? discoveryFailures : fieldArbitrary(field, type)] as const
     })

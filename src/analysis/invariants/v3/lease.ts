@@ -13,6 +13,7 @@ import {
   type OwedEntry,
   requestOf,
   responseOf,
+  type V3State,
 } from './state.ts'
 
 /**
@@ -120,6 +121,14 @@ export function checkRenewal(context: Context, id: string): void {
   if (checkpointSeconds > 0 && !state.hasVolatileCheckpoints)
     expectEntry(context, id, 'lease-checkpoint')
   if (state.renewals.size < MAX_RETAINED) state.renewals.set(id, { at: now, ttlSeconds })
+}
+
+/** A lease that has been renewed may have been renewed again throughout a fast-forward. */
+export function allowSkippedRenewals({ shadows, renewals }: V3State, lengthUs: Micros): void {
+  for (const { timers } of shadows.values())
+    for (const [id, timer] of timers)
+      if (renewals.has(id))
+        timers.set(id, { ...timer, latestUs: timer.latestUs + lengthUs, checkpointUs: undefined })
 }
 
 export function checkExpirations(context: Context, ids: readonly string[]): void {

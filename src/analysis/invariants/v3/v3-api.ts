@@ -49,6 +49,7 @@ import {
   recordPut,
 } from './kv.ts'
 import {
+  allowSkippedRenewals,
   checkCheckpoint,
   checkExpirations,
   checkLeaseDeadlines,
@@ -232,6 +233,7 @@ export const v3Api: InvariantGroup<V3State> = {
     anomaly: undefined,
   }),
   clone: cloneV3State,
+  onTimeSkipped: allowSkippedRenewals,
   countChecked: ({ checked }, name) => checked[name as V3InvariantName],
   onEvent,
 }

@@ -1,6 +1,10 @@
 // Describes the events of a trace as the rows of a report. events.ts chooses among those rows.
 
-import { formatEvent, formatExitStatus } from '../../../analysis/render/format-event.ts'
+import {
+  formatEvent,
+  formatExitStatus,
+  formatMemberChangeEnd,
+} from '../../../analysis/render/format-event.ts'
 import { formatTerm } from '../../../base/term.ts'
 import { REMOVED_ERROR, summarizeLogLine } from '../../../base/text/log-line.ts'
 import { truncate } from '../../../base/text/truncate.ts'
@@ -54,7 +58,7 @@ type Description = Pick<Row, 'topic'> & Partial<Pick<Row, 'text' | 'quote' | 'pa
 /** The topic of each kind of event that needs no more than its usual wording. */
 const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
   'fault.healed': 'step',
-  'join.finished': 'membership',
+  'member-change.finished': 'membership',
   'datasource.failed': 'exit',
   'etcd.setting-ignored': 'message',
   'dial.blocked': 'dial',
@@ -266,8 +270,8 @@ function describeOther(event: TraceEvent): Description | undefined {
       )
     case 'cluster.join-failed':
       return { topic: 'minor', text: `cannot join through ${event.via}`, quote: event.reason }
-    case 'join.failed':
-      return { topic: 'exit', text: 'cannot join', quote: event.reason }
+    case 'member-change.failed':
+      return { topic: 'exit', text: formatMemberChangeEnd(event), quote: event.reason }
     case 'raft.heartbeat-late':
       return { topic: 'message', text: 'sends a heartbeat late' }
     case 'config.rejected':

@@ -2,6 +2,7 @@
 
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import { hasProperty, isFault } from '../../../world/actions/action-properties.ts'
+import { isMemberChange } from '../../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Step } from '../../scenario/schema.ts'
 import { checkRunLinearizability } from '../assertions/linearizable.ts'
@@ -103,8 +104,8 @@ export const listLastingChanges = (simulation: Simulation): readonly string[] =>
       JSON.stringify([step, result, simulation.membership.at(t)?.voters])
     const change = readReconfiguration(simulation, action)
     if (change !== undefined) return describe(change.request, change.isDone)
-    if (action.kind === 'join' || action.kind === 'replace-member')
-      return describe(action, recordsOf(simulation, 'join.failed', action.machine).length)
+    if (isMemberChange(action))
+      return describe(action, recordsOf(simulation, 'member-change.failed', action.machine).length)
     const isLasting = isFault(action)
       ? action.durationUs === undefined && !action.lastsForever
       : action.kind === 'wipe' || hasProperty(action, 'edits-disk')

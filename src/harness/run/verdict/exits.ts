@@ -140,6 +140,8 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
   [/cannot fetch cluster info|fail joining the cluster/, missedPeers],
   [/error validating peerURLs|incompatible with current running cluster/, joinedChangedCluster],
+  // A step forces a new cluster on a learner, because its promotion has failed.
+  [/removed all voters/, ({ hasOtherMembers }) => hasOtherMembers],
   [DNS_ERROR, hadDnsFault],
   // Only a step starts a second etcd, after a fault has kept the first from ending.
   [/address already in use/, () => true],

@@ -8,17 +8,18 @@
 
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
-import { ms } from '../../../base/time.ts'
+import { ms, type SimTime } from '../../../base/time.ts'
 import type { Assertion, Expectation, Timing } from '../../scenario/scenario.ts'
 import { checkRunLinearizability } from '../assertions/linearizable.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../failure.ts'
+import { rewind } from '../rewind.ts'
 import { listForcedStarts, recordsOf } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
 import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
 import { examineFaults } from './evidence/faults.ts'
 import { type Exemption, WAIVER_CAUSES } from './exemption.ts'
 import { findUnexplainedExit, toExitKey } from './exits.ts'
-import { explainStuckCluster, hasVictims } from './known-bugs/explain.ts'
+import { explainMissingProgress, explainStuckCluster, hasVictims } from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
 import {
   type Decision,
@@ -68,7 +69,9 @@ export function decideCase(
     allowViolations: allowed,
     deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
   })
-  const { verdict, failures } = decision
+  const { verdict } = decision
+  const isModelled = model !== undefined && !options.hasGeneratedFaults
+  const failures = isModelled ? explainPredictions(simulation, decision) : decision.failures
 
   const isSetAside = ({ knownBug }: FailureFacts) =>
     knownBug !== undefined && !simulation.options.failOnKnownBugs
@@ -86,7 +89,13 @@ export function decideCase(
       ? causes.map((cause) => ({ kind: 'waiver', cause }))
       : [{ kind: 'set-aside', bug }]
   const warnings = model ? [] : warnOfWaivers(waivers, baseline.waivers)
-  const result = { ...decision, found, exemptions, warnings: [...decision.warnings, ...warnings] }
+  const result = {
+    ...decision,
+    failures,
+    found,
+    exemptions,
+    warnings: [...decision.warnings, ...warnings],
+  }
 
   const isFatal = baseline.isStrict && bug === undefined
   const fatal = warnings.slice(0, isFatal ? 1 : 0).map((warning) => ({
@@ -102,6 +111,18 @@ export function decideCase(
   const reasons = [...verdict.reasons, ...warnOfWaivers(waivers, []).map(({ message }) => message)]
   return { ...result, verdict: { ...verdict, kind: 'expected-failure', reasons } }
 }
+
+/** A generated scenario ends at its first wrong prediction, and its model knows no bugs of etcd. */
+function explainPredictions(simulation: Simulation, { failures }: Decision) {
+  if (failures.length === 0) return failures
+  const machines = simulation.scenario.machines.map(({ name }) => name)
+  const knownBug =
+    failures.find((one) => one.knownBug)?.knownBug ?? explainMissingProgress(simulation, machines)
+  return failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
+}
+
+const isUnsafe = ({ kind, knownBug }: FailureFacts): boolean =>
+  (kind === 'invariant' || kind === 'system') && knownBug === undefined
 
 /** Returns the waivers of the machines that the audit has skipped. A generated scenario has its model instead. */
 function listUnauditedWaivers(simulation: Simulation, baseline: Baseline): readonly Waiver[] {
@@ -150,8 +171,6 @@ export function setClientsAside(
     hasGeneratedFaults: true,
     deferred: ['eventually', 'sometimes'],
   })
-  const isUnsafe = ({ kind, knownBug }: FailureFacts) =>
-    (kind === 'invariant' || kind === 'system') && knownBug === undefined
   if (decision.failures.some(isUnsafe)) return undefined
   return {
     ...decision,
@@ -202,8 +221,10 @@ function checkHistory(
   allowed: readonly string[],
 ): readonly SearchFailure[] {
   const isAllowed = simulation.violations().some(({ invariant }) => allowed.includes(invariant))
-  if (isAllowed || hasDisasterRecovery(simulation)) return []
-  const history = checkRunLinearizability(simulation)
+  if (isAllowed) return []
+  const whole = checkRunLinearizability(simulation)
+  const end = whole.kind === 'violated' ? findDisasterRecovery(simulation) : Infinity
+  const history = end === Infinity ? whole : checkRunLinearizability(rewind(simulation, end))
   if (history.kind !== 'violated') return []
   const { message, data } = history
   const assertion = { kind: 'linearizable', expected: true } as const
@@ -230,14 +251,15 @@ function checkMembers(simulation: Simulation, { model }: Baseline): readonly Sea
 }
 
 /**
- * Disaster recovery discards the writes that the snapshot file or the surviving member lacks, by
- * design. If the restore fails, the member starts without any.
+ * Returns the time of the first disaster recovery, or infinity. It discards the writes that the
+ * snapshot file or the surviving member lacks, by design, so only the history before it is checked.
  */
-const hasDisasterRecovery = (simulation: Simulation): boolean =>
-  listForcedStarts(simulation).length > 0 ||
-  recordsOf(simulation, 'etcdctl.started').some(({ event }) =>
+function findDisasterRecovery(simulation: Simulation): SimTime {
+  const restores = recordsOf(simulation, 'etcdctl.started').filter(({ event }) =>
     event.args.join(' ').includes('snapshot restore'),
   )
+  return Math.min(...[...listForcedStarts(simulation), ...restores].map(({ t }) => t))
+}
 
 /** Returns true if the steps of a generated scenario have gone as predicted, whatever else has happened. */
 function followsModel(simulation: Simulation, { changes }: Model): boolean {

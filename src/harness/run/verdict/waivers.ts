@@ -6,8 +6,9 @@ import { isMajority } from '../../../base/majority.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { Action } from '../../../world/actions/action.ts'
-import { hasProperty } from '../../../world/actions/action-properties.ts'
+import { hasProperty, isFault } from '../../../world/actions/action-properties.ts'
 import { disturbs, isDisturbedForever } from '../../../world/actions/active-faults.ts'
+import { addsMember, isMemberChange } from '../../../world/actions/member-changes.ts'
 import { listActiveMembers, recordsOf } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
 import type { WaiverCause } from './exemption.ts'
@@ -86,20 +87,34 @@ export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): rea
   const active = listActiveMembers(simulation)
   const { leader } = clusterStatus(active)
   const listed = active.flatMap(({ machine, view }) =>
-    causeOf(machine) ? [] : view.members.map((entry) => simulation.membership.machineOf(entry)),
+    causeOf(machine) || view.lastIndex === 0
+      ? []
+      : view.members.map((entry) => simulation.membership.machineOf(entry)),
   )
   // The others may count a machine whose join was cut off, or of whose removal they have not learned.
   const counted = [...new Set([...required, ...Object.keys(current.removed)])].filter(
     (name) => !members.includes(name) && (causeOf(name) === 'cut-off' || listed.includes(name)),
   )
-  const group = simulation.connectivity.findLargestGroup(voters.filter((name) => !causeOf(name)))
-  const size = (voterIds.length || voters.length) + counted.length
+  // They do not count one of whose addition they have not learned.
+  const working = voters.filter((name) => !causeOf(name))
+  const unknown = working.filter((name) => listed.length > 0 && !listed.includes(name))
+  const group = simulation.connectivity.findLargestGroup(
+    working.filter((name) => !unknown.includes(name)),
+  )
+  const size = (voterIds.length || voters.length) + counted.length - unknown.length
   // Discovery needs every initial member, and not only a majority.
   const isUnregistered = ({ machine }: Waiver) =>
     recordsOf(simulation, 'discovery.registered', machine).length === 0
   const isIncomplete =
     current.clusterId === null && simulation.scenario.discovery && waivers.some(isUnregistered)
-  if (isIncomplete || causeOf(leader?.machine) || !isMajority(group.length, size)) return waivers
+  // Until it leads, the others wait for the machine that has bootstrapped a cluster of etcd 0.4.
+  const founder = listed.length > 0 ? undefined : recordsOf(simulation, 'cluster.created').at(-1)
+  if (
+    isIncomplete ||
+    causeOf((leader ?? founder)?.machine ?? '') ||
+    !isMajority(group.length, size)
+  )
+    return waivers
   const to = required.filter(
     (name) => !causeOf(name) && (voters.includes(name) || !members.includes(name)),
   )
@@ -116,7 +131,8 @@ export function findLastingChange(
 ): WaiverCause | undefined {
   const applied = recordsOf(simulation, 'action.applied').filter(({ t }) => t <= at)
   const isReconfigured = applied.some(
-    ({ event: { action } }) => action.kind === 'join' || readReconfiguration(simulation, action),
+    ({ event: { action } }) =>
+      (isMemberChange(action) && !isFault(action)) || readReconfiguration(simulation, action),
   )
   const { members = [], clusterId } = simulation.membership.at(at) ?? {}
   const isStandby = simulation
@@ -130,8 +146,8 @@ export function findLastingChange(
       ? (classifyChange(action) ?? [])
       : [],
   )
-  const hasFailedJoin = recordsOf(simulation, 'join.failed', machine).some(
-    ({ seq, t }) => seq > workedAt && t <= at,
+  const hasFailedJoin = recordsOf(simulation, 'member-change.failed', machine).some(
+    ({ seq, t, event }) => addsMember(event.action) && seq > workedAt && t <= at,
   )
   return causes[0] ?? (hasFailedJoin ? 'removed' : undefined)
 }

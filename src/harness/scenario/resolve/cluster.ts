@@ -15,7 +15,7 @@ import {
   type MachineShape,
   type StepShape,
 } from '../schema.ts'
-import { listJoiners } from '../steps/join.ts'
+import { listJoiners } from '../steps/member-changes.ts'
 import type { ResolveContext } from './context.ts'
 
 /** The domain of the hostnames and SRV records of `bootstrap: dns`. */

@@ -15,9 +15,9 @@ import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
 import { ETCDCTL_STEPS } from './etcdctl.ts'
 import { EXPIRE_STEPS } from './expire.ts'
-import { JOIN_STEPS } from './join.ts'
 import { KEY_STEPS, serializeKeyStep } from './keys.ts'
 import { MACHINE_STEPS } from './machines.ts'
+import { MEMBER_CHANGE_STEPS } from './member-changes.ts'
 import { NETWORK_STEPS } from './network.ts'
 import { RAW_REQUEST_STEPS } from './raw-request.ts'
 import { WORKLOAD_STEPS } from './workload.ts'
@@ -57,7 +57,7 @@ export const STEP_TYPES = {
   ...CLIENT_STEPS,
   ...ETCDCTL_STEPS,
   ...RAW_REQUEST_STEPS,
-  ...JOIN_STEPS,
+  ...MEMBER_CHANGE_STEPS,
   ...WORKLOAD_STEPS,
 }
 

@@ -1,10 +1,20 @@
-// Episodes of etcd 0.4, whose machines join, stand by and are removed without an operator.
+// The commands of etcd 0.4, whose machines join, stand by and are removed without an operator.
 //
 // Source: CoreOS, "Cluster discovery"; etcd v0.4.9, server/standby_server.go.
 
 import { hostPortOf } from '../../../base/address.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
-import { BOOT, DAY, ELECTION, type Episode, HOUR, type Life, MINUTE } from './life.ts'
+import {
+  BOOT,
+  type Command,
+  DAY,
+  ELECTION,
+  HOUR,
+  isServing,
+  type Life,
+  type Member,
+  MINUTE,
+} from './life.ts'
 
 const REGISTRATION_TTL = 7 * DAY
 
@@ -37,12 +47,12 @@ export function expectRegistrations(life: Life): void {
 }
 
 const peersFlag = (life: Life): string =>
-  `-peers=${life.members.map((name) => hostPortOf(life.peerUrl(name)))}`
+  `-peers=${life.serving.map((name) => hostPortOf(life.peerUrl(name)))}`
 
 /** Boots a machine that finds the cluster by discovery if it can, and otherwise through `-peers`. */
 function bootMachine(life: Life, machine = life.newMachine()): string {
-  const { setup, members, registeredUntil, withoutToken } = life
-  if (!setup.hasToken || members.every((name) => registeredUntil.get(name) !== Infinity))
+  const { setup, serving, registeredUntil, withoutToken } = life
+  if (!setup.hasToken || serving.every((name) => registeredUntil.get(name) !== Infinity))
     withoutToken.add(machine)
   const etcd = { flags: life.flagsOf(machine, peersFlag(life)) }
   life.do({ boot: withoutToken.has(machine) ? { machine, etcd } : machine }, joinTime(life))
@@ -51,143 +61,161 @@ function bootMachine(life: Life, machine = life.newMachine()): string {
 }
 
 /**
- * Returns a member without which the others can elect a leader. One that has joined by a snapshot
- * does not campaign: see the known upstream bug `stuck-snapshotting`.
+ * Returns true if the others can elect a leader without this member. One that has joined by a
+ * snapshot does not campaign: see the known upstream bug `stuck-snapshotting`.
  */
-function anyDispensableMember(life: Life): string {
-  const candidates = life.membersExcept(...life.joinedBySnapshot)
-  return life.anyMember(...(candidates.length === 1 ? candidates : []))
-}
-
-function fillCluster(life: Life): void {
-  while (!isFull(life)) life.addMember(bootMachine(life))
-}
+const isDispensable = (life: Life, member: Member): boolean =>
+  isServing(member) &&
+  life.canSpare(member) &&
+  life.serving.some((name) => name !== member.machine && !life.joinedBySnapshot.has(name))
 
 function powerOff(life: Life, machine: string): void {
   life.do({ crash: machine })
   endRegistration(life, machine)
 }
 
-const callAdmin = (life: Life, method: 'PUT' | 'DELETE', path: string, body = ''): void =>
+const configure = (life: Life, settings: object): void =>
   life.request(
     {
       curl: {
         from: 'leader',
-        url: `http://127.0.0.1:7001/v2/admin/${path}`,
-        method,
-        body,
+        url: `http://127.0.0.1:7001/v2/admin/config`,
+        method: 'PUT',
+        body: JSON.stringify(settings),
       },
     },
     { status: 200 },
     1,
   )
 
-const setActiveSize = (life: Life, activeSize: number): void =>
-  callAdmin(life, 'PUT', 'config', JSON.stringify({ activeSize }))
-
-/** The leader removes a member once it has been silent for the remove delay, and no earlier. */
-function loseMember(life: Life): string {
-  const machine = anyDispensableMember(life)
-  powerOff(life, machine)
-  life.wait(life.setup.removeDelay - 2)
-  life.expect({ members: [...life.members] })
-  life.removeMember(machine)
-  life.wait(ELECTION)
-  return machine
+/** A standby takes a free place. */
+function promoteStandby(life: Life, since: number): void {
+  const { standby: machine } = life
+  if (machine === undefined || isFull(life)) return
+  life.wait(SYNC)
+  life.expectSince(since, { event: { kind: 'standby.promoted', machine } })
+  life.addMember(machine)
+  life.standby = undefined
 }
 
-const grow: Episode = {
-  applies: (life) => !isFull(life),
-  write: (life) => life.addMember(bootMachine(life)),
+/** The seconds in which a member that starts again is back, or has found that it was removed. */
+const RETURN = 30
+
+/**
+ * The leader removes a member that has been silent for the remove delay, and each election starts
+ * that delay again. If a removal may be near, this waits until it must have happened.
+ */
+export function awaitRemovals(life: Life): void {
+  const { removeDelay } = life.setup
+  const down = life.members.filter(({ state }) => state === 'down')
+  const silentSince = Math.min(...down.map(({ settled }) => settled?.at ?? 0))
+  if (life.now + RETURN < silentSince + removeDelay) return
+  if (life.now < silentSince + removeDelay - 2) {
+    life.now = silentSince + removeDelay - 2
+    life.expect({ members: life.listed })
+  }
+  life.wait(removeDelay + ELECTION)
+  for (const member of down) life.retire(member)
+  promoteStandby(life, silentSince)
 }
 
-/** A machine beyond the active size redirects its clients, and takes the next free place. */
-const standBy: Episode = {
+/** A new machine, or a former member with its old disk, joins if there is room and otherwise stands by. */
+const grow: Command = {
+  applies: (life) => life.standby === undefined,
   write(life) {
-    fillCluster(life)
-    const { random, now: start } = life
-    const standby = bootMachine(life)
-    life.expectSince(start, { event: { kind: 'standby.started', machine: standby } })
-    if (random.chance(40)) {
-      // A standby that restarts skips discovery.
-      powerOff(life, standby)
-      life.do({ boot: standby }, BOOT + SYNC)
+    const { random, formerMembers, now: start } = life
+    const isFormer = formerMembers.length > 0 && random.chance(70)
+    const machine = isFormer ? random.pick(formerMembers).member.machine : life.newMachine()
+    bootMachine(life, machine)
+    if (isFormer) life.wait(SYNC)
+    life.forgetFormer(machine)
+    if (!isFull(life)) life.addMember(machine)
+    else {
+      life.expectSince(start, { event: { kind: 'standby.started', machine } })
+      life.standby = machine
     }
+  },
+}
+
+const stop: Command = {
+  isAbout: isDispensable,
+  write(life, member) {
+    powerOff(life, member.machine)
+    member.state = 'down'
+    life.wait(2)
+  },
+}
+
+const start: Command = {
+  isAbout: (_, { state }) => state === 'down',
+  write(life, member) {
+    bootMachine(life, member.machine)
+    member.state = 'running'
+  },
+}
+
+/** A running member that is removed stands by, and joins again because there is room. */
+const remove: Command = {
+  isAbout: (life, member) =>
+    member.state === 'down' || (life.standby === undefined && isDispensable(life, member)),
+  write(life, member) {
+    const { machine } = member
+    const start = life.now
+    life.do({ 'remove-member': machine }, 2)
+    // A process that has registered for discovery hangs after its removal, until it is restarted.
+    if (life.registeredUntil.get(machine) === Infinity) powerOff(life, machine)
+    else if (member.state === 'running') life.standby = machine
+    if (life.standby === machine) life.removeMember(member)
+    else life.retire(member)
+    promoteStandby(life, start)
+  },
+}
+
+/** A standby redirects its clients, whatever has happened to it. One that restarts skips discovery. */
+const disturbStandby: Command = {
+  applies: ({ standby }) => standby !== undefined,
+  write(life) {
+    const { random, standby = '' } = life
     const outage = random.pick<Step>([
       { isolate: standby },
       { partition: [[standby], ['leader']] },
-      { partition: [[standby], [life.anyMember()]] },
+      { partition: [[standby], [life.anyServer()]] },
       { pause: standby },
+      { crash: standby },
     ])
-    if (random.chance(70)) life.do({ ...outage, duration: '12s' }, 12 + SYNC)
+    if (outage.crash) endRegistration(life, standby)
+    life.do({ ...outage, duration: '12s' }, 12 + BOOT + SYNC)
     life.request({ get: { key: '/k1', to: standby, redirects: 0 } }, { status: 307 })
-    life.request({ put: { key: `/via-${standby}`, to: standby } }, { status: 201 })
-    life.expect({ members: [...life.members] })
-    loseMember(life)
-    life.wait(SYNC)
-    life.expectSince(start, { event: { kind: 'standby.promoted', machine: standby } })
-    life.addMember(standby)
+    life.request({ put: { key: `/via-${life.steps.length}`, to: standby } }, { status: 201 })
   },
 }
 
 /** A standby follows the cluster's settings, and a change of one setting leaves the others as they are. */
-const raiseActiveSize: Episode = {
-  applies: ({ activeSize }) => activeSize === 3,
+const raiseActiveSize: Command = {
+  applies: ({ activeSize }) => activeSize < 5,
   write(life) {
-    fillCluster(life)
-    callAdmin(life, 'PUT', 'config', JSON.stringify({ syncInterval: 1 }))
-    const standby = bootMachine(life)
-    life.wait(SYNC + life.random.between(0, 4))
     const start = life.now
     life.activeSize += 1
-    setActiveSize(life, life.activeSize)
-    life.wait(1)
-    life.expectSince(start, { event: { kind: 'standby.promoted', machine: standby } })
-    life.addMember(standby)
+    configure(life, { activeSize: life.activeSize })
+    promoteStandby(life, start)
     life.request(
-      { curl: { url: `${life.peerUrl(standby)}/v2/admin/config` } },
-      { body: { contains: `"removeDelay":${life.setup.removeDelay},"syncInterval":1}` } },
+      { curl: { url: `${life.peerUrl(life.anyServer())}/v2/admin/config` } },
+      { body: { contains: `"removeDelay":${life.setup.removeDelay},"syncInterval":5}` } },
     )
-    callAdmin(life, 'PUT', 'config', JSON.stringify({ syncInterval: 5 }))
   },
 }
 
-/** A member that was removed in its absence joins again when it returns. */
-const outliveMember: Episode = {
-  applies: ({ members }) => members.length > 2,
+/** The leader removes a member above the active size, which then stands by until there is room again. */
+const lowerActiveSize: Command = {
+  applies: (life) => life.isWhole && life.members.length === 4 && !life.setup.hasToken,
   write(life) {
-    const machine = loseMember(life)
-    life.expect({ members: [...life.members] })
-    if (life.random.chance(30)) return
-    life.addMember(bootMachine(life, machine))
-    life.wait(SYNC)
-  },
-}
-
-/** A running member that is removed stands by, and joins again if there is room. */
-const demote: Episode = {
-  applies: ({ members }) => members.length > 2,
-  write(life) {
-    if (!life.setup.hasToken) fillCluster(life)
-    const { members, setup, now: start } = life
-    // A process that has registered for discovery hangs after its removal, until it is restarted.
-    if (members.length > 3 && !setup.hasToken) {
-      setActiveSize(life, 3)
-      life.wait(2 * SYNC)
-      life.expectNoneSince(start, { kind: 'standby.promoted' })
-      setActiveSize(life, life.activeSize)
-    } else {
-      const machine = anyDispensableMember(life)
-      callAdmin(life, 'DELETE', `machines/${machine}`)
-      life.wait(2)
-      life.expect({ members: [...life.membersExcept(machine)] })
-      if (life.registeredUntil.get(machine) === Infinity) {
-        powerOff(life, machine)
-        bootMachine(life, machine)
-      }
-    }
+    const start = life.now
+    configure(life, { activeSize: 3, syncInterval: 1 })
     life.wait(2 * SYNC)
-    if (!setup.hasToken) life.expectSince(start, { event: { kind: 'standby.promoted' }, count: 1 })
+    life.expectNoneSince(start, { kind: 'standby.promoted' })
+    configure(life, { activeSize: life.activeSize, syncInterval: 5 })
+    life.wait(1)
+    life.expectSince(start, { event: { kind: 'standby.promoted' }, count: 1 })
   },
 }
 
@@ -201,25 +229,26 @@ function failToJoin(life: Life, machine: string, reason: string, error: string):
 }
 
 /** A token never bootstraps again, whether the registrations of its cluster have expired or not. */
-const useStaleToken: Episode = {
-  applies: (life) => life.setup.hasToken && [...life.registeredUntil.values()].includes(Infinity),
+const useStaleToken: Command = {
+  applies: (life) =>
+    life.isWhole && life.setup.hasToken && [...life.registeredUntil.values()].includes(Infinity),
   write(life) {
     const machine = life.newMachine()
-    for (const member of life.members) powerOff(life, member)
+    for (const member of life.running) powerOff(life, member)
     const isExpired = life.random.chance(50)
     life.wait(isExpired ? REGISTRATION_TTL + HOUR : life.random.pick([1, 5 * DAY]))
     expectRegistrations(life)
     if (isExpired) failToJoin(life, machine, 'no-peer-listed', 'must register itself')
     else failToJoin(life, machine, 'no-peer-answers', 'fail joining the cluster')
     life.registeredUntil.set(machine, life.now)
-    life.do({ boot: [...life.members] }, joinTime(life) + ELECTION)
-    for (const member of life.members) startRegistration(life, member)
+    life.do({ boot: life.running }, joinTime(life) + ELECTION)
+    for (const member of life.running) startRegistration(life, member)
   },
 }
 
 /** Without the service a new machine needs `-peers`, and the members go on refreshing afterwards. */
-const loseService: Episode = {
-  applies: ({ setup }) => setup.hasToken,
+const loseService: Command = {
+  applies: ({ setup, isWhole }) => setup.hasToken && isWhole,
   write(life) {
     const machine = life.newMachine()
     life.do({ discovery: 'refusing', as: 'outage' })
@@ -237,18 +266,18 @@ const loseService: Episode = {
 }
 
 /** A member may return with a new peer address, unless that of another member. */
-const changeAddress: Episode = {
-  applies: ({ members, setup }) => members.length > 2 && !setup.hasToken,
-  write(life) {
+const changeAddress: Command = {
+  isAbout: (life, member) => life.isWhole && isDispensable(life, member) && !life.setup.hasToken,
+  write(life, member) {
     const { now: start } = life
-    const machine = anyDispensableMember(life)
+    const { machine } = member
     const restart = (...flags: string[]) => {
       life.do({ crash: machine }, 2)
       // Without peers, a machine that a fault has kept from joining would bootstrap a second cluster.
       const etcd = { flags: life.flagsOf(machine, peersFlag(life), ...flags) }
       life.do({ boot: { machine, etcd } }, joinTime(life))
     }
-    restart(`-peer-addr=${hostPortOf(life.peerUrl(life.anyMember(machine)))}`)
+    restart(`-peer-addr=${hostPortOf(life.peerUrl(life.anyServer(machine)))}`)
     life.expectExit(start, machine, 'not allowed to join the cluster with existing URL')
     restart(`-peer-addr=${hostPortOf(life.peerUrl(machine)).replace(':7001', ':7002')}`)
     life.settle()
@@ -257,30 +286,23 @@ const changeAddress: Episode = {
 }
 
 /** A reinstalled machine has a new name, and cannot have the peer address of a member. */
-const reinstall: Episode = {
-  applies: (life) => life.members.length > 2 && !isFull(life),
-  write(life) {
+const reinstall: Command = {
+  isAbout: (life, member) => life.isWhole && isDispensable(life, member) && !isFull(life),
+  write(life, member) {
     const { now: start } = life
-    const machine = anyDispensableMember(life)
+    const { machine } = member
     powerOff(life, machine)
     life.do({ wipe: machine }, 2)
-    life.removeMember(machine)
+    life.removeMember(member)
     const flags = life.flagsOf(machine, '-name=reinstalled', peersFlag(life))
     life.do({ boot: { machine, etcd: { flags } } }, 40)
     life.expectExit(start, machine, 'Peer address has existed')
     powerOff(life, machine)
-    callAdmin(life, 'DELETE', `machines/${machine}`)
+    life.do({ 'remove-member': machine }, 1)
   },
 }
 
-export const EPISODES_04 = [
-  grow,
-  standBy,
-  raiseActiveSize,
-  outliveMember,
-  demote,
-  useStaleToken,
-  loseService,
-  changeAddress,
-  reinstall,
-]
+/** The changes, which a run may repeat. */
+export const CHANGES_04 = [grow, stop, start, remove, disturbStandby, raiseActiveSize]
+
+export const INCIDENTS_04 = [lowerActiveSize, useStaleToken, loseService, changeAddress, reinstall]

@@ -2,6 +2,7 @@
 // The model knows only what etcd documents, and shares no code with the simulated etcd.
 
 import { hostPortOf } from '../../../base/address.ts'
+import { isMajority } from '../../../base/majority.ts'
 import type { Random } from '../../../base/random.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { ms } from '../../../base/time.ts'
@@ -13,12 +14,31 @@ import type { Setup } from './setup.ts'
 type Expectation = NonNullable<ScenarioInput['expect']>[number]
 type EventPattern = NonNullable<Expectation['event']>
 
-/** One thing that happens to a settled cluster. It leaves the cluster settled. */
-export interface Episode {
+/** One thing that the operator does, or that happens to the cluster. Nobody tidies up after it. */
+export interface Command {
+  /** Whether the command is possible now. Default: always. */
   readonly applies?: (life: Life) => boolean
-  /** True if its predictions need a discovery service that it has not used before. */
-  readonly happensOnce?: true
-  readonly write: (life: Life) => void
+  /** For a command that is about one member, whether that can be this member now. */
+  readonly isAbout?: (life: Life, member: Member) => boolean
+  /** True if it can also happen to a cluster without a quorum. */
+  readonly needsNoQuorum?: true
+  readonly write: (life: Life, member: Member) => void
+}
+
+/** An entry of the member list. A member that gets another ID or peer URL is another object. */
+export interface Member {
+  readonly machine: string
+  isLearner: boolean
+  /** A `wiped` member is off, and has lost its disk. */
+  state: 'running' | 'down' | 'unstarted' | 'wiped'
+  /** When it last had all the data, and the members that it knew then. */
+  settled?: { readonly at: number; readonly members: readonly Member[] }
+}
+
+/** A machine that has left the cluster, and still has the disk of its member. */
+export interface FormerMember {
+  readonly member: Member
+  isOn: boolean
 }
 
 export const MINUTE = 60
@@ -40,14 +60,18 @@ export class Life {
   readonly steps: NonNullable<ScenarioInput['steps']> = []
   readonly expectations: Expectation[] = []
   now = 0
-  /** True while the episodes that will get generated faults are written. */
-  hasFaults = true
-  /** The voters. Between two episodes, all of them run. */
-  members: readonly string[]
+  members: readonly Member[] = []
   /** The members that still have the settings with which they bootstrapped the cluster. */
-  initialMembers: readonly string[]
-  /** The former members. They are off, and keep their disks. */
-  retired: readonly string[] = []
+  initialMembers: readonly Member[]
+  formerMembers: readonly FormerMember[] = []
+  /** The machine of etcd 0.4 that waits for a free place. With two, either could take it. */
+  standby: string | undefined
+  /** The keys that every running member must have. */
+  data: Record<string, string> = {}
+  /** When the running members were last found to agree. */
+  settledAt = 0
+  /** The number of commands that have ended. */
+  commandCount = 0
   machineCount: number
   /** The number of members beyond which a machine of etcd 0.4 stands by. */
   activeSize: number
@@ -58,15 +82,15 @@ export class Life {
   /** The machines that have joined so late that, on etcd 0.4, they may have needed a snapshot. */
   readonly joinedBySnapshot = new Set<string>()
   private readonly peerPorts = new Map<string, number>()
-  /** The machines on which the current episode makes etcd fail. */
+  /** The machines on which the current command makes etcd fail. */
   private readonly failing = new Set<string>()
-  private episodeStart = 0
-  private readonly data: Record<string, string> = {}
+  private commandStart = 0
+  private writeCount = 0
 
   constructor(random: Random, setup: Setup) {
     this.random = random
     this.setup = setup
-    this.members = nameMachines(setup.size)
+    for (const machine of nameMachines(setup.size)) this.addMember(machine)
     this.initialMembers = this.members
     this.machineCount = setup.size
     this.activeSize = setup.activeSize
@@ -78,23 +102,68 @@ export class Life {
     return `m${this.machineCount}`
   }
 
-  anyMember(...except: readonly string[]): string {
-    return this.random.pick(this.membersExcept(...except))
+  /** The machines of all members. */
+  get listed(): string[] {
+    return this.members.map(({ machine }) => machine)
   }
 
-  membersExcept(...machines: readonly string[]): readonly string[] {
-    return this.members.filter((name) => !machines.includes(name))
+  get voters(): readonly Member[] {
+    return this.members.filter(({ isLearner }) => !isLearner)
   }
 
-  addMember(machine: string): void {
-    this.members = [...this.members, machine]
+  /** The machines of the running members. */
+  get running(): string[] {
+    return this.members.flatMap(({ machine, state }) => (state === 'running' ? machine : []))
+  }
+
+  /** The machines of the running voters. */
+  get serving(): string[] {
+    return this.members.filter(isServing).map(({ machine }) => machine)
+  }
+
+  get hasQuorum(): boolean {
+    return isMajority(this.serving.length, this.voters.length)
+  }
+
+  /** True if every member is a running voter, and no other machine runs. */
+  get isWhole(): boolean {
+    const hasOthers = this.standby !== undefined || this.formerMembers.some(({ isOn }) => isOn)
+    return this.members.every(isServing) && !hasOthers
+  }
+
+  /** Returns true if the cluster has a quorum while this member is down. */
+  canSpare(member: Member): boolean {
+    return isMajority(this.serving.length - Number(isServing(member)), this.voters.length)
+  }
+
+  /** Returns the machine of a running voter. */
+  anyServer(...except: readonly string[]): string {
+    return this.random.pick(this.serving.filter((name) => !except.includes(name)))
+  }
+
+  addMember(machine: string, fields: Partial<Member> = {}): void {
+    this.members = [...this.members, { machine, isLearner: false, state: 'running', ...fields }]
     if (this.now > HOUR) this.joinedBySnapshot.add(machine)
-    this.retired = this.retired.filter((name) => name !== machine)
+    if (fields.state === undefined) this.forgetFormer(machine)
   }
 
-  removeMember(machine: string): void {
-    this.members = this.membersExcept(machine)
-    this.initialMembers = this.initialMembers.filter((name) => name !== machine)
+  removeMember(member: Member): void {
+    this.members = this.members.filter((other) => other !== member)
+    this.initialMembers = this.initialMembers.filter((other) => other !== member)
+  }
+
+  /** Removes a member whose machine keeps its disk, if it has one. */
+  retire(member: Member, isOn = false): void {
+    this.removeMember(member)
+    if (member.state === 'running' || member.state === 'down')
+      this.formerMembers = [...this.formerMembers, { member, isOn }]
+  }
+
+  /** Ends the time of a machine as a former member, until which its etcd may have failed. */
+  forgetFormer(machine: string): void {
+    if (this.formerMembers.some(({ member, isOn }) => isOn && member.machine === machine))
+      this.failing.add(machine)
+    this.formerMembers = this.formerMembers.filter(({ member }) => member.machine !== machine)
   }
 
   movePeerPort(machine: string): void {
@@ -108,7 +177,8 @@ export class Life {
 
   /** Returns the peer URL in the member list, which has host names after a bootstrap by DNS. */
   listedUrl(machine: string): string {
-    const isNamed = this.setup.method === 'dns' && this.initialMembers.includes(machine)
+    const isNamed =
+      this.setup.method === 'dns' && this.initialMembers.some((one) => one.machine === machine)
     const url = this.peerUrl(machine)
     return isNamed ? url.replace(addressOf(machine), `${machine}.example.com`) : url
   }
@@ -150,7 +220,7 @@ export class Life {
   }
 
   /** Expects an etcdctl command to fail with an error that contains `text`. */
-  expectRejection(run: string, text: string, to = this.anyMember()): void {
+  expectRejection(run: string, text: string, to = this.anyServer()): void {
     this.request({ etcdctl: { run, to } }, { output: { contains: text } })
   }
 
@@ -180,18 +250,25 @@ export class Life {
     this.expectSince(since, { 'exit-code': 1, journal: text, on: machine })
   }
 
-  /** Ends an episode. Every member must have the member list, a new write and all earlier ones. */
-  settle(): void {
-    const [key, value] = [`/k${Object.keys(this.data).length + 1}`, 'v']
-    this.data[key] = value
-    this.do({ put: { key, value, to: this.anyMember() } }, 0.5)
-    this.expect({ members: [...this.members], store: { ...this.data }, on: [...this.members] })
+  /** Ends a command. With a quorum, every running member must have the member list, a new write and all earlier ones. */
+  settle(writes = true): void {
+    if (this.hasQuorum && writes) {
+      this.writeCount += 1
+      const [key, value] = [`/k${this.writeCount}`, 'v']
+      this.data[key] = value
+      this.do({ put: { key, value, to: this.anyServer() } }, 0.5)
+      this.expect({ members: this.listed, store: { ...this.data }, on: this.running })
+      this.settledAt = this.now
+      for (const member of this.members)
+        if (member.state === 'running') member.settled = { at: this.now, members: this.members }
+    }
     // A removed member that starts again can exit with code 1.
+    const former = this.formerMembers.map(({ member }) => member.machine)
     const machine = nameMachines(this.machineCount).filter(
-      (name) => !this.failing.has(name) && !this.retired.includes(name),
+      (name) => !this.failing.has(name) && !former.includes(name),
     )
     if (machine.length > 0)
-      this.expectNoneSince(this.episodeStart, {
+      this.expectNoneSince(this.commandStart, {
         kind: 'process.exited',
         program: 'etcd',
         machine,
@@ -199,8 +276,17 @@ export class Life {
       })
     this.failing.clear()
     this.now = Math.floor(this.now + 1)
-    this.episodeStart = this.now
+    this.commandStart = this.now
+    this.commandCount += 1
+  }
+
+  /** The key of the latest write that every running member has. */
+  get latestKey(): string {
+    return `/k${this.writeCount}`
   }
 }
+
+export const isServing = ({ isLearner, state }: Member): boolean =>
+  !isLearner && state === 'running'
 
 const addressOf = (machine: string): string => `10.10.10.${machine.slice(1)}`

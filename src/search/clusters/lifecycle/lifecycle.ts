@@ -1,8 +1,8 @@
-// Scenarios that follow a cluster through its life: a bootstrap, and then a random series of episodes.
-// This is model-based testing. Each episode adds steps to a `Life` (life.ts), and states what the
+// Scenarios that follow a cluster through its life: a bootstrap, and then a random series of commands.
+// This is model-based testing. Each command adds steps to a `Life` (life.ts), and states what the
 // model predicts as ordinary expectations, which the baseline checks.
 //
-// This file has the episodes of every version. Those of etcd 3.x are in reconfiguration.ts and
+// This file has the commands of every version. Those of etcd 3.x are in operator.ts and
 // outsiders.ts, and those of etcd 0.4 in etcd-04.ts. docs/internals/guarantees.md lists their rules.
 
 import type { Random } from '../../../base/random.ts'
@@ -12,18 +12,44 @@ import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import type { EvenChoices } from '../even-choices.ts'
-import { EPISODES_04, endRegistration, expectRegistrations, startRegistration } from './etcd-04.ts'
-import { BOOT, DAY, ELECTION, type Episode, formatSeconds, Life, MINUTE } from './life.ts'
+import {
+  awaitRemovals,
+  CHANGES_04,
+  endRegistration,
+  expectRegistrations,
+  INCIDENTS_04,
+  startRegistration,
+} from './etcd-04.ts'
+import {
+  BOOT,
+  type Command,
+  DAY,
+  ELECTION,
+  formatSeconds,
+  isServing,
+  Life,
+  MINUTE,
+} from './life.ts'
+import {
+  CHANGES,
+  fillLog,
+  forceNewCluster,
+  INCIDENTS,
+  start,
+  tryRefusedChanges,
+} from './operator.ts'
 import { OUTSIDERS } from './outsiders.ts'
-import { RECONFIGURATIONS } from './reconfiguration.ts'
 import { drawSetup, SPARE_TOKEN } from './setup.ts'
 
 /** The seconds in which a settled cluster passes an audit. */
 const AUDIT = 4
 
+/** The chance that a run uses a change, and that it has an incident. */
+const [CHANGE_PERCENT, INCIDENT_PERCENT] = [70, 25]
+
 /**
- * Only the first few episodes are run again with faults, because a fault can take the cluster out of
- * the state that the later ones assume.
+ * Each run uses a random subset of the commands, so that it reaches the states that the others would
+ * undo. It ends with a quorum, so that its recovery can be checked.
  */
 export function generateLifecycle(random: Random, choices: EvenChoices, version: EtcdVersion) {
   const setup = drawSetup(random, choices, version)
@@ -31,28 +57,25 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
   const { bootAt, toleratesFaults } = bootstrap(life)
   life.settle()
   const formedAt = life.now
-  const own = setup.hasV3Api ? [...RECONFIGURATIONS, ...OUTSIDERS] : EPISODES_04
-  let episodes = random.shuffle([serveClients, idle, restart, requestToken, ...own])
-  const live = (count: number) => {
-    for (let left = count; left > 0; left -= 1) {
-      const episode = episodes.find(({ applies }) => applies?.(life) ?? true) ?? idle
-      // An episode goes to the back of the queue, or sometimes comes again soon.
-      episodes = episodes.filter((other) => other !== episode)
-      if (!episode.happensOnce)
-        episodes = episodes.toSpliced(random.chance(15) ? 1 : episodes.length, 0, episode)
-      episode.write(life)
-      life.settle()
-      life.wait(random.pick([0, 0, 1, 3]))
-    }
-    life.do({ audit: true }, AUDIT)
+  const own = setup.hasV3Api
+    ? { changes: CHANGES, incidents: [...INCIDENTS, ...OUTSIDERS] }
+    : { changes: CHANGES_04, incidents: INCIDENTS_04 }
+  const changes = [restart, ...own.changes].filter(() => random.chance(CHANGE_PERCENT))
+  let incidents = [serveClients, idle, requestToken, ...own.incidents].filter(() =>
+    random.chance(INCIDENT_PERCENT),
+  )
+  for (let left = random.between(4, 9); left > 0; left -= 1) {
+    const command =
+      applyAny(life, [...changes, ...incidents]) ??
+      applyAny(life, [life.hasQuorum ? restart : start])
+    incidents = incidents.filter((other) => other !== command)
+    // A restart shows whether a change was stored.
+    if (setup.hasV3Api && command?.isAbout && random.chance(20)) applyAny(life, [restart])
   }
-  live(random.between(1, 2))
-  const modelled = {
-    faultsUntil: seconds(life.now - 1),
-    members: nameMachines(life.machineCount).filter((name) => life.members.includes(name)),
-  }
-  life.hasFaults = false
-  live(random.between(2, 5))
+  while (!life.hasQuorum) applyAny(life, [start, forceNewCluster])
+  if (setup.hasV3Api) applyAny(life, [restart])
+  life.settle()
+  life.do({ audit: true }, AUDIT)
   const { size, method, flags, hasToken, discovery, snapshotCount } = setup
   const spares = life.machineCount - size
   const input: ScenarioInput = {
@@ -66,14 +89,45 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
     'end-with-workload': true,
   }
   const faultsFrom = seconds(random.chance(25) && toleratesFaults ? 0 : formedAt)
-  return { input, faultsFrom, modelled }
+  const members = nameMachines(life.machineCount).filter((name) => life.listed.includes(name))
+  return { input, faultsFrom, members }
+}
+
+/** Applies one of the commands that are possible now, and returns it. */
+function applyAny(life: Life, commands: readonly Command[]): Command | undefined {
+  const { random, members, hasQuorum } = life
+  const candidates = commands.flatMap((command) => {
+    const isPossible = (hasQuorum || command.needsNoQuorum) && (command.applies?.(life) ?? true)
+    const subjects = members.filter((member) => command.isAbout?.(life, member) ?? true)
+    return isPossible && subjects.length > 0 ? { command, subject: random.pick(subjects) } : []
+  })
+  if (candidates.length === 0) return undefined
+  // Half of the commands are about a member that an earlier one has left half done, or has just added.
+  const added = members.findLast((one) => !life.initialMembers.includes(one))
+  const unusual = members.filter((one) => !isServing(one) || one === added)
+  const focused = candidates.flatMap(({ command }) =>
+    unusual.flatMap((subject) => (command.isAbout?.(life, subject) ? { command, subject } : [])),
+  )
+  const { command, subject } = random.pick(
+    focused.length > 0 && random.chance(50) ? focused : candidates,
+  )
+  command.write(life, subject)
+  if (!life.setup.hasV3Api) awaitRemovals(life)
+  else if (life.hasQuorum && random.chance(50)) tryRefusedChanges(life)
+  // A write would also put everything before it on disk.
+  life.settle(!life.setup.hasV3Api || random.chance(70))
+  life.wait(random.pick([0, 0, 1, 3]))
+  return command
 }
 
 /** Returns the time at which each of the first members boots, and whether a fault may delay them. */
 function bootstrap(life: Life): { bootAt: readonly number[]; toleratesFaults: boolean } {
-  const { random, members, setup } = life
+  const { random, listed: members, setup } = life
   // The discovery service needs a few seconds to elect its own leader.
   life.wait(setup.hasToken ? 5 : 0)
+  // After a restart, the service's first member is a follower, and redirects requests.
+  if (setup.discovery.members === 3)
+    life.do({ discovery: 'storage-down', duration: '3s' }, ELECTION)
   const bootAt = members.map((_, index) => life.now + (setup.hasV3Api ? 0 : BOOT * index))
   life.now = Math.max(...bootAt)
   let toleratesFaults = true
@@ -140,21 +194,21 @@ function registerAgain(life: Life): void {
   life.do({ etcdctl: `${endpoints} del ${key}` })
 }
 
-const serveClients: Episode = {
+const serveClients: Command = {
   write(life) {
     const mix = life.setup.hasV3Api ? { kv: 2, lease: 1 } : { v2: 2, 'v2-ttl': 1 }
-    life.do({ workload: { for: '1s', to: [...life.members], mix } }, 5)
+    life.do({ workload: { for: '1s', to: life.serving, mix } }, 5)
   },
 }
 
 /** For minutes or days nothing happens, except that each key expires on time. */
-const idle: Episode = {
+const idle: Command = {
   write(life) {
     const { random, setup, now: start } = life
     const isV2 = !setup.hasV3Api || (setup.hasV2Api && random.chance(50))
-    // Idle time is costly if faults have left a member failing, or if etcd 3.x has a v2 key with a
-    // TTL, for which it appends two entries a second. A scenario gets at most one such idle week.
-    const isCostly = life.hasFaults || start > DAY || (isV2 && setup.hasV3Api)
+    // Idle time is costly while a member is missing, or if etcd 3.x has a v2 key with a TTL, for which it
+    // appends two entries a second.
+    const isCostly = !life.isWhole || (isV2 && setup.hasV3Api)
     const length = random.pick(isCostly ? [0, 0, MINUTE] : [0, 2 * MINUTE, 8 * DAY])
     const keys = [1, 2, 3].map((index) => ({ key: `/ttl${index}`, ttl: length + 3 + 3 * index }))
     const put = (key: string, ttl?: number) =>
@@ -165,7 +219,7 @@ const idle: Episode = {
             value: 'v',
             ...(ttl && { ttl }),
             api: isV2 ? 'v2' : 'v3',
-            to: life.anyMember(),
+            to: life.anyServer(),
           },
         },
         0.1,
@@ -177,20 +231,22 @@ const idle: Episode = {
     for (const { key, ttl } of random.shuffle(keys)) put(key, ttl)
     for (const { key, ttl } of keys) {
       life.now = start + ttl - 1
-      life.expect({ store: { [key]: 'v' }, on: life.anyMember() })
+      life.expect({ store: { [key]: 'v' }, on: life.anyServer() })
       life.wait(3)
-      life.expect({ store: { [key]: null, '/kept': 'v' }, on: life.anyMember() })
+      life.expect({ store: { [key]: null, '/kept': 'v' }, on: life.anyServer() })
     }
-    life.expectNoneSince(start, { kind: 'raft.became-leader', machine: [...life.members] })
+    life.expectNoneSince(start, { kind: 'raft.became-leader', machine: life.serving })
     if (!setup.hasV3Api) expectRegistrations(life)
   },
 }
 
 /** Members with a log need no discovery service, and those of etcd 3.x never contact it again. */
-const restart: Episode = {
+const restart: Command = {
   write(life) {
-    const { random, setup, members, now: start } = life
-    const machines = random.shuffle(members).slice(0, random.between(1, members.length))
+    if (life.random.chance(65)) fillLog(life)
+    const { random, setup, running, now: start } = life
+    const count = random.chance(70) ? running.length : random.between(1, running.length)
+    const machines = random.shuffle(running).slice(0, count)
     // A process of etcd 0.4 that starts without the service never refreshes its registration.
     if (setup.hasToken && random.chance(50)) {
       life.do({ discovery: 'refusing', duration: '15s' })
@@ -204,9 +260,8 @@ const restart: Episode = {
 }
 
 /** The public service issues tokens, lets an operator edit registrations, and protects the rest. */
-const requestToken: Episode = {
+const requestToken: Command = {
   applies: ({ setup }) => setup.method === 'discovery' || /public/.test(setup.service ?? ''),
-  happensOnce: true,
   write(life) {
     const { registryUrl, service } = life.setup
     const get = (path: string) => ({ curl: { url: `${registryUrl}/${path}` } })
@@ -234,7 +289,7 @@ const requestToken: Episode = {
       const status = service === 'public-2019' ? in2019 : in2014
       life.request({ curl: { url: `${registryUrl}/${path}`, method } }, { status })
     }
-    if (service === 'public-2019' && life.random.chance(30)) {
+    if (service === 'public-2019' && life.isWhole && life.random.chance(30)) {
       const deletion = { kind: 'store.changed', machine: DISCOVERY_HOST, operation: 'delete' }
       const issuedAt = life.now
       life.wait(7 * DAY - MINUTE)

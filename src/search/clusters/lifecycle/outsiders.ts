@@ -1,11 +1,11 @@
-// Episodes in which a machine starts etcd 3.x without becoming a member: it is surplus, a proxy, or
+// Commands in which a machine starts etcd 3.x without becoming a member: it is surplus, a proxy, or
 // has a wrong configuration or token.
 //
 // Source: Flatcar, "Cluster discovery"; etcd v3.5, "Clustering guide" and "Discovery service protocol".
 
 import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
-import { BOOT, ELECTION, type Episode, formatSeconds, type Life, MINUTE } from './life.ts'
-import { canGrow, formatAdd, joinCluster, reconnect, runEtcdctl } from './reconfiguration.ts'
+import { BOOT, type Command, ELECTION, formatSeconds, type Life, MINUTE } from './life.ts'
+import { canGrow, formatAdd, join, reconnect, runEtcdctl } from './operator.ts'
 import { SPARE_TOKEN } from './setup.ts'
 
 const bootWith = (life: Life, machine: string, flags: readonly string[], length = BOOT + 1): void =>
@@ -23,31 +23,31 @@ function failToStart(life: Life, machine: string, flags: readonly string[], erro
 }
 
 const listMembers = (life: Life): string =>
-  life.members.map((name) => `${name}=${life.listedUrl(name)}`).join()
+  life.listed.map((name) => `${name}=${life.listedUrl(name)}`).join()
 
 /** A full token admits no other machine, even if all the members are down. */
-const bootSurplus: Episode = {
+const bootSurplus: Command = {
   applies: ({ setup }) => setup.hasToken,
   write(life) {
-    const { random, setup, members } = life
+    const { random, setup, running } = life
     const isStale = random.chance(40)
-    if (isStale) life.do({ crash: [...members] })
+    if (isStale) life.do({ crash: running })
     const flags = [...setup.tokenFlags(), ...(setup.hasProxy ? ['--discovery-fallback=exit'] : [])]
     failToStart(life, life.newMachine(), flags, 'cluster is full')
     life.expect({ registry: [...nameMachines(setup.size)] })
-    if (isStale) life.do({ boot: [...members] }, BOOT + 2 * ELECTION)
+    if (isStale) life.do({ boot: running }, BOOT + 2 * ELECTION)
   },
 }
 
 /** A proxy forwards to any running member, remembers the cluster, and can be replaced by a member. */
-const runProxy: Episode = {
-  applies: ({ setup }) => setup.hasProxy,
+const runProxy: Command = {
+  applies: ({ setup, isWhole }) => setup.hasProxy && isWhole,
   write(life) {
     const { random, setup, now: start } = life
     const proxy = life.newMachine()
     const usesToken =
       setup.hasToken && life.initialMembers.length === setup.size && random.chance(65)
-    const contact = life.anyMember()
+    const contact = life.anyServer()
     const cluster = usesToken
       ? setup.tokenFlags()
       : [`--initial-cluster=${contact}=${life.listedUrl(contact)}`]
@@ -76,21 +76,25 @@ const runProxy: Episode = {
       life.do({ boot: contact }, BOOT + ELECTION)
     }
     // If no member answers a fetch of the member list, the proxy keeps trying.
-    life.do({ stop: [...life.members], duration: '1m' }, MINUTE + BOOT + 4 * ELECTION)
+    life.do({ stop: life.running, duration: '1m' }, MINUTE + BOOT + 4 * ELECTION)
     useProxy()
-    if (canGrow(life) && random.chance(50)) joinCluster(life, proxy)
-    else life.do({ crash: proxy }, 3)
+    if (canGrow(life) && random.chance(50)) {
+      reconnect(life)
+      life.addMember(proxy)
+      join(life, proxy)
+    } else life.do({ crash: proxy }, 3)
   },
 }
 
 /** etcd refuses settings that contradict each other or the running cluster. */
-const misconfigure: Episode = {
+const misconfigure: Command = {
+  applies: ({ isWhole }) => isWhole,
   write(life) {
     const machine = life.newMachine()
     const [own, other] = [life.peerUrl(machine), life.peerUrl('m99')]
     const list = (...entries: string[]) => `--initial-cluster=${entries.join()}`
     const [self, existing] = [`${machine}=${own}`, '--initial-cluster-state=existing']
-    const member = life.anyMember()
+    const member = life.anyServer()
     const closed = life.peerUrl(member).replace(/\d+$/, '1')
     const misconfigurations = [
       ["couldn't find local name", list(`other=${own}`)],
@@ -144,9 +148,8 @@ const misconfigure: Episode = {
 }
 
 /** A token needs a valid size. With v2 discovery, its registrations need distinct IDs and names. */
-const misuseToken: Episode = {
+const misuseToken: Command = {
   applies: ({ setup }) => setup.hasToken,
-  happensOnce: true,
   write(life) {
     const { method, service, size, tokenFlags, serviceUrl, registryUrl, detectsDuplicates } =
       life.setup
@@ -154,6 +157,8 @@ const misuseToken: Episode = {
     const machine = life.newMachine()
     const unknown = 'a'.repeat(32)
     failToStart(life, machine, tokenFlags(unknown), isV3 ? 'size key not found' : 'discovery')
+    if (life.setup.hasProxy && service !== 'public-2019')
+      failToStart(life, machine, [...tokenFlags(unknown), '--proxy=on'], 'Key not found')
     if (isV3 || service === 'registry') {
       const key = `${unknown}/_config/size`
       life.do(
@@ -168,7 +173,7 @@ const misuseToken: Episode = {
     failToStart(
       life,
       machine,
-      [`--discovery=${life.clientUrl(life.anyMember())}/no-service`],
+      [`--discovery=${life.clientUrl(life.anyServer())}/no-service`],
       'bad discovery endpoint',
     )
     // Unlike a refused connection, a request that times out is not retried.
@@ -192,8 +197,8 @@ const misuseToken: Episode = {
 }
 
 /** A member that has been added still cannot join with an older etcd, or with a lower limit of learners. */
-const joinWithWrongSettings: Episode = {
-  applies: ({ setup }) => setup.previousVersion !== undefined,
+const joinWithWrongSettings: Command = {
+  applies: ({ setup, isWhole }) => setup.previousVersion !== undefined && isWhole,
   write(life) {
     const { previousVersion, maxLearners } = life.setup
     const machine = life.newMachine()

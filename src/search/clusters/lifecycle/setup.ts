@@ -3,6 +3,7 @@
 import type { Random } from '../../../base/random.ts'
 import { capabilitiesOf, type EtcdVersion, previousVersionOf } from '../../../base/version.ts'
 import { flagsOf } from '../../../etcd/server/options/flag-table.ts'
+import { profileOf } from '../../../etcd/server/profile.ts'
 import { listBootstraps } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
 import type { EvenChoices } from '../even-choices.ts'
@@ -30,7 +31,7 @@ export function drawBootstrap(random: Random, choices: EvenChoices, version: Etc
   const hasToken = method.startsWith('discovery')
   const discovery: NonNullable<ScenarioInput['discovery']> = {
     ...(service && { service }),
-    ...(hasToken && service !== 'public-2019' && random.chance(10) && { members: 3 }),
+    ...(hasToken && service !== 'public-2019' && random.chance(20) && { members: 3 }),
   }
   return { method, service, hasToken, discovery }
 }
@@ -40,17 +41,21 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
   const { hasV3Api, hasV2Api, usesPlainSrvRecords } = capabilities
   const bootstrap = drawBootstrap(random, choices, version)
   const { method, service } = bootstrap
-  const size = random.pick([1, 2, 3, 3, 3, 3, 4])
-  const snapshotCount = random.chance(60) && hasV3Api ? random.scaled(4, 16) : undefined
+  const size = random.pick(hasV3Api ? [1, 2, 3, 3, 3, 4, 4, 5] : [1, 2, 3, 3, 3, 3, 4])
+  const snapshotCount = random.chance(70) && hasV3Api ? random.scaled(4, 16) : undefined
   const settings = {
+    isStrict: random.chance(65),
     maxLearners: hasV3Api && flagsOf(version).has('max-learners') ? random.between(1, 2) : 1,
     activeSize: Math.max(size, random.between(3, 4)),
     removeDelay: random.chance(95) ? 60 : 1800,
   }
   const flags = hasV3Api
     ? [
+        // Fewer heartbeats make a run cheaper.
+        ...(random.chance(85) ? ['--heartbeat-interval=200'] : []),
         ...(hasV2Api ? ['--enable-v2=true'] : []),
         ...(settings.maxLearners > 1 ? [`--max-learners=${settings.maxLearners}`] : []),
+        ...(settings.isStrict ? [] : ['--strict-reconfig-check=false']),
         ...(snapshotCount ? [`--snapshot-count=${snapshotCount}`] : []),
       ]
     : [
@@ -64,6 +69,9 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
     ...capabilities,
     ...bootstrap,
     ...settings,
+    // The model cannot predict the known bugs of the releases that lack these fixes.
+    keepsLearnerOnUpdate: hasV3Api && profileOf({ etcdVersion: version }).keepsLearnerOnUpdate,
+    forcesOutLearners: hasV3Api && profileOf({ etcdVersion: version }).forcesOutLearners,
     previousVersion: previousVersionOf(version),
     size,
     flags,

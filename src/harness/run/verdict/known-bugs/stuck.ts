@@ -271,10 +271,12 @@ function findBlockedJoiners(run: RunView, removedId: string, exitSeq: number): r
   )
 }
 
-const hasSilentPeer = ({ activeFaults, membership }: RunView, machine: string): boolean =>
-  activeFaults.some(({ action }) =>
-    membership.current.members.some((peer) => disturbs(action, machine, peer)),
-  )
+/** The peer may have been removed since it was asked. */
+function hasSilentPeer({ activeFaults, membership }: RunView, machine: string): boolean {
+  const { members, removed } = membership.current
+  const peers = [...members, ...Object.keys(removed)]
+  return activeFaults.some(({ action }) => peers.some((peer) => disturbs(action, machine, peer)))
+}
 
 /**
  * A joining member asks every member for its version, and one of them is frozen. If one loses power

@@ -1,6 +1,6 @@
-// Implements the `join` and `replace-member` actions by simulating an operator who changes the
-// membership in the order that etcd documents. That order keeps committed data on a quorum: remove
-// the member, erase its disk, add it, and start it with the new member list.
+// Implements the actions `join`, `promote`, `remove-member` and `replace-member` by simulating an
+// operator who changes the membership in the order that etcd documents. That order keeps committed
+// data on a quorum: remove the member, erase its disk, add it, and start it with the new member list.
 //
 // The operator polls the members and repeats each request until the member list shows its effect.
 // The name and peer URLs of a joiner can depend on its user-data, so the machine boots first, and
@@ -27,14 +27,20 @@ import type { ListedMember } from '../../sim/host/member-view.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
 import { addressOf, hasUnits, type MachineConfig } from '../config.ts'
 import type { Core } from '../core.ts'
-import type { JoinEvent, WorldEvent } from '../event.ts'
+import type { MemberChangeEvent, WorldEvent } from '../event.ts'
 import { type Machine, recentExits } from '../machines.ts'
 import { crashMachine, powerOn, shutDown } from '../power.ts'
 import { isEtcd } from '../processes/is-etcd.ts'
 import { startProcess } from '../processes/process-lifecycle.ts'
 import type { Process } from '../processes/processes.ts'
-import { findEntry, listRunningMembers, membersOn, type RunningMember } from '../view.ts'
-import type { Action } from './action.ts'
+import {
+  findEntry,
+  findEntryOrNamesake,
+  listRunningMembers,
+  membersOn,
+  type RunningMember,
+} from '../view.ts'
+import type { Action, MemberChange } from './action.ts'
 import { isRequestAction } from './action-properties.ts'
 import { withJoinSettings } from './join-settings.ts'
 
@@ -42,41 +48,39 @@ const POLL_INTERVAL_US = ms(100)
 const RETRY_INTERVAL_US = seconds(2)
 const REQUEST_TIMEOUT_US = seconds(1.5)
 
-type JoinAction = Extract<Action, { readonly kind: 'join' | 'replace-member' }>
-
-export const isJoinAction = (action: Action): action is JoinAction =>
-  action.kind === 'join' || action.kind === 'replace-member'
+export const isMemberChange = (action: Action): action is MemberChange =>
+  Object.hasOwn(FIRST_PHASES, action.kind)
 
 const REQUEST_PREFIX = 'operator:'
 
-/** Returns whether an action in a trace was applied by the join of one of these machines. */
-export function isPartOfJoin(action: Action, joining: ReadonlySet<string | null>): boolean {
-  if (action.kind === 'start') return joining.has(action.machine)
-  return isRequestAction(action) && action.id.startsWith(REQUEST_PREFIX)
-}
+/** Returns whether an action in a trace is one of the operator's attempts at a change. */
+export const isByOperator = (action: Action): boolean =>
+  isRequestAction(action) && action.id.startsWith(REQUEST_PREFIX)
 
-/** A `join` or `replace-member` action that has not finished. */
-export interface PendingJoin {
-  readonly kind: JoinAction['kind']
-  readonly machine: string
+/** A change of members that has not finished. */
+export interface PendingChange {
+  readonly action: MemberChange
+  /** When the action was applied. */
+  readonly since: SimTime
   /** Why the action has not finished, as a clause for use in a message. */
   readonly reason: string
 }
 
 interface Task {
-  readonly action: JoinAction
+  readonly action: MemberChange
+  readonly since: SimTime
   /**
    * The number of the `replace-member` fault. The machine does not rejoin while that fault is
    * active.
    */
   readonly fault: number
   /**
-   * The current phase. A `join` action skips the first two. In the `start` phase, the machine is
-   * already on the member list.
+   * The current phase. `replace-member` goes from `remove` to `start`, and `join` from `erase`. In
+   * the `start` phase, the machine is already on the member list.
    */
-  phase: 'remove' | 'stay-out' | 'erase' | 'add' | 'start'
+  phase: 'remove' | 'stay-out' | 'erase' | 'add' | 'start' | 'promote'
   reason: string
-  /** The time at which a `join` fails. It is set once the earlier joins have finished. */
+  /** The time at which the action fails. It is set once the action no longer waits for another. */
   deadline: SimTime | null
   /** The earliest time at which to send the next request or to try again to start etcd. */
   retryAt: SimTime
@@ -92,23 +96,33 @@ interface Identity {
   readonly peerUrls: readonly string[]
 }
 
-/** What `Joins` needs from its world. */
-export interface JoinEnv {
+/** What `MemberChanges` needs from its world. */
+export interface MemberChangeEnv {
   readonly core: Core
   readonly execute: (action: Action) => void
-  /** Schedules a call of `Joins.wake`. */
+  /** Schedules a call of `MemberChanges.wake`. */
   readonly wakeAt: (at: SimTime) => void
 }
 
-/** Carries out the `join` and `replace-member` actions of a world. Machines join one at a time. */
-export class Joins {
-  private readonly env: JoinEnv
+const FIRST_PHASES = {
+  join: 'erase',
+  promote: 'promote',
+  'remove-member': 'remove',
+  'replace-member': 'remove',
+} as const
+
+/**
+ * Carries out the changes of members in a world. Machines join one at a time, and a change waits for
+ * the earlier ones of its own machine.
+ */
+export class MemberChanges {
+  private readonly env: MemberChangeEnv
   private readonly core: Core
   private tasks: readonly Task[]
   private requestCount: number
   private isWakeScheduled: boolean
 
-  constructor(env: JoinEnv, from?: Joins) {
+  constructor(env: MemberChangeEnv, from?: MemberChanges) {
     this.env = env
     this.core = env.core
     this.tasks = from?.tasks.map((task) => ({ ...task })) ?? []
@@ -120,10 +134,10 @@ export class Joins {
    * The unfinished actions, except for `replace-member` faults that are still keeping their machine
    * out of the cluster on purpose.
    */
-  get pending(): readonly PendingJoin[] {
+  get pending(): readonly PendingChange[] {
     return this.tasks
       .filter((task) => !this.staysOut(task))
-      .map(({ action, reason }) => ({ kind: action.kind, machine: action.machine, reason }))
+      .map(({ action, since, reason }) => ({ action, since, reason }))
   }
 
   /** The machines whose `replace-member` fault has a duration, and which have not joined again yet. */
@@ -134,12 +148,17 @@ export class Joins {
   }
 
   /** Begins an action that has just been applied. */
-  start(action: JoinAction): void {
-    const isDuplicate = this.tasks.some((other) => other.action.machine === action.machine)
+  start(action: MemberChange): void {
+    const isDuplicate =
+      addsMember(action) &&
+      this.tasks.some(
+        (other) => other.action.machine === action.machine && addsMember(other.action),
+      )
     const task: Task = {
       action,
+      since: this.core.now,
       fault: this.core.effects.all.length,
-      phase: action.kind === 'join' ? 'erase' : 'remove',
+      phase: FIRST_PHASES[action.kind],
       reason: QUEUED,
       deadline: null,
       retryAt: 0,
@@ -161,7 +180,7 @@ export class Joins {
     if (event.kind === 'etcdctl.exited' && event.code !== 0) {
       const task = this.tasks.find(({ request }) => request === event.id)
       const error = event.output.trimEnd().split('\n').at(-1)?.replace('Error: ', '')
-      if (task?.phase === 'add' || task?.phase === 'remove')
+      if (task?.phase === 'add' || task?.phase === 'remove' || task?.phase === 'promote')
         task.reason = `"member ${task.phase}" failed with "${error}"`
     }
     const isHeal = event.kind === 'action.applied' && event.action.kind === 'heal'
@@ -182,6 +201,23 @@ export class Joins {
     return phase === 'stay-out' && this.core.faults.some(({ number }) => number === fault)
   }
 
+  /** No change waits for a `replace-member`, which has no timeout. */
+  private isQueued(task: Task): boolean {
+    return this.tasks
+      .slice(0, this.tasks.indexOf(task))
+      .some(({ action }) => action.machine === task.action.machine && 'timeoutUs' in action)
+  }
+
+  /** Starts the timeout of a task at the first call, and fails the task once that has elapsed. */
+  private failIfLate(task: Task, note = ''): boolean {
+    const { action } = task
+    if (!('timeoutUs' in action)) return false
+    task.deadline ??= this.core.now + action.timeoutUs
+    if (this.core.now < task.deadline) return false
+    this.fail(task, `it timed out after ${formatDuration(action.timeoutUs)}: ${task.reason}${note}`)
+    return true
+  }
+
   private advanceAll(): void {
     const { core } = this
     const members = listRunningMembers(core)
@@ -189,12 +225,14 @@ export class Joins {
       members.filter(({ machine }) => !core.machineByName(machine).paused),
     )
     for (const task of this.tasks) {
+      if (this.isQueued(task)) continue
       if (task.phase === 'remove') this.remove(task, status.leader)
+      if (task.phase === 'promote') this.promote(task, status.leader)
       if (task.phase === 'stay-out' && !this.staysOut(task)) task.phase = 'erase'
     }
     const current =
       this.tasks.find(({ phase }) => phase === 'add' || phase === 'start') ??
-      this.tasks.find(({ phase }) => phase === 'erase')
+      this.tasks.find((task) => task.phase === 'erase' && !this.isQueued(task))
     if (current !== undefined) this.join(current, status)
     // Do not poll while every task is only waiting for its fault to end, so that this period can be
     // fast-forwarded.
@@ -203,13 +241,16 @@ export class Joins {
 
   private remove(task: Task, leader: RunningMember | undefined): void {
     const machine = this.core.machineByName(task.action.machine)
-    const entry = leader && findEntry(machine, leader)
-    if (leader === undefined) task.reason = NO_LEADER
-    else if (entry === undefined) {
+    const entry = leader && findEntryOrNamesake(machine, leader)
+    const isRemoved = leader !== undefined && entry === undefined
+    if (isRemoved && task.action.kind === 'remove-member') this.end(task)
+    else if (isRemoved) {
       this.erase(machine)
       task.phase = 'stay-out'
       task.reason = QUEUED
-    } else if (isOnlyVoter(entry, leader)) {
+    } else if (this.failIfLate(task)) return
+    else if (leader === undefined || entry === undefined) task.reason = NO_LEADER
+    else if (isOnlyVoter(entry, leader)) {
       // Without the strict reconfiguration check, etcd would accept that removal and then panic.
       task.reason = `${machine.name} is the only voter`
     } else if (hasV3Api(machine.etcdVersion)) {
@@ -218,9 +259,19 @@ export class Joins {
       // etcd 0.4 has no members API. Its admin API, on the peer port, can remove a member.
       const url = `${ownEntry(leader)?.peerUrl}/v2/admin/machines/${entry.name}`
       const request = curlRequest({ url, method: 'DELETE', timeoutUs: REQUEST_TIMEOUT_US })
-      task.reason = `${machine.name} has not been removed`
+      task.reason = `the leader has not carried out the request to remove ${machine.name}`
       this.env.execute({ kind: 'request', id: this.nextId(task), from: leader.machine, ...request })
     }
+  }
+
+  private promote(task: Task, leader: RunningMember | undefined): void {
+    const machine = this.core.machineByName(task.action.machine)
+    const entry = leader && findEntry(machine, leader)
+    if (entry !== undefined && !leader?.view.detailsOf?.(entry)?.isLearner) this.end(task)
+    else if (this.failIfLate(task)) return
+    else if (leader === undefined) task.reason = NO_LEADER
+    else if (entry === undefined) task.reason = `${machine.name} is not a member`
+    else this.runEtcdctl(task, leader, ['member', 'promote', `$${machine.name}`])
   }
 
   private join(task: Task, status: ClusterStatus<RunningMember>): void {
@@ -228,21 +279,10 @@ export class Joins {
     const machine = this.core.machineByName(action.machine)
     const { following, leader = this.findMemberAwaiting(machine) } = status
     const member = following.find((other) => other.machine === machine.name)
-    if (action.kind === 'join') task.deadline ??= this.core.now + action.timeoutUs
-    if (task.phase === 'start' && member !== undefined && ownEntry(member)?.clientUrl) {
-      this.end(task, { kind: 'join.finished' })
-    } else if (action.kind === 'join' && this.core.now >= (task.deadline ?? 0)) {
-      const missing =
-        task.phase === 'add' ? status.missing.map(({ name, peerUrl }) => name || peerUrl) : []
-      const note =
-        missing.length === 0
-          ? ''
-          : `; on the member list, but not following the leader: ${formatNameList(missing)}`
-      this.fail(
-        task,
-        `it timed out after ${formatDuration(action.timeoutUs)}: ${task.reason}${note}`,
-      )
-    } else if (leader === undefined) {
+    if (task.phase === 'start' && member !== undefined && ownEntry(member)?.clientUrl)
+      this.end(task)
+    else if (this.failIfLate(task, task.phase === 'add' ? describeMissing(status) : '')) return
+    else if (leader === undefined) {
       if (task.phase !== 'start') task.reason = NO_LEADER
     } else if (task.phase !== 'erase' && !this.hasStaleId(machine, leader))
       this.addAndStart(task, machine, leader)
@@ -265,8 +305,13 @@ export class Joins {
    * another member has to supply the member list.
    */
   private findMemberAwaiting(machine: Machine): RunningMember | undefined {
-    const newest = findNewestMember(listRunningMembers(this.core))
-    return newest && findEntry(machine, newest)?.clientUrl === '' ? newest : undefined
+    const members = listRunningMembers(this.core)
+    // A former member of another cluster may still run.
+    return members
+      .map(({ view }) =>
+        findNewestMember(members.filter((one) => one.view.clusterId === view.clusterId)),
+      )
+      .find((newest) => newest && findEntry(machine, newest)?.clientUrl === '')
   }
 
   /**
@@ -403,17 +448,33 @@ export class Joins {
       shutDown(this.core, machine)
       machine.join = null
     }
-    this.end(task, { kind: 'join.failed', reason })
+    this.end(task, reason)
   }
 
-  private end(task: Task, event: JoinEvent): void {
+  /** @param reason Why the task has failed, if it has. */
+  private end(task: Task, reason?: string): void {
+    const { action, since } = task
+    const event: MemberChangeEvent =
+      reason === undefined
+        ? { kind: 'member-change.finished', action }
+        : { kind: 'member-change.failed', action, since, reason }
     this.tasks = this.tasks.filter((other) => other !== task)
-    this.core.record(this.core.machineByName(task.action.machine).number, event)
+    this.core.record(this.core.machineByName(action.machine).number, event)
   }
 }
 
-const QUEUED = 'an earlier join has not finished'
+const QUEUED = 'an earlier change of members has not finished'
 const NO_LEADER = 'the cluster has no leader'
+
+/** Returns true for the changes at whose end the machine runs a new member. */
+export const addsMember = ({ kind }: MemberChange): boolean =>
+  kind === 'join' || kind === 'replace-member'
+
+function describeMissing({ missing }: ClusterStatus<RunningMember>): string {
+  const names = missing.map(({ name, peerUrl }) => name || peerUrl)
+  if (names.length === 0) return ''
+  return `; on the member list, but not following the leader: ${formatNameList(names)}`
+}
 
 const configOf = ({ config }: Machine): MachineConfig =>
   assertDefined(config, 'only a configured machine can join')

@@ -1,0 +1,459 @@
+// The commands of an operator of etcd 3.x. Each is one change, and leaves the cluster as that change
+// has made it: with learners, with members that are down or have never started, with former members
+// that still run, or without a quorum. The model predicts which changes etcd must refuse.
+//
+// Source: etcd v3.6, "Runtime reconfiguration", "Learner" and "Disaster recovery".
+
+import { isMajority } from '../../../base/majority.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import { BOOT, type Command, ELECTION, isServing, type Life, type Member } from './life.ts'
+
+/** The seconds for which a peer must be connected before `--strict-reconfig-check` counts it, and a margin. */
+const CONNECTED = 6
+
+const MAX_MEMBERS = 6
+
+const NOT_STARTED = 'not enough started members'
+const UNHEALTHY = 'unhealthy cluster'
+
+const countStarted = (members: readonly Member[]): number =>
+  members.filter(({ state }) => state !== 'unstarted').length
+
+/** Returns the error with which etcd must refuse an addition. */
+function predictAdd({ setup, members, voters, serving }: Life, isLearner: boolean) {
+  const size = voters.length + 1
+  if (setup.isStrict && size > 2) {
+    if (!isLearner && !isMajority(countStarted(voters), size)) return NOT_STARTED
+    const needsAll = setup.memberAddNeeds === 'all'
+    if (needsAll ? serving.length < voters.length : !isMajority(serving.length, size))
+      return UNHEALTHY
+  }
+  const isOverLimit = isLearner && members.length - voters.length >= setup.maxLearners
+  return isOverLimit ? 'too many learner members' : undefined
+}
+
+/** Returns the error with which etcd must refuse a removal. */
+function predictRemoval({ setup, voters }: Life, member: Member) {
+  if (!setup.isStrict || member.isLearner) return undefined
+  const others = voters.filter((other) => other !== member)
+  if (!isMajority(countStarted(others), others.length)) return NOT_STARTED
+  return isMajority(others.filter(isServing).length, others.length) ? undefined : UNHEALTHY
+}
+
+export const formatAdd = (life: Life, machine: string, isLearner = false): string =>
+  `member add ${machine} --peer-urls=${life.peerUrl(machine)}${isLearner ? ' --learner' : ''}`
+
+/** The operator may repeat a change of members, as after a lost response. That must change nothing. */
+export function runEtcdctl(life: Life, command: string, to = life.anyServer()): void {
+  const step = { etcdctl: { run: command, to } }
+  life.do(step, 0.2)
+  if (command.startsWith('member') && life.random.chance(30))
+    life.do({ ...step, 'allow-failure': true }, 0.2)
+}
+
+/**
+ * Makes every member count exactly its running peers as connected. Waiting is not enough: a
+ * connection from before a peer's boot or power loss can fail much later, and the peer then counts
+ * as new again, at a time that the model cannot predict.
+ */
+export function reconnect(life: Life, isNeeded = life.setup.isStrict): void {
+  if (isNeeded && life.members.length > 1)
+    life.do({ 'reset-connections': life.running, 'allow-failure': true }, CONNECTED)
+}
+
+/** Tries every addition and removal that etcd must refuse now. */
+export function tryRefusedChanges(life: Life): void {
+  const refusals = [
+    ...[false, true].map((isLearner) => ({
+      command: formatAdd(life, 'm99', isLearner),
+      error: predictAdd(life, isLearner),
+    })),
+    ...life.members.map((member) => ({
+      command: `member remove $${member.machine}`,
+      error: life.voters.length > 1 ? predictRemoval(life, member) : undefined,
+    })),
+  ]
+  if (refusals.some(({ error }) => error !== undefined)) reconnect(life)
+  for (const { command, error } of refusals) if (error) life.expectRejection(command, error)
+}
+
+/** Writes enough for a member that is down to need a snapshot, and for the others to restart from one. */
+export function fillLog(life: Life): void {
+  for (let index = 0; index <= (life.setup.snapshotCount ?? -1); index += 1)
+    life.do({ put: { key: '/filler', to: life.anyServer() } }, 0.1)
+}
+
+export const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
+
+/** Runs `join` for a member that the model already has. */
+export function join(life: Life, machine: string, isLearner = false): void {
+  // It asks each peer for the member list and for its version, and waits for those that are off.
+  const waits = 10 * (life.members.length - life.running.length)
+  // If it is needed for the quorum, its first request to each running peer times out.
+  const isNeeded = !isLearner && !isMajority(life.serving.length - 1, life.voters.length)
+  const length = BOOT + ELECTION + waits + (isNeeded ? 10 * (life.running.length - 1) : 0)
+  const timeout = length > 30 ? { timeout: `${length}s` } : {}
+  const options = { ...(isLearner && { learner: true }), ...timeout }
+  life.do({ join: Object.keys(options).length > 0 ? { machine, ...options } : machine }, length)
+  life.forgetFormer(machine)
+}
+
+/** Adds a member on a new machine or on that of a former member, and starts it or not. */
+const add = (isLearner: boolean): Command => ({
+  applies: (life) => canGrow(life) && predictAdd(life, isLearner) === undefined,
+  // Whether a voter may be added depends on each of the others.
+  ...(!isLearner && { isAbout: (_, member) => !member.isLearner }),
+  write(life) {
+    const { random, listed } = life
+    const starts = random.chance(70)
+    const former = life.formerMembers.flatMap(({ member: { machine }, isOn }) =>
+      listed.includes(machine) || (isOn && !starts) ? [] : machine,
+    )
+    const machine = former.length > 0 && random.chance(60) ? random.pick(former) : life.newMachine()
+    reconnect(life)
+    if (starts) {
+      life.addMember(machine, { isLearner })
+      join(life, machine, isLearner)
+    } else {
+      runEtcdctl(life, formatAdd(life, machine, isLearner))
+      life.addMember(machine, { isLearner, state: 'unstarted' })
+    }
+  },
+})
+
+/** A new member needs a leader to start, so it must find or complete a quorum. */
+export const start: Command = {
+  needsNoQuorum: true,
+  isAbout: ({ serving, voters }, { state, isLearner }) =>
+    state === 'down' ||
+    (state === 'unstarted' &&
+      serving.length > 0 &&
+      isMajority(serving.length + Number(!isLearner), voters.length)),
+  write(life, member) {
+    const { machine, state, isLearner } = member
+    const hadQuorum = life.hasQuorum
+    const error = hadQuorum ? predictAdd(life, false) : undefined
+    member.state = 'running'
+    if (state === 'unstarted') {
+      join(life, machine, isLearner)
+      return
+    }
+    life.do({ boot: machine }, BOOT + 1)
+    if (error !== undefined && life.random.chance(40)) {
+      // The member counts only once it has been connected for a while.
+      life.do({ 'reset-connections': machine }, 1)
+      life.expectRejection(formatAdd(life, 'm99'), error, life.anyServer(machine))
+    }
+    life.wait(hadQuorum ? ELECTION : 2 * ELECTION)
+  },
+}
+
+const stop: Command = {
+  isAbout: ({ running }, { state }) => state === 'running' && running.length > 1,
+  write(life, member) {
+    const { machine } = member
+    life.do(life.random.pick([{ stop: machine }, { crash: machine }]), ELECTION)
+    member.state = 'down'
+    if (life.hasQuorum && life.random.chance(50)) fillLog(life)
+  },
+}
+
+/** A learner serves only serializable reads, cannot lead, and is promoted once it has caught up. */
+const promote: Command = {
+  // Whether a learner that is down lags too much depends on the length of the log.
+  isAbout: (_, { isLearner, state }) => isLearner && (state === 'running' || state === 'unstarted'),
+  write(life, member) {
+    const { random, latestKey: key, now: start } = life
+    const { machine } = member
+    const run = `member promote $${machine}`
+    if (member.state === 'unstarted') {
+      life.expectRejection(run, 'in sync with leader')
+      return
+    }
+    life.request({ get: { key, serializable: true, to: machine } }, { value: 'v' })
+    life.expectRejection('put a 1', 'rpc not supported for learner', machine)
+    life.expectRejection(`move-leader $${machine}`, 'bad leader transferee', 'leader')
+    const lag = random.pick([0, 0, 2, 8, 24])
+    if (lag > 0) {
+      // An invariant decides whether this lag is too much.
+      life.do({ pause: machine, duration: '1s' })
+      for (let index = 0; index < lag; index += 1)
+        life.do({ put: { key: '/filler', to: life.anyServer() } }, 0.6 / lag)
+      life.do({ etcdctl: { run, to: life.anyServer() }, 'allow-failure': true }, 3)
+    }
+    // A learner that has just lost power has not fallen behind, and does not hear of its promotion.
+    const isLost = lag === 0 && random.chance(50)
+    if (isLost) life.do({ crash: machine }, 0.1)
+    if (lag === 0 && random.chance(50)) runEtcdctl(life, run)
+    else life.do({ promote: machine }, 0.5)
+    life.expectSince(start, { event: { kind: 'member.promoted' } })
+    member.isLearner = false
+    if (isLost) member.state = 'down'
+    else runEtcdctl(life, `get ${key}`, machine)
+  },
+}
+
+/** Gives a running member another peer port, and any other member the URL that it has. */
+const update: Command = {
+  isAbout: ({ setup }, { isLearner }) => !isLearner || setup.keepsLearnerOnUpdate,
+  write(life, member) {
+    const { machine } = member
+    const moves = member.state === 'running' && life.random.chance(70)
+    if (moves) life.movePeerPort(machine)
+    const url = moves ? life.peerUrl(machine) : life.listedUrl(machine)
+    if (life.setup.hasV2Api && life.random.chance(40))
+      life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
+    else runEtcdctl(life, `member update $${machine} --peer-urls=${url}`)
+    if (!moves) return
+    // If a fault has kept the machine from joining, it must not bootstrap a cluster of its own.
+    const flags = life.flagsOf(machine, '--initial-cluster-state=existing')
+    life.do({ reboot: { machine, etcd: { flags } } }, BOOT + 2 * ELECTION)
+    life.request(
+      { etcdctl: { run: 'member list', to: life.anyServer() } },
+      { output: { contains: `started, ${machine}, ${url}, ${life.clientUrl(machine)}` } },
+    )
+    life.removeMember(member)
+    life.members = [...life.members, { ...member }]
+  },
+}
+
+/** A running member stops when it is removed. Its machine may stay on, where systemd restarts it. */
+const remove: Command = {
+  isAbout({ voters }, member) {
+    const others = voters.filter((other) => other !== member)
+    return isMajority(others.filter(isServing).length, others.length)
+  },
+  write(life, member) {
+    const { random, setup } = life
+    const { machine, state } = member
+    reconnect(life)
+    const [start, to] = [life.now, life.anyServer(machine)]
+    const url = `${life.clientUrl(to)}/v2/members/$${machine}`
+    if (setup.hasV2Api && random.chance(30))
+      life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
+    else if (random.chance(40)) runEtcdctl(life, `member remove $${machine}`, to)
+    else life.do({ 'remove-member': machine })
+    const staysOn = state === 'running' && random.chance(50)
+    life.retire(member, staysOn)
+    if (state !== 'running') {
+      life.wait(1)
+      return
+    }
+    life.wait(ELECTION)
+    life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
+    if (!staysOn) life.do({ crash: machine })
+  },
+}
+
+/**
+ * A former member never serves again. It exits once a member that it knows has refused it. Only one
+ * runs at a time, because several could be the majority of their old cluster.
+ */
+const startFormerMember: Command = {
+  needsNoQuorum: true,
+  applies: ({ formerMembers }) =>
+    formerMembers.length > 0 && !formerMembers.some(({ isOn }) => isOn),
+  write(life) {
+    const former = life.random.pick(life.formerMembers)
+    const { machine, settled } = former.member
+    const start = life.now
+    life.do({ boot: machine }, BOOT + ELECTION)
+    const isRefused = life.members.some((one) => isServing(one) && settled?.members.includes(one))
+    if (isRefused && life.hasQuorum)
+      life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
+    life.expectNoneSince(start, { kind: 'server.listening', machine })
+    // At the URL of a new member, it would give its old member list to the machines that join.
+    former.isOn = !life.listed.includes(machine) && life.random.chance(50)
+    if (!former.isOn) life.do({ crash: machine })
+  },
+}
+
+/** Each new leader gives a lease its whole TTL again, and the last one lets it expire. */
+const moveLeader: Command = {
+  isAbout: ({ serving }, member) => isServing(member) && serving.length > 1,
+  write(life, { machine }) {
+    const [key, ttl] = ['/leased', 5]
+    const hasLease = life.random.chance(40)
+    reconnect(life, true)
+    if (hasLease) life.do({ put: { key, value: 'v', ttl, to: machine } }, 0.2)
+    for (const leader of hasLease ? [machine, life.anyServer(machine), machine] : [machine]) {
+      runEtcdctl(life, `move-leader $${leader}`, 'leader')
+      life.expect({ leader })
+      if (hasLease) life.wait(ttl - 1.5)
+    }
+    if (!hasLease) return
+    life.expect({ store: { [key]: 'v' }, on: machine })
+    life.wait(ttl)
+    life.expect({ store: { [key]: null }, on: machine })
+  },
+}
+
+/** A disaster recovery leaves a single member, so the other commands come first. */
+const isDueForDisaster = ({ hasQuorum, commandCount }: Life): boolean =>
+  !hasQuorum || commandCount > 2
+
+/** Powers off every other machine that runs, as disaster recovery requires, and leaves one member. */
+function loseOthers(life: Life, survivor: Member): void {
+  const former = life.formerMembers.flatMap(({ member, isOn }) => (isOn ? member.machine : []))
+  const others = [...life.running, ...former].filter((name) => name !== survivor.machine)
+  if (others.length > 0) life.do({ crash: others })
+  for (const member of life.members) if (member !== survivor) life.retire(member)
+  for (const one of life.formerMembers) one.isOn = false
+}
+
+/** The survivor keeps what it has applied. It may also have a write that it could not commit. */
+export const forceNewCluster: Command = {
+  needsNoQuorum: true,
+  applies: isDueForDisaster,
+  isAbout: ({ members, setup }, member) =>
+    isServing(member) && (setup.forcesOutLearners || !members.some(({ isLearner }) => isLearner)),
+  write(life, member) {
+    const { machine, settled } = member
+    if (settled?.at !== life.settledAt) life.data = {}
+    loseOthers(life, member)
+    if (life.random.chance(50))
+      life.do({ put: { key: '/lost', to: machine, timeout: '1s' }, 'allow-failure': true })
+    life.wait(3)
+    life.do({ crash: machine }, 1)
+    life.do({ boot: { machine, flags: ['--force-new-cluster'] } }, BOOT + ELECTION)
+    life.do({ reboot: { machine, flags: [] } }, BOOT + ELECTION)
+  },
+}
+
+/** The restored cluster has another ID, and no v2 keys. */
+const restore: Command = {
+  applies: isDueForDisaster,
+  isAbout: ({ steps }, member) => isServing(member) && !steps.some(({ put }) => put?.api === 'v2'),
+  write(life, member) {
+    const { machine } = member
+    const url = life.peerUrl(machine)
+    const compacts = life.random.chance(50)
+    runEtcdctl(life, 'snapshot save backup.db', machine)
+    loseOthers(life, member)
+    life.do({ crash: { machine, disk: 'wiped' } }, 1)
+    // With `--version`, etcd exits without creating the data directory that the restore needs to create.
+    life.do({ boot: { machine, etcd: { flags: ['--version'] } } }, BOOT)
+    const identity = `--name=${machine} --data-dir=${machine}.etcd --initial-cluster=${machine}=${url} --initial-advertise-peer-urls=${url} --initial-cluster-token=restored-${life.steps.length}`
+    const run = (flags: string) => ({
+      etcdutl: { from: machine, run: `snapshot restore backup.db ${identity}${flags}` },
+    })
+    life.request(run(' --name=other'), { output: { contains: "couldn't find local name" } })
+    life.do(run(compacts ? ' --bump-revision=1000 --mark-compacted' : ''), 1)
+    life.do({ crash: machine }, 1)
+    const flags = life.flagsOf(machine, '--initial-cluster-state=existing')
+    life.do({ boot: { machine, etcd: { flags } } }, BOOT + ELECTION)
+    life.removeMember(member)
+    life.addMember(machine)
+    if (life.steps.some(({ etcdutl }) => JSON.stringify(etcdutl)?.includes('--mark-compacted')))
+      life.expectRejection('get /k1 --rev=1', 'has been compacted')
+    else runEtcdctl(life, 'get /k1 --rev=1')
+  },
+}
+
+/** A machine that has lost its disk must not bootstrap again. Its member can only be removed. */
+const reinstall: Command = {
+  isAbout: (life, member) =>
+    life.isWhole &&
+    life.canSpare(member) &&
+    life.initialMembers.length === life.setup.size &&
+    life.initialMembers.includes(member) &&
+    life.setup.size > 1 &&
+    (!life.setup.hasToken || life.setup.detectsDuplicates),
+  write(life, member) {
+    const { machine } = member
+    const start = life.now
+    life.do({ crash: { machine, disk: 'wiped' }, duration: '1s' }, ELECTION)
+    life.expectExit(
+      start,
+      machine,
+      life.setup.hasToken ? 'registered with discovery service' : 'has already been bootstrapped',
+    )
+    life.do({ crash: { machine, disk: 'wiped' } })
+    member.state = 'wiped'
+  },
+}
+
+const callMembersApi = (
+  life: Life,
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+  path: string,
+  peerUrl?: string,
+): Step => ({
+  curl: {
+    url: `${life.clientUrl(life.anyServer())}/v2/members${path}`,
+    method,
+    ...(peerUrl && {
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ peerURLs: [peerUrl] }),
+    }),
+  },
+})
+
+const sendInvalidRequests: Command = {
+  isAbout: ({ serving }, member) => isServing(member) && serving.length > 1,
+  write(life, { machine }) {
+    reconnect(life)
+    const [taken, free] = [life.listedUrl(life.anyServer(machine)), life.peerUrl('m99')]
+    const addError = predictAdd(life, false)
+    life.expectRejection(
+      `member add other --peer-urls=${free},${taken}`,
+      addError ?? 'Peer URLs already exists',
+    )
+    life.expectRejection(
+      `member update $${machine} --peer-urls=${taken}`,
+      'Peer URLs already exists',
+    )
+    runEtcdctl(life, `member update $${machine} --peer-urls=${life.listedUrl(machine)}`)
+    life.expectRejection(`member promote $${machine}`, 'can only promote a learner member')
+    const removal = life.isWhole ? ['remove abc'] : []
+    for (const command of [...removal, 'promote abc', `update abc --peer-urls=${free}`])
+      life.expectRejection(`member ${command}`, 'member not found')
+    if (!life.setup.hasV2Api) return
+    for (const [status, ...call] of [
+      [200, 'GET', ''],
+      [200, 'GET', '/leader'],
+      [404, 'GET', '/abc'],
+      ...(addError === undefined ? ([[409, 'POST', '', taken]] as const) : []),
+      [400, 'POST', '', 'no-url'],
+      [415, 'POST', ''],
+      [409, 'PUT', `/$${machine}`, taken],
+      [400, 'PUT', `/$${machine}`, 'no-url'],
+      [404, 'PUT', '/abc', free],
+      ...(life.isWhole ? ([[404, 'DELETE', '/abc']] as const) : []),
+      [404, 'DELETE', '/no-id'],
+      [405, 'DELETE', ''],
+    ] as const)
+      life.request(callMembersApi(life, call[0], call[1], call[2]), { status })
+  },
+}
+
+/** A leader that is stopped hands over first, so that the others need not wait for a timeout. */
+const stopLeader: Command = {
+  isAbout: (life, member) => isServing(member) && life.canSpare(member),
+  write(life) {
+    reconnect(life, true)
+    const start = life.now
+    life.do({ stop: 'leader', duration: '3s' }, 0.5)
+    life.expectSince(start, { event: { kind: 'raft.became-leader' } })
+    life.wait(2.5)
+    life.expectSince(start, { event: { kind: 'machine.powered-off' } })
+    life.wait(BOOT + ELECTION)
+  },
+}
+
+/** The changes, which a run may repeat. A learner is added twice as often, because it has more states. */
+export const CHANGES = [
+  add(false),
+  add(true),
+  add(true),
+  start,
+  stop,
+  promote,
+  update,
+  remove,
+  startFormerMember,
+  moveLeader,
+  forceNewCluster,
+]
+
+export const INCIDENTS = [restore, reinstall, sendInvalidRequests, stopLeader]
