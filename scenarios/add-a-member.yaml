@@ -40,31 +40,49 @@ narration:
     text: $head replicates the entry to the existing followers, and waits for one of them to acknowledge it.
     when: { kind: raft.appended, machine: others }
     replication: true
+    clauses:
+      - { text: replicates the entry }
   - step: 4
     ask: m4 is not running yet. How many members will a quorum need once this entry is applied?
-    text: The old quorum commits the entry. As each member applies it, its quorum becomes three of four, although m4 is not running yet. (In the Raft paper, this happens as soon as the entry is in its log.)
+    choices:
+      - text: Two
+        why: A member counts from the moment that it is listed, whether it runs or not.
+      - text: Three
+        correct: true
+        why: The list has four members then, and two of four are not a majority.
+      - text: Four
+        why: "A majority is enough: more than half of the listed members."
+    text: The old quorum commits the entry. As each member applies it, its quorum becomes three of four, although m4 is not running yet.
     when: { kind: member.added, machine: head }
     replication: true
     clauses:
-      - { text: As each member applies it, when: { kind: member.added, machine: others } }
+      - { text: each member applies it, when: { kind: member.added, machine: others } }
   - step: 5
-    text: m4 boots with --initial-cluster-state=existing (join, do not bootstrap). It gets its member ID from a peer and proposes an entry to publish its name. Its log is empty, so it rejects the first append.
+    text: m4 boots, with the setting to join instead of bootstrapping. It starts as a follower with an empty log.
     when: { kind: machine.powered-on, machine: m4 }
     replication: true
+    clauses:
+      - { text: starts as a follower, when: { kind: raft.became-follower, machine: m4 } }
   - step: 6
-    text: The leader goes back and sends m4 the whole log. From the log, m4 learns the member list, up to the entry that added m4 itself.
+    text: The leader sends m4 the whole log. From it, m4 learns the member list, up to the entry that added m4 itself.
     when: { kind: raft.appended, machine: m4 }
     replication: true
     clauses:
       - { text: the entry that added m4 itself, when: { kind: member.added, machine: m4, peerUrl: "http://10.10.10.4:2380" } }
   - step: 7
-    text: m4 has caught up. When $other fails, m4 completes the quorum, and a write succeeds.
+    text: When $other fails, m4 completes the quorum, and a write succeeds.
     when: { kind: action.applied, action.kind: crash }
     clauses:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: three-of-four, code: 0 } }
   - step: 8
     ask: Two of the original three members are running. If m4 fails too, will a write succeed?
-    text: Then m4 fails too. Two members were a quorum before the change, but now a write times out. The leader steps down, and nobody can win an election.
+    choices:
+      - text: "Yes"
+        why: m4 is on the member list now, and two of four are not a majority.
+      - text: "No"
+        correct: true
+        why: The quorum is three of four now, and only two members would be left.
+    text: Then m4 fails too. Two members were a quorum before the change, but now a write times out.
     when: { kind: action.applied, action.kind: crash, action.machine: m4 }
     clauses:
       - { text: a write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }

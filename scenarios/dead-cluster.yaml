@@ -24,22 +24,43 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: A minute later m1 goes down permanently.
+    text: A minute later, m1 loses power for good.
     when: { kind: action.applied, action.kind: crash }
+    clauses:
+      - { text: m1 loses power, when: { kind: machine.crashed, machine: m1 } }
   - step: 3
     text: After its TTL of 7 days, m1's peer address expires. The discovery URL now lists no address.
     when: { kind: store.expired, machine: discovery }
+    clauses:
+      - { text: m1's peer address expires }
   - step: 4
-    text: m2 boots with the old discovery URL. It registers its own peer address, and tries to create the _state key.
+    text: m2 boots with the old discovery URL, and registers its own peer address.
     when: { kind: machine.powered-on, machine: m2 }
+    clauses:
+      - { text: registers its own peer address, when: { kind: discovery.registered, machine: m2 } }
   - step: 5
-    ask: No other peer is registered. Will m2 wait for one to appear, or exit?
-    text: The _state key still says that a cluster was bootstrapped, but no other peer is registered. m2 can neither join nor bootstrap, so it exits.
+    ask: No other peer is registered. What will m2 do?
+    choices:
+      - text: Bootstrap
+        why: The _state key still says that this token has had its cluster.
+      - text: Wait
+        why: etcd 0.4 reads the addresses once, and does not wait for more.
+      - text: Exit
+        correct: true
+        why: The _state key forbids a bootstrap, and there is nobody to join.
+    text: The _state key still exists, but no other peer is registered. m2 can neither join nor bootstrap, so it exits.
     when: { kind: http.responded, machine: m2, status: 412 }
     clauses:
+      - { text: The _state key still exists }
       - { text: it exits, when: { kind: process.exited, machine: m2 } }
   - step: 6
     ask: m3 boots next, and m2's address is registered now. Can the two form a cluster?
+    choices:
+      - text: "Yes"
+        why: Each may only join a cluster that runs, because neither has created _state.
+      - text: "No"
+        correct: true
+        why: Neither has created _state, so each may only join, and no cluster runs.
     text: m3 finds m2's peer address, cannot join through it, and exits too. Each failed machine leaves an address that misleads the next.
     when: { kind: machine.powered-on, machine: m3 }
     claims: [coreos/dead-cluster]

@@ -39,19 +39,33 @@ narration:
   - step: 2
     text: A network partition separates $old from the other two. Clients can still reach all three.
     when: { kind: action.applied, action.kind: partition }
+    clauses:
+      - { text: A network partition }
   - step: 3
-    ask: $old is still the leader, and a client asks it to set /owner to bob. Will the write be committed?
-    text: A client writes bob through $old, which appends it to its log. No follower receives it, so it stays uncommitted. Without a quorum, $old will step down within two seconds, and ask for pre-votes.
+    ask: A client asks $old, which still leads, to set /owner to bob. Can $old commit that during the partition?
+    choices:
+      - text: "Yes"
+        why: Being the leader is not enough. $old reaches no follower, and one of three is no quorum.
+      - text: "No"
+        correct: true
+        why: $old reaches no follower, and one copy of three is no quorum.
+    text: A client writes bob through $old, which appends it to its log. No follower receives it, so it stays uncommitted.
     when: { kind: action.applied, action.id: bob }
     replication: true
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: $others miss $old's heartbeats. Each ignores pre-votes for a second after the last one. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry.
-    when: { kind: raft.became-pre-candidate }
+    text: $others miss $old's heartbeats, and one of them starts an election.
+    when: { kind: raft.became-pre-candidate, machine: others }
     replication: true
     clauses:
-      - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }
+      - { text: one of them starts an election, when: { kind: raft.became-candidate, machine: others } }
+  - step: 4
+    text: $new becomes the leader of a higher term. $old may still lead the old term, because it steps down only after its own timeout.
+    when: { kind: raft.became-leader, machine: new }
+    replication: true
+    clauses:
+      - { text: $new becomes the leader }
   - step: 5
     text: A client writes carol through $new. A quorum stores the entry, so it is committed.
     when: { kind: action.applied, action.id: carol }
@@ -65,21 +79,29 @@ narration:
       - { text: times out, when: { kind: etcdctl.exited, id: bob, code: 1 } }
   - step: 7
     ask: The partition is about to heal. Will bob be committed then?
-    text: The partition heals, but messages may take seconds to flow again. Any append of bob that still arrives has the old term and is ignored. $old sees the higher term and follows the new leader.
+    choices:
+      - text: "Yes"
+        why: Only the log of the current leader counts, and $new has never received bob.
+      - text: "No"
+        correct: true
+        why: $new has never received bob, and has committed another entry in its place.
+    text: The partition heals, although TCP may take seconds to deliver messages again.
     when: { kind: action.applied, action.kind: heal }
     replication: true
     clauses:
-      - { text: follows the new leader, when: { kind: raft.became-follower, machine: old } }
+      - { text: The partition heals }
   - step: 8
-    text: The leader has its empty entry (no-op) at the position (index) of bob. $old discards bob, and the leader's entries overwrite it.
-    when: { kind: raft.truncated, machine: old }
+    text: $old follows the new leader, which has another entry at the position (index) of bob. So $old discards bob, and copies the leader's entries.
+    when: { kind: raft.became-follower, machine: old }
     replication: true
     clauses:
-      - { text: the leader's entries overwrite it, when: { kind: raft.appended, machine: old } }
+      - { text: follows the new leader }
+      - { text: discards bob, when: { kind: raft.truncated, machine: old } }
+      - { text: copies the leader's entries, when: { kind: raft.appended, machine: old } }
   - step: 9
     text: All three logs match again. A read through $old returns carol.
     when: { kind: action.applied, action.id: read }
     clauses:
       - { text: returns carol, when: { kind: etcdctl.exited, id: read, code: 0 } }
-takeaway: Committed entries survive a change of leader. An uncommitted entry survives only if the next leader has it.
+takeaway: A committed entry survives, because every later leader needs the vote of a member that has it. An uncommitted one may be overwritten.
 duration: 36s

@@ -1,5 +1,5 @@
 title: Three Flatcar machines bootstrap a cluster with v2 discovery
-description: Flatcar Linux is the successor of CoreOS, on which etcd 0.4 ran. Its etcd 3.5 uses a different discovery protocol, called v2 discovery.
+description: Flatcar Linux is the successor of CoreOS, on which etcd 0.4 ran. Its etcd 3.5 uses another protocol, called v2 discovery.
 source: Flatcar cluster discovery, "New clusters"
 etcd-version: "3.5"
 seed: "1"
@@ -24,6 +24,8 @@ narration:
     text: Three machines boot with the same config. It contains a discovery URL, which stores the initial cluster size, 3.
     when: { kind: machine.powered-on, machine: m1 }
     claims: [flatcar/sample-config]
+    clauses:
+      - { text: Three machines boot }
   - step: 2
     text: m1 starts first. It reads the cluster size and registers its peer address at the discovery URL.
     when: { kind: process.started, machine: m1, program: etcd }
@@ -32,8 +34,16 @@ narration:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
     ask: In etcd 0.4, the first machine became the leader at once. Will m1?
-    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits for more registrations (a watch), and a client's request to m1 times out.
+    choices:
+      - text: "Yes"
+        why: The Flatcar documentation says so, but etcd 3.5 starts Raft only with the whole member list.
+      - text: "No"
+        correct: true
+        why: etcd 3.5 starts Raft only with the whole member list, although the Flatcar documentation says otherwise.
+    text: etcd 3.5 waits for more registrations, and a client's request to m1 times out.
     when: { kind: action.applied, action.id: too-early }
+    clauses:
+      - { text: a client's request to m1 times out, when: { kind: client.failed, id: too-early } }
   - step: 4
     text: m2 boots and registers its peer address too.
     when: { kind: machine.powered-on, machine: m2 }
@@ -41,9 +51,17 @@ narration:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m2 } }
   - step: 5
     ask: Two of the three have registered, which is a quorum. Will they start the cluster?
+    choices:
+      - text: "Yes"
+        why: All members must start with the same list, and the third address is still unknown.
+      - text: "No"
+        correct: true
+        why: All members must start with the same list, so they need the third address.
     text: m2 also waits. A quorum is not enough, because each member needs the whole member list to start.
     when: { kind: discovery.peers-listed, machine: m2 }
     claims: [flatcar/second-machine-follows, flatcar/second-machine-connects, flatcar/first-machine-leads]
+    clauses:
+      - { text: m2 also waits, when: { kind: discovery.waiting, machine: m2 } }
   - step: 6
     text: m3 registers last. Each machine takes the three addresses in the registry as its member list, and starts Raft.
     when: { kind: machine.powered-on, machine: m3 }

@@ -1,5 +1,5 @@
 title: Three machines bootstrap a cluster with v3 discovery
-description: etcd 3.6 added v3 discovery, whose service is an ordinary etcd 3. A machine needs no discovery URL, only a token and the address of that service.
+description: etcd 3.6 added v3 discovery, whose service is an ordinary etcd 3. A machine needs only a token and the address of that service.
 source: etcd documentation, "Discovery service protocol"
 etcd-version: "3.6"
 seed: "1"
@@ -18,9 +18,11 @@ expect:
   - { always: one-cluster-per-token }
 narration:
   - step: 1
-    text: The operator runs an etcd as the discovery service, and has stored the initial cluster size, 3, under a token. Three machines boot with that token.
+    text: The operator has stored the initial cluster size, 3, under a token. Three machines boot with that token.
     when: { kind: machine.powered-on, machine: m1 }
     claims: [flatcar/own-service]
+    clauses:
+      - { text: Three machines boot }
   - step: 2
     text: m1 starts first. It reads the size, registers its peer address, and watches for more registrations.
     when: { kind: process.started, machine: m1, program: etcd }
@@ -28,20 +30,30 @@ narration:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
     ask: m1 is running, but alone. Will it accept a client's write?
-    text: Until discovery has finished, m1 only watches for registrations. It accepts a client's connection but does not respond, so the write times out.
+    choices:
+      - text: "Yes"
+        why: m1 has no member list yet, so it has not even started Raft.
+      - text: "No"
+        correct: true
+        why: m1 starts Raft, and serves clients, only once it knows all three members.
+    text: Until discovery has finished, m1 accepts a client's connection but does not respond, so the write times out.
     when: { kind: action.applied, action.id: too-early }
     clauses:
       - { text: the write times out, when: { kind: etcdctl.exited, id: too-early, code: 1 } }
   - step: 4
-    text: m2 registers too, and watches. Two of three is a majority (a quorum), but discovery needs all three registrations.
+    text: m2 registers too. Two of three is a majority (a quorum), but discovery needs all three registrations.
     when: { kind: machine.powered-on, machine: m2 }
+    clauses:
+      - { text: m2 registers too, when: { kind: discovery.registered, machine: m2 } }
   - step: 5
     text: m3 registers last. Each machine takes the first three addresses in the registry as its member list.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: the first three addresses, when: { kind: discovery.peers-listed, machine: m1 } }
+      - { text: m3 registers last, when: { kind: discovery.registered, machine: m3 } }
   - step: 6
     text: m1, like the others, starts Raft. They elect a leader, serve clients and never contact the discovery service again.
     when: { kind: cluster.bootstrapped, machine: m1 }
+    clauses:
+      - { text: elect a leader, when: { kind: raft.became-leader } }
 takeaway: With v3 discovery, the token stores the cluster size. The machines wait until that many have registered, then elect a leader.
 duration: 20s

@@ -1,5 +1,5 @@
 title: Three machines bootstrap a cluster through a discovery URL
-description: etcd is a key-value store. It runs on several machines, the members of a cluster, which agree on their data with the Raft algorithm. First they must find each other and form the cluster (bootstrap).
+description: etcd is a key-value store that runs on several machines, the members of a cluster. First they must find each other and form it (bootstrap).
 source: CoreOS cluster discovery, "New Clusters"
 etcd-version: "0.4"
 seed: "1"
@@ -40,54 +40,104 @@ expect:
   - { always: one-cluster-per-token }
 narration:
   - step: 1
-    text: Three machines boot with the same cloud-config (settings file). It lists no members, only a discovery URL with a unique token, where a service stores their addresses.
+    text: Three machines boot with the same settings file (cloud-config). It lists no members, only a discovery URL with a unique token.
     when: { kind: machine.powered-on, machine: m1 }
     claims: [coreos/sample-config]
+    clauses:
+      - { text: Three machines boot }
   - step: 2
-    text: m1 starts first. It registers its peer address, 10.10.10.1 (.1 for short), where the other members (its peers) can reach it.
+    text: m1 starts first, and registers its peer address at that URL. The other members (its peers) can reach it at this address.
     when: { kind: process.started, machine: m1, program: etcd }
     claims: [coreos/reads-before-registering]
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: Only one machine per token can create the _state key. m1 succeeds, so it bootstraps the cluster and becomes the leader, which orders all changes. Its period as leader is a term.
+    text: Only one machine per token can create the _state key, and m1 succeeds.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
-    claims: [coreos/first-machine-leads, coreos/leader-is-recorded]
+    claims: [coreos/leader-is-recorded]
     clauses:
       - { text: m1 succeeds, when: { kind: discovery.state-created, machine: m1 } }
-      - { text: it bootstraps the cluster, when: { kind: cluster.created, machine: m1 } }
-      - { text: becomes the leader, when: { kind: raft.became-leader, machine: m1 } }
+  - step: 3
+    text: So m1 bootstraps the cluster and becomes its leader, the member that puts all changes in order.
+    when: { kind: cluster.created, machine: m1 }
+    claims: [coreos/first-machine-leads]
+    clauses:
+      - { text: bootstraps the cluster }
+      - { text: becomes its leader, when: { kind: raft.became-leader, machine: m1 } }
   - step: 4
-    text: m2 registers its peer address too. The _state key already exists, so m2 must join. It reads the registered addresses and finds m1.
+    text: m2 registers its peer address too.
     when: { kind: machine.powered-on, machine: m2 }
-    claims: [coreos/second-machine-connects]
     clauses:
       - { text: m2 registers its peer address, when: { kind: discovery.registered, machine: m2 } }
+  - step: 4
+    text: The _state key already exists, so m2 must join.
+    when: { kind: http.requested, machine: m2, path: { contains: _state } }
+    clauses:
       - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
+  - step: 4
+    text: m2 reads the registered addresses, and finds m1.
+    when: { kind: http.requested, machine: m2, method: GET }
+    claims: [coreos/second-machine-connects]
+    clauses:
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    text: m2 asks to join. m1 appends an entry to its log, the list of all changes. It is final (committed) once a majority of members (a quorum) has it, so far m1 alone. m2 becomes a follower and copies the log.
+    text: m2 asks to join.
     when: { kind: http.requested, machine: m2, path: /join }
+    replication: true
+    clauses:
+      - { text: m2 asks to join }
+  - step: 5
+    text: m1 adds m2 with an entry in its log, the list of all changes.
+    when: { kind: raft.appended, machine: m1, command: "etcd:join" }
+    replication: true
+    clauses:
+      - { text: adds m2, when: { kind: member.added, machine: m1 } }
+  - step: 5
+    text: An entry is final (committed) once a majority of the members has it. Before this entry, m1 alone was a majority, so m2 has joined.
+    when: { kind: cluster.join-accepted, machine: m2 }
+    replication: true
+    clauses:
+      - { text: m2 has joined }
+  - step: 5
+    text: m2 becomes a follower, and copies the log from the leader.
+    when: { kind: raft.became-follower, machine: m2 }
     replication: true
     claims: [coreos/second-machine-follows]
     clauses:
-      - { text: appends an entry to its log, when: { kind: raft.appended, machine: m1, command: "etcd:join" } }
-      - { text: m1 alone, when: { kind: member.added, machine: m1 } }
-      - { text: m2 becomes a follower, when: { kind: raft.became-follower, machine: m2 } }
+      - { text: m2 becomes a follower }
       - { text: copies the log, when: { kind: raft.appended, machine: m2 } }
   - step: 6
     ask: m3 will ask to join next. Can m1 commit that entry alone too?
-    text: m3 joins too. The quorum is now two, so m1 copies the entry to m2 before it commits it. m3 learns the member list from the log. (Unlike the Raft paper, etcd counts a member only after the commit.)
+    choices:
+      - text: "Yes"
+        why: The cluster has two members now, and one of two is not a majority.
+      - text: "No"
+        correct: true
+        why: The cluster has two members now, so a majority needs both.
+    text: m3 asks to join, and m1 copies the entry to m2 first. A majority (a quorum) is now two.
     when: { kind: machine.powered-on, machine: m3 }
+    replication: true
+    clauses:
+      - { text: copies the entry to m2, when: { kind: raft.appended, machine: m2, command: "etcd:join" } }
+  - step: 6
+    text: Both members have the entry, so m1 commits it, and m3 is a member.
+    when: { kind: member.added, machine: m1 }
+    replication: true
+    clauses:
+      - { text: m1 commits it }
+  - step: 6
+    text: m3 copies the log, and learns the member list from it.
+    when: { kind: raft.appended, machine: m3 }
     replication: true
     claims: [coreos/member-list-from-peer]
     clauses:
-      - { text: copies the entry to m2, when: { kind: raft.appended, machine: m2, command: "etcd:join" } }
-      - { text: commits it, when: { kind: member.added, machine: m1 } }
-      - { text: learns the member list from the log, when: { kind: member.added, machine: m3, peerUrl: "http://10.10.10.2:7001" } }
+      - { text: learns the member list, when: { kind: member.added, machine: m3, peerUrl: "http://10.10.10.2:7001" } }
   - step: 7
-    text: The cluster is bootstrapped, with one leader and two followers. A client on m2 writes a value through the leader, and a client on m3 reads it.
+    text: The cluster has one leader and two followers. A client on m2 writes a value, and one on m3 reads it.
     when: { kind: action.applied, action.id: write }
     claims: [coreos/leader-and-two-followers]
+    clauses:
+      - { text: writes a value, when: { kind: client.responded, id: write } }
+      - { text: reads it, when: { kind: client.responded, id: read } }
 takeaway: The discovery URL only introduces the peers. In etcd 0.4, the machine that creates _state leads, and the others join it.
 duration: 20s

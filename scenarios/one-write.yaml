@@ -1,5 +1,5 @@
 title: "Log replication: how a write is committed"
-description: A client writes a value and gets a success response. What happens in between? From here on, the lessons use etcd 3. These members are given each other's addresses, and need no discovery.
+description: A client writes a value and gets a success response. What happens in between?
 source: the Raft paper, section 5.3
 etcd-version: "3.6"
 # Any seed works. With this one, m1 wins the first election.
@@ -22,7 +22,7 @@ expect:
   - { at: 14s, response: read, output: "/owner\ncarol" }
 narration:
   - step: 1
-    text: Three members agree on their data with Raft. They voted for $head as the leader for a period (a term), and it sends heartbeats to its followers. Each keeps a log, a numbered list of changes.
+    text: $head is the leader, and the others are followers. Each keeps a log, a numbered list of changes, which begins with etcd's setup (bootstrap).
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
@@ -32,23 +32,52 @@ narration:
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: head } }
   - step: 3
-    text: $head copies (replicates) the entry to both followers. Each writes it to disk before it acknowledges it (ack).
+    text: $head copies (replicates) the entry to the followers. Each writes it to disk before it acknowledges it (ack).
     when: { kind: raft.appended, machine: others }
     replication: true
+    clauses:
+      - { text: the followers }
   - step: 4
     ask: How many of the two acknowledgements does $head need before it responds to the client?
-    text: Both arrive, but one is enough. With $head's own copy, a quorum has the entry, so it is committed. $head applies it (changes the key) and responds. The followers apply it when they learn of the commit.
+    choices:
+      - text: None
+        why: If $head then failed, the only copy of the write would be gone.
+      - text: One
+        correct: true
+        why: With $head's own copy, two of three members have the entry.
+      - text: Both
+        why: Then one failed follower would stop all writes. A majority is enough.
+    text: With one ack and $head's own copy, a quorum has the entry. It is now final (committed), and $head applies it to the key.
     when: { kind: raft.applied, machine: head }
     replication: true
     clauses:
-      - { text: responds, when: { kind: etcdctl.exited, id: write, code: 0 } }
+      - { text: It is now final (committed) }
+  - step: 4
+    text: Only now the client gets its response. The followers apply the entry when they learn of the commit.
+    when: { kind: http.responded, machine: operator }
+    replication: true
+    clauses:
+      - { text: the client gets its response, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 5
     ask: The next client sends its write to $other, which is only a follower. What will $other do with it?
-    text: A client can use any member. $other forwards the write to the leader as a proposal, and the leader replicates it in the same way. Once it is committed, $other responds to the client.
+    choices:
+      - text: Refuse it
+        why: A client may use any member of etcd, and need not know the leader.
+      - text: Append it
+        why: Only the leader decides the order of the entries.
+      - text: Forward it
+        correct: true
+        why: Only the leader decides the order of the entries, so every write goes through it.
+    text: $other forwards the write to the leader as a proposal, and the leader appends it.
     when: { kind: action.applied, action.id: forwarded }
     replication: true
     clauses:
-      - { text: the leader replicates it, when: { kind: raft.appended, machine: head } }
+      - { text: the leader appends it, when: { kind: raft.appended, machine: head } }
+  - step: 5
+    text: The entry is replicated and committed as before, and $other responds to the client.
+    when: { kind: raft.appended, machine: others }
+    replication: true
+    clauses:
       - { text: responds to the client, when: { kind: etcdctl.exited, id: forwarded, code: 0 } }
   - step: 6
     text: A read through $other returns the new value.

@@ -23,29 +23,40 @@ expect:
   - { never: { event: { kind: raft.became-leader } }, since: 14s }
 narration:
   - step: 1
-    text: $old is the leader because a quorum voted for it in an election. Each election starts a new term. Ten times a second, $old tells its followers that it is alive (a heartbeat).
+    text: $old is the leader. Ten times a second, it tells its followers that it is alive (a heartbeat).
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: $old loses power, and the heartbeats stop. Each follower waits for a random time of about one to two seconds (the election timeout).
+    text: $old loses power, and the heartbeats stop. Each follower waits for its election timeout, about one to two seconds.
     when: { kind: action.applied, action.kind: crash }
+    clauses:
+      - { text: $old loses power, when: { kind: machine.crashed, machine: old } }
   - step: 3
-    ask: Will the follower that times out first always become the leader?
-    text: A follower that times out becomes a pre-candidate and asks whether it could win (a pre-vote). Members ignore this for a second after a heartbeat, so the first to ask may lose. After that, they grant it.
+    text: A follower times out, and becomes a pre-candidate. Before it starts a term, it asks whether it could win (a pre-vote).
     when: { kind: raft.became-pre-candidate }
     replication: true
+    clauses:
+      - { text: becomes a pre-candidate }
   - step: 4
-    text: A pre-candidate that gets a yes becomes a candidate. It starts the next term, votes for itself and asks for real votes. Each member gives only one vote per term.
+    ask: Will the follower that times out first always become the leader?
+    choices:
+      - text: "Yes"
+        why: A member ignores a request for a second after a heartbeat, and refuses one whose log is behind its own.
+      - text: "No"
+        correct: true
+        why: A member ignores a request for a second after a heartbeat, and refuses one whose log is behind its own.
+    text: A pre-candidate that gets a yes becomes a candidate. It starts the next term, and asks for real votes.
     when: { kind: raft.became-candidate }
     replication: true
     clauses:
-      - { text: gives only one vote, when: { kind: raft.voted } }
+      - { text: becomes a candidate }
   - step: 5
-    text: Two votes of three are a quorum, so the candidate becomes the leader. It begins its term with an empty entry (a no-op).
-    when: { kind: raft.became-leader }
+    text: Two votes of three are a quorum, so $new becomes the leader. It begins its term with an empty entry (a no-op).
+    when: { kind: raft.became-leader, machine: new }
     replication: true
     clauses:
-      - { text: an empty entry, when: { kind: raft.appended } }
+      - { text: $new becomes the leader }
+      - { text: an empty entry, when: { kind: raft.appended, machine: new } }
   - step: 6
     text: Writes succeed again, now through $new.
     when: { kind: action.applied, action.id: meanwhile }
@@ -53,12 +64,18 @@ narration:
       - { text: Writes succeed again, when: { kind: etcdctl.exited, id: meanwhile, code: 0 } }
   - step: 7
     ask: $old was the leader when it lost power. Will it lead again when it boots?
-    text: $old boots and loads its log and its old term from its disk. It may not remember that its last entries were committed. A member always starts as a follower.
+    choices:
+      - text: "Yes"
+        why: Its votes were for a term that is over. Every member starts as a follower.
+      - text: "No"
+        correct: true
+        why: Every member starts as a follower, and the others already have a leader in a higher term.
+    text: $old boots, loads its log and its old term from its disk, and starts as a follower.
     when: { kind: machine.powered-on, machine: old, boot: 2 }
     clauses:
       - { text: starts as a follower, when: { kind: raft.became-follower, machine: old } }
   - step: 8
-    text: A message from the others brings it the higher term. $old follows the new leader, which sends it the entries that it missed. As at every start, $old publishes its name in a new entry.
+    text: $old learns the higher term, and the new leader sends it the entries that it missed.
     when: { kind: raft.became-follower, machine: old }
     clauses:
       - { text: the entries that it missed, when: { kind: raft.appended, machine: old } }

@@ -31,36 +31,60 @@ expect:
   - { at: 150s, healthy: false }
 narration:
   - step: 1
-    text: m1, m2 and m3 form a healthy cluster through a discovery URL. Then a partition separates them from m4 and m5, which have not booted yet.
+    text: m1, m2 and m3 form a cluster. Then a partition separates them from m4 and m5, which have not booted yet.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m4 boots with the same discovery URL and token, but behind a network partition. To m4, it looks exactly as if all members were down.
+    text: m4 boots with the same discovery URL. Behind the partition, its requests time out, exactly as if all members were down.
     when: { kind: machine.powered-on, machine: m4 }
+    clauses:
+      - { text: its requests time out, when: { kind: http.failed, machine: m4 } }
   - step: 3
-    text: m4 aborts discovery, which is correct, because the members are running.
+    text: etcd on m4 exits, which is correct, because the members are running.
     when: { kind: discovery.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
+    clauses:
+      - { text: etcd on m4 exits, when: { kind: process.exited, machine: m4 } }
   - step: 4
-    text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug. systemd restarts etcd on m4, which again reaches no peer.
+    text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug.
     when: { kind: action.applied, action.kind: bug }
+    clauses:
+      - { text: we inject that bug }
   - step: 5
-    text: m4 bootstraps a second cluster with the same token. This split-brain violates two invariants (rules checked in every run), one-bootstrap-per-token and one-cluster-per-token.
+    text: On its next start, m4 bootstraps a second cluster, and leads it. This split-brain violates two invariants, rules that every run checks.
     when: { kind: cluster.created, machine: m4 }
+    clauses:
+      - { text: bootstraps a second cluster }
+      - { text: leads it, when: { kind: raft.became-leader, machine: m4 } }
   - step: 6
-    text: m5 boots on the same side and registers. It reaches only m4, and joins the second cluster.
+    text: m5 boots on the same side. It reaches only m4, and joins the second cluster.
     when: { kind: machine.powered-on, machine: m5 }
     clauses:
-      - { text: registers, when: { kind: discovery.registered, machine: m5 } }
-      - { text: joins the second cluster, when: { kind: cluster.join-accepted, machine: m5 } }
+      - { text: joins the second cluster, when: { kind: raft.appended, machine: m5 } }
   - step: 7
     ask: Two clients set /owner to different values, one in each cluster. How many of the writes succeed?
-    text: One client sets /owner to "old" in the first cluster, and another sets it to "new" in the second. Both writes succeed.
+    choices:
+      - text: None
+        why: Each cluster has a leader and a majority of its own members.
+      - text: One
+        why: Neither cluster knows of the other, so nothing stops the second write.
+      - text: Both
+        correct: true
+        why: Each cluster counts only its own members, so each has a quorum.
+    text: One client sets /owner to "old" in the first cluster, and another to "new" in the second. Both writes succeed.
     when: { kind: action.applied, action.id: old }
     clauses:
       - { text: Both writes succeed, when: { kind: client.responded, id: new } }
   - step: 8
     ask: The network is about to be repaired. Which value will /owner have then?
+    choices:
+      - text: old
+        why: That holds only in the first cluster. The second does not list its members.
+      - text: new
+        why: That holds only in the second cluster. The first does not list its members.
+      - text: Both
+        correct: true
+        why: Neither cluster lists the members of the other, so they never compare their logs.
     text: The partition heals, but the clusters stay separate. /owner has two values.
     when: { kind: action.applied, action.kind: heal }
     clauses:

@@ -1,5 +1,5 @@
 title: "Stale token: new machines reuse an old discovery URL"
-description: A cloud-config is copied from an old cluster, including its discovery URL. The old machines are gone. What does a new machine do with it?
+description: A new machine boots with the discovery URL of an old cluster, whose machines are gone. What does it do?
 source: CoreOS cluster discovery, "Stale Tokens"
 etcd-version: "0.4"
 seed: "1"
@@ -24,25 +24,37 @@ narration:
   - step: 2
     text: All three lose power for good. Their peer addresses stay registered at the discovery URL.
     when: { kind: action.applied, action.kind: crash }
+    clauses:
+      - { text: All three lose power, when: { kind: machine.crashed, machine: m3 } }
   - step: 3
-    text: m4 is meant to bootstrap a new cluster, but boots with the old cluster's discovery URL. This is a stale token. m4 registers, and tries to create the _state key.
+    text: m4 is meant to bootstrap a new cluster, but registers at the old cluster's discovery URL. This is a stale token.
     when: { kind: machine.powered-on, machine: m4 }
+    clauses:
+      - { text: registers, when: { kind: discovery.registered, machine: m4 } }
   - step: 4
     ask: The old machines are gone. Will m4 bootstrap a new cluster?
+    choices:
+      - text: "Yes"
+        why: Only the machine that creates the _state key may bootstrap, and m1 has created it.
+      - text: "No"
+        correct: true
+        why: m1 has created the _state key, and nobody deletes it when the machines die.
     text: The _state key already exists, so m4 must join the old cluster instead of bootstrapping.
     when: { kind: http.responded, machine: m4, status: 412 }
     clauses:
-      - { text: already exists, when: { kind: http.responded, machine: m4, status: 412 } }
+      - { text: already exists }
   - step: 5
-    text: m4 tries the old peers, and none lets it join. It cannot tell whether a silent peer is down, or running but cut off by the network (a partition).
+    text: An old peer does not answer. m4 cannot tell whether it is down, or cut off by the network (a partition).
     when: { kind: http.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
+    clauses:
+      - { text: An old peer does not answer }
   - step: 6
-    text: After three rounds of attempts, etcd aborts discovery and exits. If the peers were running, bootstrapping would create a second cluster (a split-brain).
+    text: After three rounds of attempts, etcd exits. If the peers were running, bootstrapping would create a second cluster (a split-brain).
     when: { kind: discovery.failed, machine: m4 }
     claims: [coreos/stale-token, coreos/journal-has-clues]
     clauses:
-      - { text: exits, when: { kind: process.exited, machine: m4 } }
+      - { text: etcd exits, when: { kind: process.exited, machine: m4 } }
   - step: 7
     text: systemd, the machine's service manager, restarts etcd ten seconds after each exit, with the same result.
     when: { kind: process.started, machine: m4, program: etcd }

@@ -38,10 +38,10 @@ duration: 40s
 `
 
 const SCREENSHOTS: readonly Screenshot[] = [
-  { name: 'playground-light', steps: 4 },
-  { name: 'playground-dark', steps: 4, isDark: true },
+  { name: 'playground-light', steps: 6 },
+  { name: 'playground-dark', steps: 6, isDark: true },
   { name: 'playground/split-brain', hash: '#s=split-brain&w=raft', steps: 12 },
-  { name: 'playground/raft-uncommitted', hash: '#s=leader-partition', steps: 4 },
+  { name: 'playground/raft-uncommitted', hash: '#s=leader-partition', steps: 5 },
   { name: 'playground/failure', scenario: LOST_LEASE, steps: 0 },
   {
     name: 'playground/sandbox',
@@ -52,7 +52,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
     ])}`,
     steps: 0,
   },
-  { name: 'playground/phone', steps: 4, size: PHONE },
+  { name: 'playground/phone', steps: 6, size: PHONE },
 ]
 
 async function capture(browser: Browser, screenshot: Screenshot): Promise<void> {

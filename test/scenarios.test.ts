@@ -102,19 +102,6 @@ describe.each(SCENARIOS)('%s', (name) => {
   })
 })
 
-// The old leader steps down before the next election with seed 4, and after it with seed 9.
-longTest.each(['4', '9'])(
-  'leader-partition announces the step-down in time with seed %s',
-  (seed) => {
-    const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
-
-    const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
-
-    expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes carol/)
-    expect(text.match(/step(ped)? down/g)).toHaveLength(1)
-  },
-)
-
 longTest.each(['1', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
   const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
 

@@ -3,8 +3,9 @@
 import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type DefaultTheme, defineConfig, type MarkdownRenderer } from 'vitepress'
+import { type DefaultTheme, defineConfig, type HeadConfig, type MarkdownRenderer } from 'vitepress'
 import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
+import { LINK_PREVIEW } from '../../src/frontends/playground/embedded.ts'
 import { COURSE } from '../../src/harness/scenario/lessons.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
@@ -81,6 +82,7 @@ export default defineConfig({
   head: [
     ['link', { rel: 'icon', href: 'data:,' }],
     ['style', {}, BUTTON_STYLE],
+    ...Object.entries(LINK_PREVIEW).map(([property, content]): HeadConfig => ['meta', { property, content }]),
   ],
   markdown: {
     // Most bare URLs are addresses inside a simulation.

@@ -3,7 +3,7 @@ import { join, posix } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { PACKAGE_FOLDER, packageVersion } from '../../src/frontends/files/package.ts'
-import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
+import { HELP_LINK, LINK_PREVIEW } from '../../src/frontends/playground/embedded.ts'
 import type { Lesson } from '../../src/frontends/playground/lesson.ts'
 import { play } from '../../src/frontends/playground/play.ts'
 import type { ScenarioLibrary } from '../../src/frontends/playground/run-spec.ts'
@@ -34,6 +34,9 @@ export async function buildPage(): Promise<string> {
   return [
     '<!doctype html><html lang="en"><meta charset="utf-8">',
     '<meta name="viewport" content="width=device-width"><title>etcdsim</title>',
+    ...Object.entries(LINK_PREVIEW).map(
+      ([name, text]) => `<meta property="${name}" content="${text}">`,
+    ),
     // An empty icon keeps the browser from requesting /favicon.ico.
     '<link rel="icon" href="data:,">',
     HELP_LINK,

@@ -57,7 +57,7 @@ test('has no horizontal overflow or small touch targets on a phone', async () =>
 
 test('distinguishes leader from follower with forced colours and reduced motion', async () => {
   const { page } = await openPage(browser, '', { forcedColors: 'active' })
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
+  await goToEnd(page)
 
   const moving =
     "document.getAnimations().filter(({ playState }) => playState === 'running').length"

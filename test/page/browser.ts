@@ -83,12 +83,16 @@ export async function settled(page: Page): Promise<void> {
   await page.locator('main[aria-busy=false]').waitFor({ timeout: 60_000 })
 }
 
-/** Goes to the frame on which a step stops, through any questions. The first step is 1. */
+/** Goes to the frame on which a caption stops, through any questions. The first caption is 1. */
 export const goToStep = (page: Page, step: number): Promise<void> =>
   page.evaluate(`etcdsim.seek(etcdsim.currentRun.value.playback.stops[${step - 1}].last)`)
 
 /** Goes to the last frame, through any questions. The End key stops at the next one. */
 export const goToEnd = (page: Page): Promise<void> => page.evaluate('etcdsim.seek(Infinity)')
+
+/** Opens the panel behind "More faults", which the lessons of the course do not offer. */
+export const showMoreFaults = (page: Page): Promise<void> =>
+  page.evaluate("void (etcdsim.activeTab.value = 'network')")
 
 /** Returns the current run's fingerprint and frame index. */
 export const shownRun = (page: Page): Promise<{ fingerprint: string; cursor: number }> =>

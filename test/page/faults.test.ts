@@ -11,7 +11,7 @@ afterAll(() => browser.close())
 
 test('previews, injects, compares and undoes a fault', async () => {
   const { page, errors } = await openPage(browser)
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
+  await goToEnd(page)
   const baseline = await shownRun(page)
   const m1 = page.getByTestId('m1')
 
@@ -42,7 +42,7 @@ test('previews, injects, compares and undoes a fault', async () => {
 
 test('removes a crashed machine from the discovery registry after its 7-day TTL', async () => {
   const { page } = await openPage(browser)
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
+  await goToEnd(page)
   const press = async (fault: string): Promise<void> => {
     await page.keyboard.press('b')
     await page.getByRole('button', { name: fault }).click()

@@ -13,7 +13,7 @@ test('opens a scenario, selects a machine, partitions a link and undoes it by ke
   const { page, errors } = await openPage(browser)
 
   await choose(page, 'Three machines bootstrap a cluster')
-  await choose(page, 'Split-brain: why etcd aborts discovery')
+  await choose(page, 'A new machine joins an existing cluster')
   await settled(page)
   for (let step = 0; step < 2; step += 1) await page.keyboard.press('ArrowRight')
   await page.keyboard.press('2')

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { goToEnd, openPage, settled, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, openPage, settled, showMoreFaults, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'))
@@ -31,7 +31,7 @@ const caption = (page: Page): Promise<string | null> => page.getByTestId('captio
 /** Injects a fault by clicking its button. */
 async function injectFault(page: Page, fault: string): Promise<void> {
   await page.getByRole('button', { name: 'Inject a fault' }).click()
-  await page.getByRole('button', { name: 'More faults', exact: true }).click()
+  await showMoreFaults(page)
   await page.getByRole('button', { name: fault, exact: true }).last().click()
   await settled(page)
 }
@@ -123,7 +123,10 @@ test('reports five config errors at the same line in the editor, the CLI and the
     const file = join(folder, name)
     writeFileSync(file, bad)
     const locations = [...etcdsim('validate', file).matchAll(/^\w+: .*?:(\d+):(\d+): /gm)]
-    if (name === BUTANE) await page.getByRole('button', { name: /^Open .* variant/ }).click()
+    if (name === BUTANE)
+      await page.evaluate(
+        "etcdsim.load({ scenarioName: 'new-cluster-v2-discovery', steps: [], edits: {} })",
+      )
     await settled(page)
 
     await page.getByRole('tab', { name: 'Config' }).click()

@@ -2,7 +2,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import { openPage, settled, shownRun, startBrowser } from './browser.ts'
+import { goToStep, openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -37,7 +37,7 @@ test('shows the narration of new-cluster step by step, with the same fingerprint
 
 test('restores the run, frame and tab from a link', async () => {
   const { page } = await openPage(browser)
-  for (let step = 0; step < 4; step += 1) await page.keyboard.press('ArrowRight')
+  await goToStep(page, 7)
   await page.getByRole('button', { name: 'Inject a fault' }).click()
   await page.getByRole('button', { name: 'm2 is partitioned' }).click()
   await settled(page)

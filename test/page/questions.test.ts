@@ -54,6 +54,14 @@ test('has nothing after a question in the page until the reader goes on', async 
   }
 
   expect(await page.getByTestId('callout').textContent()).toContain(stops[asking]?.ask)
+  expect(await page.getByTestId('reason').textContent()).toBe('')
+  for (const [name, reason] of [
+    ['Yes', /^Wrong\. Only the machine/],
+    ['No', /^Right\. m1 has created/],
+  ] as const) {
+    await page.getByRole('button', { name, exact: true }).click()
+    expect(await page.getByTestId('reason').textContent()).toMatch(reason)
+  }
   await page.getByRole('button', { name: 'Find out' }).click()
   expect(await page.getByTestId('caption').textContent()).toBe(stops[asking]?.text)
   await goToEnd(page)

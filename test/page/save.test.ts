@@ -2,7 +2,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
-import { openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -19,7 +19,7 @@ async function type(page: Page, line: string): Promise<void> {
 
 test('shows command responses in the journal and exports the run in every format', async () => {
   const { page, errors } = await openPage(browser)
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
+  await goToEnd(page)
 
   await type(page, 'curl -L http://127.0.0.1:4001/v2/keys/color -XPUT -d value=blue')
   expect(await page.locator('.journal [aria-current=step]').textContent()).toContain('"blue"')

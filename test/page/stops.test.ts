@@ -1,5 +1,6 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { COURSE, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { goToStep, openPage, startBrowser } from './browser.ts'
 
 let browser: Browser
@@ -16,18 +17,16 @@ const [LAPTOP, PHONE] = [
 
 test.each([
   ['new-cluster-v3-discovery', 3, 'client: timeout', PHONE],
-  ['add-a-member', 5, 'append rejected', LAPTOP],
   ['add-a-member', 8, 'quorum 3 of 4', PHONE],
-  ['reboot-leader', 3, 'pre-vote ignored', LAPTOP],
-  ['one-write', 5, 'proposal', LAPTOP],
-  ['one-write', 3, 'append 9', LAPTOP],
-  ['reboot-leader', 1, 'heartbeat', LAPTOP],
-  ['reboot-leader', 3, 'yes', PHONE],
-  ['leader-partition', 4, 'vote granted', LAPTOP],
-  ['leader-partition', 7, 'append ignored', LAPTOP],
+  ['first-election', 3, 'request vote', LAPTOP],
+  ['one-write', 6, 'proposal', LAPTOP],
+  ['one-write', 3, 'append 9', PHONE],
+  ['reboot-leader', 1, 'heartbeat', PHONE],
+  ['reboot-leader', 4, 'pre-vote granted', LAPTOP],
+  ['stale-log', 6, 'pre-vote rejected', LAPTOP],
+  ['leader-partition', 5, 'vote granted', LAPTOP],
   ['split-brain', 3, /^(?!.*bug).*exited/, PHONE],
   ['split-brain', 4, 'bug: assume-dead-means-new', PHONE],
-  ['reboot-leader', 3, /m2.*asked at 11\.256 s.*m3.*asked first, at 10\.917 s/s, PHONE],
   ['stale-token', 1, /^(?!.*entry).*follower/, LAPTOP],
   ['stale-token', 4, '_state exists', PHONE],
   ['split-brain', 5, /^(?!.*timeout).*two clusters/, PHONE],
@@ -42,16 +41,41 @@ test.each([
 })
 
 test.each([
-  ['new-cluster', 5, false],
-  ['rolling-restart', 1, true],
-])('shows match and next only outside the course: %s', async (name, step, isShown) => {
+  ['one-write', []],
+  ['rolling-restart', [expect.stringMatching(/^commit \d+ · match \d+ · next \d+$/)]],
+])('shows the indexes only outside the course: %s', async (name, expected) => {
   const { page } = await openPage(browser, `#s=${name}&w=raft`, { viewport: LAPTOP })
-  await goToStep(page, step)
-  expect(await page.locator('.indexes').nth(1).textContent()).toMatch(
-    isShown ? /^commit \d+ · match \d+ · next \d+$/ : /^commit \d+$/,
-  )
+  await goToStep(page, 1)
+  const texts = await page.locator('.indexes').allTextContents()
+  expect(texts.filter((text) => text.includes('match')).slice(0, 1)).toEqual(expected)
   await page.context().close()
 })
+
+/** Page script that lists, for every stop, the labels of the stage that are below 14 px or outside it. */
+const POOR_LABELS = `(async () => {
+  const found = []
+  for (const { last } of etcdsim.currentRun.value.playback.stops) {
+    etcdsim.seek(last)
+    for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame)
+    const stage = document.querySelector('.stage').getBoundingClientRect()
+    for (const text of document.querySelectorAll('.stage text')) {
+      const { right, bottom } = text.getBoundingClientRect()
+      const isSmall = parseFloat(getComputedStyle(text).fontSize) < 14
+      if (isSmall || right > stage.right || bottom > stage.bottom) found.push(text.textContent)
+    }
+  }
+  return found
+})()`
+
+test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
+  'every label of %s can be read on a projector',
+  async (name) => {
+    const { page } = await openPage(browser, `#s=${name}`, { viewport: LAPTOP })
+    expect(await page.evaluate(POOR_LABELS)).toEqual([])
+    expect(await page.title()).toMatch(/.+ \| etcdsim$/)
+    await page.context().close()
+  },
+)
 
 test('marks an injected bug in the Raft view, but not in the view of a machine', async () => {
   const { page } = await openPage(browser, '#s=split-brain&w=raft', { viewport: LAPTOP })

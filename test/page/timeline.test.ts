@@ -7,7 +7,15 @@ import { journalEntries } from '../../src/analysis/render/journal.ts'
 import { summarizeJsonLogLine } from '../../src/base/text/log-line.ts'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import { goToEnd, openPage, settled, shownRun, startBrowser } from './browser.ts'
+import {
+  goToEnd,
+  goToStep,
+  openPage,
+  settled,
+  showMoreFaults,
+  shownRun,
+  startBrowser,
+} from './browser.ts'
 
 let browser: Browser
 
@@ -93,7 +101,9 @@ test.each(['new-cluster', 'reboot-leader'])(
       expect(rows.sort(), `list at step ${step}`).toEqual(registryKeys(simulation))
       const match = { units: ['etcd'], identifiers: [], executables: [], pids: [] }
       const printed = journalEntries(run.trace, { startUs, machine: focus, match })
-      const isLast = step === scenario.narration.steps.length
+      const isLast = await page.evaluate<boolean>(
+        'etcdsim.cursor.value === etcdsim.currentRun.value.playback.frames.length - 1',
+      )
       const lines = printed.filter((line) => isLast || line.seq <= seq)
       const folds = page.getByRole('button', { name: /similar lines/ })
       for (const fold of (await folds.all()).toReversed()) await fold.dispatchEvent('click')
@@ -172,7 +182,7 @@ test('renders a frame identically however it is reached', async () => {
 
 test('keeps the original run when a fault is injected, and restores it on undo', async () => {
   const { page } = await openPage(browser)
-  await press(page, 'ArrowRight', 5)
+  await goToStep(page, 11)
   const before = { ...(await shownRun(page)), html: await pageHtml(page) }
   const { t } = await currentFrame(page)
   const lastOf = (signal: string): Promise<unknown> =>
@@ -323,7 +333,8 @@ test('keeps the step and the selected machine when switching the etcd version', 
 
 test('partitions and heals links by keyboard, including one-way partitions', async () => {
   const { page } = await openPage(browser)
-  await press(page, 'ArrowRight', 7)
+  await goToEnd(page)
+  await page.keyboard.press('v')
   const votes = page.getByTestId('quorum')
   const links = (): Promise<string[]> => page.locator('.reachability tbody tr').allInnerTexts()
   const act = async (...keys: readonly string[]): Promise<string> => {
@@ -334,8 +345,7 @@ test('partitions and heals links by keyboard, including one-way partitions', asy
   const isolatedGroups = page.locator('.partition')
 
   await press(page, 'b')
-  await page.getByRole('button', { name: 'More faults' }).focus()
-  await press(page, 'Enter')
+  await showMoreFaults(page)
   await page.getByRole('tab', { name: 'Network' }).focus()
   await press(page, 'Tab', 2)
 

@@ -28,18 +28,19 @@ test('two-worlds follows split-brain, looks the same as m4, and answers only aft
 
   for (let step = 0; step < 6; step += 1) {
     await press(page, 'From outside')
-    expect(await areWorldsEqual(page)).toBe(false)
+    expect(await areWorldsEqual(page)).toBe(step === 0)
     await press(page, 'As m4')
     expect(await areWorldsEqual(page)).toBe(true)
-    expect(await textOf(page)).not.toMatch(/m5|owner|Takeaway|gives up/)
+    expect(await textOf(page)).not.toMatch(/m5|owner|Takeaway|split-brain/)
     await page.keyboard.press(step < 4 ? 'ArrowRight' : 'End')
   }
-  expect(await textOf(page)).toContain('identical for 37 lines')
+  expect(await textOf(page)).toContain('What should m4 do then?')
 
   await press(page, 'Bootstrap a new cluster')
   expect(await page.locator('.machine.leader .name').allTextContents()).toEqual(['m4', 'm1', 'm4'])
   expect(await textOf(page)).toMatch(/\/owner is "old".*\/owner is "new"/s)
-  await press(page, 'Give up')
+  expect(await page.locator('.bracket').count()).toBe(2)
+  await press(page, 'Exit and try again')
   expect(await page.locator('.machine.leader .name').allTextContents()).toEqual(['m1'])
   await press(page, 'Next step')
   expect(await textOf(page)).toContain('Takeaway')
@@ -55,7 +56,7 @@ test.each([
   'two-worlds is accessible and fits the window: %s, %o',
   async (colorScheme, viewport) => {
     const { page } = await openPage(browser, '#s=two-worlds&c=6', { colorScheme, viewport })
-    await page.getByRole('button', { name: 'Give up' }).waitFor()
+    await page.getByRole('button', { name: 'Exit and try again' }).waitFor()
     expect(await findAxeViolations(page)).toEqual([])
     await press(page, 'Bootstrap a new cluster')
     expect(await findAxeViolations(page)).toEqual([])
@@ -66,7 +67,7 @@ test.each([
 
     await press(page, 'Next step')
     // A trial click fails if another element covers the button.
-    await page.getByRole('button', { name: 'Give up' }).click({ trial: true })
+    await page.getByRole('button', { name: 'Exit and try again' }).click({ trial: true })
     expect(await page.evaluate(size)).toEqual([viewport.width, viewport.height])
   },
 )

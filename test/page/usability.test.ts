@@ -10,6 +10,7 @@ import {
   openPage,
   saveBy,
   settled,
+  showMoreFaults,
   shownRun,
   startBrowser,
 } from './browser.ts'
@@ -47,7 +48,7 @@ test('keeps focus visible while injecting a fault and copying the link by keyboa
   await choose(page, 'Three machines bootstrap a cluster')
   await settled(page)
   await expectVisibleFocus()
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
+  await goToEnd(page)
   await choose(page, 'm2, follower')
   await expectVisibleFocus()
   expect(await page.getByTestId('m2').getAttribute('aria-pressed')).toBe('true')
@@ -155,6 +156,7 @@ test('distinguishes roles without colour and stops animating when paused', async
     await page.keyboard.press('ArrowRight')
     expect(await page.evaluate(still)).toBe(true)
   }
+  await goToEnd(page)
   expect(await page.locator('.machine .role').allTextContents()).toEqual([
     'leader',
     'follower',
@@ -193,15 +195,18 @@ const SMALL_TARGETS = `[...document.querySelectorAll('button, select, input, tex
   .map((one) => one.outerHTML.slice(0, 120))`
 
 test('keeps all touch targets at least 44 pixels in size on a phone', async () => {
-  const { page, errors } = await openPage(browser, '', { ...CLIPBOARD, viewport: PHONE })
+  const { page, errors } = await openPage(browser, '#s=late-joiner', {
+    ...CLIPBOARD,
+    viewport: PHONE,
+  })
   const small: string[] = []
   const checkTouchTargets = async (): Promise<void> => {
     small.push(...(await page.evaluate<string[]>(SMALL_TARGETS)))
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.width)
   }
   await checkTouchTargets()
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
-  for (const fault of ['m1 loses power', 'm2 is partitioned']) {
+  await goToEnd(page)
+  for (const fault of [/loses power$/, /is partitioned$/]) {
     await page.getByRole('button', { name: 'Inject a fault' }).click()
     await checkTouchTargets()
     await page.getByRole('button', { name: fault }).click()
@@ -230,7 +235,7 @@ test('keeps all touch targets at least 44 pixels in size on a phone', async () =
   await checkTouchTargets()
   await page.getByRole('button', { name: 'Copy link' }).click()
   await page.getByRole('button', { name: 'Copied' }).waitFor()
-  expect(decodeURIComponent(await copied(page))).toContain('"isolate":"m2"')
+  expect(decodeURIComponent(await copied(page))).toContain('"isolate":')
   for (const name of ['Save', 'Help']) {
     await page.getByRole('dialog').getByRole('button', { name }).click()
     await page.getByRole('dialog', { name }).waitFor()
@@ -244,7 +249,7 @@ test('keeps all touch targets at least 44 pixels in size on a phone', async () =
 
 test('reopens a saved run with the same fingerprint and exports a self-contained SVG', async () => {
   const { page, errors } = await openPage(browser)
-  for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
+  await goToEnd(page)
   await page.keyboard.press('2')
   await page.keyboard.press('b')
   await page.getByRole('button', { name: 'm2 is partitioned' }).click()
@@ -283,7 +288,7 @@ test('compares the outcomes of two seeds', async () => {
   const [baseline, reseeded] = [runScenario(scenario), runScenario({ ...scenario, seed: '2' })]
 
   await page.getByRole('button', { name: 'Inject a fault' }).click()
-  await page.getByRole('button', { name: 'More faults', exact: true }).click()
+  await showMoreFaults(page)
   await page.getByRole('button', { name: 'Rerun with another seed' }).click()
   await settled(page)
   expect((await shownRun(page)).fingerprint).toBe(reseeded.fingerprint)

@@ -9,7 +9,11 @@ const MIN_COLLAPSED_ROWS = 3
  * collapsed range ends at the last role change before the first client request, injected action or
  * exit. If no cluster formed, the summary names the machines that registered at the discovery URL.
  */
-export function collapseBootstrap(rows: readonly WalkRow[]): readonly WalkRow[] {
+export function collapseBootstrap(given: readonly WalkRow[]): readonly WalkRow[] {
+  // What is in effect from the start, such as an injected bug, does not interrupt the bootstrap.
+  const isCollapsed = given.find((row) => row.kind === 'step')?.step.collapse === true
+  const isPreset = (row: WalkRow) => isCollapsed && row.kind === 'note' && row.t === 0
+  const rows = [...given.filter(isPreset), ...given.filter((row) => !isPreset(row))]
   const kept: WalkRow[] = []
   let position = 0
   for (let row = rows[position]; row !== undefined; row = rows[position]) {

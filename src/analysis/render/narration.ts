@@ -25,11 +25,13 @@ export interface NarrationStep {
   readonly step: number
   /** A question that the reader answers before the text and the events of this step are shown. */
   readonly ask?: string
+  /** The possible answers to `ask`, of which exactly one is correct. */
+  readonly choices?: readonly NarrationChoice[]
   /** The text shown for this step. `$name` stands for the machines of the alias `name`. */
   readonly text: string
   /** Matches the event at which the step starts. */
   readonly when: EventPattern
-  /** Parts of `text` that are each tied to a separate event, in order. */
+  /** Parts of `text` that are each tied to a separate event, in order. The step stops on the last. */
   readonly clauses?: readonly NarrationClause[]
   /** If true, the bootstrap rows under this step are collapsed into one line. Default: false. */
   readonly collapse?: boolean
@@ -41,6 +43,18 @@ export interface NarrationStep {
   /** IDs of the documented claims that this step demonstrates, as listed in docs/claims.md. */
   readonly claims?: readonly string[]
 }
+
+/** An answer to a question. */
+export interface NarrationChoice {
+  readonly text: string
+  readonly correct: boolean
+  /** Why it is right or wrong. */
+  readonly why: string
+}
+
+/** Says whether an answer is right, and why. */
+export const formatChoiceResult = ({ correct, why }: NarrationChoice): string =>
+  `${correct ? 'Right' : 'Wrong'}. ${why}`
 
 /** A part of a step's text, with the event that it describes. */
 export interface NarrationClause {
@@ -163,6 +177,13 @@ function replaceAliases(
     ...step,
     ...replace(step),
     ...(step.ask === undefined ? {} : { ask: replaceIn(step.ask) }),
+    ...(step.choices && {
+      choices: step.choices.map((one) => ({
+        ...one,
+        text: replaceIn(one.text),
+        why: replaceIn(one.why),
+      })),
+    }),
     ...(step.clauses === undefined ? {} : { clauses: step.clauses.map(replace) }),
   }))
 }

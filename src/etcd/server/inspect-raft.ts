@@ -87,7 +87,8 @@ function describeCommand(entry: Entry, machineOf: MachineResolver): RaftEntryCon
     case 'members': {
       const { kind, member } = command.memberChange
       const machine = machineOf(member.id, member.peerUrls[0])
-      if (kind !== 'update') return describeConfigEntry({ kind, machine })
+      if (kind === 'add' && member.isLearner) return describeConfigEntry('add learner', machine)
+      if (kind !== 'update') return describeConfigEntry(kind, machine)
       return { kind: 'config', label: `URL ${machine}`, command: `update member ${machine}` }
     }
     case 'cluster':

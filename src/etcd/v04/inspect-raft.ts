@@ -83,12 +83,9 @@ function describeCommand(command: Command, machineOf: MachineResolver): RaftEntr
     case 'etcd:sync':
       return SYNC_ENTRY
     case 'etcd:join':
-      return describeConfigEntry({
-        kind: 'add',
-        machine: machineOf(command.member, command.peerUrl),
-      })
+      return describeConfigEntry('add', machineOf(command.member, command.peerUrl))
     case 'etcd:remove':
-      return describeConfigEntry({ kind: 'remove', machine: machineOf(command.member) })
+      return describeConfigEntry('remove', machineOf(command.member))
     case 'etcd:setClusterConfig':
       return { kind: 'internal', label: 'options', command: 'set the cluster configuration' }
     default: {

@@ -21,7 +21,7 @@ export async function runCommandLine(args: readonly string[], io: ProcessIo): Pr
   try {
     if (args.length === 0) {
       const { walkCommand } = await import('./walk/command.ts')
-      return await walkCommand('new-cluster', {}, terminal)
+      return await walkCommand('new-cluster', { pause: true }, terminal)
     }
     const { runProgram } = await import('./program.ts')
     return await runProgram(args, terminal)

@@ -57,7 +57,7 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
       return
     }
     const { walkCommand } = await import('./walk/command.ts')
-    setExitCode(await walkCommand('new-cluster', {}, terminal))
+    setExitCode(await walkCommand('new-cluster', { pause: true }, terminal))
   })
   defineCommands({ program, terminal, setExitCode })
   return program

@@ -111,7 +111,7 @@ export function throwNotAScenario(subject: string): never {
   const { name, scenarios } = TWO_WORLDS
   return throwIssue({
     code: 'CLI_NO_SCENARIO',
-    message: `${subject} needs a scenario, but "${name}" is a lesson that plays two: ${scenarios.join(' and ')}.`,
+    message: `${subject} needs a scenario, but "${name}" is a lesson that compares two runs, like ${scenarios.join(' and ')}.`,
     hint: `Name one of them, or take the lesson with \`etcdsim walk ${name}\`.`,
   })
 }

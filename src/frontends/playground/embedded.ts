@@ -55,3 +55,11 @@ export interface ReportedFailure {
   /** The URL fragment that opens the run, or null if the page cannot show the failure. */
   readonly link: string | null
 }
+
+/** The Open Graph tags of the playground and the documentation site. An image would need their address. */
+export const LINK_PREVIEW = {
+  'og:type': 'website',
+  'og:title': 'etcdsim',
+  'og:description':
+    'Watch an etcd cluster form, elect a leader and fail, in a deterministic simulation.',
+}

@@ -19,6 +19,7 @@ import {
   isDockCollapsed,
   isDockOpen,
   isEdited,
+  isInCourse,
   loadingScenario,
   openDialog,
   runSpec,
@@ -161,7 +162,7 @@ function Actions({ help }: { help: string }) {
   return (
     <>
       <span>etcd {etcdVersion}</span>
-      {counterpart !== undefined && (
+      {counterpart !== undefined && !isInCourse.value && (
         <button
           type="button"
           title={`Opens another scenario: ${counterpart.title}`}

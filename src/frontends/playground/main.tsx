@@ -45,6 +45,7 @@ import {
   frameIndexOf,
   isBusy,
   isDockOpen,
+  isInCourse,
   isPlaying,
   journalSoFar,
   loadingScenario,
@@ -89,6 +90,7 @@ function Page() {
 /** Shows the current journal line on narrow windows. Clicking it opens the dock. */
 function CurrentJournalLine() {
   if (sandbox.value !== undefined) return <SandboxOpener />
+  if (isInCourse.value) return null
   const line = journalSoFar.value.at(-1)
   return (
     <button type="button" class="current-line" onClick={() => (isDockOpen.value = true)}>
@@ -170,6 +172,9 @@ effect(() => {
   if (count > known) activeTab.value = 'checks'
   known = count
 })
+effect(() => {
+  document.title = `${currentRun.value.title} | etcdsim`
+})
 installShortcuts()
 installFileDrop()
 installFocusRecovery()
@@ -192,5 +197,5 @@ addEventListener('DOMContentLoaded', () => {
 })
 // Exposed for the browser tests and for debugging in the console.
 Object.defineProperty(window, 'etcdsim', {
-  value: { runSpec, currentRun, baselineRun, cursor, isBusy, seek, load },
+  value: { runSpec, currentRun, baselineRun, cursor, activeTab, isBusy, seek, load },
 })

@@ -1,4 +1,5 @@
 import { buildFrames, type Frame } from '../../analysis/render/playback/frames.ts'
+import { listClusters } from '../../harness/run/report/outcome.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import {
   computeTwoWorlds,
@@ -16,6 +17,8 @@ import { createPlainStep, observeFrames } from './stage/observe.ts'
 export interface WorldPicture
   extends Readonly<Record<WorldsStep<null>['view'], Frame | undefined>> {
   readonly machines: PlaygroundRun['machines']
+  /** The members of each running cluster. */
+  readonly clusters: readonly (readonly string[])[]
 }
 
 export interface TwoWorldsRun extends PlaygroundRun {
@@ -27,10 +30,10 @@ export interface TwoWorldsRun extends PlaygroundRun {
  * the result and for the takeaway, so that the keys and links work as in any other lesson.
  */
 export function playTwoWorlds(spec: RunSpec, library: ScenarioLibrary): PlayResult {
-  const played = play({ ...spec, scenarioName: TWO_WORLDS.scenarios[0] ?? '' }, library)
+  const base = { ...spec, scenarioName: TWO_WORLDS.base }
+  const played = play(base, library)
   if (played.kind !== 'run') return played
-  const load = (scenarioName: string) => buildScenario({ ...spec, scenarioName }, library)
-  const twoWorlds = computeTwoWorlds(load, drawWorld, spec.seed)
+  const twoWorlds = computeTwoWorlds(buildScenario(base, library), drawWorld, spec.seed)
   const { playback } = played.run
   const frames = playback.frames
     .slice(0, twoWorlds.steps.length + 3)
@@ -59,5 +62,6 @@ function drawWorld(simulation: Simulation): WorldPicture {
     contacts: computeContactIntervals(simulation),
   }
   const inside = observeFrames({ frames, journal: [], memberMachines: {} }, observer).at(-1)
-  return { machines, outside: frames.at(-1), inside }
+  const clusters = listClusters(simulation).map(({ members }) => members)
+  return { machines, clusters, outside: frames.at(-1), inside }
 }

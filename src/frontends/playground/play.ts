@@ -1,21 +1,14 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
-import { hostOf } from '../../base/address.ts'
 import { type Issue, SimError, unlessInvalid } from '../../base/errors.ts'
 import { isSameJson } from '../../base/json.ts'
-import { capitalize } from '../../base/text/capitalize.ts'
-import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3MembersPrefix } from '../../etcd/discovery/v3/registry.ts'
-import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
-import {
-  describeDifference,
-  type RunOutcome,
-  readOutcome,
-} from '../../harness/run/report/outcome.ts'
+import { describeWhatIf, NO_DIFFERENCE } from '../../harness/run/report/what-if.ts'
 import type { Run } from '../../harness/run/run.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -137,7 +130,8 @@ export function play(spec: RunSpec, library: ScenarioLibrary, originalSpec?: Run
 /** What a changed run is compared with. */
 interface Original {
   readonly playback: Playback
-  readonly outcome: RunOutcome | null
+  /** Null if it did not reach its end. */
+  readonly ended: Simulation | null
   readonly narrationEnd: SimTime | null
 }
 
@@ -149,51 +143,8 @@ function findOriginal(spec: RunSpec, library: ScenarioLibrary): Original | undef
   return unlessInvalid(() => playAgainst(spec, library)) && lastOriginal
 }
 
-const findOutcome = ({ simulation, isTruncated }: Execution): RunOutcome | null =>
-  simulation === null || isTruncated ? null : readOutcome(simulation)
-
-function findDifferences(execution: Execution, original: Original | undefined) {
-  const outcome = original?.outcome && findOutcome(execution)
-  if (!original?.outcome || !outcome) return null
-  // An added step prolongs the run, which by itself must not count as a longer outage.
-  const before = { ...original.outcome, endedAt: outcome.endedAt }
-  const compare = (part: Partial<RunOutcome>) =>
-    describeDifference({ ...outcome, ...part }, outcome)
-  const [led, ledBefore] = [countLeaders(outcome), countLeaders(before)]
-  const isSplitChanged = led !== ledBefore && Math.max(led, ledBefore) > 1
-  const sent = new Set(outcome.requests.map(({ id }) => id))
-  const unsent = before.requests.filter(({ id }) => !sent.has(id))
-  // Only the first differences are prominent. A sentence that occurs twice keeps its first place.
-  const sentences = new Set([
-    // The sentence about the members follows those about the keys.
-    ...(isSplitChanged ? compare({ clusters: before.clusters }).slice(-1) : []),
-    ...compare({ requests: before.requests }),
-    ...unsent.map(
-      ({ subject, sentAt }) =>
-        `${capitalize(subject)} was never sent. In the original run, it was sent at ${formatTimeMs(sentAt)}.`,
-    ),
-    ...compare(before),
-  ])
-  return [...sentences]
-}
-
-const countLeaders = ({ clusters }: RunOutcome): number =>
-  clusters.filter(({ leader }) => leader !== null).length
-
-/** Compares the peer addresses that are in the discovery registry at the end of two runs. */
-function compareRegistries(original: Playback, changed: Playback): readonly string[] {
-  const [before, after] = [original, changed].map(({ frames }) => {
-    const hosts = Object.values(frames.at(-1)?.registry ?? {})
-      .filter(({ value, isExpired }) => value !== '' && !isExpired)
-      .map(({ value }) => hostOf(value.replace(/^[^=]*=/, '')))
-    return formatNameList([...new Set(hosts)].sort()) || 'no address'
-  })
-  return before === after
-    ? []
-    : [
-        `At the end, the discovery registry lists ${after}. In the original run, it lists ${before}.`,
-      ]
-}
+const findEnded = ({ simulation, isTruncated }: Execution): Simulation | null =>
+  isTruncated ? null : simulation
 
 /**
  * Returns the time from which the narration no longer describes a run, or null if all of it does.
@@ -264,8 +215,10 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   const isApplicationTest =
     applicationLog.length > 0 || run.failures.some(({ kind }) => kind === 'test')
   const result = createRunResult(execution, spec)
-  const differences = findDifferences(execution, original)
-  const changedAt = findNarrationEnd(execution, spec, library, original, !!differences?.length)
+  const ended = findEnded(execution)
+  const differences = original?.ended && ended ? describeWhatIf(original.ended, ended) : null
+  const hasDifferences = differences !== null && !differences.includes(NO_DIFFERENCE)
+  const changedAt = findNarrationEnd(execution, spec, library, original, hasDifferences)
   const { rows, responseSeqs } = collectCommands(run, steps)
   // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
   // has dropped that narration because of a fault.
@@ -284,10 +237,8 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         .filter((t) => t <= run.end.at),
     },
   )
-  if (steps.length === 0) {
-    const outcome = findOutcome(execution)
-    lastOriginal = { key: [spec, library], playback, outcome, narrationEnd: changedAt }
-  }
+  if (steps.length === 0)
+    lastOriginal = { key: [spec, library], playback, ended, narrationEnd: changedAt }
   const { scenario, fingerprint, seed } = run
   const { title, etcdVersion, machines, token, discovery, narration } = scenario
   return {
@@ -295,10 +246,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     description:
       changedAt === 0 && source.scenario.narration.steps.length > 0 ? '' : narration.description,
     takeaway: changedAt === null && result.outcome !== 'failed' ? narration.takeaway : '',
-    differences:
-      differences && original
-        ? [...differences, ...compareRegistries(original.playback, playback)]
-        : null,
+    differences,
     etcdVersion,
     seed,
     fingerprint,

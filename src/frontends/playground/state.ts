@@ -146,7 +146,12 @@ export const nextQuestion = computed(() => {
   if (highlightedFailures.value.length > 0) return undefined
   const { stops } = playback.value
   return stops
-    .map(({ ask, last }, position) => ({ ask, last, at: stops[position - 1]?.last ?? 0 }))
+    .map(({ ask, choices, last }, position) => ({
+      ask,
+      choices,
+      last,
+      at: stops[position - 1]?.last ?? 0,
+    }))
     .find(({ ask, last, at }) => ask !== '' && at >= cursor.value && at < last)
 })
 /**

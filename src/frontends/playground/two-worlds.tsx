@@ -126,7 +126,7 @@ function World({
   service: string | null
 }) {
   const [element, size] = useSize<HTMLDivElement>()
-  const { [view]: frame, machines } = world.picture
+  const { [view]: frame, machines, clusters } = world.picture
   return (
     <section class="world" aria-label={world.title}>
       <h2>
@@ -144,6 +144,7 @@ function World({
                 ? null
                 : Math.max(5, Object.keys(frame.registry).length)
             }
+            clusters={view === 'outside' && clusters.length > 1 ? clusters : []}
             isStill
           />
         )}

@@ -5,30 +5,50 @@ export interface Lesson {
   readonly scenarios: readonly string[]
 }
 
-/** The one lesson that is not a scenario. It plays two scenarios that `machine` cannot tell apart. */
+/** The one lesson that is not a scenario. It plays two variants of `base` that `machine` cannot tell apart. */
 export const TWO_WORLDS = {
   name: 'two-worlds',
   title: 'Two worlds: a dead cluster or a partition?',
   etcdVersion: '0.4',
+  base: 'stale-token',
+  /** The scenarios that show one of the two worlds each. */
   scenarios: ['stale-token', 'split-brain'] as readonly string[],
   machine: 'm4',
 } as const
 
-/** The lessons of the course, in order. Each teaches its terms before a later one uses them. */
-export const COURSE: readonly string[] = [
-  'new-cluster',
-  'stale-token',
-  'split-brain',
-  TWO_WORLDS.name,
-  'ttl-expiry',
-  'dead-cluster',
-  'one-write',
-  'reboot-leader',
-  'leader-partition',
-  'add-a-member',
-  'new-cluster-v2-discovery',
-  'new-cluster-v3-discovery',
+/** A reader may begin with either of the first two parts. Each lesson teaches its terms before a later one uses them. */
+const COURSE_PARTS: readonly Lesson[] = [
+  {
+    title: 'The course, part 1: how machines find each other',
+    scenarios: [
+      'new-cluster',
+      'stale-token',
+      'split-brain',
+      TWO_WORLDS.name,
+      'ttl-expiry',
+      'dead-cluster',
+    ],
+  },
+  {
+    title: 'The course, part 2: Raft (you can start here)',
+    scenarios: [
+      'first-election',
+      'one-write',
+      'reboot-leader',
+      'stale-log',
+      'lost-write',
+      'leader-partition',
+      'add-a-member',
+    ],
+  },
+  {
+    title: 'The course, part 3: discovery today',
+    scenarios: ['new-cluster-v2-discovery', 'new-cluster-v3-discovery'],
+  },
 ]
+
+/** The lessons of the course, in order. */
+export const COURSE: readonly string[] = COURSE_PARTS.flatMap(({ scenarios }) => scenarios)
 
 /** Returns the position of a lesson in the course, from 1, or undefined for another scenario. */
 export const findLessonNumber = (name: string): number | undefined =>
@@ -42,9 +62,9 @@ export function formatWalkCommand(name: string, program: string): string {
 
 /** The course, and then the other built-in scenarios by topic. No two of them have the same takeaway. */
 export const LESSONS: readonly Lesson[] = [
-  { title: 'The course', scenarios: COURSE },
+  ...COURSE_PARTS,
   {
-    title: 'Raft: replication, elections and membership',
+    title: 'More on Raft',
     scenarios: [
       'rolling-restart',
       'two-members',

@@ -452,7 +452,15 @@ export const stepSchema = z.strictObject({
 
 const clause = z.strictObject({
   text: stringSchema.describe('An exact substring of the narration text.'),
-  when: pattern,
+  when: pattern.optional().describe('Default: the event that starts the step.'),
+})
+
+const choice = z.strictObject({
+  text: stringSchema.describe('A short answer.'),
+  correct: z.boolean().optional().describe('True for exactly one answer. Default: false.'),
+  why: stringSchema.describe(
+    'Why the answer is right or wrong. Shown once the reader has chosen it.',
+  ),
 })
 
 const narrationStep = z.strictObject({
@@ -465,13 +473,16 @@ const narrationStep = z.strictObject({
     .describe(
       'A question, shown before the text. `walk` and the playground stop at it, and show nothing that happens later until the reader goes on.',
     ),
+  choices: z.array(choice).min(2).max(3).optional().describe('The possible answers to `ask`.'),
   text: stringSchema.describe('What the reader is told.'),
   when: pattern.describe('The event that starts this step. The text is shown before it.'),
   clauses: z
     .array(clause)
     .min(1)
     .optional()
-    .describe('Parts of the text, in order, each with the event that it describes.'),
+    .describe(
+      'Parts of the text, in order, each with the event that it describes. The step stops on the last one.',
+    ),
   collapse: z
     .boolean()
     .optional()

@@ -21,8 +21,6 @@ export interface RaftEntryView {
   readonly label: string
   /** The whole command, such as `put /colour green`. */
   readonly command: string
-  /** For an entry that adds, promotes or removes a member: the change and the member's machine. */
-  readonly change?: { readonly kind: 'add' | 'promote' | 'remove'; readonly machine: string }
 }
 
 /** An entry without its position in the log. */
@@ -80,13 +78,18 @@ export interface RaftMessageView {
   readonly entries: readonly RaftEntryView[]
 }
 
-const SIGNS = { add: '+', promote: '↑', remove: '−' } as const
+const CONFIG_LABELS = { add: '+', 'add learner': 'learner', promote: 'promote', remove: '−' }
 
 /** Describes an entry that changes the configuration. */
-export function describeConfigEntry(change: Required<RaftEntryView>['change']): RaftEntryContent {
-  const { kind, machine } = change
-  const label = `${SIGNS[kind]} ${machine}`
-  return { kind: 'config', label, command: `${kind} member ${machine}`, change }
+export function describeConfigEntry(
+  kind: keyof typeof CONFIG_LABELS,
+  machine: string,
+): RaftEntryContent {
+  return {
+    kind: 'config',
+    label: `${CONFIG_LABELS[kind]} ${machine}`,
+    command: `${kind} member ${machine}`,
+  }
 }
 
 /** The empty entry that a new leader appends. */

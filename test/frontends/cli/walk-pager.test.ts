@@ -9,7 +9,7 @@ import { etcdsim, type Outcome, runCli, writeTempFile } from './run-cli.ts'
  * released.
  */
 async function walkWithKeys(
-  name: string,
+  name: string | undefined,
   ...keys: readonly string[]
 ): Promise<Outcome & { isReleased: boolean }> {
   let isReleased = false
@@ -24,7 +24,7 @@ async function walkWithKeys(
     },
   }
   const terminal = { isTerminal: true, columns: 80, rows: 16, keyboard, env: { NO_COLOR: '1' } }
-  return { ...(await runCli(['walk', name], terminal)), isReleased }
+  return { ...(await runCli(name === undefined ? [] : ['walk', name], terminal)), isReleased }
 }
 
 /** Splits the output into frames and strips the cursor control sequences. */
@@ -45,20 +45,42 @@ test('Enter shows the next step and q quits', async () => {
     "Three machines bootstrap a cluster through a discovery URL
     etcd 0.4 · seed 1 · 7 steps
              discovery         m1 .1           m2 .2           m3 .3
-        where the other members (its peers) can reach it.
+     1  Three machines boot with the same settings file (cloud-config). It lists no
+        members, only a discovery URL with a unique token.
+       0.000s    │               ┊ power on      ┊               ┊
+     2  m1 starts first, and registers its peer address at that URL. The other
+        members (its peers) can reach it at this address.
        1.032s    │               ● up            ┊               ┊
        1.033s    │◀─── PUT .1 ───│               ┊               ┊
        1.036s    │─ registered ─▶│               ┊               ┊
-     3  Only one machine per token can create the _state key. m1 succeeds, so it
-        bootstraps the cluster and becomes the leader, which orders all changes. Its
-        period as leader is a term.
+     3  Only one machine per token can create the _state key, and m1 succeeds.
        1.036s    │◀─ PUT _state ─│               ┊               ┊
        1.039s    │─── created ──▶│               ┊               ┊
-       1.039s    │               ● bootstraps cluster            ┊
-       1.041s    │               ◆ LEADER term 0 ┊               ┊
-    -- step 3 of 7: m1 leader, m2 off, m3 off --
+    -- step 3 of 7: m1 initialized, m2 off, m3 off --
     Enter next step  b back  j/k one line  o all lines  i machines  q quit"
   `)
+})
+
+test('without arguments, etcdsim pauses in a terminal', async () => {
+  const [screen] = splitScreens(await walkWithKeys(undefined, 'q'))
+
+  expect(screen).toContain('-- step 1 of 7')
+})
+
+test('a number answers a question, and shows why that is right or wrong', async () => {
+  const screens = splitScreens(await walkWithKeys('first-election', ...'\r\r\r12q'))
+
+  expect(screens[3]).not.toMatch(/Right|Wrong/)
+  expect(screens[4]).toContain('[1]: Wrong. Then every member could elect itself')
+  expect(screens[5]).toContain('[2]: Right. No other candidate')
+})
+
+longTest('--without gives a lesson captions and an answer, and no verdict', async () => {
+  const { code, out, err } = await etcdsim('walk', 'add-a-member', '--without', '5')
+
+  expect({ code, err }).toEqual({ code: 0, err: '' })
+  expect(out).toMatch(/\d {2}The write of \/owner: alice times out\./)
+  expect(out.replace(/\s+/g, ' ')).toMatch(/what changed The write .* when only 2 of the 4 members/)
 })
 
 test('b goes back one step and k goes back one line', async () => {
@@ -74,15 +96,15 @@ test('i shows the state of each machine at the current step', async () => {
   expect(screens[4]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
       "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
-      "   m2 10.10.10.2  on, boot 1, running init, etcd, fleetd; joining, last index 0,",
+      "   m2 10.10.10.2  off, boot 0, no processes",
       "   m3 10.10.10.3  off, boot 0, no processes",
-      "-- step 4 of 7 --",
+      "-- step 3 of 7 --",
       "Enter next step  b back  j/k one line  o all lines  i machines  q quit",
     ]
   `)
   expect(screens[5]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
-      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
+      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; initialized in term 0,",
       "   m2 10.10.10.2  off, boot 0, no processes",
       "   m3 10.10.10.3  off, boot 0, no processes",
       "-- step 3 of 7 --",

@@ -100,10 +100,9 @@ longTest('keeps the frames before a fault and generates captions after it', () =
   const upTo = ({ frames }: typeof before) => frames.filter(({ t }) => t <= 12_000_000)
 
   expect(upTo(after)).toEqual(upTo(before))
-  expect(after.stops.slice(6, 8).map(({ text }) => text)).toEqual([
-    'm1 loses power.',
-    'm3 receives no heartbeat. It requests votes, wins a quorum and becomes leader.',
-  ])
+  expect(
+    after.stops.filter(({ step }) => step === 7 || step === 8).map(({ text }) => text),
+  ).toEqual(['m1 loses power.', 'm3 requests votes, wins a quorum and becomes leader.'])
 })
 
 longTest(

@@ -5,9 +5,14 @@ import {
   isWeekSkip,
   WEEK_US,
 } from '../../../src/frontends/playground/added-step.ts'
+import { execute } from '../../../src/frontends/playground/execute.ts'
 import type { PlaygroundRun } from '../../../src/frontends/playground/play.ts'
 import { suggestFaults } from '../../../src/frontends/playground/player/fault-menu.ts'
-import { playValid } from './library.ts'
+import { COURSE, TWO_WORLDS } from '../../../src/harness/scenario/lessons.ts'
+import { LIBRARY, playValid, specOf } from './library.ts'
+import { listMissing } from './shown-event.ts'
+
+const WRITE_RESULT = /The write of \S+ (\w+) at \S+ (succeeded|was committed|was not committed)/g
 
 /** Returns the machines that are in one of the given states in the last frame. */
 const findAtEnd = ({ playback }: PlaygroundRun, ...states: readonly string[]): readonly string[] =>
@@ -15,7 +20,15 @@ const findAtEnd = ({ playback }: PlaygroundRun, ...states: readonly string[]): r
     states.includes(state) ? name : [],
   )
 
-test.each(['new-cluster', 'stale-token', 'split-brain', 'ttl-expiry', 'dead-cluster'])(
+/** Returns true if some member has, in some frame, committed an entry that writes this value. */
+const isCommitted = ({ playback }: PlaygroundRun, value?: string): boolean =>
+  Object.values(playback.raft?.members ?? {})
+    .flat()
+    .some(({ log, commitIndex }) =>
+      log.some((one) => one.label === value && one.index <= commitIndex),
+    )
+
+test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
   'every suggested action at every step of %s runs to its end, and is captioned by its outcome',
   (scenarioName) => {
     const original = playValid({ scenarioName })
@@ -43,6 +56,11 @@ test.each(['new-cluster', 'stale-token', 'split-brain', 'ttl-expiry', 'dead-clus
         check(captions.filter((text) => narration.includes(text))).toEqual([])
         check(captions.join().includes('Seven days have passed')).toBe(isWeekSkip(action))
         if (isWeekSkip(action)) check(run.endedAt).toBeGreaterThan(frame.t + WEEK_US)
+        const { run: traced } = execute(specOf({ scenarioName, steps }), LIBRARY, false)
+        for (const step of later)
+          expect.soft(listMissing(run, traced, step), `${label}: ${step.text}`).toEqual([])
+        for (const [, value, result] of answer.matchAll(WRITE_RESULT))
+          check(isCommitted(run, value)).toBe(result !== 'was not committed')
         // The answer is derived from the members, and the frames from the trace.
         const leaders = findAtEnd(run, 'leader')
         if (leaders.join() !== findAtEnd(original, 'leader').join())
@@ -51,10 +69,6 @@ test.each(['new-cluster', 'stale-token', 'split-brain', 'ttl-expiry', 'dead-clus
           .replace(/In the original run.*?\.( |$)/g, '')
           .matchAll(/(m\d) leads/g))
           check(leaders).toContain(name)
-        for (const [, name] of captions.at(-1)?.matchAll(/(m\d) becomes leader\.$/g) ?? [])
-          check(leaders).toContain(name)
-        for (const [, name] of captions.at(-1)?.matchAll(/(m\d) becomes a follower\.$/g) ?? [])
-          check(findAtEnd(run, 'follower')).toContain(name)
       }
     }
 

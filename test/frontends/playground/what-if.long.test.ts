@@ -3,6 +3,7 @@ import { isInFlight } from '../../../src/analysis/render/playback/raft-state.ts'
 import type { AddedStep } from '../../../src/frontends/playground/added-step.ts'
 import type { PlaygroundRun } from '../../../src/frontends/playground/play.ts'
 import { describeQuorum } from '../../../src/frontends/playground/quorum.ts'
+import { NO_DIFFERENCE } from '../../../src/harness/run/report/what-if.ts'
 import { LIBRARY, playValid } from './library.ts'
 
 const whatIf = (scenarioName: string, ...steps: readonly AddedStep[]): PlaygroundRun =>
@@ -16,7 +17,7 @@ test('says that a write succeeds once the partition has healed', () => {
   const captions = captionsOf(run).join(' ')
 
   expect(run.differences?.[0]).toMatch(
-    /^The write of .* at 15.1s succeeded\. In the original run, it .*unknown.* \(request timed out\)\.$/,
+    /^The write of .* at 15.1s succeeded\. In the original run, it .*unknown.* m1 was cut off from the majority\.$/,
   )
   expect(captions.match(/All faults are healed/g)).toHaveLength(1)
   expect(captions).not.toMatch(/A client runs|m1 is the leader\./)
@@ -44,7 +45,7 @@ test('does not caption actions that have no effect, and finds no difference', ()
 
   expect(captions).not.toMatch(/heal|m1 is powered on|wiped/)
   expect(captions.match(/m2 loses power/g)).toHaveLength(1)
-  expect(run.differences).toEqual([])
+  expect(run.differences).toEqual([NO_DIFFERENCE])
 })
 
 test('lets the addresses of a dead cluster expire in a week', () => {
@@ -135,9 +136,9 @@ describe('text that was written for the original run', () => {
 
   test('ends before a step that a fault interrupts', () => {
     const { stops, frames } = playValid({ scenarioName }).playback
-    const at = `${(frames[(stops[3]?.last ?? 0) - 2]?.t ?? 0) - 1}us`
+    const at = `${(frames[(stops[4]?.last ?? 0) - 2]?.t ?? 0) - 1}us`
 
-    expect(keptOf(whatIf(scenarioName, { at, crash: 'm1' })).steps).toBe(3)
+    expect(keptOf(whatIf(scenarioName, { at, crash: 'm1' })).steps).toBe(4)
   })
 
   test.each([
@@ -174,4 +175,26 @@ test('shows the pre-votes and votes of an election, with their responses', () =>
   expect(shown.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['MsgPreVote', 'MsgPreVoteResp', 'MsgVote', 'MsgVoteResp']),
   )
+})
+
+describe('a what-if in one-write', () => {
+  const { stops, frames } = playValid({ scenarioName: 'one-write' }).playback
+  const afterStop = (position: number) => `${(frames[stops[position]?.last ?? 0]?.t ?? 0) + 1}us`
+
+  test('says that a write was committed although its client got an error, and why', () => {
+    const run = whatIf('one-write', { at: afterStop(2), crash: 'm1' })
+    const election = run.playback.stops.find(({ text }) => text.includes('becomes leader'))
+
+    expect(run.differences?.[0]).toMatch(/alice at 10s was committed, .* when m1 had no power\./)
+    expect(run.differences?.join()).not.toContain('no quorum')
+    expect(Object.values(run.playback.frames[election?.last ?? 0]?.actors ?? {})).toContainEqual(
+      expect.objectContaining({ state: 'leader' }),
+    )
+  })
+
+  test('says that a write goes to another member', () => {
+    const { differences } = whatIf('one-write', { at: afterStop(0), partition: [['m1'], ['m2']] })
+
+    expect(differences?.[0]).toMatch(/^The write of \/owner: carol went to m3 instead of m2/)
+  })
 })

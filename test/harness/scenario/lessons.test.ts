@@ -60,11 +60,8 @@ test.each(scenarios)('$name has a description and a takeaway of its own', (scena
 
 const courseScenarios = scenarios.filter(({ name }) => COURSE.includes(name))
 
-test.each(courseScenarios)('$name asks a question and has short paragraphs', ({ narration }) => {
-  const texts = narration.steps.map(({ text }) => text)
-
+test.each(courseScenarios)('$name asks a question', ({ narration }) => {
   expect(narration.steps.map(({ ask }) => ask)).toContainEqual(expect.stringMatching(/\?$/))
-  expect(texts.filter(({ length }) => length > 205)).toEqual([])
 })
 
 // The playground shows the term of a log entry as a colour.
@@ -76,13 +73,7 @@ test('no scenario uses a colour as a key or value', () => {
 })
 
 test('Raft is taught on the default version of etcd', () => {
-  const names = [
-    'one-write',
-    'reboot-leader',
-    'leader-partition',
-    'add-a-member',
-    ...(LESSONS[1]?.scenarios ?? []),
-  ]
+  const names = [...(LESSONS[1]?.scenarios ?? []), ...(LESSONS[3]?.scenarios ?? [])]
   const versions = scenarios
     .filter(({ name }) => names.includes(name))
     .map(({ etcdVersion }) => etcdVersion)

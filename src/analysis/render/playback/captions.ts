@@ -1,15 +1,25 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findClaims } from '../claims.ts'
-import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
+import {
+  type BoundStep,
+  bindNarration,
+  type Narration,
+  type NarrationChoice,
+} from '../narration.ts'
 import { joinKeyEvents, type KeyEvent } from './key-events.ts'
 
 /** A playback caption. `seq` is the event at which it appears. */
 export interface Caption {
+  /** The number of its step. Several captions of a narration may share one. */
+  readonly step: number
   readonly seq: number
+  /** The last event that the text names, on which playback stops. Null if it names no single event. */
+  readonly endSeq: number | null
   readonly text: string
   /** A question that the reader answers before event `seq` is shown; may be empty. */
   readonly ask: string
+  readonly choices: readonly NarrationChoice[]
   /** How etcd differs from its documentation at this step; may be empty. */
   readonly note: string
   /** Parts of the text that are each tied to a separate event, in order. */
@@ -44,22 +54,34 @@ export function createCaptions(
   const isNarrated = ({ seq }: { readonly seq: number }): boolean =>
     hasNarration && (end === undefined || seq < end)
   const steps = bindNarration(narration, events).bound.filter(isNarrated)
-  const rest = keyEvents.filter((keyEvent) => keyEvent.shownAs !== 'cause' && !isNarrated(keyEvent))
+  const rest = mergeKeyEvents(keyEvents.filter((keyEvent) => !isNarrated(keyEvent)))
   // The last narration step must not stay on screen while the changed run plays.
   const isCut = steps.length > 0 && end !== undefined && rest[0]?.seq !== end
+  const cut = isCut
+    ? [{ seq: end, endSeq: end, text: 'From here on, the run differs from the original.' }]
+    : []
+  const first = (steps.at(-1)?.step ?? 0) + 1
   return [
-    ...steps.map((step) => ({
-      seq: step.seq,
-      text: step.text,
-      ask: step.ask ?? '',
-      note: findCorrection(step),
-      clauses: toCaptionClauses(step),
-      isCollapsed: step.collapse === true,
-    })),
-    ...(isCut ? [createCaption(end, 'From here on, the run differs from the original.')] : []),
-    ...mergeIntoCaptions(rest),
+    ...steps.map((step) => {
+      const clauses = toCaptionClauses(step)
+      return {
+        step: step.step,
+        seq: step.seq,
+        endSeq: clauses.at(-1)?.seq ?? null,
+        text: step.text,
+        ask: step.ask ?? '',
+        choices: step.choices ?? [],
+        note: findCorrection(step),
+        clauses,
+        isCollapsed: step.collapse === true,
+      }
+    }),
+    ...[...cut, ...rest].map((one, index) => ({ ...PLAIN_CAPTION, ...one, step: first + index })),
   ]
 }
+
+/** The fields of a caption that has only a text. */
+export const PLAIN_CAPTION = { ask: '', choices: [], note: '', clauses: [], isCollapsed: false }
 
 /** A longer correction does not fit under the caption, together with the claim that it answers. */
 const MAX_CORRECTION_LENGTH = 90
@@ -82,19 +104,25 @@ function toCaptionClauses({ clauses = [], clauseSeqs }: BoundStep): readonly Cap
 }
 
 /** Target number of captions for key events. Beyond it, several events share a caption. */
-const MAX_CAPTIONS = 9
+const MAX_CAPTIONS = 12
 
-/** Creates captions from key events, merging those that are close in time if there are too many. */
-function mergeIntoCaptions(keyEvents: readonly KeyEvent[]): readonly Caption[] {
-  let steps = keyEvents.map((keyEvent) => [keyEvent])
-  for (let within = 200_000; steps.length > MAX_CAPTIONS && within < 1e13; within *= 4) {
-    steps = groupsWithin(keyEvents, within)
+/**
+ * Returns the captions of key events, in the order in which they end. Each begins after the end of
+ * the previous one. If there are too many, those that are close in time are merged.
+ */
+export function mergeKeyEvents(all: readonly KeyEvent[]) {
+  const keyEvents = all
+    .filter(({ shownAs }) => shownAs !== 'cause')
+    .sort((a, b) => a.endSeq - b.endSeq)
+  let groups = keyEvents.map((keyEvent) => [keyEvent])
+  for (let within = 200_000; groups.length > MAX_CAPTIONS && within < 1e13; within *= 4) {
+    groups = groupsWithin(keyEvents, within)
   }
-  return steps.map((group) => createCaption(group[0]?.seq ?? 0, joinKeyEvents(group)))
-}
-
-function createCaption(seq: number, text: string): Caption {
-  return { seq, text, ask: '', note: '', clauses: [], isCollapsed: false }
+  return groups.map((group, position) => {
+    const { text, endSeq } = joinKeyEvents(group)
+    const free = (groups[position - 1]?.at(-1)?.endSeq ?? 0) + 1
+    return { seq: Math.min(endSeq, Math.max(free, group[0]?.seq ?? 0)), endSeq, text }
+  })
 }
 
 function groupsWithin(keyEvents: readonly KeyEvent[], within: number): KeyEvent[][] {

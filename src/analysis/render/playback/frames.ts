@@ -44,6 +44,8 @@ export function buildFrames(
   let previousSeq = 0
   /** The frame of the latest check. Merging a later event into it would change its time. */
   let checked: Frame | undefined
+  /** The time of the latest boundary, which its frame must keep too. */
+  let boundaryAt = -1
   const addChecksBefore = (end: SimTime): void => {
     for (let t = pendingChecks[0]; t !== undefined && t < end; t = pendingChecks[0]) {
       pendingChecks.shift()
@@ -72,7 +74,9 @@ export function buildFrames(
       ? last.isolatedGroups
       : findIsolatedGroups(scene.partitions, scene.actors)
     const next = createFrame({ ...scene, t }, seq, acting, isolatedGroups)
-    const isSame = last.seq > 0 && !isNew && last !== checked && canMergeFrames(last, next)
+    const isHeld = last === checked || (last.t === boundaryAt && t > boundaryAt)
+    const isSame = last.seq > 0 && !isNew && !isHeld && canMergeFrames(last, next)
+    if (isNew) boundaryAt = t
     last = next
     if (isSame) replaceLast(frames, next)
     else frames.push(next)

@@ -2,6 +2,7 @@ import { hostOf } from '../../../base/address.ts'
 import { isSameJson } from '../../../base/json.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
@@ -28,7 +29,9 @@ import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
 export interface KeyEvent {
+  /** The first and the last event that the text describes. `t` is the time of the first. */
   readonly seq: number
+  readonly endSeq: number
   readonly t: SimTime
   readonly machine: string | null
   readonly text: string
@@ -80,12 +83,13 @@ export function findKeyEvents(
   let registry: Readonly<Record<string, RegistryRow>> = {}
   for (const recorded of events) {
     const { seq, t, machine, event } = recorded
+    const own = { seq, endSeq: seq, t, machine }
     const before = registry
     registry = tracker.next(before, recorded)
     if (event.kind === 'store.expired' && registry !== before) {
       const [, row] = Object.entries(before).find(([key, one]) => one !== registry[key]) ?? []
       const text = `The peer address ${hostOf(row?.value ?? '')} expires.`
-      keyEvents.push({ seq, t, machine, text, shownAs: 'step' })
+      keyEvents.push({ ...own, text, shownAs: 'step' })
     }
     const isResult = /^(client\.(responded|failed)|etcdctl\.exited)$/.test(event.kind)
     if (machine !== null && !machines.has(machine) && !isResult) continue
@@ -94,7 +98,7 @@ export function findKeyEvents(
       state.sent.set(event.action.id, recorded)
     const since = machine === null ? undefined : state.campaigns.get(machine)
     const cause = describeElectionEvent(recorded)
-    if (cause !== undefined) keyEvents.push({ seq, t, machine, text: cause, shownAs: 'cause' })
+    if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
     const text = describeKeyEvent(state, recorded)
     if (text === undefined || state.emitted.has(text)) continue
     state.emitted.add(text)
@@ -102,11 +106,11 @@ export function findKeyEvents(
     const sent = isPrompt(state.outcomes.get(id)) ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
     const shownAs = chooseUse(event, state)
-    keyEvents.push({ seq: begin.seq, t: begin.t, machine, text, shownAs, ...roleIn(event, state) })
+    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...roleIn(event, state) })
   }
   for (const [machine, { seq, t }] of state.campaigns) {
-    const text = `${machine} receives no heartbeat. It requests votes, but does not reach a quorum.`
-    keyEvents.push({ seq, t, machine, text, shownAs: 'step' })
+    const text = `${machine} requests votes, but does not reach a quorum.`
+    keyEvents.push({ seq, endSeq: seq, t, machine, text, shownAs: 'step' })
   }
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
@@ -163,7 +167,7 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       state.campaigns.delete(machine)
       return campaign === undefined
         ? `${machine} becomes leader.`
-        : `${machine} receives no heartbeat. It requests votes, wins a quorum and becomes leader.`
+        : `${machine} requests votes, wins a quorum and becomes leader.`
     case 'raft.became-follower':
       state.campaigns.delete(machine)
       return `${machine} becomes a ${state.learners.has(event.memberId) ? 'learner, which does not vote' : 'follower'}.`
@@ -295,6 +299,8 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
   if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
   if (isFault(action) && !(action.kind === 'discovery' && action.state === 'up'))
     state.faults = [...state.faults, action]
+  if (action.kind === 'wipe' && state.isOn.get(action.machine))
+    return `The disk of ${action.machine} will be empty at its next start.`
   return isShown ? describeAction(isFault(action) ? withoutId(action) : action) : undefined
 }
 
@@ -363,7 +369,7 @@ function describeAction(action: AppliedAction): string {
       return `The network is partitioned: ${formatSides(action.groups)}.`
     }
     case 'etcdctl':
-      return `A client runs ${formatAction(action)}.`
+      return `A client runs ${formatAction(action).replace(/ on operator$/, '')}.`
     default: {
       const phrase = formatAction(action)
       return startsWithName(phrase, action) ? `${phrase}.` : toSentence(phrase)
@@ -385,21 +391,27 @@ const formatDurationSuffix = (durationUs: number | undefined): string =>
 
 const toSentence = (phrase: string): string => `${capitalize(phrase)}.`
 
-/** Joins sentences up to a length limit. Machines that become followers share one sentence. */
-export function joinKeyEvents(keyEvents: readonly KeyEvent[]): string {
+/**
+ * Joins the sentences that fit into one caption, and returns the last event that they describe.
+ * Machines that become followers share one sentence.
+ */
+export function joinKeyEvents(keyEvents: readonly KeyEvent[]): Pick<KeyEvent, 'text' | 'endSeq'> {
   const leader = keyEvents.findLast(({ role }) => role === 'leader')?.machine
   const shown = keyEvents.filter(({ role, machine }) => role !== 'follower' || machine !== leader)
   const followers = shown.filter(({ role }) => role === 'follower')
-  const names = followers.map(({ machine }) => machine)
-  const together = `${names.slice(0, -1).join(', ')} and ${names.at(-1)} become followers.`
+  const names = [...new Set(followers.map(({ machine }) => machine ?? ''))]
+  const text = `${formatNameList(names)} become followers.`
   return shown
     .flatMap((keyEvent) => {
-      if (keyEvent.role !== 'follower' || followers.length < 2) return [keyEvent.text]
-      return keyEvent === followers.at(-1) ? [together] : []
+      if (keyEvent.role !== 'follower' || names.length < 2) return keyEvent
+      return keyEvent === followers.at(-1) ? { ...keyEvent, text } : []
     })
-    .reduce((text, next) =>
-      text.length + next.length > MAX_CAPTION_LENGTH ? text : `${text} ${next}`,
+    .reduce((joined, next) =>
+      joined.text.length + next.text.length > MAX_CAPTION_LENGTH
+        ? joined
+        : { ...next, text: `${joined.text} ${next.text}` },
     )
 }
 
-const MAX_CAPTION_LENGTH = 180
+/** About 25 words. */
+const MAX_CAPTION_LENGTH = 130

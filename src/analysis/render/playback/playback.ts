@@ -7,12 +7,12 @@
 // the user has changed the run.
 //
 // If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
-// `handoffs.ts` and `client-operations.ts` prepare the rest of the Raft view. `raft-state.ts` looks
+// `client-operations.ts` prepares the rest of the Raft view. `raft-state.ts` looks
 // up a frame's state, and `raft-logs.ts` selects the clusters and log entries that a frame shows.
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
-import type { RaftHistory } from '../../../world/raft-history.ts'
+import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { matchesJournalFilter } from '../journal-match.ts'
@@ -21,12 +21,11 @@ import type { Narration } from '../narration.ts'
 import { createCaptions } from './captions.ts'
 import { type ClientOperation, findClientOperations } from './client-operations.ts'
 import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
-import { findHandoffs, type Handoff } from './handoffs.ts'
 import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { addRaftFrames, keepShown } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
-import { type ArrivedMessage, findStepMessages } from './raft-state.ts'
+import { findCauses } from './raft-state.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
 import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
@@ -59,9 +58,8 @@ export interface Playback {
 /** The data for the playground's Raft view. */
 export interface RaftPlayback extends RaftHistory {
   readonly clusterChanges: readonly ClusterChange[]
-  readonly handoffs: readonly Handoff[]
   /** For each step, the messages that its last frame shows although they have arrived. */
-  readonly stepMessages: readonly (readonly ArrivedMessage[])[]
+  readonly stepMessages: readonly (readonly ObservedMessage[])[]
   readonly operations: readonly ClientOperation[]
 }
 
@@ -104,9 +102,8 @@ export function createPlayback(source: PlaybackSource): Playback {
   const captions = createCaptions(all, { narration, keyEvents, changedAt })
   const boundaries = new Set([
     ...frameStarts,
-    ...[...captions, ...captions.flatMap(({ clauses }) => clauses), ...violations].map(
-      ({ seq }) => seq,
-    ),
+    ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
+    ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
   const traced = buildFrames(all, machines, boundaries, [...(source.checkTimes ?? []), ...pauses])
   const raft = Object.keys(source.raft?.members ?? {}).length > 0 ? source.raft : undefined
@@ -143,10 +140,10 @@ export function createPlayback(source: PlaybackSource): Playback {
         : {
             ...keepShown(raft, frames),
             clusterChanges: findClusterChanges(all),
-            handoffs: findHandoffs(raft, all),
-            stepMessages: stops.map(({ first, last, isCollapsed }) => {
-              const [before, end] = [frames[first - 1], frames[last]]
-              return before && end && !isCollapsed ? findStepMessages(raft, before, end) : []
+            stepMessages: stops.map(({ last, endSeq, isCollapsed }) => {
+              const frame = frames[last]
+              const machine = all.find(({ seq }) => seq === endSeq)?.machine ?? frame?.focus
+              return frame && machine && !isCollapsed ? findCauses(raft, machine, frame.t) : []
             }),
             operations: findClientOperations(all, machines),
           },
@@ -156,7 +153,7 @@ export function createPlayback(source: PlaybackSource): Playback {
 /** The event precedes the first trace event after time `t`, so its step has the frame at `t`. */
 function createSkipEvent(events: readonly TraceRecord[], t: SimTime): KeyEvent {
   const seq = events.find((event) => event.t > t)?.seq ?? (events.at(-1)?.seq ?? 0) + 1
-  return { seq, t, machine: null, text: 'Seven days have passed.', shownAs: 'both' }
+  return { seq, endSeq: seq, t, machine: null, text: 'Seven days have passed.', shownAs: 'both' }
 }
 
 function collectBootTimes(

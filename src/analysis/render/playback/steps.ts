@@ -14,7 +14,6 @@ export type StageView = 'cluster' | 'raft'
 
 /** A playback step: a caption and its range of frames. */
 export interface PlaybackStep extends Omit<Caption, 'seq'> {
-  readonly step: number
   readonly first: number
   /** The index of the step's last frame, at which playback pauses. Never less than `first`. */
   readonly last: number
@@ -37,10 +36,7 @@ export interface StepSource {
 /** Raft frames that follow each other more closely than this belong to one exchange. */
 const EXCHANGE_GAP_US = 20_000
 
-/**
- * Returns the steps and the frames. The frames include those that `repeatLastClause` adds at the
- * end of a step.
- */
+/** Returns the steps and the frames. The frames after the end of a step lead into the next one. */
 export function createSteps(source: StepSource) {
   const { captions, frames: all } = source
   const starts = captions.map(({ seq }) => frameIndexOf(all, seq))
@@ -48,33 +44,45 @@ export function createSteps(source: StepSource) {
     all.slice(start, starts[position + 1] ?? all.length),
   )
   const views = source.hasRaftView ? chooseViews(source, ranges) : []
-  const frames = captions.length === 0 ? [...all] : []
-  let taken = 0
+  const frames = [...all]
+  let last = -1
   const stops = captions.map(({ seq: _, ...caption }, position): PlaybackStep => {
     const range = ranges[position] ?? []
     const view = views[position] ?? 'cluster'
-    const isLast = position === captions.length - 1
     // Before a change, a step must not go on to a heartbeat that may belong to the changed run.
     const isNextNarrated = (captions[position + 1]?.seq ?? 0) < source.changedSeq
     const isSummary = caption.isCollapsed && view === 'raft' && isNextNarrated
-    const end = (starts[position] ?? 0) + (isLast ? range.length : countOwnFrames(range, isSummary))
+    const end =
+      caption.endSeq !== null
+        ? findEndOfInstant(
+            all,
+            frameIndexOf(all, caption.endSeq),
+            view === 'raft' ? starts[position + 1] : 0,
+          )
+        : position === captions.length - 1
+          ? all.length - 1
+          : (starts[position] ?? 0) + countOwnFrames(range, isSummary) - 1
     // A step that has no frames of its own shows the last frame of the previous step.
-    const first = end > taken ? frames.length : Math.max(0, frames.length - 1)
-    for (const frame of all.slice(taken, end)) frames.push(frame)
-    taken = Math.max(taken, end)
-    const closing = view === 'cluster' && repeatLastClause(caption, frames.slice(first))
-    if (closing) frames.push(closing)
+    const first = end > last ? last + 1 : Math.max(0, last)
+    last = Math.max(first, end)
     // The last append of a bootstrap is not what its summary is about.
-    const last = frames.at(-1)
-    if (caption.isCollapsed && last?.message?.isInferred)
-      frames[frames.length - 1] = { ...last, message: null }
-    return { step: position + 1, ...caption, first, last: frames.length - 1, view }
+    const shown = frames[last]
+    if (caption.isCollapsed && shown?.message?.isInferred)
+      frames[last] = { ...shown, message: null }
+    return { ...caption, first, last, view }
   })
   return { stops, frames }
 }
 
+/** Returns the last frame before `limit` that has the time of this one, and so all its effects on the logs. */
+function findEndOfInstant(frames: readonly Frame[], at: number, limit = frames.length): number {
+  let end = at
+  while (end + 1 < limit && frames[end + 1]?.t === frames[at]?.t) end += 1
+  return end
+}
+
 /**
- * Returns how many frames of `range` belong to its step: those up to the last trace event, plus the
+ * Returns how many frames of `range` belong to a step that names no last event: those up to the last trace event, plus the
  * exchange of Raft messages that this event starts. The heartbeats and timeouts after that belong
  * to the next step, except that a summary ends on the first heartbeat of the idle cluster.
  */
@@ -92,24 +100,6 @@ function countOwnFrames(range: readonly Frame[], isSummary: boolean): number {
   }
   const end = Math.min(last + 1, range.length)
   return end + Number(isSummary && range[end]?.source === 'heartbeat')
-}
-
-/**
- * Returns an extra frame that shows the message of a caption's last clause again, if later messages
- * have replaced it. The cluster view draws only one arrow at a time, and that arrow must match the
- * clause that stays highlighted at the end of the step.
- */
-function repeatLastClause(
-  { clauses }: Pick<Caption, 'clauses'>,
-  frames: readonly Frame[],
-): Frame | undefined {
-  const clause = clauses.at(-1)
-  const shown = clause && frames[frameIndexOf(frames, clause.seq)]
-  const last = frames.at(-1)
-  if (!shown?.message || last === undefined || last.message === shown.message) return undefined
-  const { message, focus, t } = shown
-  const isOfClause = frames.find((frame) => frame.message === message)?.t === t
-  return isOfClause ? { ...last, message, focus } : undefined
 }
 
 /**

@@ -22,6 +22,8 @@ export interface WalkOptions {
   readonly machines: readonly WalkMachine[]
   /** Whether to draw a lane for the discovery service. */
   readonly discovery: boolean
+  /** See `WalkthroughOptions.differences`. */
+  readonly differences?: readonly string[]
   /** Drawn in the steps that show replication. Default: none. */
   readonly raftMessages?: readonly ObservedMessage[]
   /** The log of a test's applications, from a saved trace. Default: none. */

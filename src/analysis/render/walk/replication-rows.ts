@@ -107,7 +107,8 @@ export class ReplicationRows {
   ): readonly MarkerRow[] {
     const range = this.takeRange('raft.appended', recorded)
     if (range === undefined || !this.leaders.has(machine)) return []
-    const kind = CONFIGURATION_COMMAND.test(command) ? 'configuration ' : command ? '' : 'empty '
+    const isEmpty = command === '' && range.first === range.last
+    const kind = CONFIGURATION_COMMAND.test(command) ? 'configuration ' : isEmpty ? 'empty ' : ''
     return [marker(recorded, machine, `appends ${kind}${formatEntries(range)}`)]
   }
 

@@ -15,7 +15,9 @@ import { findClaims, formatClaim } from '../claims.ts'
 import { collapseBootstrap } from '../collapse-bootstrap.ts'
 import { collapseRetries } from '../collapse-retries.ts'
 import { type LineLayout, wrapText } from '../line.ts'
-import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
+import { type BoundStep, bindNarration, formatChoiceResult, type Narration } from '../narration.ts'
+import { mergeKeyEvents } from '../playback/captions.ts'
+import { findKeyEvents } from '../playback/key-events.ts'
 import { renderFooter, renderNextCommands } from './footer.ts'
 import {
   abbreviateAddresses,
@@ -45,12 +47,17 @@ export interface WalkSections {
 }
 
 /** The lines of one question, step heading or row. A question directly precedes its step. */
-export interface WalkthroughBlock {
-  readonly kind: 'question' | 'step' | 'row'
+export type WalkthroughBlock = {
   /** For a step and its question, the time of the event that the step matched. */
   readonly t: SimTime
   readonly lines: readonly string[]
-}
+} & (
+  | { readonly kind: 'row' }
+  /** `until` is the time of the last event that the text names, if it names one. */
+  | { readonly kind: 'step'; readonly step: number; readonly until: SimTime | undefined }
+  /** `results` has, for each choice, the lines that say whether it is right. */
+  | { readonly kind: 'question'; readonly results: readonly (readonly string[])[] }
+)
 
 /**
  * Renders a walkthrough: title, diagram with narration steps as headings, and footer. Lines have no
@@ -79,7 +86,11 @@ export function renderWalkSections(
     return { title, description: [], names: [], body: [], footer }
   }
   const all = [...events]
-  const { bound, unbound } = bindNarration(narration, all)
+  const { differences = [] } = options
+  const { bound, unbound } =
+    differences.length > 0 && narration.steps.length === 0
+      ? { bound: captionKeyEvents(all, options), unbound: [] }
+      : bindNarration(narration, all)
   const maxTime = Math.max(summary.endedAt, all.at(-1)?.t ?? 0)
   const { machines, discovery, raftMessages, applicationLog } = options
   const rows = buildWalkRows(all, bound, summary.violations, raftMessages, applicationLog, {
@@ -95,17 +106,10 @@ export function renderWalkSections(
   const body = (lanes === undefined ? shown : abbreviateAddresses(shown, machines)).flatMap(
     (row): readonly WalkthroughBlock[] => {
       if (row.kind !== 'step') return [{ kind: 'row', t: row.t, lines: renderRow(drawing, row) }]
-      const { seq, ask } = row.step
-      const t = timeOf.get(seq) ?? 0
-      const step = { kind: 'step', t, lines: stepLines(layout, row.step, options.explain) } as const
-      if (ask === undefined) return [step]
-      const lines = wrapText(layout, {
-        first: ' ? ',
-        indent: STEP_INDENT,
-        text: ask,
-        style: 'heading',
-      })
-      return [{ kind: 'question', t, lines }, step]
+      const { step, seq, clauseSeqs } = row.step
+      const [t, until] = [timeOf.get(seq) ?? 0, timeOf.get(clauseSeqs.at(-1) ?? 0)]
+      const lines = stepLines(layout, row.step, options.explain)
+      return [...renderQuestion(layout, row.step, t), { kind: 'step', step, t, until, lines }]
     },
   )
   return {
@@ -113,7 +117,12 @@ export function renderWalkSections(
     description: renderDescription(layout, narration),
     names: lanes === undefined ? [] : [renderLaneHeader(lanes)],
     body,
-    footer: ['', ...renderFooter(layout, summary, unbound), ...renderTakeaway(layout, narration)],
+    footer: [
+      '',
+      ...renderFooter(layout, summary, unbound),
+      ...renderConclusion(layout, 'takeaway', narration.takeaway ? [narration.takeaway] : []),
+      ...renderConclusion(layout, 'what changed', differences),
+    ],
   }
 }
 
@@ -138,13 +147,45 @@ function renderRow(
   return renderNoteRow(layout, { kind: 'note', t: row.t, text, style: 'plain' }, maxTime)
 }
 
-const renderTakeaway = (layout: LineLayout, { takeaway }: Narration): readonly string[] =>
-  takeaway === ''
-    ? []
-    : [
-        '',
-        ...wrapText(layout, { first: ' takeaway', indent: 14, text: takeaway, style: 'heading' }),
-      ]
+/** Returns a step for the bootstrap, and then the captions that the playground generates for a changed run. */
+function captionKeyEvents(events: readonly TraceRecord[], { machines }: WalkOptions): BoundStep[] {
+  const firstAction = events.find(
+    ({ t, event }) => t > 0 && event.kind === 'action.applied' && event.action.kind !== 'select',
+  )
+  const keyEvents = findKeyEvents(events, new Set(machines.map(({ name }) => name)))
+  const later = keyEvents.filter(({ seq }) => seq >= (firstAction?.seq ?? 0))
+  const boot = { seq: events[0]?.seq ?? 0, text: 'The machines boot.', endSeq: [] }
+  return [boot, ...mergeKeyEvents(later)].map(({ seq, endSeq, text }, index) => ({
+    step: index + 1,
+    text,
+    when: { kind: events.find((one) => one.seq === seq)?.event.kind ?? '' },
+    collapse: index === 0,
+    seq,
+    clauseSeqs: [endSeq].flat(),
+  }))
+}
+
+const renderConclusion = (layout: LineLayout, label: string, texts: readonly string[]) =>
+  texts.flatMap((text, index) => [
+    ...(index === 0 ? [''] : []),
+    ...wrapText(layout, {
+      first: index === 0 ? ` ${label}` : '',
+      indent: 14,
+      text,
+      style: 'heading',
+    }),
+  ])
+
+function renderQuestion(layout: LineLayout, { ask, choices = [] }: BoundStep, t: SimTime) {
+  if (ask === undefined) return []
+  const wrap = (text: string) => wrapText(layout, { indent: STEP_INDENT, text })
+  const lines = [
+    ...wrapText(layout, { first: ' ? ', indent: STEP_INDENT, text: ask, style: 'heading' }),
+    ...choices.flatMap(({ text }, index) => wrap(`[${index + 1}] ${text}`)),
+  ]
+  const results = choices.map((one, index) => wrap(`[${index + 1}]: ${formatChoiceResult(one)}`))
+  return [{ kind: 'question', t, lines, results } as const]
+}
 
 function stepLines(
   layout: LineLayout,

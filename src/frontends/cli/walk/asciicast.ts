@@ -5,7 +5,7 @@ import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
-import { finishWalk, simulateWalk, type WalkedRun } from './print.ts'
+import { finishWalk, simulateWalk, type WalkedRun, withDifferences } from './print.ts'
 
 export interface AsciicastOptions extends WalkedRun {
   readonly style: WalkthroughOptions & { readonly width: number }
@@ -24,7 +24,7 @@ export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): E
   const output = { path: file, example: '--cast walk.cast' }
   if (file !== '-') terminal.files.claim([output])
   const run = options.saved ?? simulateWalk(options)
-  const sections = renderWalkthroughSections(run, style)
+  const sections = renderWalkthroughSections(run, withDifferences(options, run))
   const { title } = scenario
   const command = run.reproCommand.replace(/^etcdsim run /, 'etcdsim walk ')
   const text = `${[...renderAsciicast(sections, { title, command, width: style.width })].join('\n')}\n`
@@ -34,5 +34,5 @@ export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): E
     writeOutputFile(output, [text])
     terminal.err(`${file}: ${formatDuration(run.end.at)} of ${scenario.name}, seed ${seed}\n`)
   }
-  return finishWalk(run, style, terminal)
+  return finishWalk(run, options, terminal)
 }

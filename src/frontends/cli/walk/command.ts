@@ -68,6 +68,7 @@ export async function walkCommand(
   const scenario =
     without === undefined ? written : await leaveOut(written, without, saved !== undefined)
   const seed = options.seed ?? scenario.seed
+  const walked = { scenario, seed, bugs, module, without, written }
   if (options.cast !== undefined) {
     const { writeAsciicast } = await import('./asciicast.ts')
     const { listModuleFiles } = await import('../run/extensions.ts')
@@ -80,11 +81,7 @@ export async function walkCommand(
     }
     const color = (options.color ?? 'auto') !== 'never'
     const castOptions = {
-      scenario,
-      seed,
-      bugs,
-      module,
-      without,
+      ...walked,
       style: { ...castStyle, color },
       file: options.cast,
       saved,
@@ -99,19 +96,12 @@ export async function walkCommand(
     terminal.isTerminal
   ) {
     const { runPager } = await import('./pager.ts')
-    return runPager(
-      { scenario, seed, bugs, module, without, style, width: options.width },
-      terminal,
-      keyboard,
-    )
+    return runPager({ ...walked, style, width: options.width }, terminal, keyboard)
   }
   const title = renderWalkthroughTitle(scenario, seed, style)
   terminal.outStyled(`${title.join('\n')}\n`)
   const { printWalkthrough } = await import('./print.ts')
-  return printWalkthrough(
-    { scenario, seed, bugs, module, without, style, printedLines: title.length, saved },
-    terminal,
-  )
+  return printWalkthrough({ ...walked, style, printedLines: title.length, saved }, terminal)
 }
 
 /** @throws {SimError} BAD_ARGUMENT, CLI_TRACE_OPTION_CONFLICT. */
@@ -125,5 +115,7 @@ async function leaveOut(scenario: Scenario, step: string, isSaved: boolean): Pro
     throwIssue({ code: 'BAD_ARGUMENT', message, hint: 'Count them from 1, in order of time.' })
   }
   const { leaveOutStep } = await import('../../../harness/run/report/experiment.ts')
-  return leaveOutStep(scenario, Number(step))
+  const changed = leaveOutStep(scenario, Number(step))
+  // The expectations of a lesson describe its own run, and a what-if is meant to break them.
+  return scenario.narration.steps.length > 0 ? { ...changed, expect: [] } : changed
 }

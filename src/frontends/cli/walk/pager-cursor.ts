@@ -1,9 +1,20 @@
 import type { WalkthroughBlock } from '../../../analysis/render/walk/walk.ts'
 
-/** The action bound to a key in the pager. */
-export type PagerAction = 'step' | 'step-back' | 'row' | 'row-back' | 'open' | 'inspect' | 'quit'
+/** The action bound to a key in the pager. A number chooses that answer, counted from 0. */
+export type PagerAction =
+  | 'step'
+  | 'step-back'
+  | 'row'
+  | 'row-back'
+  | 'open'
+  | 'inspect'
+  | 'quit'
+  | number
 
-const KEYS: ReadonlyMap<string, PagerAction> = new Map([
+const KEYS: ReadonlyMap<string, PagerAction> = new Map<string, PagerAction>([
+  ['1', 0],
+  ['2', 1],
+  ['3', 2],
   ['\r', 'step'],
   ['\n', 'step'],
   [' ', 'step'],
@@ -35,7 +46,7 @@ export const actionForKey = (key: string): PagerAction | undefined => KEYS.get(k
 
 /**
  * Returns the cursor after a move. The cursor is the number of visible sections, from 0 to
- * `body.length`. A step ends just before the next heading. A question is a heading with no rows.
+ * `body.length`. A question is a heading with no rows.
  */
 export function moveCursor(
   body: readonly WalkthroughBlock[],
@@ -55,11 +66,16 @@ export function moveCursor(
 }
 
 /**
- * Returns the cursor positions at which a step ends: before each heading except a leading one, and
- * at the end.
+ * Returns the cursor positions at which a step ends: after the last event that its text names, or
+ * else before the next heading. The last position is the end.
  */
-function findStepEnds(body: readonly WalkthroughBlock[]): readonly number[] {
-  const stops = body.flatMap(({ kind }, index) => (kind !== 'row' && index > 0 ? [index] : []))
+export function findStepEnds(body: readonly WalkthroughBlock[]): readonly number[] {
+  const stops = body.flatMap((block, index) => {
+    if (block.kind === 'row') return []
+    const until = (block.kind === 'step' ? block.until : undefined) ?? Number.POSITIVE_INFINITY
+    const end = body.findIndex(({ kind, t }, at) => at > index && (kind !== 'row' || t > until))
+    return end < 0 ? [] : end
+  })
   return [...stops, body.length]
 }
 

@@ -14,9 +14,12 @@ export interface PagerView {
   readonly members: readonly RunningMember[]
   /** Whether to show a status line for each machine below the diagram. */
   readonly showMachines: boolean
+  /** The answer that the reader has chosen, if the last visible block is a question. */
+  readonly choice?: number | undefined
 }
 
 const KEY_HELP = 'Enter next step  b back  j/k one line  o all lines  i machines  q quit'
+const QUESTION_KEY_HELP = 'Enter find out  b back  q quit'
 const SHORT_KEY_HELP = 'Enter b j k o i q'
 
 /** Renders the screen as at most `height` lines. */
@@ -24,17 +27,30 @@ export function renderPagerFrame(view: PagerView): readonly string[] {
   const { sections, cursor, width, height, showMachines } = view
   const isAtEnd = cursor >= sections.body.length
   const shown = sections.body.slice(0, cursor).flatMap(({ lines }) => lines)
-  const text = [...sections.description, ...shown, ...(isAtEnd ? sections.footer : [])]
+  const last = sections.body[cursor - 1]
+  const results = last?.kind === 'question' ? last.results : []
+  const result = results[view.choice ?? -1] ?? []
+  const text = [...sections.description, ...shown, ...result, ...(isAtEnd ? sections.footer : [])]
   const details = showMachines
     ? view.machines.map((machine) => formatMachineDetails(machine, view.members))
     : []
-  const keys = KEY_HELP.length <= width ? KEY_HELP : SHORT_KEY_HELP
+  const usualKeys = KEY_HELP.length <= width ? KEY_HELP : SHORT_KEY_HELP
+  const keys = results.length > 0 ? `1-${results.length} answer  ${QUESTION_KEY_HELP}` : usualKeys
   const status = [...details, formatStatusLine(view), keys].map((line) => line.slice(0, width))
   const footer = status.slice(Math.max(0, status.length - Math.max(2, height - 1)))
   const title = [...sections.title, ...sections.names]
   const head = title.length + footer.length + 1 < height ? title : []
   const bodyHeight = Math.max(0, height - head.length - footer.length)
-  const body = bodyHeight === 0 ? [] : text.slice(-bodyHeight)
+  const heading = sections.body.slice(0, cursor).findLastIndex(({ kind }) => kind !== 'row')
+  const [caption = [], ...rows] = sections.body
+    .slice(Math.max(0, heading), cursor)
+    .map(({ lines }) => lines)
+  const below = [...rows.flat(), ...result, ...(isAtEnd ? sections.footer : [])]
+  // The caption stays in view while the rows under it scroll.
+  const room = bodyHeight - caption.length - 1
+  const isPinned = heading >= 0 && room > 0 && below.length > room + 1
+  const all = isPinned ? [...caption, '    ...', ...below.slice(-room)] : text
+  const body = bodyHeight === 0 ? [] : all.slice(-bodyHeight)
   const padding = Array.from({ length: bodyHeight - body.length }, () => '')
   return [...head, ...body, ...padding, ...footer]
 }
@@ -47,11 +63,11 @@ function formatStatusLine({
   members,
   showMachines,
 }: PagerView): string {
-  const isStep = ({ kind }: { readonly kind: string }): boolean => kind === 'step'
-  const total = sections.body.filter(isStep).length
-  const current = sections.body.slice(0, cursor).filter(isStep).length
+  const stepOf = (blocks: WalkSections['body']): number =>
+    blocks.findLast((block) => block.kind === 'step')?.step ?? 0
+  const total = stepOf(sections.body)
   const isAsking = sections.body[cursor - 1]?.kind === 'question'
-  const step = isAsking ? `predict step ${current + 1}` : `step ${current}`
+  const step = `${isAsking ? 'predict ' : ''}step ${stepOf(sections.body.slice(0, cursor + Number(isAsking)))}`
   const position = total === 0 ? `line ${cursor} of ${sections.body.length}` : `${step} of ${total}`
   const roles = showMachines
     ? ''

@@ -18,6 +18,7 @@ import {
   suggestNextCommands,
   toSimulationOptions,
   type WalkedRun,
+  withDifferences,
 } from './print.ts'
 
 export interface PagerOptions extends WalkedRun {
@@ -32,8 +33,9 @@ export async function runPager(
   terminal: Terminal,
   keyboard: Keyboard,
 ): Promise<ExitCode> {
-  const { scenario, style } = options
+  const { scenario } = options
   const run = simulateWalk(options)
+  const style = withDifferences(options, run)
   const replay = new Replay(scenario, toSimulationOptions(options))
   let opener = style.expandHint === null ? null : 'o'
   const next = suggestNextCommands(run, terminal.name, listExperimentCommand(run, style, terminal))
@@ -43,6 +45,7 @@ export async function runPager(
   let sections = renderAtWidth(renderedWidth)
   let cursor = moveCursor(sections.body, 0, 'step')
   let showMachines = false
+  let choice: number | undefined
   const draw = (): void => {
     const width = resolveOutputWidth(terminal, options.width)
     if (width !== renderedWidth) sections = renderAtWidth(width)
@@ -52,17 +55,18 @@ export async function runPager(
     const machines = time < 0 ? [] : replay.machines()
     const members = replay.members()
     const height = terminal.rows ?? 24
-    const view = { sections, cursor, width, height, machines, members, showMachines }
+    const view = { sections, cursor, width, height, machines, members, showMachines, choice }
     terminal.outRaw(redrawScreen(renderPagerFrame(view)))
   }
   const move = (action: Exclude<PagerAction, 'quit'>): void => {
+    if (action !== 'inspect') choice = typeof action === 'number' ? action : undefined
     if (action === 'inspect') showMachines = !showMachines
     else if (action === 'open') {
       opener = opener === null ? 'o' : null
       const opened = renderAtWidth(renderedWidth)
       cursor = translateCursor(sections.body, cursor, opened.body)
       sections = opened
-    } else cursor = moveCursor(sections.body, cursor, action)
+    } else if (typeof action !== 'number') cursor = moveCursor(sections.body, cursor, action)
     draw()
   }
   await new Promise<void>((resolve, reject) => {
@@ -82,7 +86,7 @@ export async function runPager(
   })
   if (cursor >= sections.body.length) terminal.outStyled(`${sections.footer.slice(1).join('\n')}\n`)
   else terminal.out(`Full walkthrough: ${toNoPauseCommand(run.reproCommand, terminal.name)}\n`)
-  return finishWalk(run, style, terminal)
+  return finishWalk(run, options, terminal)
 }
 
 const toNoPauseCommand = (command: string, name: string): string =>

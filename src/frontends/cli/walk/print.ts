@@ -1,5 +1,7 @@
 import { formatWithoutCommand, listRepeatCommand } from '../../../harness/run/report/experiment.ts'
+import { describeWhatIf } from '../../../harness/run/report/what-if.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
+import { Simulation } from '../../../harness/run/simulation.ts'
 import { experimentFor, renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import {
@@ -22,6 +24,8 @@ export interface WalkedRun {
   readonly module?: string | undefined
   /** The value of `--without`. The step is already missing from `scenario`. */
   readonly without?: string | undefined
+  /** The scenario with that step. */
+  readonly written: Scenario
 }
 
 export const toSimulationOptions = ({ seed, bugs, module }: WalkedRun) =>
@@ -40,6 +44,19 @@ export function simulateWalk(walked: WalkedRun): Run {
   }
 }
 
+/** Returns the style with the answer to `--without`. */
+export function withDifferences<Style extends WalkthroughOptions>(
+  walked: WalkedRun & { readonly style: Style },
+  run: Run,
+): Style {
+  const { without, written, style } = walked
+  const changed = run.endState()
+  if (without === undefined || changed === null) return style
+  const original = Simulation.start(written, toSimulationOptions(walked))
+  original.runToEnd()
+  return { ...style, differences: describeWhatIf(original, changed) }
+}
+
 export interface PrintWalkthroughOptions extends WalkedRun {
   readonly style: WalkthroughOptions
   /** Number of title lines that have already been printed. */
@@ -50,22 +67,29 @@ export interface PrintWalkthroughOptions extends WalkedRun {
 
 /** Runs the scenario and prints its walkthrough, except for the title. */
 export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Terminal): ExitCode {
-  const { style, printedLines } = options
+  const { printedLines } = options
   const run = options.saved ?? simulateWalk(options)
+  const style = withDifferences(options, run)
   const next = suggestNextCommands(run, terminal.name, listExperimentCommand(run, style, terminal))
   terminal.outStyled(
     `${renderWalkthrough(run, { ...style, next })
       .slice(printedLines)
       .join('\n')}\n`,
   )
-  return finishWalk(run, style, terminal)
+  return finishWalk(run, options, terminal)
 }
 
 /** Names what the run did not simulate, reports its verdict, and returns the exit code. */
-export function finishWalk(run: Run, style: WalkthroughOptions, terminal: Terminal): ExitCode {
+export function finishWalk(
+  run: Run,
+  { style, without, written }: WalkedRun & { readonly style: WalkthroughOptions },
+  terminal: Terminal,
+): ExitCode {
   for (const { kind, message } of run.warnings) {
     if (kind === 'not-simulated') terminal.err(`warning: ${message}\n`)
   }
+  // A what-if of a lesson has an answer, and no verdict.
+  if (without !== undefined && written.narration.steps.length > 0) return 0
   // An explained walkthrough has the report already.
   if (style.explain === true) return run.verdict.kind === 'passed' ? 0 : 1
   return reportVerdict(run, terminal)

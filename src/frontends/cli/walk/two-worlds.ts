@@ -31,7 +31,7 @@ export async function walkTwoWorlds(
 ): Promise<ExitCode> {
   const { name, title, etcdVersion } = TWO_WORLDS
   const lesson = computeTwoWorlds(
-    (one) => loadScenario(builtinPath(one), one),
+    loadScenario(builtinPath(TWO_WORLDS.base), TWO_WORLDS.base),
     () => null,
     options.seed,
   )
@@ -85,8 +85,8 @@ export async function walkTwoWorlds(
       if (action === 'step-back') position = Math.max(0, position - 1)
       else if (action === 'step' && position !== question)
         position = Math.min(question + 2, position + 1)
-      else if (position >= question && /^[12]$/.test(key))
-        [position, choice] = [question + 1, Number(key) - 1]
+      else if (position >= question && (action === 0 || action === 1))
+        [position, choice] = [question + 1, action]
       draw()
     })
     draw()

@@ -14,12 +14,6 @@ import {
   runSpec,
 } from '../state.ts'
 
-/** Returns the differences, or a sentence that says that there are none. */
-export const summarizeDifferences = (differences: readonly string[]): readonly string[] =>
-  differences.length > 0
-    ? differences
-    : ['The results of the requests, the stored values and the members are as in the original run.']
-
 /** Compares the current run with its baseline: their outcomes, and their roles at the same time. */
 export function ComparePanel() {
   const other = baselineRun.value
@@ -43,7 +37,7 @@ export function ComparePanel() {
     <>
       {differences !== null &&
         nextQuestion.value === undefined &&
-        summarizeDifferences(differences).map((text) => <p key={text}>{text}</p>)}
+        differences.map((text) => <p key={text}>{text}</p>)}
       <table class="compare">
         <caption>At {formatTimestamp(t)}</caption>
         <thead>

@@ -22,8 +22,8 @@ export function NetworkPanel() {
   return (
     <>
       <p class="quiet">
-        Click a dot to partition two machines, or a cross to heal the link. Shift-click drops only
-        the packets from the row's machine to the column's.
+        Click a dot to partition two machines, or a cross to end the fault that cuts the link.
+        Shift-click drops only the packets from the row's machine to the column's.
       </p>
       <table class="reachability" onKeyDown={move}>
         <thead>
@@ -83,9 +83,15 @@ interface LinkProps {
 function Link({ from, to, isFirst }: LinkProps) {
   const cut = findPartitionBetween(currentFrame.value.partitions, from, to)
   const as = linkFaultName(from, to)
+  // A partition heals as a whole, and one without a name only together with all other faults.
+  const healing =
+    cut?.id === as
+      ? `Heal the link between ${from} and ${to}`
+      : cut?.id
+        ? `Heal the partition "${cut.id}"`
+        : 'End all faults'
+  const label = cut === undefined ? `Partition ${from} from ${to}` : healing
   const press = ({ shiftKey }: MouseEvent): void => {
-    // A partition without a name can be healed only by `heal: true`, which also ends all other
-    // faults.
     if (cut !== undefined) void injectFault({ heal: cut.id ?? true })
     else if (shiftKey) void injectFault({ 'partition-oneway': { from, to }, as })
     else void injectFault({ partition: [[from], [to]], as })
@@ -94,9 +100,8 @@ function Link({ from, to, isFirst }: LinkProps) {
     <button
       type="button"
       tabIndex={isFirst ? 0 : -1}
-      aria-label={
-        cut === undefined ? `Partition ${from} from ${to}` : `Heal the link from ${from} to ${to}`
-      }
+      aria-label={label}
+      title={label}
       onClick={press}
     >
       {cut === undefined ? '●' : '✕'}

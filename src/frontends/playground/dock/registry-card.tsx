@@ -33,7 +33,7 @@ export function RegistryCard({ card, registry, t, service, size }: RegistryCardP
       </text>
       {(!isShort || width > 400) && (
         <text class="end quiet small" x={x + width - 20} y={y + 28}>
-          {truncate(service, width - 60 - heading.length * 8.7, 7.2)}
+          {truncate(service, width - 60 - heading.length * 8.7, 7.8)}
         </text>
       )}
       {columns > 0 && <path class="rule" d={`M${x} ${y + 44}H${x + width}`} />}
@@ -58,7 +58,7 @@ export function RegistryCard({ card, registry, t, service, size }: RegistryCardP
               {address}
             </text>
             {isMarked && (
-              <rect class="pill" x={right - 80} y={top - 13} width="86" height="18" rx="9" />
+              <rect class="pill" x={right - 88} y={top - 14} width="94" height="18" rx="9" />
             )}
             <text class={isMarked ? 'end on-now small' : 'end quiet small'} x={right} y={top}>
               {key === '_state' ? 'started' : ttl}

@@ -1,7 +1,9 @@
+import { useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
+import { formatChoiceResult, type NarrationChoice } from '../../../analysis/render/narration.ts'
+import type { PlaybackStep } from '../../../analysis/render/playback/steps.ts'
 import { findNextScenario } from '../../../harness/scenario/lessons.ts'
 import { formatStep } from '../added-step.ts'
-import { summarizeDifferences } from '../dock/compare-panel.tsx'
 import { FailureCaption } from '../report/failure-view.tsx'
 import { currentFailure } from '../report/failures.ts'
 import { ViewAsOffer } from '../stage/view-as.tsx'
@@ -16,6 +18,7 @@ import {
   formatTime,
   isBusy,
   isDockOpen,
+  isInCourse,
   loadingScenario,
   nextQuestion,
   openDialog,
@@ -146,7 +149,8 @@ function Callout() {
       {content}
     </div>
   )
-  if (question?.at === cursor.value) return callout('Predict', <p>{question.ask}</p>)
+  if (question?.at === cursor.value)
+    return callout('Predict', <Question key={question.ask} {...question} />)
   if (cursor.value < playback.value.frames.length - 1) return null
   if (isTruncated) {
     const time = formatTime(currentFrame.value.t)
@@ -155,21 +159,20 @@ function Callout() {
       <p>Playback stops at {time} because the run has too many events.</p>,
     )
   }
-  const answer = differences && summarizeDifferences(differences)
   if (takeaway !== '')
     return callout(
       'Takeaway',
       <>
         <p>{takeaway}</p>
-        {answer && <small>{answer[0]}</small>}
+        {differences && <small>{differences[0]}</small>}
       </>,
     )
-  if (answer === null) return null
-  const more = answer.length - MAX_DIFFERENCES
+  if (differences === null) return null
+  const more = differences.length - MAX_DIFFERENCES
   return callout(
     'What changed',
     <>
-      {answer.slice(0, MAX_DIFFERENCES).map((text) => (
+      {differences.slice(0, MAX_DIFFERENCES).map((text) => (
         <p key={text} class="answer">
           {text}
         </p>
@@ -180,6 +183,29 @@ function Callout() {
         </button>
       )}
     </>,
+  )
+}
+
+/** Takes the reader's answer, and says why it is right or wrong. */
+function Question({ ask, choices }: Pick<PlaybackStep, 'ask' | 'choices'>) {
+  const chosen = useSignal<NarrationChoice | null>(null)
+  return (
+    <>
+      <p>{ask}</p>
+      <div class="faults choices">
+        {choices.map((choice) => (
+          <button
+            type="button"
+            key={choice.text}
+            aria-pressed={chosen.value === choice}
+            onClick={() => (chosen.value = choice)}
+          >
+            {choice.text}
+          </button>
+        ))}
+        <span data-testid="reason">{chosen.value && formatChoiceResult(chosen.value)}</span>
+      </div>
+    </>
   )
 }
 
@@ -237,9 +263,11 @@ function FaultMenu() {
             {formatStep(choice)}
           </button>
         ))}
-        <button type="button" class="more" onClick={() => showTab('network')}>
-          More faults
-        </button>
+        {!isInCourse.value && (
+          <button type="button" class="more" onClick={() => showTab('network')}>
+            More faults
+          </button>
+        )}
       </p>
     </div>
   )

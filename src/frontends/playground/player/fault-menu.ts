@@ -6,7 +6,7 @@ import type { PlaygroundRun } from '../play.ts'
 
 const MAX_CHOICES = 4
 
-/** Suggests faults for a frame, most instructive first, and then a week's skip if that is possible. */
+/** Suggests faults for a frame, most instructive first, and then a week's skip if that is possible and a registration can expire. */
 export function suggestFaults(
   { machines, service, playback, endedAt }: PlaygroundRun,
   frame: Frame,
@@ -58,6 +58,6 @@ export function suggestFaults(
         (leader !== undefined || members.length > 1)
   return [
     ...fitting.slice(0, MAX_CHOICES - 1),
-    ...(isPeriodic ? [{ 'skip-week': true } as const] : []),
+    ...(isPeriodic && service !== null ? [{ 'skip-week': true } as const] : []),
   ]
 }

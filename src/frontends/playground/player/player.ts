@@ -96,7 +96,10 @@ export function togglePlayback(): void {
 
 /** Moves to the next frame at which playback pauses, and then calls `onRest`. */
 function advance(mayAnimate: boolean, onRest: () => void): void {
-  const step = playback.value.stops.find(({ last }) => last > cursor.value)
+  const { stops, frames } = playback.value
+  // The frames after the last step lead to the takeaway.
+  const closing = stops.slice(-1).map((one) => ({ ...one, last: frames.length - 1 }))
+  const step = [...stops, ...closing].find(({ last }) => last > cursor.value)
   seek(cursor.value)
   if (step === undefined) return
   const end = nextViolationIndex(step.last) ?? step.last
@@ -341,10 +344,11 @@ export const withStep = (step: UntimedStep, t = injectionTime.value): RunSpec =>
 
 /** Loads another scenario, keeping the current step number and the selected machine. */
 export async function switchScenario(scenarioName: string): Promise<void> {
-  const [step, name] = [cursor.value === 0 ? -1 : stepIndex.value, selectedMachine.value]
+  const { step: number = 0 } = (cursor.value > 0 && playback.value.stops[stepIndex.value]) || {}
+  const name = selectedMachine.value
   await load(
     defaultRunSpec(scenarioName),
-    ({ playback: { stops } }) => stops[Math.min(step, stops.length - 1)]?.last ?? 0,
+    ({ playback: { stops } }) => stops.findLast(({ step }) => step <= number)?.last ?? 0,
   )
   if (currentRun.value.machines.some((machine) => machine.name === name))
     selectedMachine.value = name

@@ -51,9 +51,13 @@ export function Timeline() {
   const axis = axisOf(width)
   const { frames, stops } = playback.value
   const isNarrow = width < 700
-  const wide =
-    (axis.right - axis.left) / Math.max(1, countTimelineSteps(stops) - (isNarrow ? 1 : 0))
-  const marked = stops.filter(({ first, last }) => last <= knownUntil.value && !isUnknownYet(first))
+  // Several stops can share a step number. Without lanes, the numbers are evenly spaced.
+  const numbered = stops.filter(({ step }, position) => step !== stops[position - 1]?.step)
+  const count = isNarrow ? countTimelineSteps(numbered) - 1 : countTimelineSteps(stops)
+  const wide = (axis.right - axis.left) / Math.max(1, count)
+  const marked = numbered.filter(
+    ({ first, last }) => last <= knownUntil.value && !isUnknownYet(first),
+  )
   const { t } = currentFrame.value
   const pick = ({ clientX, currentTarget, buttons }: PointerEvent): void => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return
@@ -63,16 +67,19 @@ export function Timeline() {
   return (
     <div class="timeline" ref={element}>
       <ol class="steps" aria-label="Steps">
-        {marked.map(({ step, text, last, first }, position) => (
-          <li key={step} style={{ left: `${axis.left + wide * position}px` }}>
+        {marked.map((stop, position) => (
+          <li
+            key={stop.step}
+            style={{ left: `${axis.left + wide * (isNarrow ? position : stops.indexOf(stop))}px` }}
+          >
             <button
               type="button"
-              title={text}
-              aria-label={`Step ${step}: ${text}`}
-              aria-current={position === stepIndex.value ? 'step' : undefined}
-              onClick={() => seek(position === 0 ? first : last)}
+              title={stop.text}
+              aria-label={`Step ${stop.step}: ${stop.text}`}
+              aria-current={stop.step === stops[stepIndex.value]?.step ? 'step' : undefined}
+              onClick={() => seek(position === 0 ? stop.first : stop.last)}
             >
-              {step}
+              {stop.step}
             </button>
           </li>
         ))}
@@ -85,7 +92,7 @@ export function Timeline() {
           min="0"
           max={knownUntil.value}
           value={cursor.value}
-          aria-valuetext={`${formatTimestamp(t)} seconds, step ${stepIndex.value + 1}`}
+          aria-valuetext={`${formatTimestamp(t)} seconds, step ${stops[stepIndex.value]?.step ?? 0}`}
           onInput={({ currentTarget }) => seek(Number(currentTarget.value))}
         />
       </div>

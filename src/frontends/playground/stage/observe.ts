@@ -1,6 +1,7 @@
 // Reduces a playback to what one machine can know. The result has its own frames and steps, because
 // the number and the times of the original ones would reveal events on other machines.
 
+import { PLAIN_CAPTION } from '../../../analysis/render/playback/captions.ts'
 import { buildLane, type Frame } from '../../../analysis/render/playback/frames.ts'
 import type {
   PlaybackMachine,
@@ -65,17 +66,7 @@ export function createPlainStep(
   first: number,
   last: number,
 ): PlaybackStep {
-  return {
-    step: position + 1,
-    text,
-    ask: '',
-    first,
-    last,
-    note: '',
-    clauses: [],
-    isCollapsed: false,
-    view: 'cluster',
-  }
+  return { ...PLAIN_CAPTION, step: position + 1, endSeq: null, text, first, last, view: 'cluster' }
 }
 
 /**

@@ -9,6 +9,8 @@ import {
   currentFrame,
   faultPreview,
   focusedMachine,
+  isDockOpen,
+  isInCourse,
   playback,
   selectedMachine,
 } from '../state.ts'
@@ -36,6 +38,8 @@ export function MachineButton({
   const choose = (): void => {
     selectedMachine.value = name
     activeTab.value = 'journal'
+    // In a narrow window, a lesson has no journal strip that opens the dock.
+    if (isInCourse.value) isDockOpen.value = true
   }
   return (
     <g

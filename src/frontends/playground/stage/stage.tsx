@@ -79,6 +79,8 @@ interface ClusterPictureProps
     Pick<StageInput, 'rows'> {
   readonly frame: Frame
   readonly clusterSize?: string | null
+  /** The members of each cluster of a split-brain, which are outlined. Default: none. */
+  readonly clusters?: readonly (readonly string[])[]
   /** True if the frame is not the current one of the playback. Its machines are then not buttons. */
   readonly isStill?: boolean
 }
@@ -112,11 +114,21 @@ export function ClusterPicture(props: ClusterPictureProps) {
         />
       )}
       {isolatedGroupsWithPreview(shown).map((group) => (
-        <PartitionOutline
+        <Outline
           key={group.join()}
           layout={layout}
           group={group}
-          votes={isStill ? '' : formatQuorum(group)}
+          look="partition"
+          label={['partitioned', !isStill && formatQuorum(group)].filter(Boolean).join(': ')}
+        />
+      ))}
+      {props.clusters?.map((group, index) => (
+        <Outline
+          key={group.join()}
+          layout={layout}
+          group={group}
+          look="bracket"
+          label={`cluster ${index + 1}`}
         />
       ))}
       {findBlockedLinks(shown, names).map((link) => (
@@ -153,15 +165,15 @@ function BlockedLinkLine({ layout, link }: { layout: StageLayout; link: BlockedL
   )
 }
 
-function PartitionOutline({
-  layout,
-  group,
-  votes,
-}: {
-  layout: StageLayout
-  group: readonly string[]
-  votes: string
-}) {
+interface OutlineProps {
+  readonly layout: StageLayout
+  readonly group: readonly string[]
+  /** `bracket` is the red line of a violation. */
+  readonly look: 'partition' | 'bracket'
+  readonly label: string
+}
+
+function Outline({ layout, group, look, label }: OutlineProps) {
   const centres = group.flatMap((name) => layout.at.get(name) ?? [])
   const { box, hasLabels, foot, card } = layout
   const around = hasLabels ? Math.min(40, (layout.cell - box) / 2 - 2) : 8
@@ -178,11 +190,15 @@ function PartitionOutline({
   return (
     <g>
       {boxes.map((rect) => (
-        <rect key={`${rect.x} ${rect.y}`} class="partition" rx={isOneLine ? 24 : 16} {...rect} />
+        <rect key={`${rect.x} ${rect.y}`} class={look} rx={isOneLine ? 24 : 16} {...rect} />
       ))}
-      {isOneLine && card === null && (
-        <text class="quiet small" x={(left + right) / 2} y={y + foot + 38}>
-          {votes === '' ? 'partitioned' : `partitioned: ${votes}`}
+      {isOneLine && (card === null || look === 'bracket') && (
+        <text
+          class={look === 'bracket' ? 'fault' : 'quiet small'}
+          x={(left + right) / 2}
+          y={y + foot + 32}
+        >
+          {label}
         </text>
       )}
     </g>

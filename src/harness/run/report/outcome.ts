@@ -15,6 +15,7 @@ import { formatNameList } from '../../../base/text/name-list.ts'
 import { type Micros, ms, type SimTime } from '../../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../../sim/host/cluster-status.ts'
 import type { Outage } from '../../../world/availability.ts'
+import { addressOf } from '../../../world/config.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import { readKeys } from '../cluster-view.ts'
@@ -30,6 +31,8 @@ export interface RunOutcome {
   readonly requests: readonly RequestSummary[]
   /** The members that run at the end, grouped by their leader. The largest cluster comes first. */
   readonly clusters: readonly ClusterSummary[]
+  /** The machines on the member list at the end. */
+  readonly listed: readonly string[]
   /** The exits of etcd with an error. */
   readonly exits: ReturnType<typeof listErrorExits>
   readonly outages: readonly Outage[]
@@ -41,6 +44,8 @@ interface RequestSummary {
   readonly request: string
   /** The subject of a sentence about the request, such as `the write of a: 1`. */
   readonly subject: string
+  /** The machine that the client contacts. Empty if it may contact several. */
+  readonly via: string
   readonly sentAt: SimTime
   readonly endedAt: SimTime | null
   readonly state: 'succeeded' | 'failed' | 'pending'
@@ -48,6 +53,8 @@ interface RequestSummary {
   readonly result: string
   /** For a write that failed for its client, whether it was committed. Absent if the trace cannot tell. */
   readonly isCommitted?: boolean
+  /** For a request that has not succeeded, what stood in its way, such as `m1 had no power`. */
+  readonly obstacle?: string | undefined
 }
 
 interface ClusterSummary {
@@ -68,6 +75,7 @@ export function readOutcome(simulation: Simulation): RunOutcome {
     endedAt: simulation.now,
     requests: listRequests(simulation),
     clusters: listClusters(simulation),
+    listed: simulation.membership.current.members,
     exits: listErrorExits(simulation),
     outages: simulation.outages,
   }
@@ -77,10 +85,14 @@ function listRequests(simulation: Simulation): readonly RequestSummary[] {
   const events = [...simulation.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated')]
   const outcomes = collectOutcomes(events)
   const changes = listKeyChanges(simulation)
+  const machines = simulation.scenario.machines.map((one) => ({
+    name: one.name,
+    ip: addressOf(one),
+  }))
   const unacknowledged = changes.flatMap(({ isUnacknowledged, sources }) =>
     isUnacknowledged && sources.length === 1 ? sources : [],
   )
-  return findClientOperations(events, []).flatMap(({ id, request: call, states }) => {
+  return findClientOperations(events, machines).flatMap(({ id, request: call, via, states }) => {
     const outcome = outcomes.get(id)
     if (outcome === undefined || outcome.action.kind === 'raw-request') return []
     const { action, sentAt, endedAt } = outcome
@@ -89,7 +101,7 @@ function listRequests(simulation: Simulation): readonly RequestSummary[] {
     const request = formatAction(action)
     const [, verb, target] = /^(write|read)s (.*)/.exec(call) ?? []
     const subject = verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`
-    const summary = { id, request, subject, sentAt, endedAt, state, result } as const
+    const summary = { id, request, subject, via, sentAt, endedAt, state, result } as const
     if (state !== 'failed') return summary
     if (unacknowledged.some((write) => write.outcome.action.id === id))
       return { ...summary, isCommitted: true }
@@ -136,13 +148,21 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
   return [
     ...outcome.requests.flatMap((request) => {
       const before = sent.get(request.id)
-      if (before === undefined || formatResult(before) === formatResult(request)) return []
+      if (before === undefined || isAlike(before, request)) return []
       const subject = `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)}`
-      return `${subject} ${formatResult(request)}. In the original run, it ${formatResult(before)}.`
+      const [now, then] = [request, before].map(
+        (one) => formatResult(one) + (one.obstacle ? `, at a time when ${one.obstacle}` : ''),
+      )
+      return `${subject} ${now}. In the original run, it ${then}.`
     }),
     ...(hasStores ? [...new Set(keys)].sort() : [])
       .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
       .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
+    ...compare(
+      'At the end, the member list has ',
+      ({ listed }) => formatNameList(listed) || 'nobody',
+      'it has ',
+    ),
     ...compare('At the end, ', formatClusters),
     ...describeOwnExits(outcome, original, 'exited'),
     ...describeOwnExits(original, outcome, 'did not exit'),
@@ -153,6 +173,10 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
     }),
   ]
 }
+
+/** That the trace can rule out a commit in only one of the runs is no difference. */
+const isAlike = (a: RequestSummary, b: RequestSummary): boolean =>
+  a.state === b.state && a.result === b.result && !a.isCommitted === !b.isCommitted
 
 const lookUp = (keys: Keys, key: string) => (Object.hasOwn(keys, key) ? keys[key] : undefined)
 
@@ -185,11 +209,11 @@ function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): rea
 }
 
 function formatResult({ subject, state, result, isCommitted }: RequestSummary): string {
-  const unknown = `its outcome is unknown to its client (${result})`
+  const unknown = `its client got only an error (${result})`
   if (isCommitted) return `was committed, but ${unknown}`
-  if (state === 'failed' && /time|deadline/i.test(result) && subject.startsWith('the write'))
+  if (state === 'failed' && /time|deadline/i.test(result) && !subject.startsWith('the read'))
     return isCommitted === false
-      ? `was not committed, but ${unknown}`
+      ? `was not committed, and ${unknown}`
       : `has an unknown outcome (${result})`
   if (state === 'failed') return `failed (${result})`
   if (state === 'pending')

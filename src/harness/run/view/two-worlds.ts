@@ -2,9 +2,11 @@
 
 import { journalEntries } from '../../../analysis/render/journal.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
-import type { SimTime } from '../../../base/time.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
 import { TWO_WORLDS } from '../../scenario/lessons.ts'
-import type { Scenario, ScenarioStep } from '../../scenario/scenario.ts'
+import { parseSteps } from '../../scenario/parse-steps.ts'
+import type { Scenario } from '../../scenario/scenario.ts'
+import type { Step } from '../../scenario/schema.ts'
 import { type RunOutcome, readOutcome } from '../report/outcome.ts'
 import { recordsOf } from '../run-view.ts'
 import { Simulation } from '../simulation.ts'
@@ -38,30 +40,40 @@ export interface WorldState<P> {
 
 const TITLES = ['World 1: dead cluster', 'World 2: network partition']
 
+const FAULT_AT = seconds(20)
+
+/** The two worlds differ only in this fault. */
+const FAULTS: readonly Step[] = [
+  { at: '20s', crash: ['m1', 'm2', 'm3'] },
+  { at: '20s', partition: [['m1', 'm2', 'm3'], ['m4']], duration: '80s' },
+]
+
+/** A client on each side writes before the partition heals. */
+const WRITES: readonly Step[] = [
+  { at: '95s', put: { key: '/owner', value: 'old', from: 'operator', to: 'm1' } },
+  { at: '95s', put: { key: '/owner', value: 'new', from: 'operator', to: 'm4' } },
+]
+
+const BUG: Step = { at: '54s', bug: 'assume-dead-means-new' }
+
+const END = seconds(140)
+
 /**
  * Runs both worlds up to m4's first failed discovery, and to their ends with each choice.
  *
- * @param load - Loads a built-in scenario.
+ * @param base - The scenario `TWO_WORLDS.base`, whose machines both worlds have.
  * @param draw - Called whenever a world has reached a moment that the lesson shows.
- * @param requestedSeed - Default: the seed of the first scenario.
  */
 export function computeTwoWorlds<P>(
-  load: (name: string) => Scenario,
+  base: Scenario,
   draw: (simulation: Simulation) => P,
-  requestedSeed?: string,
+  seed = base.seed,
 ): TwoWorlds<P> {
-  const scenarios = TWO_WORLDS.scenarios.map(load)
-  const seed = requestedSeed ?? scenarios[0]?.seed ?? '1'
-  const isBug = ({ actions }: ScenarioStep) => actions.some(({ kind }) => kind === 'bug')
-  const start = (added: readonly ScenarioStep[]) =>
-    scenarios.map((scenario) => {
-      const steps = [...scenario.steps.filter((step) => !isBug(step)), ...added]
-      return Simulation.start({
-        ...scenario,
-        seed,
-        expect: [],
-        steps: steps.sort((a, b) => a.at - b.at),
-      })
+  const start = (...more: readonly Step[]) =>
+    FAULTS.map((fault) => {
+      const simulation = Simulation.start({ ...base, seed, steps: [], expect: [], endsAt: END })
+      simulation.scheduleSteps(parseSteps([fault, ...more, ...WRITES], simulation.stepScope))
+      return simulation
     })
   const advance = (simulations: readonly Simulation[], until?: SimTime) =>
     simulations.map((simulation, position): WorldState<P> => {
@@ -74,67 +86,57 @@ export function computeTwoWorlds<P>(
         picture: draw(simulation),
       }
     })
-  const [givingUp, bootstrapping] = [
-    start([]),
-    start(scenarios.flatMap(({ steps }) => steps.filter(isBug))),
-  ]
-  const [gaveUp, bootstrapped] = [advance(givingUp), advance(bootstrapping)]
+  const exiting = start()
+  const [exited, bootstrapped] = [advance(exiting), advance(start(BUG))]
   const timeOf = (kind: 'http.failed' | 'discovery.failed'): SimTime =>
-    givingUp
-      .flatMap((simulation) => recordsOf(simulation, kind))
-      .find(({ machine }) => machine === TWO_WORLDS.machine)?.t ?? 0
-  const faultAt = scenarios[0]?.steps[0]?.at ?? 0
-  const shown = start([])
-  const beforeFault = advance(shown, faultAt - 1_000_000)
-  const afterFault = advance(shown, faultAt)
+    exiting.flatMap((simulation) => recordsOf(simulation, kind, TWO_WORLDS.machine))[0]?.t ?? 0
+  const shown = start()
+  const beforeFault = advance(shown, FAULT_AT - seconds(1))
+  const afterFault = advance(shown, FAULT_AT)
   const timedOut = advance(shown, timeOf('http.failed'))
   const failed = advance(shown, timeOf('discovery.failed'))
   const [first = [], second = []] = shown.map(readJournal)
-  // These two runs are the scenarios as they are written.
-  const [dead = [], partitioned = []] = [givingUp[0], bootstrapping[1]].map(
-    (one) => one && readJournal(one),
-  )
   return {
     seed,
     steps: [
       {
-        text: 'Here are two worlds, stale-token and split-brain. In both, m1, m2 and m3 form a cluster through a discovery URL. m4 is still off.',
+        text: 'Here are two worlds. In both, m1, m2 and m3 form a cluster through a discovery URL, and m4 is still off.',
         view: 'outside',
         worlds: beforeFault,
       },
       {
-        text: 'In world 1, all three members lose power for good. In world 2 they keep running, but a network partition cuts them off from m4.',
+        text: 'In world 1, the members lose power for good. In world 2, a partition cuts them off from m4 for a while.',
         view: 'outside',
         worlds: afterFault,
       },
       {
-        text: 'Now look only at what m4 can know. It boots, and tries a peer whose address it got from the discovery URL. The attempt times out in both worlds.',
+        text: 'Now look only at what m4 can know. It boots and tries a registered peer, which times out in both worlds.',
         view: 'inside',
         worlds: timedOut,
       },
       {
-        text: `No peer responds, and etcd exits. The journal of etcd on m4 has ${first.length} lines so far, and ${countCommonLines(first, second)} of them are identical in both worlds.`,
+        text: `No peer responds, and etcd exits. Of the ${first.length} lines in its journal, ${countCommonLines(first, second)} are identical in both worlds.`,
         view: 'inside',
         worlds: failed,
       },
     ],
-    question: `systemd will restart etcd, and again no peer will respond. The journals stay identical for ${countCommonLines(dead, partitioned)} lines. What should m4 do then?`,
+    question: 'systemd will restart etcd, and again no peer will respond. What should m4 do then?',
     choices: [
       {
-        label: 'Give up',
-        text: 'm4 gives up in both worlds, as etcd does. World 1 has no cluster until it gets a new token. World 2 keeps one cluster, which m4 joins after the partition heals. The key /owner has one value.',
+        label: 'Exit and try again',
+        text: 'This is what etcd does. World 1 has no cluster. In world 2, an attempt succeeds after the partition, and /owner has one value.',
         view: 'outside',
-        worlds: gaveUp,
+        worlds: exited,
       },
       {
         label: 'Bootstrap a new cluster',
-        text: 'm4 bootstraps in both worlds (an injected bug). World 1 has a cluster again. World 2 has two, and two clients write the key /owner. It has two values even after the partition heals: a split-brain.',
+        text: 'With this injected bug, world 1 has a cluster again. World 2 has two, with different values of /owner, even after the partition: a split-brain.',
         view: 'outside',
         worlds: bootstrapped,
       },
     ],
     takeaway:
-      'm4 sees the same in both worlds, so it must make the same choice in both. Giving up can leave it without a cluster, but bootstrapping can split the data. So etcd gives up.',
+      'm4 sees the same in both worlds, so it must do the same in both. Trying again may never succeed, but bootstrapping can split the data.',
   }
 }
 

@@ -21,6 +21,11 @@ export interface WalkthroughOptions {
    * Commands to suggest in the footer, one per line. Default: the command that reproduces the run.
    */
   readonly next?: readonly string[]
+  /**
+   * The answer to a what-if, shown in place of the takeaway. A run without narration then gets
+   * generated captions. Default: none.
+   */
+  readonly differences?: readonly string[]
   /** See `ReportStyle`. */
   readonly troubleshootingPage?: string
 }

@@ -70,6 +70,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
       ...scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),
     ],
     discovery: scenario.discovery !== null,
+    differences: options.differences ?? [],
     raftMessages: run.narratedMessages(),
     applicationLog: 'applicationLog' in run ? run.applicationLog : [],
     etcdVersion: scenario.etcdVersion,

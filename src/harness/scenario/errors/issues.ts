@@ -459,6 +459,10 @@ const ISSUES = {
       `The clause "${d.text}" does not occur in the narration text, or is out of order.`,
     hint: () => 'Copy each clause exactly from the "text" of its narration step, in order.',
   }),
+  SCENARIO_BAD_CHOICES: defineIssue<object>({
+    message: () => 'The choices need a question, and exactly one correct answer.',
+    hint: () => 'Give the narration step an "ask", and one of its choices `correct: true`.',
+  }),
   ...EXPECTATION_ISSUES,
 } as const
 

@@ -6,7 +6,7 @@
 // `ResolveContext` (`context.ts`). They record errors in it and continue with a placeholder value
 // instead of throwing, so that one pass reports every error.
 
-import type { NarrationClause } from '../../../analysis/render/narration.ts'
+import type { NarrationClause, NarrationStep } from '../../../analysis/render/narration.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
@@ -341,23 +341,28 @@ function resolveNarration(
   shape: ScenarioShape,
   title: string,
 ): Scenario['narration'] {
-  const steps = (shape.narration ?? []).map(({ step, text, when, clauses, ...display }, index) => ({
-    step,
-    text,
-    when: resolveNarratedEvent(context, ['narration', index, 'when'], when),
-    ...(clauses === undefined
-      ? {}
-      : {
-          clauses: resolveClauses(context, ['narration', index, 'clauses'], {
-            fullText: text,
-            clauses,
-          }),
-        }),
-    ...(display.ask === undefined ? {} : { ask: display.ask }),
-    ...(display.collapse ? { collapse: true } : {}),
-    ...(display.replication ? { replication: true } : {}),
-    ...(display.claims === undefined ? {} : { claims: display.claims }),
-  }))
+  const steps = (shape.narration ?? []).map((written, index): NarrationStep => {
+    const { step, text, clauses, ask, choices, claims } = written
+    const path = ['narration', index]
+    const when = resolveNarratedEvent(context, [...path, 'when'], written.when)
+    if (choices && (ask === undefined || choices.filter(({ correct }) => correct).length !== 1))
+      context.errors.push(createIssue('SCENARIO_BAD_CHOICES', [...path, 'choices'], {}))
+    return {
+      step,
+      text,
+      when,
+      ...(clauses && {
+        clauses: resolveClauses(context, [...path, 'clauses'], clauses, { text, when }),
+      }),
+      ...(ask !== undefined && { ask }),
+      ...(choices && {
+        choices: choices.map((one) => ({ ...one, correct: one.correct === true })),
+      }),
+      ...(written.collapse && { collapse: true }),
+      ...(written.replication && { replication: true }),
+      ...(claims && { claims }),
+    }
+  })
   const { source = '', description = '', takeaway = '' } = shape
   return { title, source, description, takeaway, steps }
 }
@@ -366,7 +371,7 @@ function resolveNarration(
 function resolveNarratedEvent(
   context: NarrationContext,
   path: DocumentPath,
-  shape: ClauseShape['when'],
+  shape: NonNullable<ClauseShape['when']>,
 ): EventPattern {
   for (const role of listMachines(shape).filter(isMachineRole)) {
     const data = { role, key: 'narration' }
@@ -378,17 +383,21 @@ function resolveNarratedEvent(
 function resolveClauses(
   context: NarrationContext,
   path: DocumentPath,
-  { fullText, clauses }: { readonly fullText: string; readonly clauses: readonly ClauseShape[] },
+  clauses: readonly ClauseShape[],
+  step: NarrationClause,
 ): readonly NarrationClause[] {
   let from = 0
   return clauses.map(({ text, when }, index) => {
-    const begin = fullText.indexOf(text, from)
+    const begin = step.text.indexOf(text, from)
     if (begin < 0) {
       context.errors.push(
         createIssue('SCENARIO_CLAUSE_NOT_FOUND', [...path, index, 'text'], { text }),
       )
     } else from = begin + text.length
-    return { text, when: resolveNarratedEvent(context, [...path, index, 'when'], when) }
+    return {
+      text,
+      when: when ? resolveNarratedEvent(context, [...path, index, 'when'], when) : step.when,
+    }
   })
 }
 

@@ -112,9 +112,20 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...unlessEmptyList(
       'narration',
       narration.steps.map(
-        ({ step, ask, text, when, clauses = [], claims = [], collapse, replication }) => ({
+        ({
+          step,
+          ask,
+          choices = [],
+          text,
+          when,
+          clauses = [],
+          claims = [],
+          collapse,
+          replication,
+        }) => ({
           step,
           ...(ask === undefined ? {} : { ask }),
+          ...unlessEmptyList('choices', choices),
           text,
           when: { ...when },
           ...unlessEmptyList(

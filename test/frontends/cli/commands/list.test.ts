@@ -34,7 +34,9 @@ longTest('filters by text, whatever its case, and fits the lines into a terminal
 longTest('numbers the lessons of the course', async () => {
   const { out } = await etcdsim('list', 'the course')
 
-  expect(out).toMatch(/^The course\n {2}new-cluster +0\.4 {2}1\. .*\n {2}stale-token +0\.4 {2}2\. /)
+  expect(out).toMatch(
+    /^The course, part 1.*\n {2}new-cluster +0\.4 {2}1\. .*\n {2}stale-token +0\.4 {2}2\. /,
+  )
 })
 
 test('says so if nothing matches', async () => {

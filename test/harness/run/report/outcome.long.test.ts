@@ -24,7 +24,7 @@ duration: 20s
 
   test('names the requests, clusters, outages and keys', () => {
     expect(describeDifference(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
-      'The write of "a": 1 at 8s was not committed, but its outcome is unknown to its client (timeout). In the original run, it succeeded.',
+      'The write of "a": 1 at 8s was not committed, and its client got only an error (timeout). In the original run, it succeeded.',
       'At the end, the key a is missing on m1. In the original run, a is "1" on m1 to m3.',
       'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
       'The cluster had no quorum for 13s. In the original run, it always had a quorum.',
@@ -79,8 +79,10 @@ test.each(['0.4', '3.4', '3.6'] as const)(
         `${event.clusterId} ${event.term} ${event.index}`
       for (const { t, event } of recordsOf(simulation, 'raft.appended').toReversed())
         appendedAt.set(keyOf(event), t)
-      const applied = recordsOf(simulation, 'raft.applied').filter(({ machine }) =>
-        machine?.startsWith('m'),
+      // --force-new-cluster writes entries that count as committed when the member starts.
+      const starts = recordsOf(simulation, 'cluster.bootstrapped').map(({ t }) => t)
+      const applied = recordsOf(simulation, 'raft.applied').filter(
+        ({ machine, t }) => machine?.startsWith('m') && !starts.includes(t),
       )
       for (const { from, until } of readOutcome(simulation).outages) {
         const committed = applied.filter(
@@ -110,7 +112,7 @@ duration: 20s
   const differences = describeDifference(outcomeWith('heal: true'), outcomeWith(lostLeader))
 
   expect(differences[0]).toMatch(
-    /^The write of "a": 1 at 10s was committed, but its outcome is unknown to its client/,
+    /^The write of "a": 1 at 10s was committed, but its client got only an error/,
   )
   expect(differences.at(-1)).toMatch(/^The cluster had a quorum but no leader for /)
   expect(differences.join()).not.toContain('no quorum')

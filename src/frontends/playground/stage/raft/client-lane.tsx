@@ -8,7 +8,7 @@ import { frameBeforeStep } from './state.ts'
  * step are highlighted, and are the last to be hidden when space runs out.
  */
 export function ClientLane({ layout }: { layout: RaftLayout }) {
-  const { clientY, nodeX, statusX, width, margin, isPhone } = layout
+  const { clientY, nodeX, statusX, width, margin, isPhone, charWidth } = layout
   if (clientY === null) return null
   const { seq } = currentFrame.value
   const started = (playback.value.raft?.operations ?? []).flatMap((operation, position) => {
@@ -16,7 +16,7 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
     const isNew = (state?.seq ?? 0) > (frameBeforeStep.value?.seq ?? seq)
     return state === undefined ? [] : [{ ...operation, position, state, isNew }]
   })
-  const fitting = Math.floor((width - margin - statusX) / 208)
+  const fitting = Math.floor((width - margin - statusX) / (isPhone ? 208 : 250))
   // A step may compare two results, so the lane's label gives way to the second one.
   const isCrowded = fitting < 2 && started.filter(({ isNew }) => isNew).length > 1
   const left = isCrowded ? margin : statusX
@@ -32,12 +32,11 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
   const inner = pitch - 24
   return (
     <g transform={`translate(0 ${clientY})`} role="group" aria-label="Clients">
-      {!isCrowded && (
+      {!isCrowded && shown.length > 0 && (
         <text class={isPhone ? 'quiet tiny' : 'quiet small'} x={nodeX} y="4">
           clients
         </text>
       )}
-      {shown.length === 0 && <path class="rule" d={`M${statusX} 0H${width - margin}`} />}
       {shown.map(({ position, request, via, state, isNew }, place) => {
         const target = via === '' ? '' : `via ${via}`
         const label = [request, target, state.text].filter(Boolean).join(', ')
@@ -52,10 +51,10 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
             <title>{label}</title>
             <rect y="-22" width={pitch - 6} height="44" rx="8" />
             <text class="start tiny" x="12" y="-4">
-              {truncate([request, target].join(' '), inner, 6.5)}
+              {truncate([request, target].join(' '), inner, charWidth)}
             </text>
             <text class="start small role" x="12" y="14">
-              {truncate(`${OPERATION_MARKS[state.kind]} ${state.text}`, inner, 7.8)}
+              {truncate(`${OPERATION_MARKS[state.kind]} ${state.text}`, inner, charWidth + 1)}
             </text>
           </g>
         )

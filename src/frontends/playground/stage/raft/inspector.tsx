@@ -1,6 +1,6 @@
 import type { ObservedMessage } from '../../../../world/raft-history.ts'
 import { injectFault, seek } from '../../player/player.ts'
-import { currentRun, cursor, formatTime, openDialog } from '../../state.ts'
+import { currentRun, cursor, formatTime, isInCourse, openDialog } from '../../state.ts'
 import { inspectedMessage, messagesInFlight } from './state.ts'
 
 export const describeMessage = ({ name, from, to }: ObservedMessage): string =>
@@ -81,7 +81,7 @@ export function MessageInspector() {
       {entries.length > MAX_LISTED && (
         <p class="quiet">{entries.length - MAX_LISTED} earlier entries are not listed.</p>
       )}
-      {fate === 'delivered' && currentRun.value.canRerun && (
+      {fate === 'delivered' && currentRun.value.canRerun && !isInCourse.value && (
         <button type="button" class="boot" onClick={drop}>
           Drop this message
         </button>

@@ -15,6 +15,8 @@ export interface RaftLayout {
   /** Whether there is room below each row for its quorum, clear of the outline of its cluster. */
   readonly hasSummaries: boolean
   readonly margin: number
+  /** The average width of a character of a label. */
+  readonly charWidth: number
   /** Side length and horizontal centre of a machine's box. */
   readonly box: number
   readonly nodeX: number
@@ -53,7 +55,7 @@ export interface RaftStageInput {
   readonly hasBanner: boolean
 }
 
-const [BANNER, CLIENT_LANE, HEADER, FOOTER] = [32, 60, 22, 56]
+const [BANNER, CLIENT_LANE, HEADER, FOOTER] = [32, 56, 24, 32]
 /** The space between the outlines of two groups. */
 export const GROUP_GAP = 8
 
@@ -65,14 +67,15 @@ export function layoutRaft(input: RaftStageInput): RaftLayout {
   const fixed = aboveGroups + groups.length * (HEADER + gap) + (hasBanner ? 0 : FOOTER)
   const rowCount = groups.flatMap(({ machines }) => machines).length
   const fitting = Math.floor((height - fixed) / rowCount)
-  const pitch = Math.max(isPhone ? 54 : 66, Math.min(112, fitting))
+  const pitch = Math.max(isPhone ? 54 : 52, Math.min(128, fitting))
   const isCompact = isPhone && pitch < 82
+  const isLow = !isPhone && pitch < 68
   const used = fixed + pitch * rowCount
   const top = Math.max(0, Math.floor((height - used) / 2))
 
   // Shift the rows so that their text stays inside the outline. The text is above the log on a
   // phone, and below it otherwise.
-  const shift = isCompact ? 3 : gap > 0 && !isPhone ? -6 : 0
+  const shift = isCompact ? 3 : gap > 0 && !isPhone && !isLow ? -6 : 0
   const rows = new Map<string, number>()
   let y = top + aboveGroups
   const placed = groups.map((group): GroupLayout => {
@@ -85,35 +88,40 @@ export function layoutRaft(input: RaftStageInput): RaftLayout {
       ...group,
       top: groupTop,
       bottom,
-      headerY: rowsTop + Math.max(-7, (pitch - 104) / 2),
+      headerY: rowsTop + Math.max(-7, (pitch - 116) / 2),
     }
   })
 
   const margin = isPhone ? 12 : 32
-  const box = isCompact ? 32 : isPhone ? 40 : 48
-  const nodeX = margin + (isPhone ? 90 : width < 960 ? 178 : 210)
-  const statusX = nodeX + (isPhone ? 34 : 46)
-  const logX = isPhone ? statusX : statusX + 136
+  const isLarge = !isPhone && pitch >= 92
+  const box = isCompact || isLow ? 32 : isPhone ? 40 : isLarge ? 60 : 48
+  const nodeX = margin + (isPhone ? 104 : width < 960 ? 200 : 236)
+  const statusX = nodeX + (isPhone ? 32 : 50)
+  const logX = isPhone ? statusX : statusX + 140
   const room = width - margin - logX
-  const columns = Math.max(2, Math.min(10, Math.floor(room / (isPhone ? 56 : 68))))
+  const columns = Math.max(2, Math.min(10, Math.floor(room / (isPhone ? 66 : 96))))
   return {
     width,
     height: Math.max(height, used),
     isPhone,
     isCompact,
-    hasSummaries: !isCompact || (pitch >= 60 && groups.length === 1),
+    hasSummaries: !(isCompact || isLow) || (pitch >= 60 && groups.length === 1),
     margin,
+    charWidth: isPhone ? 6.4 : 7.6,
     box,
     nodeX,
     statusX,
     logX,
     columns,
-    cell: { width: Math.floor(room / columns), height: isCompact ? 32 : pitch < 92 ? 36 : 44 },
+    cell: {
+      width: Math.floor(room / columns),
+      height: isCompact ? 32 : isLarge ? 56 : isPhone ? 36 : 40,
+    },
     clientY: hasClients ? top + aboveGroups - CLIENT_LANE / 2 - 4 : null,
     rows,
     pitch,
     groups: placed,
-    noteY: hasBanner ? top + 20 : top + used - 28,
+    noteY: hasBanner ? top + 20 : top + used - 16,
   }
 }
 
@@ -138,7 +146,7 @@ export function routeBetweenRows(
       { x: lane, y: end },
       { x: edge, y: end },
     ],
-    label: { x: (margin + edge) / 2 + (isPhone ? -5 : 2), y: isResponse ? start : end },
+    label: { x: (margin + edge) / 2 + (isPhone ? -9 : 2), y: isResponse ? start : end },
   }
 }
 

@@ -2,7 +2,7 @@ import { hasLog, type LogColumn } from '../../../../analysis/render/playback/raf
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { RaftEntryView } from '../../../../sim/host/raft-view.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
-import { formatTime, isInCourse } from '../../state.ts'
+import { isInCourse } from '../../state.ts'
 import { type RaftLayout, truncate } from './layout.ts'
 import { frameBeforeStep, members, membersBeforeStep } from './state.ts'
 
@@ -59,6 +59,8 @@ interface LogProps extends ColumnProps {
   readonly name: string
   /** The members of the same cluster. */
   readonly peers: readonly ObservedMember[]
+  /** Whether to show the member list, which is needed only while the members disagree on it. */
+  readonly showsMembers: boolean
 }
 
 const entryAt = (member: ObservedMember | undefined, index: number) =>
@@ -67,7 +69,7 @@ const entryAt = (member: ObservedMember | undefined, index: number) =>
 /**
  * Draws the newest entries of a member's log, with the member's indexes and member list below them.
  */
-export function Log({ layout, name, columns, peers }: LogProps) {
+export function Log({ layout, name, columns, peers, showsMembers }: LogProps) {
   const member = members.value.get(name)
   if (!hasLog(member)) return null
   const { logX, cell } = layout
@@ -88,7 +90,7 @@ export function Log({ layout, name, columns, peers }: LogProps) {
           <g key={first} transform={`translate(${column * cell.width} 0)`}>
             {first <= member.lastIndex && (
               <Cell
-                cell={cell}
+                layout={layout}
                 content={first === last ? describeEntry(index, entry) : describeBootstrap(index)}
                 isCommitted={index <= member.commitIndex}
                 isNew={
@@ -100,7 +102,15 @@ export function Log({ layout, name, columns, peers }: LogProps) {
           </g>
         )
       })}
-      {layout.hasSummaries && <Summary layout={layout} name={name} member={member} peers={peers} />}
+      {layout.hasSummaries && (
+        <Summary
+          layout={layout}
+          name={name}
+          member={member}
+          peers={peers}
+          showsMembers={showsMembers}
+        />
+      )}
     </g>
   )
 }
@@ -140,16 +150,14 @@ const describeBootstrap = (last: number): CellContent => ({
 })
 
 interface CellProps {
-  readonly cell: RaftLayout['cell']
+  readonly layout: RaftLayout
   readonly content: CellContent
   readonly isCommitted: boolean
   /** Whether the member appended the entry during the current step. */
   readonly isNew: boolean
 }
 
-const CHARACTER_WIDTHS = { data: 7.4, config: 6.6, internal: 6.6, periodic: 6.6, bootstrap: 5.2 }
-
-function Cell({ cell, content, isCommitted, isNew }: CellProps) {
+function Cell({ layout: { cell, charWidth }, content, isCommitted, isNew }: CellProps) {
   const { kind, value, detail, description, colour } = content
   const [width, { height }] = [cell.width - GAP, cell]
   const state = isCommitted ? 'committed' : 'uncommitted'
@@ -159,10 +167,10 @@ function Cell({ cell, content, isCommitted, isNew }: CellProps) {
       <title>{label}</title>
       {isNew && <rect class="halo" y={-height / 2} width={width} height={height} rx="6" />}
       <rect class="cell" y={-height / 2} width={width} height={height} rx="6" />
-      <text class={`value ${kind}`} x={width / 2} y="-1">
-        {truncate(value, width - 2, CHARACTER_WIDTHS[kind])}
+      <text class={`value ${kind}`} x={width / 2} y={height > 48 ? -4 : -2}>
+        {truncate(value, width, charWidth)}
       </text>
-      <text class="term" x={width / 2} y={height > 40 ? 14 : 11}>
+      <text class="term" x={width / 2} y={height > 48 ? 17 : height > 36 ? 14 : 11}>
         {detail}
       </text>
     </g>
@@ -171,8 +179,8 @@ function Cell({ cell, content, isCommitted, isNew }: CellProps) {
 
 /** Draws an overwritten entry as a crossed-out tag on the top edge of the cell that it occupied. */
 function Overwritten({ layout: { cell }, entry }: { layout: RaftLayout; entry: RaftEntryView }) {
-  const text = truncate(entry.label, cell.width - 20, 7)
-  const half = text.length * 3.5 + 2
+  const text = truncate(entry.label, cell.width - 20, 8)
+  const half = text.length * 4 + 2
   const label = `Overwritten: entry ${entry.index}, term ${entry.term}, ${entry.command}`
   return (
     <g
@@ -182,8 +190,8 @@ function Overwritten({ layout: { cell }, entry }: { layout: RaftLayout; entry: R
       aria-label={label}
     >
       <title>{label}</title>
-      <rect x={-half - 6} y="-8" width={2 * half + 12} height="16" rx="8" />
-      <text y="4">{text}</text>
+      <rect x={-half - 6} y="-9" width={2 * half + 12} height="18" rx="9" />
+      <text y="5">{text}</text>
       <path d={`M${-half} 0.5H${half}`} />
     </g>
   )
@@ -197,53 +205,42 @@ const INDEXES_HELP = `commit: the last entry that this member knows to be commit
 match: the last entry that the leader knows this member to have
 next: the next entry that the leader will send it`
 
-function Summary({ layout, name, member, peers }: SummaryProps) {
-  const { cell, columns, isPhone, isCompact, logX } = layout
-  const y = isCompact ? 35 : isPhone ? 38 : cell.height / 2 + 16
+function Summary({ layout, name, member, peers, showsMembers }: SummaryProps) {
+  const { cell, columns, isPhone, isCompact, charWidth } = layout
+  const y = isCompact ? 31 : cell.height / 2 + 17
   const right = columns * cell.width - GAP
   const { isRunning, commitIndex, voters, learners } = member
   const progress = findProgress(name, member, peers)
   const commit = isRunning ? `commit ${commitIndex}` : 'log when it stopped'
   const all = progress ? `${commit} · match ${progress.match} · next ${progress.next}` : commit
-  // The course does not teach `match` and `next`, so it leaves them to the tooltip.
-  const shown = isInCourse.value ? commit : all
-  const indexes = progress ? shown : `${shown}${formatCampaign(member, peers)}`
+  const hasList = showsMembers && isRunning && voters.length > 0
+  // The course does not teach the indexes, so it leaves them to the tooltip.
+  const indexes = isCompact || isInCourse.value || (hasList && isPhone) ? '' : all
   const quorum = `quorum ${quorumOf(member)} of ${voters.length}`
   const list = [...voters.toSorted(), ...learners.map((learner) => `(${learner})`)].join(' ')
-  // On a phone the member list is below the machine, because the indexes fill the row.
-  const end = isPhone ? -10 : right
-  const room = isPhone ? logX - 24 : right - Math.max(200, indexes.length * 6.6 + 12)
-  const short = `quorum ${quorumOf(member)}`
-  const membership = [`members ${list} · ${quorum}`, `${list} · ${short}`, quorum, short].find(
-    (text) => text.length * 7.2 <= room,
+  const room = right - indexes.length * charWidth - 12
+  const membership = [`members ${list} · ${quorum}`, quorum].find(
+    (text) => text.length * charWidth <= room,
   )
-  const before = membersBeforeStep.value.get(name)
-  const isChanged =
-    frameBeforeStep.value !== undefined &&
-    [before?.voters, before?.learners].join(';') !== [voters, learners].join(';')
   return (
     <g>
       <title>{`${all}\n\n${INDEXES_HELP}`}</title>
-      {!isCompact && (
+      {indexes !== '' && (
         <text class="start quiet tiny indexes" y={y}>
           {indexes}
         </text>
       )}
-      {isRunning && voters.length > 0 && (
-        <text class={`end tiny members ${isChanged ? 'role' : 'quiet'}`} x={end} y={y}>
+      {hasList && (
+        <text
+          class={`${indexes === '' ? 'start' : 'end'} tiny members`}
+          x={indexes === '' ? 0 : right}
+          y={y}
+        >
           {membership}
         </text>
       )}
     </g>
   )
-}
-
-/** If several members are asking for votes, says when this one asked, which reset its timer. */
-function formatCampaign(member: ObservedMember, peers: readonly ObservedMember[]): string {
-  const times = peers.flatMap(({ votes, timer }) => (votes > 0 && timer ? timer.from : []))
-  if (times.length < 2 || member.votes === 0 || member.timer === null) return ''
-  const { from } = member.timer
-  return ` · asked${from === Math.min(...times) ? ' first,' : ''} at ${formatTime(from)}`
 }
 
 /**

@@ -16,11 +16,13 @@ interface MemberProps {
 export function Member({ layout, name, ip }: MemberProps) {
   const actor = participantWithPreview(name)
   if (actor === undefined) return null
-  const { box, nodeX, statusX, logX, isPhone, isCompact, cell, width, margin } = layout
-  const member = actor.term === null ? undefined : members.value.get(name)
+  const { box, nodeX, statusX, logX, isPhone, isCompact, cell, width, margin, charWidth } = layout
+  const observed = actor.term === null ? undefined : members.value.get(name)
+  // A frame can show a new role before the rest of the state that the same message has changed.
+  const member = observed && actor.state !== 'candidate' ? { ...observed, votes: 0 } : observed
   const note = formatMachineNote(name, ip, actor)
   const x = statusX - nodeX
-  const room = isPhone ? width - margin - statusX : logX - statusX - 6
+  const room = isPhone || !members.value.has(name) ? width - margin - statusX : logX - statusX - 6
   const term = actor.term === null ? '' : `term ${actor.term}`
   const y = isPhone ? -cell.height / 2 - (isCompact ? 5 : 8) : member === undefined ? -3 : -12
   return (
@@ -43,34 +45,26 @@ export function Member({ layout, name, ip }: MemberProps) {
         x={x}
         y={isPhone && member === undefined && !members.value.has(name) ? 4 : y}
       >
-        <tspan class="role">{truncate(actor.status, room, 7.4)}</tspan>
+        <tspan class="role">{truncate(actor.status, room, charWidth + 1)}</tspan>
         {isPhone && member !== undefined && (
           <tspan class="quiet" dx="6">
-            {[term, formatVotes(name, member)].filter(Boolean).join(' · ')}
+            {[member.votes === 0 && term, formatVotes(name, member)].filter(Boolean).join(' · ')}
           </tspan>
         )}
       </text>
       {!isPhone &&
-        (member === undefined ? [note] : describeElection(name, term, member)).map((line, at) => (
-          <text key={line} class="start quiet tiny" x={x} y={y + 18 + at * 16}>
-            {truncate(line, room, 5.6)}
-          </text>
-        ))}
+        (member === undefined ? [note] : [term, formatVotes(name, member)])
+          .filter(Boolean)
+          .map((line, at) => (
+            <text key={line} class="start quiet tiny" x={x} y={y + 19 + at * 17}>
+              {truncate(line, room, charWidth)}
+            </text>
+          ))}
       {!isPhone && member !== undefined && member.votes > 0 && (
-        <VoteTally x={x + 52} y={y + 14} member={member} />
+        <VoteTally x={x + 62} y={y + 14} member={member} />
       )}
     </MachineButton>
   )
-}
-
-function describeElection(name: string, term: string, member: ObservedMember): readonly string[] {
-  const { timer, votes } = member
-  if (votes > 0) return [term, formatVotes(name, member)]
-  const remainingMs = timer && Math.max(0, Math.floor((timer.to - currentFrame.value.t) / 1000))
-  const vote = formatVotes(name, member)
-  return remainingMs === null
-    ? [term, vote]
-    : [[term, vote].filter(Boolean).join(' · '), `timeout in ${remainingMs} ms`]
 }
 
 function formatVotes(name: string, member: ObservedMember): string {

@@ -29,13 +29,13 @@ export function Messages({ layout }: { layout: RaftLayout }) {
   const raft = [...messagesInFlight.value, ...arrivedMessages.value]
     .toSorted((a, b) => Number(isPeriodic(a)) - Number(isPeriodic(b)))
     .map((message): Arrow => {
-      const { type, from, to, response, fate } = message
+      const { from, to, response, fate } = message
       const arrived = arrivedMessages.value.find((one) => one === message)
       return {
         ends: [layout.rows.get(from) ?? 0, layout.rows.get(to) ?? 0],
         isResponse: response !== null,
         isLost: fate !== 'delivered',
-        labels: arrived?.isIgnored ? [`${type} ignored`, 'ignored'] : labelMessage(message),
+        labels: labelMessage(message),
         raft: arrived ? undefined : message,
       }
     })
@@ -93,15 +93,12 @@ function labelMessage(message: ObservedMessage): readonly string[] {
       ? [`${type} granted`, 'yes']
       : [`${type} ack`, 'ack']
   }
-  if (type === 'vote' || type === 'pre-vote')
-    return [`request ${type}`, type === 'vote' ? 'vote?' : 'prevote']
-  if (type === 'heartbeat') return [type, 'beat']
-  if (type === 'proposal') return [type, 'forward']
-  if (type !== 'append') return [type, type.slice(0, 4)]
+  if (type === 'vote' || type === 'pre-vote') return [`request ${type}`, `${type}?`]
+  if (type !== 'append') return [type]
   const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
   if (first === undefined) return [`commit ${message.fields.commit}`, 'commit']
   const range = first === last ? `${first}` : `${first}–${last}`
-  return [`append ${range}`, `+${range}`, 'app']
+  return [`append ${range}`, 'append']
 }
 
 function Line({ points, isLost }: { points: readonly Point[]; isLost: boolean }) {
@@ -127,11 +124,16 @@ interface PillProps {
   readonly centre: Point
 }
 
-function Pill({ layout: { isPhone, nodeX }, arrow: { labels, raft }, more, centre }: PillProps) {
-  const room = isPhone ? 46 : nodeX - 106
-  const fitting = labels.find((label) => label.length * 6.4 <= room) ?? labels.at(-1) ?? ''
-  const text = truncate(fitting, room, 6.4)
-  const width = Math.max(36, text.length * 6.4 + (isPhone ? 4 : 20))
+function Pill({
+  layout: { isPhone, nodeX, charWidth },
+  arrow: { labels, raft },
+  more,
+  centre,
+}: PillProps) {
+  const room = isPhone ? 60 : nodeX - 112
+  const fitting = labels.find((label) => label.length * charWidth <= room) ?? labels.at(-1) ?? ''
+  const text = truncate(fitting, room, charWidth)
+  const width = Math.max(36, text.length * charWidth + (isPhone ? 6 : 24))
   const look = raft !== undefined && isPeriodic(raft) ? 'raft-message periodic' : 'raft-message'
   const content = (
     <>
@@ -140,7 +142,7 @@ function Pill({ layout: { isPhone, nodeX }, arrow: { labels, raft }, more, centr
         <rect class="pill" x={3 - width / 2} y="-15" width={width} height="24" rx="12" />
       )}
       <rect class="pill box" x={-width / 2} y="-12" width={width} height="24" rx="12" />
-      <text class="on-now tiny" y="4">
+      <text class="on-now tiny" y="5">
         {text}
       </text>
     </>

@@ -3,7 +3,7 @@
 // `layout.ts` positions everything, and `state.ts` looks up the members and messages of the current
 // frame. A row consists of `member.tsx` and `log.tsx`. `messages.tsx` draws what is in flight, and
 // `inspector.tsx` shows and drops one message. `client-lane.tsx` is above the rows, and
-// `footer.tsx`, with the stages of a membership change, is below them.
+// `footer.tsx` is below them.
 
 import {
   chooseColumns,
@@ -26,7 +26,7 @@ import {
 import { Log, LogHeader } from './log.tsx'
 import { Member } from './member.tsx'
 import { Messages } from './messages.tsx'
-import { members } from './state.ts'
+import { findCommonQuorum, members } from './state.ts'
 
 export function RaftStage({ width, height }: Size) {
   const { machines } = currentRun.value
@@ -69,6 +69,7 @@ function Group({ layout, group }: { layout: RaftLayout; group: GroupLayout }) {
   const { width, margin, isPhone, rows } = layout
   const peers = machines.flatMap((name) => members.value.get(name) ?? [])
   const columns = chooseColumns(peers, layout.columns)
+  const quorum = findCommonQuorum(machines)
   const inset = isPhone ? 3 : margin - 16
   const ipOf = (name: string): string =>
     currentRun.value.machines.find((machine) => machine.name === name)?.ip ?? ''
@@ -84,7 +85,7 @@ function Group({ layout, group }: { layout: RaftLayout; group: GroupLayout }) {
             height={bottom - top}
             rx="10"
           />
-          <text class="start role tiny" x={margin} y={top + 16}>
+          <text class="start role tiny" x={margin} y={headerY}>
             {label}
           </text>
         </>
@@ -94,12 +95,27 @@ function Group({ layout, group }: { layout: RaftLayout; group: GroupLayout }) {
         columns={columns}
         y={headerY}
         lastIndex={Math.max(...peers.filter(hasLog).map(({ lastIndex }) => lastIndex))}
-        isNamed={label === null || !isPhone}
+        isNamed={!isPhone}
       />
+      {quorum !== undefined && (label === null || !isPhone) && (
+        <text
+          class={`start tiny members ${quorum.isNew ? 'role' : 'quiet'}`}
+          x={isPhone ? margin : layout.nodeX - layout.box / 2}
+          y={headerY}
+        >
+          {quorum.text}
+        </text>
+      )}
       {machines.map((name) => (
         <g key={name} transform={`translate(0 ${rows.get(name)})`}>
           <Member layout={layout} name={name} ip={ipOf(name)} />
-          <Log layout={layout} name={name} columns={columns} peers={peers} />
+          <Log
+            layout={layout}
+            name={name}
+            columns={columns}
+            peers={peers}
+            showsMembers={quorum === undefined}
+          />
         </g>
       ))}
     </g>

@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals'
 import type { Frame } from '../../../../analysis/render/playback/frames.ts'
-import { isInFlight, memberAt } from '../../../../analysis/render/playback/raft-state.ts'
+import { isInFlight, memberAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { StageView } from '../../../../analysis/render/playback/steps.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
 import { currentFrame, cursor, playback, stepIndex } from '../../state.ts'
@@ -53,6 +53,29 @@ function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember
 /** The members in the current frame and before the current step, by machine. */
 export const members = computed(() => membersIn(currentFrame.value))
 export const membersBeforeStep = computed(() => membersIn(frameBeforeStep.value))
+
+const formatMemberList = (member: ObservedMember | undefined): string =>
+  [member?.voters.toSorted(), member?.learners].join(';')
+
+/**
+ * Describes the quorum of a cluster whose running members have the same member list, and whether the
+ * current step has changed that list. Undefined if their lists differ.
+ */
+export function findCommonQuorum(machines: readonly string[]) {
+  const running = machines.flatMap((name) => {
+    const member = members.value.get(name)
+    return member?.isRunning && member.voters.length > 0 ? { name, member } : []
+  })
+  const [first] = running
+  if (first === undefined) return { text: '', isNew: false }
+  const list = formatMemberList(first.member)
+  if (running.some(({ member }) => formatMemberList(member) !== list)) return undefined
+  const before = membersBeforeStep.value.get(first.name)
+  return {
+    text: `quorum ${quorumOf(first.member)} of ${first.member.voters.length}`,
+    isNew: before !== undefined && formatMemberList(before) !== list,
+  }
+}
 
 /** On the last frame of a step, the messages that brought it about. */
 export const arrivedMessages = computed(() => {

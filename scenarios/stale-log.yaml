@@ -1,0 +1,82 @@
+title: Why a committed write survives an election
+description: A write is committed while one member is down. Then the leader fails. Can the member that missed the write become the leader?
+source: the Raft paper, section 5.4.1
+etcd-version: "3.6"
+start: 2025-06-02T09:00:00Z
+# m1 wins the first election with any seed, and m3 boots just after m2 has asked in vain.
+cluster: { size: 3, flags: [--initial-election-tick-advance=false, --election-timeout=5000] }
+machines:
+  - { name: m1, etcd: { flags: [--election-timeout=1000] } }
+steps:
+  - { at: 10s, crash: m3 }
+  - { at: 11s, etcdctl: { run: put /owner alice, to: m1, from: operator }, as: write }
+  - { at: 13s, crash: m1 }
+  - { at: 13s, when: { kind: raft.became-pre-candidate, machine: m2 }, boot: { machine: m3, flags: [--election-timeout=1000] } }
+  - { at: 36s, etcdctl: { run: get /owner, to: m3, from: operator }, as: read }
+expect:
+  - { at: 12s, response: write, output: OK }
+  - { never: { event: { kind: raft.became-candidate, machine: m3 } } }
+  - { by: 35s, journal: rejected MsgPreVote, on: m2 }
+  - { at: 35s, leader: m2, followers: [m3] }
+  - { at: 37s, response: read, output: "/owner\nalice" }
+  - { at: 37s, healthy: false }
+narration:
+  - step: 1
+    text: m1 is the leader, and all three logs are the same. m2 has a long election timeout, so that m3 can ask first.
+    when: { kind: machine.powered-on, machine: m1 }
+    collapse: true
+  - step: 2
+    text: m3 loses power, and will miss the next write.
+    when: { kind: action.applied, action.kind: crash }
+    clauses:
+      - { text: m3 loses power, when: { kind: machine.crashed, machine: m3 } }
+  - step: 3
+    text: "A client writes alice. The write is committed by one majority: m1 and m2."
+    when: { kind: action.applied, action.id: write }
+    replication: true
+    clauses:
+      - { text: writes alice, when: { kind: etcdctl.exited, id: write, code: 0 } }
+  - step: 4
+    text: m1 loses power for good. The only majority that can still elect a leader is m2 and m3.
+    when: { kind: action.applied, action.kind: crash }
+    clauses:
+      - { text: m1 loses power, when: { kind: machine.crashed, machine: m1 } }
+  - step: 5
+    text: m3 boots with a stale log, which lacks alice. It times out, and asks for votes, with a pre-vote first.
+    when: { kind: machine.powered-on, machine: m3, boot: 2 }
+    replication: true
+    clauses:
+      - { text: asks for votes, when: { kind: raft.became-pre-candidate, machine: m3 } }
+  - step: 6
+    ask: m3 needs the vote of m2, which has no leader either. Will it get that vote?
+    choices:
+      - text: "Yes"
+        why: m2 first compares the last entries of the two logs, by term and then by position.
+      - text: "No"
+        correct: true
+        why: m2 compares the last entries of the two logs, by term and then by position, and m3's is older.
+    text: m2 is in both majorities, so it has alice. It refuses, because m3's log is behind its own.
+    when: { kind: journal.line, machine: m2, text: { contains: rejected MsgPreVote } }
+    replication: true
+    clauses:
+      - { text: It refuses }
+  - step: 7
+    text: When m2's own request arrives, m3 votes for it, because m2's log is ahead of its own. m2 becomes the leader.
+    when: { kind: raft.became-candidate, machine: m2 }
+    replication: true
+    clauses:
+      - { text: m3 votes for it, when: { kind: raft.voted, machine: m3 } }
+      - { text: m2 becomes the leader, when: { kind: raft.became-leader, machine: m2 } }
+  - step: 8
+    text: m2 copies the missing entries to m3.
+    when: { kind: raft.appended, machine: m3 }
+    replication: true
+    clauses:
+      - { text: copies the missing entries to m3 }
+  - step: 9
+    text: A read through m3 returns alice.
+    when: { kind: action.applied, action.id: read }
+    clauses:
+      - { text: returns alice, when: { kind: etcdctl.exited, id: read, code: 0 } }
+takeaway: Any two majorities share a member. So every election needs the vote of a member that has each committed entry, and it refuses a candidate without it.
+duration: 37s
