@@ -133,13 +133,15 @@ export const start: Command = {
     const { machine, state, isLearner } = member
     const hadQuorum = life.hasQuorum
     const error = hadQuorum ? predictAdd(life, false) : undefined
+    const triesAdd = state === 'down' && error !== undefined && life.random.chance(40)
+    if (triesAdd) reconnect(life)
     member.state = 'running'
     if (state === 'unstarted') {
       join(life, machine, isLearner)
       return
     }
     life.do({ boot: machine }, BOOT + 1)
-    if (error !== undefined && life.random.chance(40)) {
+    if (triesAdd) {
       // The member counts only once it has been connected for a while.
       life.do({ 'reset-connections': machine }, 1)
       life.expectRejection(formatAdd(life, 'm99'), error, life.anyServer(machine))
