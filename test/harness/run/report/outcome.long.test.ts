@@ -79,10 +79,10 @@ test.each(['0.4', '3.4', '3.6'] as const)(
         `${event.clusterId} ${event.term} ${event.index}`
       for (const { t, event } of recordsOf(simulation, 'raft.appended').toReversed())
         appendedAt.set(keyOf(event), t)
-      // --force-new-cluster writes entries that count as committed when the member starts.
-      const starts = recordsOf(simulation, 'cluster.bootstrapped').map(({ t }) => t)
+      // The entries that --force-new-cluster writes are applied before any member reports their append.
       const applied = recordsOf(simulation, 'raft.applied').filter(
-        ({ machine, t }) => machine?.startsWith('m') && !starts.includes(t),
+        ({ machine, t, event }) =>
+          machine?.startsWith('m') && (appendedAt.get(keyOf(event)) ?? 0) <= t,
       )
       for (const { from, until } of readOutcome(simulation).outages) {
         const committed = applied.filter(
