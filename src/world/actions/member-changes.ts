@@ -212,6 +212,7 @@ export class MemberChanges {
   private failIfLate(task: Task, note = ''): boolean {
     const { action } = task
     if (!('timeoutUs' in action)) return false
+    if (task.deadline === null) task.reason = 'no request has been sent'
     task.deadline ??= this.core.now + action.timeoutUs
     if (this.core.now < task.deadline) return false
     this.fail(task, `it timed out after ${formatDuration(action.timeoutUs)}: ${task.reason}${note}`)
@@ -267,7 +268,9 @@ export class MemberChanges {
   private promote(task: Task, leader: RunningMember | undefined): void {
     const machine = this.core.machineByName(task.action.machine)
     const entry = leader && findEntry(machine, leader)
-    if (entry !== undefined && !leader?.view.detailsOf?.(entry)?.isLearner) this.end(task)
+    const id = entry && leader?.view.detailsOf?.(entry)?.id
+    // Raft's configuration decides, because the member list can show a learner as a voter.
+    if (id !== undefined && leader?.view.isVoter?.(id)) this.end(task)
     else if (this.failIfLate(task)) return
     else if (leader === undefined) task.reason = NO_LEADER
     else if (entry === undefined) task.reason = `${machine.name} is not a member`

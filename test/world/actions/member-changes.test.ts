@@ -55,6 +55,28 @@ duration: 7s`
     expect(listFailures(createText(', allow-failure: true'))).toEqual([])
   })
 
+  longTest('fails for a learner that an update has listed as a voter', () => {
+    const failures = listFailures(`
+etcd-version: "3.5"
+cluster: 1
+steps:
+  - { at: 5s, join: { machine: m2, learner: true } }
+  - { at: 10s, etcdctl: "member update $m2 --peer-urls=http://10.10.10.2:2380" }
+  - { at: 11s, promote: { machine: m2, timeout: 3s } }
+duration: 15s`)
+
+    expect(failures).toContainEqual(expect.stringContaining('can only promote a learner member".'))
+  })
+
+  test('says that a timeout of zero has left no time for a request', () => {
+    const failures = listFailures(`
+cluster: { size: 1, spares: 1 }
+steps: [{ at: 5s, promote: { machine: m2, timeout: 0s } }]
+duration: 6s`)
+
+    expect(failures).toEqual([expect.stringContaining('after 0s: no request has been sent.')])
+  })
+
   test('is an error on etcd 0.4', () => {
     const text = 'etcd-version: "0.4"\ncluster: 3\nsteps: [{ at: 9s, promote: m1 }]'
 
