@@ -76,9 +76,14 @@ export function runGeneratedBaseline(
     simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
   const lastStepAt = simulation.scenario.steps.at(-1)?.at ?? 0
   const end = members && findEarlyEnd(simulation, lastStepAt, MAX_GENERATED_EVENTS, listFailures)
-  // A request that is sent at the very end would be reported as pending.
-  if (end !== undefined)
-    return runGeneratedBaseline(edit(document, endAt(document.input, end, end - 1)), extensions)
+  if (end !== undefined) {
+    // A request that is sent at the very end would be reported as pending.
+    const cut = edit(document, endAt(document.input, end, end - 1))
+    // The budget may run out in the middle of the last step.
+    const last = listFailures().length === 0 ? (cut.input.steps?.length ?? 0) - 1 : -1
+    const interrupted = last < 0 ? [] : [set(['steps', last, 'allow-failure'], true)]
+    return runGeneratedBaseline(edit(cut, interrupted), extensions)
+  }
   simulation.runToEnd()
   const baseline = observeGenerated(simulation, members)
   // Warnings are for the author of a scenario.

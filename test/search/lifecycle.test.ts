@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { minutes } from '../../src/base/time.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { observeBaseline } from '../../src/harness/run/verdict/baseline.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
@@ -50,13 +51,15 @@ longTest.each<[EtcdVersion, string, string]>([
   expect(runLife(version, text, [flag]).run.verdict.kind).toBe('failed')
 })
 
-longTest('a shrunk life fails only because etcd differs from the model', async () => {
+longTest('a shrunk life has fewer commands, and fails only where etcd differs', async () => {
   const flag = '--strict-reconfig-check=false'
-  const { yaml } = await shrinkScenario(runLife('3.6', 'unhealthy cluster', [flag]))
+  const failure = runLife('3.6', 'unhealthy cluster', [flag])
+  const { yaml } = await shrinkScenario(failure, { maxTimeUs: minutes(5) })
 
-  const { expectations, end } = runText(yaml)
+  const { expectations, end, scenario } = runText(yaml)
   const repaired = runText(yaml.replace(flag, '--strict-reconfig-check'))
 
+  expect(scenario.steps.length).toBeLessThan(0.8 * failure.run.scenario.steps.length)
   expect(expectations.at(-1)).toMatchObject({ holds: false, at: end.at })
   expect(repaired.expectations.filter(({ holds }) => !holds)).toEqual([])
 })
@@ -114,6 +117,20 @@ duration: 8d10s`
     expect(decision.failures).toEqual([])
   },
 )
+
+longTest('a step that the budget of events interrupts does not fail a generated scenario', () => {
+  const text = `
+cluster: { size: 3, spares: 1 }
+steps:
+  - { at: 10s, packet-loss: { from: m1, to: m2, rate: 1% } }
+  - { at: 11s, partition: [[m4], [m1, m2, m3]] }
+  - { at: 12s, join: { machine: m4, timeout: 9d } }
+  - { at: 8d, audit: true }
+duration: 8d10s`
+  const document = documentFromText(text, { file: 'c.yaml', read: () => undefined })
+
+  expect(runGeneratedBaseline(document, {}, ['m1', 'm2', 'm3']).decision.failures).toEqual([])
+})
 
 longTest('a life fails if it ends with other members than the model predicts', () => {
   const text = 'etcd-version: "0.4"\ncluster: { size: 4 }\nduration: 30s'

@@ -37,17 +37,22 @@ export interface Generated {
   readonly faultsFrom: Micros
   /** For a scenario with a model: the members at its end. */
   readonly members?: readonly string[]
+  /** For such a scenario: the numbers of its turns, and a function that writes it with only some. */
+  readonly life?: {
+    readonly turns: readonly number[]
+    readonly rewrite: (kept: readonly number[]) => { readonly input: ScenarioInput }
+  }
   /** See `CaseOptions.underFaults`. */
   readonly underFaults?: readonly Edit[]
 }
 
 /** The default weight of each kind of scenario. */
 const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
-  [30, 'lifecycle'],
-  [23, 'bootstrap'],
-  [14, 'traffic'],
+  [16, 'lifecycle'],
+  [24, 'bootstrap'],
+  [26, 'traffic'],
   [5, 'membership'],
-  [26, 'operations'],
+  [27, 'operations'],
   [2, 'upgrade'],
 ]
 

@@ -29,9 +29,9 @@ const V3_ODDS: FeatureOdds = [
   ['lock', 25, 8],
   ['election', 20, 8],
   ['maintenance', 25, 2],
-  ['alarm', 12, 2],
+  ['alarm', 16, 2],
   ['transfer', 25, 2],
-  ['auth', 22, 8],
+  ['auth', 33, 8],
   ['membership', 30, 5],
 ]
 

@@ -3,7 +3,7 @@
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { type FailureFacts, signatureOf } from '../../harness/run/failure.ts'
+import { type FailureFacts, formatCheckName, signatureOf } from '../../harness/run/failure.ts'
 import { findLastChange } from '../../harness/run/report/subject.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Baseline } from '../../harness/run/verdict/baseline.ts'
@@ -12,6 +12,7 @@ import type { SerializedScenario } from '../../harness/scenario/serialize/serial
 import { isDisruptive } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { type Extensions, extensionsOf, findMainFailure, MAX_ATTEMPT_EVENTS } from '../attempt.ts'
+import { generateScenario } from '../clusters/generate.ts'
 import {
   addBugs,
   append,
@@ -28,6 +29,7 @@ import { REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
 import {
   DEFAULT_SHRINK_TIME_US,
   type KeyedFailure,
+  listChunks,
   type Shrinkable,
   type ShrinkLimits,
   type Shrunk,
@@ -50,7 +52,14 @@ const OTHER_SEEDS = ['1', '2', '3']
 /** The share of the time that is kept for the tidying passes. */
 const TIDYING_SHARE = 0.2
 
-type Candidate = ScenarioDocument & { readonly without?: 'bugs' | 'faults' }
+/** The share of the time for leaving out the commands of a generated operator. */
+const TURNS_SHARE = 0.5
+
+type Candidate = ScenarioDocument & {
+  readonly without?: 'bugs' | 'faults'
+  /** The turns of its generated life that it still has. Default: all. */
+  readonly turns?: readonly number[]
+}
 
 /**
  * Removes everything that the main failure does not need. If the original fails in that way only
@@ -69,7 +78,8 @@ export async function shrinkScenario(
   const original = includeOverrides(failing.document, baseline !== undefined, options)
   // The result is not run again for its expectations, because a signal leaves no time for that.
   const statements = new WeakMap<Candidate, Edit>()
-  const first = runCandidate(original, extensions, baseline)
+  const hasModel = original.identity.fuzz !== undefined && original.input.expect !== undefined
+  const first = runCandidate(original, extensions, baseline, hasModel)
   // Prefer the violation of a custom invariant, since the user is searching for it.
   const properties = [
     ...(extensions.properties ?? []),
@@ -95,9 +105,13 @@ export async function shrinkScenario(
       // A signal is handled only between two turns of the event loop.
       if (signal !== undefined) await new Promise((resolve) => setTimeout(resolve))
       try {
-        const result = runCandidate(candidate, extensions, baseline)
+        const result = runCandidate(candidate, extensions, baseline, hasModel)
         statements.set(candidate, stateMainFailure(result))
-        const keyed = result.failures.map(result.toKeyed)
+        // A prediction says nothing once an earlier one has failed.
+        const leftModelAt = hasModel ? Math.min(...result.failures.map(({ at }) => at)) : Infinity
+        const keyed = result.failures
+          .map(result.toKeyed)
+          .map((one) => (one.at > leftModelAt ? { ...one, isSymptom: true } : one))
         // Without its faults, a scenario's other steps and expectations may fail for lack of them.
         return candidate.without === 'faults'
           ? keyed.filter(({ key }) => key === target.key)
@@ -130,14 +144,21 @@ export async function shrinkScenario(
     baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
   // With an injected bug, the run without it shows whether a candidate still means the same.
   const hasBugs = first.simulation.scenario.bugs.length + (extensions.bugs?.length ?? 0) > 0
-  const hasModel = original.identity.fuzz !== undefined && original.input.expect !== undefined
   const canReduce = hasBugs || !hasModel || main.kind === 'invariant'
   const passes = [...(hasModel ? TRIMMING_PASSES : []), ...(canReduce ? REDUCING_PASSES : [])]
-  const reduced = await shrink(
+  const startedAt = Date.now()
+  const shortened = await shrink(
     original,
     failures,
+    { ...subject, passes: hasModel ? [omitTurns] : [] },
+    limit(TURNS_SHARE),
+  )
+  const usedShare = Math.min(TURNS_SHARE, (1000 * (Date.now() - startedAt)) / (maxTimeUs || 1))
+  const reduced = await shrink(
+    shortened.smallest,
+    failures,
     { ...subject, passes, ...(canReduce && { reseed }) },
-    limit(1 - TIDYING_SHARE),
+    limit(1 - TIDYING_SHARE - usedShare),
   )
   const { smallest, attempts } = await shrink(
     reduced.smallest,
@@ -148,8 +169,23 @@ export async function shrinkScenario(
   return {
     ...formatDocument(edit(smallest, [statements.get(smallest) ?? stateMainFailure(first)])),
     size: describe(smallest),
-    attempts: reduced.attempts + attempts,
-    isMinimal: reduced.isMinimal,
+    attempts: shortened.attempts + reduced.attempts + attempts,
+    isMinimal: shortened.isMinimal && reduced.isMinimal,
+  }
+}
+
+/** Writes a generated life again without some of its commands. The model then predicts the rest anew. */
+function* omitTurns(candidate: Candidate): Iterable<Candidate> {
+  const { identity, input } = candidate
+  const life = identity.fuzz && generateScenario(identity.fuzz, String(input.seed)).life
+  if (life === undefined) return
+  const { turns: all = life.turns } = candidate
+  for (const [from, count] of listChunks(all.length)) {
+    const turns = all.toSpliced(from, count)
+    const { cluster, ...rest } = life.rewrite(turns).input
+    const { spares, 'boot-at': bootAt } = Object(cluster)
+    const machines = [set(['cluster', 'spares'], spares), set(['cluster', 'boot-at'], bootAt)]
+    yield { ...edit({ ...candidate, input: { ...input, ...rest } }, machines), turns }
   }
 }
 
@@ -172,10 +208,12 @@ function includeOverrides(
   ])
 }
 
+/** @param hasModel True if its expectations are the predictions of a model, whose texts may change. */
 function runCandidate(
   candidate: Candidate,
   extensions: Extensions,
   baseline: Baseline | undefined,
+  hasModel: boolean,
 ) {
   const resolved = resolveDocument(candidate)
   const noBugs = candidate.without === 'bugs' && { bugs: [] }
@@ -193,6 +231,8 @@ function runCandidate(
     const { kind, received = '', expectation, hint = '', at, knownBug } = facts
     const signature = signatureOf(facts).replace(/step-\d+/, '')
     const isSymptom = kind === 'invariant' || found.some((one) => one.signature === facts.signature)
+    if (hasModel && expectation !== undefined && !isSymptom)
+      return { key: `prediction ${formatCheckName(facts)} ${knownBug}`, at }
     if (baseline !== undefined || isSymptom)
       return {
         key: `${signature} ${knownBug ?? (facts.isUnfinishedAudit && exemptions.length > 0)}`,

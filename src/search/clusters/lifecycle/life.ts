@@ -55,7 +55,8 @@ export const formatSeconds = (time: number): string => formatDuration(ms(Math.ro
 
 /** Times and lengths are in seconds. */
 export class Life {
-  readonly random: Random
+  /** Each command gets a generator of its own, so that it does not depend on the draws of earlier ones. */
+  random: Random
   readonly setup: Setup
   readonly steps: NonNullable<ScenarioInput['steps']> = []
   readonly expectations: Expectation[] = []
@@ -70,8 +71,6 @@ export class Life {
   data: Record<string, string> = {}
   /** When the running members were last found to agree. */
   settledAt = 0
-  /** The number of commands that have ended. */
-  commandCount = 0
   machineCount: number
   /** The number of members beyond which a machine of etcd 0.4 stands by. */
   activeSize: number
@@ -267,7 +266,7 @@ export class Life {
     const machine = nameMachines(this.machineCount).filter(
       (name) => !this.failing.has(name) && !former.includes(name),
     )
-    if (machine.length > 0)
+    if (machine.length > 0 && this.now > this.commandStart)
       this.expectNoneSince(this.commandStart, {
         kind: 'process.exited',
         program: 'etcd',
@@ -277,12 +276,11 @@ export class Life {
     this.failing.clear()
     this.now = Math.floor(this.now + 1)
     this.commandStart = this.now
-    this.commandCount += 1
   }
 
-  /** The key of the latest write that every running member has. */
-  get latestKey(): string {
-    return `/k${this.writeCount}`
+  /** The key of the latest write that every running member has, if the model knows of one. */
+  get latestKey(): string | undefined {
+    return Object.keys(this.data).at(-1)
   }
 }
 

@@ -1,11 +1,12 @@
 // Scenarios that follow a cluster through its life: a bootstrap, and then a random series of commands.
 // This is model-based testing. Each command adds steps to a `Life` (life.ts), and states what the
-// model predicts as ordinary expectations, which the baseline checks.
+// model predicts as ordinary expectations, which the baseline checks. A failure is shrunk by writing
+// the life again without some of its commands, so that the predictions stay true.
 //
 // This file has the commands of every version. Those of etcd 3.x are in operator.ts and
 // outsiders.ts, and those of etcd 0.4 in etcd-04.ts. docs/internals/guarantees.md lists their rules.
 
-import type { Random } from '../../../base/random.ts'
+import { Random } from '../../../base/random.ts'
 import { seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
@@ -28,6 +29,7 @@ import {
   formatSeconds,
   isServing,
   Life,
+  type Member,
   MINUTE,
 } from './life.ts'
 import {
@@ -45,93 +47,150 @@ import { drawSetup, SPARE_TOKEN } from './setup.ts'
 const AUDIT = 4
 
 /** The chance that a run uses a change, and that it has an incident. */
-const [CHANGE_PERCENT, INCIDENT_PERCENT] = [70, 25]
+const [CHANGE_PERCENT, INCIDENT_PERCENT] = [80, 30]
 
-/**
- * Each run uses a random subset of the commands, so that it reaches the states that the others would
- * undo. It ends with a quorum, so that its recovery can be checked.
- */
+/** One use of a command, with all that is needed to repeat it in a life that lacks other turns. */
+interface Turn {
+  readonly command: Command
+  /** The machine of the member that the command is about. */
+  readonly machine: string
+  /** The number of machines before the turn, so that those which it adds keep their names. */
+  readonly machineCount: number
+  readonly seed: string
+}
+
 export function generateLifecycle(random: Random, choices: EvenChoices, version: EtcdVersion) {
   const setup = drawSetup(random, choices, version)
-  const life = new Life(random, setup)
-  const { bootAt, toleratesFaults } = bootstrap(life)
-  life.settle()
-  const formedAt = life.now
-  const own = setup.hasV3Api
+  const seed = drawSeed(random)
+  const draft = new Life(new Random(seed), setup)
+  const { toleratesFaults } = bootstrap(draft, true)
+  const faultsFrom = seconds(random.chance(25) && toleratesFaults ? 0 : draft.now)
+  const turns = drawTurns(draft)
+
+  /** @param kept The numbers of the turns to take. 0 stands for the disturbances of the bootstrap. */
+  const rewrite = (kept: readonly number[]) => {
+    const life = new Life(new Random(seed), setup)
+    const { bootAt } = bootstrap(life, kept.includes(0))
+    for (const [index, turn] of turns.entries()) if (kept.includes(index + 1)) take(life, turn)
+    regainQuorum(life)
+    life.settle()
+    life.do({ audit: true }, AUDIT)
+    const { size, method, flags, hasToken, discovery, snapshotCount } = setup
+    const spares = life.machineCount - size
+    const input: ScenarioInput = {
+      'etcd-version': version,
+      ...(hasToken && { discovery }),
+      cluster: { size, bootstrap: method, 'boot-at': bootAt.map(formatSeconds), spares, flags },
+      ...(snapshotCount && { limits: { 'catch-up-entries': 2 } }),
+      steps: life.steps,
+      expect: life.expectations,
+      duration: formatSeconds(life.now + ELECTION),
+      'end-with-workload': true,
+    }
+    const members = nameMachines(life.machineCount).filter((name) => life.listed.includes(name))
+    return { input, members }
+  }
+  const all = [...Array(turns.length + 1).keys()]
+  return { ...rewrite(all), faultsFrom, life: { turns: all, rewrite } }
+}
+
+const drawSeed = (random: Random): string => `life ${random.between(0, 2 ** 30)}`
+
+/**
+ * Each life uses a random subset of the commands, so that it reaches the states that the others would
+ * undo. On 3.x it is long, because a bootstrap costs as much as four changes.
+ */
+function drawTurns(life: Life): readonly Turn[] {
+  const { hasV3Api } = life.setup
+  const own = hasV3Api
     ? { changes: CHANGES, incidents: [...INCIDENTS, ...OUTSIDERS] }
     : { changes: CHANGES_04, incidents: INCIDENTS_04 }
-  const changes = [restart, ...own.changes].filter(() => random.chance(CHANGE_PERCENT))
-  let incidents = [serveClients, idle, requestToken, ...own.incidents].filter(() =>
-    random.chance(INCIDENT_PERCENT),
-  )
-  for (let left = random.between(4, 9); left > 0; left -= 1) {
-    const command =
-      applyAny(life, [...changes, ...incidents]) ??
-      applyAny(life, [life.hasQuorum ? restart : start])
-    incidents = incidents.filter((other) => other !== command)
-    // A restart shows whether a change was stored.
-    if (setup.hasV3Api && command?.isAbout && random.chance(20)) applyAny(life, [restart])
+  const draw = (percent: number, commands: readonly Command[]) =>
+    commands.filter(() => life.random.chance(percent))
+  const changes = draw(CHANGE_PERCENT, [restart, ...own.changes])
+  let incidents = draw(INCIDENT_PERCENT, [serveClients, idle, requestToken, ...own.incidents])
+  const turns: Turn[] = []
+  const length = hasV3Api ? life.random.between(8, 20) : life.random.between(4, 9)
+  for (let left = length; left > 0; left -= 1) {
+    const [turn] = takeAny(life, [...changes, ...incidents])
+    incidents = incidents.filter((other) => other !== turn?.command)
+    turns.push(...(turn ? [turn] : takeAny(life, [life.hasQuorum ? restart : start])))
+    if (!hasV3Api) continue
+    // A restart shows whether a change was stored. A write would put everything before it on disk.
+    const sequels = [
+      ...draw(35, [tryRefusedChanges]),
+      ...draw(70, [putKey]),
+      ...draw(12, [restart]),
+    ]
+    for (const command of sequels) turns.push(...takeAny(life, [command]))
   }
-  while (!life.hasQuorum) applyAny(life, [start, forceNewCluster])
-  if (setup.hasV3Api) applyAny(life, [restart])
-  life.settle()
-  life.do({ audit: true }, AUDIT)
-  const { size, method, flags, hasToken, discovery, snapshotCount } = setup
-  const spares = life.machineCount - size
-  const input: ScenarioInput = {
-    'etcd-version': version,
-    ...(hasToken && { discovery }),
-    cluster: { size, bootstrap: method, 'boot-at': bootAt.map(formatSeconds), spares, flags },
-    ...(snapshotCount && { limits: { 'catch-up-entries': 2 } }),
-    steps: life.steps,
-    expect: life.expectations,
-    duration: formatSeconds(life.now + ELECTION),
-    'end-with-workload': true,
-  }
-  const faultsFrom = seconds(random.chance(25) && toleratesFaults ? 0 : formedAt)
-  const members = nameMachines(life.machineCount).filter((name) => life.listed.includes(name))
-  return { input, faultsFrom, members }
+  return [...turns, ...regainQuorum(life), ...(hasV3Api ? takeAny(life, [restart]) : [])]
 }
 
-/** Applies one of the commands that are possible now, and returns it. */
-function applyAny(life: Life, commands: readonly Command[]): Command | undefined {
-  const { random, members, hasQuorum } = life
-  const candidates = commands.flatMap((command) => {
-    const isPossible = (hasQuorum || command.needsNoQuorum) && (command.applies?.(life) ?? true)
-    const subjects = members.filter((member) => command.isAbout?.(life, member) ?? true)
-    return isPossible && subjects.length > 0 ? { command, subject: random.pick(subjects) } : []
-  })
-  if (candidates.length === 0) return undefined
+/** A life ends with a quorum, so that its recovery can be checked. */
+function regainQuorum(life: Life): readonly Turn[] {
+  const turns: Turn[] = []
+  while (!life.hasQuorum) turns.push(...takeAny(life, [start, forceNewCluster]))
+  return turns
+}
+
+/** Returns the members that a command can be about now. */
+function listSubjects(life: Life, command: Command): readonly Member[] {
+  const isPossible = (life.hasQuorum || command.needsNoQuorum) && (command.applies?.(life) ?? true)
+  return life.members.filter((member) => isPossible && (command.isAbout?.(life, member) ?? true))
+}
+
+/** Takes a turn with one of the commands, and returns it. Returns none if no command is possible. */
+function takeAny(life: Life, commands: readonly Command[]): readonly Turn[] {
+  const { random, members, machineCount } = life
+  const possible = commands
+    .map((command) => ({ command, subjects: listSubjects(life, command) }))
+    .filter(({ subjects }) => subjects.length > 0)
+  if (possible.length === 0) return []
   // Half of the commands are about a member that an earlier one has left half done, or has just added.
   const added = members.findLast((one) => !life.initialMembers.includes(one))
-  const unusual = members.filter((one) => !isServing(one) || one === added)
-  const focused = candidates.flatMap(({ command }) =>
-    unusual.flatMap((subject) => (command.isAbout?.(life, subject) ? { command, subject } : [])),
+  const focused = possible.flatMap(({ command, subjects }) => {
+    const unusual = subjects.filter((one) => !isServing(one) || one === added)
+    return command.isAbout && unusual.length > 0 ? { command, subjects: unusual } : []
+  })
+  const { command, subjects } = random.pick(
+    focused.length > 0 && random.chance(50) ? focused : possible,
   )
-  const { command, subject } = random.pick(
-    focused.length > 0 && random.chance(50) ? focused : candidates,
-  )
-  command.write(life, subject)
-  if (!life.setup.hasV3Api) awaitRemovals(life)
-  else if (life.hasQuorum && random.chance(50)) tryRefusedChanges(life)
-  // A write would also put everything before it on disk.
-  life.settle(!life.setup.hasV3Api || random.chance(70))
-  life.wait(random.pick([0, 0, 1, 3]))
-  return command
+  const { machine } = random.pick(subjects)
+  const turn = { command, machine, machineCount, seed: drawSeed(random) }
+  take(life, turn)
+  return [turn]
 }
 
+/** Takes a turn, unless it has become impossible without an earlier one. */
+function take(life: Life, { command, machine, machineCount, seed }: Turn): void {
+  const subjects = listSubjects(life, command)
+  const subject = subjects.find((one) => command.isAbout === undefined || one.machine === machine)
+  if (subject === undefined) return
+  life.random = new Random(seed)
+  life.machineCount = Math.max(life.machineCount, machineCount)
+  command.write(life, subject)
+  if (!life.setup.hasV3Api) awaitRemovals(life)
+  life.settle(command === putKey || !life.setup.hasV3Api)
+  life.wait(life.random.pick([0, 0, 0, 2]))
+}
+
+/** The turn of this command ends with a write, which every running member must get. */
+const putKey: Command = { write() {} }
+
 /** Returns the time at which each of the first members boots, and whether a fault may delay them. */
-function bootstrap(life: Life): { bootAt: readonly number[]; toleratesFaults: boolean } {
+function bootstrap(life: Life, isDisturbed: boolean) {
   const { random, listed: members, setup } = life
   // The discovery service needs a few seconds to elect its own leader.
   life.wait(setup.hasToken ? 5 : 0)
   // After a restart, the service's first member is a follower, and redirects requests.
-  if (setup.discovery.members === 3)
+  if (isDisturbed && setup.discovery.members === 3)
     life.do({ discovery: 'storage-down', duration: '3s' }, ELECTION)
   const bootAt = members.map((_, index) => life.now + (setup.hasV3Api ? 0 : BOOT * index))
   life.now = Math.max(...bootAt)
   let toleratesFaults = true
-  if (setup.hasV3Api && setup.hasToken && members.length > 1 && random.chance(70)) {
+  const waitsForToken = setup.hasV3Api && setup.hasToken && members.length > 1
+  if (isDisturbed && waitsForToken && random.chance(70)) {
     awaitLastMember(life, members.slice(0, -1))
     bootAt[members.length - 1] = life.now
     if (setup.method === 'discovery-v3' && random.chance(40)) {
@@ -140,7 +199,7 @@ function bootstrap(life: Life): { bootAt: readonly number[]; toleratesFaults: bo
       // then split the cluster.
       toleratesFaults = false
     }
-  } else if (random.chance(30)) {
+  } else if (isDisturbed && random.chance(30)) {
     life.wait(random.between(1, 10))
     bootAt[members.length - 1] = life.now
   }
@@ -149,6 +208,7 @@ function bootstrap(life: Life): { bootAt: readonly number[]; toleratesFaults: bo
     life.expect({ registry: [...members] })
     for (const machine of members) startRegistration(life, machine)
   }
+  life.settle()
   return { bootAt, toleratesFaults }
 }
 

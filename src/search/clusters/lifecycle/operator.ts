@@ -62,19 +62,21 @@ export function reconnect(life: Life, isNeeded = life.setup.isStrict): void {
 }
 
 /** Tries every addition and removal that etcd must refuse now. */
-export function tryRefusedChanges(life: Life): void {
-  const refusals = [
-    ...[false, true].map((isLearner) => ({
-      command: formatAdd(life, 'm99', isLearner),
-      error: predictAdd(life, isLearner),
-    })),
-    ...life.members.map((member) => ({
-      command: `member remove $${member.machine}`,
-      error: life.voters.length > 1 ? predictRemoval(life, member) : undefined,
-    })),
-  ]
-  if (refusals.some(({ error }) => error !== undefined)) reconnect(life)
-  for (const { command, error } of refusals) if (error) life.expectRejection(command, error)
+export const tryRefusedChanges: Command = {
+  write(life) {
+    const refusals = [
+      ...[false, true].map((isLearner) => ({
+        command: formatAdd(life, 'm99', isLearner),
+        error: predictAdd(life, isLearner),
+      })),
+      ...life.members.map((member) => ({
+        command: `member remove $${member.machine}`,
+        error: life.voters.length > 1 ? predictRemoval(life, member) : undefined,
+      })),
+    ]
+    if (refusals.some(({ error }) => error !== undefined)) reconnect(life)
+    for (const { command, error } of refusals) if (error) life.expectRejection(command, error)
+  },
 }
 
 /** Writes enough for a member that is down to need a snapshot, and for the others to restart from one. */
@@ -162,10 +164,11 @@ const stop: Command = {
 
 /** A learner serves only serializable reads, cannot lead, and is promoted once it has caught up. */
 const promote: Command = {
+  applies: ({ latestKey }) => latestKey !== undefined,
   // Whether a learner that is down lags too much depends on the length of the log.
   isAbout: (_, { isLearner, state }) => isLearner && (state === 'running' || state === 'unstarted'),
   write(life, member) {
-    const { random, latestKey: key, now: start } = life
+    const { random, latestKey: key = '', now: start } = life
     const { machine } = member
     const run = `member promote $${machine}`
     if (member.state === 'unstarted') {
@@ -290,10 +293,6 @@ const moveLeader: Command = {
   },
 }
 
-/** A disaster recovery leaves a single member, so the other commands come first. */
-const isDueForDisaster = ({ hasQuorum, commandCount }: Life): boolean =>
-  !hasQuorum || commandCount > 2
-
 /** Powers off every other machine that runs, as disaster recovery requires, and leaves one member. */
 function loseOthers(life: Life, survivor: Member): void {
   const former = life.formerMembers.flatMap(({ member, isOn }) => (isOn ? member.machine : []))
@@ -306,7 +305,6 @@ function loseOthers(life: Life, survivor: Member): void {
 /** The survivor keeps what it has applied. It may also have a write that it could not commit. */
 export const forceNewCluster: Command = {
   needsNoQuorum: true,
-  applies: isDueForDisaster,
   isAbout: ({ members, setup }, member) =>
     isServing(member) && (setup.forcesOutLearners || !members.some(({ isLearner }) => isLearner)),
   write(life, member) {
@@ -324,7 +322,6 @@ export const forceNewCluster: Command = {
 
 /** The restored cluster has another ID, and no v2 keys. */
 const restore: Command = {
-  applies: isDueForDisaster,
   isAbout: ({ steps }, member) => isServing(member) && !steps.some(({ put }) => put?.api === 'v2'),
   write(life, member) {
     const { machine } = member

@@ -41,7 +41,7 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
   const { hasV3Api, hasV2Api, usesPlainSrvRecords } = capabilities
   const bootstrap = drawBootstrap(random, choices, version)
   const { method, service } = bootstrap
-  const size = random.pick(hasV3Api ? [1, 2, 3, 3, 3, 4, 4, 5] : [1, 2, 3, 3, 3, 3, 4])
+  const size = random.pick(hasV3Api ? [1, 1, 2, 2, 3, 3, 3, 4, 5] : [1, 2, 3, 3, 3, 3, 4])
   const snapshotCount = random.chance(70) && hasV3Api ? random.scaled(4, 16) : undefined
   const settings = {
     isStrict: random.chance(65),
