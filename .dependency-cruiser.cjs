@@ -23,28 +23,32 @@ const GROUPS = {
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: [],
   analysis: ['models', 'invariants', 'linearizability', 'requests', 'health', 'render'],
-  harness: ['scenario', 'run'],
+  harness: ['scenario', 'files', 'engine', 'verdict', 'report', 'run', 'view'],
   search: [],
-  wire: [],
-  frontends: ['files', 'testing', 'serve', 'confirm', 'playground', 'cli'],
+  interop: ['wire', 'apps', 'serve', 'exec', 'confirm'],
+  frontends: ['testing', 'playground', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
+
+/** The engine labels a lack of progress with its known bug while the state is still there. */
+const KNOWN_BUGS = '^src/harness/verdict/known-bugs/explain\\.ts$'
 
 const anyOf = (names) => `(${names.join('|')})`
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to })
 
 /** Forbids each folder under `parent` to import from the folders listed after it. */
 const ordered = (name, parent, folders) =>
-  folders
-    .slice(0, -1)
-    .map((folder, index) =>
-      forbid(
-        name,
-        { path: `^${parent}/${folder}/` },
-        { path: `^${parent}/${anyOf(folders.slice(index + 1))}/` },
-      ),
-    )
+  folders.slice(0, -1).map((folder, index) =>
+    forbid(
+      name,
+      { path: `^${parent}/${folder}/` },
+      {
+        path: `^${parent}/${anyOf(folders.slice(index + 1))}/`,
+        ...(folder === 'engine' && { pathNot: KNOWN_BUGS }),
+      },
+    ),
+  )
 
 const knownFolders = Object.entries(GROUPS).map(([group, folders]) =>
   folders.length === 0 ? group : `${group}/${anyOf(folders)}`,
@@ -106,9 +110,15 @@ module.exports = {
       'engine-runs-in-a-browser',
       {
         path: '^src/',
-        pathNot: '^src/(wire|frontends/(files|testing|serve|confirm|cli))/',
+        pathNot: '^src/(harness/files|interop|frontends/(testing|cli))/',
       },
       { dependencyTypes: ['core'] },
+    ),
+    // The engine and the search work without interop/, and so does the playground.
+    forbid(
+      'playground-is-simulated-only',
+      { path: '^src/frontends/playground/' },
+      { path: '^src/(interop|harness/files|frontends/testing)/' },
     ),
     // The playground is bundled, so its UI libraries are development dependencies.
     forbid(

@@ -19,7 +19,7 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { PACKAGE_FOLDER, packageVersion } from '../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER, packageVersion } from '../src/harness/files/package.ts'
 import { PAGES, PAGES_FOR_NODE } from './docs/followed-pages.ts'
 import { findDeadLinks } from './docs/links.ts'
 import { runPage, writeTypeScriptFiles } from './docs/run-page.ts'

@@ -4,12 +4,12 @@
  * @module etcdsim/node
  */
 
-export { loadScenario } from './frontends/files/load-scenario.ts'
-export { serve } from './frontends/serve/serve.ts'
+export { loadScenario } from './harness/files/load-scenario.ts'
+export type { ScenarioArgument } from './harness/scenario/build.ts'
+export { serve } from './interop/serve/serve.ts'
 export type {
   ServedCluster,
   ServedMachine,
   ServeOptions,
   TlsOptions,
-} from './frontends/serve/served-cluster.ts'
-export type { ScenarioArgument } from './harness/scenario/build.ts'
+} from './interop/serve/served-cluster.ts'

@@ -16,7 +16,11 @@ const DETERMINISTIC_FOLDERS = [
   'search/clusters',
   'search/faults',
   'search/strategies',
+  'harness/engine',
+  'harness/verdict',
+  'harness/report',
   'harness/run',
+  'harness/view',
 ]
 
 const NONDETERMINISTIC_API =

@@ -3,7 +3,7 @@ import { ms } from '../src/base/time.ts'
 import { runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { eraseProgramTypes } from '../src/world/processes/programs.ts'
-import { World } from '../src/world/world.ts'
+import { SimulatedWorld } from '../src/world/world.ts'
 import { sampleCases } from './support/long-suite.ts'
 import { leaky, NULL_SINK, TOYS, toyWorldConfig } from './world/toy.ts'
 
@@ -51,7 +51,7 @@ describe('with real clocks and Math.random disabled', () => {
     ['Date.now', () => Date.now()],
   ])('a program that calls %s throws', (api, callApi) => {
     const programs = [...TOYS, eraseProgramTypes(leaky(callApi))]
-    const world = World.create(toyWorldConfig('s'), NULL_SINK, { programs })
+    const world = SimulatedWorld.create(toyWorldConfig('s'), NULL_SINK, { programs })
     world.apply({ kind: 'start', machine: 'a', program: 'leaky', env: {}, args: [] })
     forbidNondeterminism()
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { sampleCases } from './support/long-suite.ts'
 
 /** The `@example` blocks in the docstrings of the public API. scripts/test-package.ts runs the guides. */
-const examples = ['index.ts', 'frontends/files/load-scenario.ts', 'frontends/testing/testing.ts']
+const examples = ['index.ts', 'harness/files/load-scenario.ts', 'frontends/testing/testing.ts']
   .flatMap((list) => [
     list,
     ...[...readSource(list).matchAll(/^export [^']* from '.\/(.*)'$/gm)].map((m) =>

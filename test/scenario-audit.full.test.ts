@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
-import { builtinScenarios } from '../src/frontends/files/package.ts'
+import { builtinScenarios } from '../src/harness/files/package.ts'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
 import { type Scenario, Simulation } from '../src/index.ts'

@@ -3,7 +3,7 @@
 // A scenario's first expectation is the problem, and its last one the result of the fix.
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { loadScenarioWithWarnings } from '../src/frontends/files/load-scenario.ts'
+import { loadScenarioWithWarnings } from '../src/harness/files/load-scenario.ts'
 import { type EtcdVersion, type Run, runScenario, SimError, scenario } from '../src/index.ts'
 
 const FOLDER = 'docs/troubleshooting'

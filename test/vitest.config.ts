@@ -7,7 +7,7 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** These need real etcd or Chromium, and have configurations of their own. */
-const OTHER_SUITES = ['test/interop/**', 'test/page/**']
+const OTHER_SUITES = ['test/real/**', 'test/page/**']
 
 const FULL_ONLY = ['test/**/*.full.test.ts']
 

@@ -1,6 +1,6 @@
 import { simulate } from '../../src/frontends/testing/testing.ts'
 import { Simulation, type Step, scenario } from '../../src/index.ts'
-import type { Benchmark } from './main.ts'
+import type { Benchmark } from './benchmark.ts'
 import { cpuSeconds } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'
 
@@ -41,7 +41,7 @@ async function measure(label: string, [api]: readonly string[]) {
   run.runUntil('20s')
   return measureBatches((name) => {
     run.apply({ ...request(`/${name}`), as: name })
-    run.runUntil(() => run.outcomeOf(name)?.endedAt != null)
+    run.runUntil(() => run.stepMonitor.outcomeOf(name)?.endedAt != null)
   })
 }
 

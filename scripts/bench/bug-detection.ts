@@ -2,7 +2,7 @@
 
 import type { KnownBugName } from '../../src/analysis/invariants/known-bugs.ts'
 import type { Micros } from '../../src/base/time.ts'
-import { describeViolation, type FailureFacts } from '../../src/harness/run/failure.ts'
+import { describeViolation, type FailureFacts } from '../../src/harness/engine/failure.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
 import { attempt, findMainFailure } from '../../src/search/attempt.ts'
 import { formatFuzzName } from '../../src/search/clusters/names.ts'

@@ -4,6 +4,7 @@
 
 import { applyBenchmark } from './apply.ts'
 import { appsBenchmark } from './apps.ts'
+import type { Benchmark } from './benchmark.ts'
 import { detectionBenchmark } from './detection.ts'
 import { importBenchmark } from './import.ts'
 import { pageBenchmark } from './page.ts'
@@ -15,17 +16,6 @@ import { startupBenchmark } from './startup.ts'
 import { CASE } from './subprocess.ts'
 import { testsBenchmark } from './tests.ts'
 import { usersBenchmark } from './users/users.ts'
-
-export interface Benchmark {
-  readonly name: string
-  /**
-   * Measures one case in this process. Returns a JSON-serializable result or a promise of one, or
-   * undefined for an unknown label.
-   */
-  measure(label: string, flags: readonly string[]): unknown
-  /** Runs and prints all cases. Returns false if one misses its budget. */
-  run(flags: readonly string[]): boolean | Promise<boolean>
-}
 
 const BENCHMARKS: readonly Benchmark[] = [
   testsBenchmark,

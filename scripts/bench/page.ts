@@ -6,7 +6,7 @@ import {
   SEEK_50_TIMES,
   SEEK_THIRD_STEP,
 } from '../../test/page/large-runs.ts'
-import type { Benchmark } from './main.ts'
+import type { Benchmark } from './benchmark.ts'
 import { medianOf } from './measure.ts'
 
 /** Returns the CPU milliseconds that the page's main thread spends during `action`. */

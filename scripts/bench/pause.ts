@@ -1,6 +1,6 @@
 import { V3_VERSIONS } from '../../src/base/version.ts'
 import { Simulation, scenario } from '../../src/index.ts'
-import type { Benchmark } from './main.ts'
+import type { Benchmark } from './benchmark.ts'
 import { cpuSeconds, peakMemoryMb } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'
 

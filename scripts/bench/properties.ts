@@ -6,7 +6,7 @@ import {
   scenario,
   sometimes,
 } from '../../src/index.ts'
-import type { Benchmark } from './main.ts'
+import type { Benchmark } from './benchmark.ts'
 import { cpuSeconds, medianOf } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'
 

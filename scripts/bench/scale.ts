@@ -1,6 +1,6 @@
 import { cpus } from 'node:os'
-import { Simulation } from '../../src/harness/run/simulation.ts'
-import type { Benchmark } from './main.ts'
+import { Simulation } from '../../src/harness/engine/simulation.ts'
+import type { Benchmark } from './benchmark.ts'
 import { cpuSeconds, peakMemoryMb } from './measure.ts'
 import { autoScalingScenario } from './scale-group.ts'
 import { measureInSubprocess } from './subprocess.ts'

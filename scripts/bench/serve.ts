@@ -3,12 +3,12 @@
 
 import { readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
-import { Child, run as runProgram } from '../../test/interop/child.ts'
-import { buildGoProgram, GO_INPUT } from '../../test/interop/go.ts'
-import { realCluster } from '../../test/interop/real-member.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
+import { Child, run as runProgram } from '../../test/real/child.ts'
+import { buildGoProgram, GO_INPUT } from '../../test/real/go.ts'
+import { realCluster } from '../../test/real/real-member.ts'
 import { bundlePackage } from '../build/bundle.ts'
-import type { Benchmark } from './main.ts'
+import type { Benchmark } from './benchmark.ts'
 import { medianOf } from './measure.ts'
 import { installedEtcd } from './users/real-etcd.ts'
 
@@ -130,7 +130,7 @@ async function run(): Promise<boolean> {
     console.log(`serve: skipped, because it needs etcd and Go. ${GO_INPUT.hint}`)
     return true
   }
-  const program = await buildGoProgram(join(PACKAGE_FOLDER, 'test/interop/go-load/main.go'))
+  const program = await buildGoProgram(join(PACKAGE_FOLDER, 'test/real/go-load/main.go'))
   const [simulated, real, bare] = [await startSimulated(), await startReal(), await startBare()]
   console.log(`| | \`serve\` | etcd ${version} | ratio |\n| --- | ---: | ---: | ---: |`)
   try {

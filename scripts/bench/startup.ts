@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
-import type { Benchmark } from './main.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
+import type { Benchmark } from './benchmark.ts'
 import { medianOf } from './measure.ts'
 
 /** Runs per command. The commands alternate, so that machine load affects both alike. */

@@ -2,7 +2,7 @@ import { days } from '../../src/base/time.ts'
 import { always, check, fuzz, simulate } from '../../src/frontends/testing/testing.ts'
 import { runScenario, scenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import type { Benchmark } from './main.ts'
+import type { Benchmark } from './benchmark.ts'
 import { cpuSeconds } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'
 

@@ -2,7 +2,7 @@
 
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/harness/files/package.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
 import { bundlePackage } from './bundle.ts'
 import { buildDeclarations } from './declarations.ts'

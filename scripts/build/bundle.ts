@@ -1,5 +1,5 @@
 import { build, type Metafile } from 'esbuild'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 /**
  * Bundles the three library entry points, the CLI and its worker into `outdir`. Shared code goes into

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 interface Manifest {
   readonly exports: Readonly<Record<string, { readonly types: string }>>

@@ -3,7 +3,7 @@
 
 import { mkdirSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/harness/files/package.ts'
 
 const modifiedAt = (path: string): number =>
   statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -1

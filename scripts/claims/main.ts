@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { parseEtcdVersion } from '../../src/base/version.ts'
-import { renderWalkthrough } from '../../src/harness/run/view/walk.ts'
+import { renderWalkthrough } from '../../src/harness/view/walk.ts'
 import { EXPERIMENTS } from './experiments.ts'
 import { renderClaimsPage } from './page.ts'
 import { runExperiment } from './verdicts.ts'

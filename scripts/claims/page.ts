@@ -6,7 +6,7 @@ import {
   type GuideName,
 } from '../../src/analysis/render/claims.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
-import { builtinScenarios } from '../../src/frontends/files/package.ts'
+import { builtinScenarios } from '../../src/harness/files/package.ts'
 import { LESSONS, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../src/node.ts'
 import { EXPERIMENTS, type Experiment } from './experiments.ts'

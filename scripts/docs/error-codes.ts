@@ -4,8 +4,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Expression, type ObjectExpression, parseSync, Visitor } from 'oxc-parser'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
-import { toPortablePath } from '../../src/frontends/files/platform.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
+import { toPortablePath } from '../../src/harness/files/platform.ts'
 
 export interface ErrorCode {
   readonly code: string

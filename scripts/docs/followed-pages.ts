@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 const listPages = (folder: string): readonly string[] =>
   readdirSync(join(PACKAGE_FOLDER, folder), { recursive: true, encoding: 'utf8' })
@@ -19,7 +19,7 @@ export const PAGES = [
 const needsPrograms = (page: string): boolean =>
   ['docs/guide/confirm.md', 'docs/guide/serve.md'].includes(page)
 
-/** The pages that need etcd or its clients. test/interop/guides.test.ts follows them. */
+/** The pages that need etcd or its clients. test/real/guides.test.ts follows them. */
 export const PAGES_FOR_REAL_PROGRAMS = PAGES.filter(needsPrograms)
 
 /** All other pages. scripts/test-package.ts follows them. */

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { Instrumenter } from '@stryker-mutator/instrumenter'
 import { Random } from '../../src/base/random.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
-import { toPortablePath } from '../../src/frontends/files/platform.ts'
+import { toPortablePath } from '../../src/harness/files/platform.ts'
 
 export const SOURCE_DIR = fileURLToPath(new URL('../../src/etcd/', import.meta.url))
 

@@ -1,8 +1,8 @@
-import type { FailureFacts } from '../harness/run/failure.ts'
-import { Simulation } from '../harness/run/simulation.ts'
-import type { SimulationOptions } from '../harness/run/simulation-options.ts'
-import { type Decision, decideVerdict } from '../harness/run/verdict/verdict.ts'
+import type { FailureFacts } from '../harness/engine/failure.ts'
+import { Simulation } from '../harness/engine/simulation.ts'
+import type { SimulationOptions } from '../harness/engine/simulation-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
+import { type Decision, decideVerdict } from '../harness/verdict/verdict.ts'
 
 /** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
 export const MAX_ATTEMPT_EVENTS = 1_000_000

@@ -3,7 +3,7 @@
 // never tested.
 
 import { formatCount } from '../base/text/format-count.ts'
-import type { Simulation } from '../harness/run/simulation.ts'
+import type { Simulation } from '../harness/engine/simulation.ts'
 import { getHeader } from '../sim/network/http.ts'
 import { isEffective } from '../world/actions/effects.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
@@ -44,7 +44,7 @@ export function measureClientCoverage(simulation: Simulation, profile: Profile) 
   }
   if (elections > 1) reached.add(LEADER_CHANGED)
   if (profile.localReads.length > 0 && hasStaleRead(simulation)) reached.add(STALE_READ)
-  for (const effect of simulation.effects.all) {
+  for (const effect of simulation.world.effects.all) {
     const { action } = effect
     if (action.kind === 'tamper-response' && action.effect.kind === 'lost' && isEffective(effect))
       reached.add(RESPONSE_LOST)

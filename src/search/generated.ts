@@ -5,17 +5,13 @@ import type { Violation } from '../analysis/invariants/invariant.ts'
 import { isStateProperty } from '../analysis/invariants/property.ts'
 import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
-import { isHealthy } from '../harness/run/assertions/state.ts'
-import { Simulation } from '../harness/run/simulation.ts'
-import {
-  type Baseline,
-  listLastingChanges,
-  observeBaseline,
-} from '../harness/run/verdict/baseline.ts'
-import { decideCase } from '../harness/run/verdict/search-verdict.ts'
+import { isHealthy } from '../harness/engine/assertions/state.ts'
+import { Simulation } from '../harness/engine/simulation.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
+import { type Baseline, listLastingChanges, observeBaseline } from '../harness/verdict/baseline.ts'
+import { decideCase } from '../harness/verdict/search-verdict.ts'
 import type { Extensions } from './attempt.ts'
 import { generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'

@@ -4,7 +4,8 @@
 import { Random } from '../base/random.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
 import { minutes, ms, type SimTime, seconds } from '../base/time.ts'
-import { formatCheckName } from '../harness/run/failure.ts'
+import { formatCheckName } from '../harness/engine/failure.ts'
+import { Simulation } from '../harness/engine/simulation.ts'
 import {
   evaluateRun,
   type Run,
@@ -12,21 +13,20 @@ import {
   selectCustomChecks,
   summarizeChecks,
 } from '../harness/run/run.ts'
-import { Simulation } from '../harness/run/simulation.ts'
-import { type Baseline, observeBaseline } from '../harness/run/verdict/baseline.ts'
-import { describeUncheckedExpectations } from '../harness/run/verdict/exemption.ts'
-import { listRestarts, recoveryTimeAfter } from '../harness/run/verdict/recovery.ts'
-import {
-  type CaseDecision,
-  decideCase,
-  type SearchFailure,
-} from '../harness/run/verdict/search-verdict.ts'
-import type { Decision } from '../harness/run/verdict/verdict.ts'
 import { parseScenario } from '../harness/scenario/parse.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { Step } from '../harness/scenario/schema.ts'
 import { serializeExpectation } from '../harness/scenario/serialize/assertions.ts'
 import { mapExpectationTimes } from '../harness/scenario/timing.ts'
+import { type Baseline, observeBaseline } from '../harness/verdict/baseline.ts'
+import { describeUncheckedExpectations } from '../harness/verdict/exemption.ts'
+import { listRestarts, recoveryTimeAfter } from '../harness/verdict/recovery.ts'
+import {
+  type CaseDecision,
+  decideCase,
+  type SearchFailure,
+} from '../harness/verdict/search-verdict.ts'
+import type { Decision } from '../harness/verdict/verdict.ts'
 import { isAudit } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
@@ -213,7 +213,8 @@ export class FaultCases implements Cases {
 
   private drawFaults(): readonly Step[] {
     const { space } = this
-    const { scenario, workloads } = this.first.simulation
+    const { scenario, world } = this.first.simulation
+    const workloads = world.startedWorkloads
     const random = new Random(`faults ${this.seed}`)
     // Under a workload, there is something for a fault to disturb at any time.
     const isBusy = workloads.some(({ config }) => !isAudit(config))
@@ -263,7 +264,7 @@ export class FaultCases implements Cases {
       ...this.options.extensions,
       strict: false,
     })
-    const maxEvents = first.simulation.executedEventCount + MAX_GENERATED_EVENTS
+    const maxEvents = first.simulation.world.executedEventCount + MAX_GENERATED_EVENTS
     // The last minutes are cheaper to run than to cut off.
     const end =
       cutAt === Infinity ? findEarlyEnd(simulation, until - minutes(10), maxEvents) : undefined
@@ -368,7 +369,7 @@ export function findEarlyEnd(
   listFailures = (): readonly SimTime[] => [],
 ): SimTime | undefined {
   while (simulation.now < until && !simulation.isFlooded) {
-    const isSpent = simulation.executedEventCount >= maxEvents
+    const isSpent = simulation.world.executedEventCount >= maxEvents
     if (!isSpent) simulation.runUntil(until, { maxEvents: 20_000 })
     const { now, scenario } = simulation
     // The run is repeated up to its new end, and the rest of a long pause is not worth that.

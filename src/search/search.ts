@@ -5,7 +5,7 @@
 //    or command. It first runs without generated faults. That run, the baseline, has to pass.
 // 2. A strategy (strategies/) places faults from the catalogue (faults/) at the events and client
 //    calls of the baseline. A seed with its faults is a case, and pool.ts runs the cases.
-// 3. After its faults, the cluster has to recover. harness/run/verdict/ then decides the run.
+// 3. After its faults, the cluster has to recover. harness/verdict/ then decides the run.
 // 4. tally.ts adds up the runs, and decides whether they have tested anything.
 // 5. shrink/ reduces the failures.
 

@@ -6,13 +6,9 @@ import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { InterruptedError } from '../base/interruption.ts'
 import { formatCount } from '../base/text/format-count.ts'
 import type { Run, RunCheck } from '../harness/run/run.ts'
-import {
-  addFaultCounts,
-  type FaultCounts,
-  NO_FAULTS,
-} from '../harness/run/verdict/evidence/faults.ts'
-import { type Exemption, formatExemption, isSetAside } from '../harness/run/verdict/exemption.ts'
-import type { Evidence, Verdict } from '../harness/run/verdict/verdict.ts'
+import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/verdict/evidence/faults.ts'
+import { type Exemption, formatExemption, isSetAside } from '../harness/verdict/exemption.ts'
+import type { Evidence, Verdict } from '../harness/verdict/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
 

@@ -1,5 +1,5 @@
 // What a world knows about the applications of a test. The applications run outside the simulation
-// (frontends/testing), but steps can name them and wait for their calls.
+// (interop/apps), but steps can name them and wait for their calls.
 
 /** The name by which `pause` and `kill` select the applications on a machine. */
 export const APP_PROGRAM = 'app'

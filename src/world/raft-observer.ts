@@ -2,7 +2,7 @@
 //
 // The trace contains neither, because heartbeats would outnumber all other events. The observer
 // never modifies the world, so it does not change the fingerprint. It is attached only by
-// `World.observeRaft`, so it does not slow down other runs.
+// `SimulatedWorld.observeRaft`, so it does not slow down other runs.
 
 import type { SimTime } from '../base/time.ts'
 import { describeRaftMessage } from '../etcd/server/inspect-raft.ts'

@@ -3,7 +3,7 @@ import { ms, seconds } from '../../src/base/time.ts'
 import type { Program } from '../../src/sim/host/program.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../src/world/config.ts'
 import { eraseProgramTypes } from '../../src/world/processes/programs.ts'
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 import { toyMachine } from '../world/toy.ts'
 import { createEndpointProgram } from './etcd-v2/endpoint.ts'
 import type { EndpointEffect } from './etcd-v2/endpoint-rules.ts'
@@ -69,7 +69,7 @@ function requestThroughEndpoint(
     bugs: [],
   }
   const programs = [eraseProgramTypes(createEndpointProgram(config)), eraseProgramTypes(registry)]
-  const world = World.create(worldConfig, run, { programs })
+  const world = SimulatedWorld.create(worldConfig, run, { programs })
   const start = { kind: 'start', env: {}, args: [] } as const
   world.apply({ ...start, machine: 'disc', program: 'endpoint' })
   for (const machine of ['e1', 'e2']) world.apply({ ...start, machine, program: 'registry' })

@@ -2,8 +2,8 @@
 // The built-in scenarios and the documented examples pass with any seed, unless they fix theirs.
 
 import { expect, test } from 'vitest'
-import { builtinScenarios } from '../../src/frontends/files/package.ts'
 import { simulate } from '../../src/frontends/testing/testing.ts'
+import { builtinScenarios } from '../../src/harness/files/package.ts'
 import type { ScenarioArgument } from '../../src/harness/scenario/build.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'

@@ -6,7 +6,7 @@ import type { Headers, Method } from '../../src/sim/network/http.ts'
 import type { Action } from '../../src/world/actions/action.ts'
 import { DEFAULT_NETWORK } from '../../src/world/config.ts'
 import type { TraceRecord, WorldSink } from '../../src/world/trace-record.ts'
-import { World, type WorldExtensions } from '../../src/world/world.ts'
+import { SimulatedWorld, type WorldExtensions } from '../../src/world/world.ts'
 import { toyMachine } from '../world/toy.ts'
 
 /** Machines without user-data, in member order. */
@@ -101,14 +101,14 @@ class ClusterSink implements WorldSink {
 
 /** An etcd 3.4 cluster with the v2 API enabled, bootstrapped with `--initial-cluster`. */
 export class SmallCluster {
-  readonly world: World
+  readonly world: SimulatedWorld
   private readonly sink: ClusterSink
   private readonly machines: readonly MachineName[]
   private requestCount: number
 
   private constructor(
     machines: readonly MachineName[],
-    createWorld: (sink: ClusterSink) => World,
+    createWorld: (sink: ClusterSink) => SimulatedWorld,
     from?: SmallCluster,
   ) {
     this.machines = machines
@@ -134,7 +134,7 @@ export class SmallCluster {
       bugs: extensions.bugs?.map(({ name }) => name) ?? [],
     } as const
     const cluster = new SmallCluster(machines, (sink) =>
-      World.create(worldConfig, sink, extensions),
+      SimulatedWorld.create(worldConfig, sink, extensions),
     )
     for (const machine of machines) cluster.apply(cluster.startAction(machine))
     cluster.wait(BOOTSTRAP_TIME_US)

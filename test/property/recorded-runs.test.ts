@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { ms } from '../../src/base/time.ts'
 import { type Scenario, Simulation, scenario, seconds } from '../../src/index.ts'
 import type { Action } from '../../src/world/actions/action.ts'
-import { threeMachines } from '../harness/run/small-scenario.ts'
+import { threeMachines } from '../harness/engine/small-scenario.ts'
 import { roundTrip } from '../harness/scenario/round-trip.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 

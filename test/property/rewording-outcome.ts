@@ -1,5 +1,5 @@
+import { Simulation } from '../../src/harness/engine/simulation.ts'
 import { evaluateRun } from '../../src/harness/run/run.ts'
-import { Simulation } from '../../src/harness/run/simulation.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
 
 /**

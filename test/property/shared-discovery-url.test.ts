@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
-import { Simulation } from '../../src/harness/run/simulation.ts'
+import { Simulation } from '../../src/harness/engine/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/actions/action.ts'
 import type { TraceRecord } from '../../src/world/trace-record.ts'

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
-import { PACKAGE_FOLDER as root } from '../../src/frontends/files/package.ts'
-import { toUserShell } from '../../src/frontends/files/platform.ts'
+import { PACKAGE_FOLDER as root } from '../../src/harness/files/package.ts'
+import { toUserShell } from '../../src/harness/files/platform.ts'
 import { createBundledPackage } from '../support/bundled-package.ts'
 
 const { dist, metafile } = await createBundledPackage()

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { thirdPartyNotices } from '../../scripts/build/notices.ts'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 test('lists each bundled package once, with its copyright line', () => {
   const notices = thirdPartyNotices(PACKAGE_FOLDER, [

@@ -16,7 +16,7 @@ test.each(Object.entries(REFERENCE_PAGES))('docs/reference/%s is current', (file
 
 test('the headings of the troubleshooting page are current in the report', () =>
   expect(generateHeadingsModule()).toMatchFileSnapshot(
-    '../../src/harness/run/report/troubleshooting-headings.ts',
+    '../../src/harness/report/troubleshooting-headings.ts',
   ))
 
 test('the departures in docs/fidelity.md are current', () =>

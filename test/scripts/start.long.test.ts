@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 import { fullTest } from '../support/long-suite.ts'
 
 /** Creates a checkout whose CLI prints a constant from another source file, and its first argument. */

@@ -69,10 +69,10 @@ longTest.each(listSeeds(21))('the operation of seed %s fails on a slow network',
 longTest('a fork in the middle of a workload continues like the original', () => {
   const { run } = generateCases({ etcdVersion: '3.4', kinds: ['membership'] }, '1').run()
   const simulation = Simulation.start(run.scenario)
-  while ((simulation.workloads[0]?.completed ?? 0) < 5 && simulation.now < run.end.at)
-    simulation.runUntil(simulation.nextEventAt + 1)
+  while ((simulation.world.startedWorkloads[0]?.completed ?? 0) < 5 && simulation.now < run.end.at)
+    simulation.runUntil(simulation.world.nextEventAt + 1)
 
-  expect(simulation.workloads[0]?.isFinished).toBe(false)
+  expect(simulation.world.startedWorkloads[0]?.isFinished).toBe(false)
   for (const copy of [simulation.fork(), simulation]) {
     copy.runUntil(run.end.at)
     expect(copy.fingerprint).toBe(run.fingerprint)

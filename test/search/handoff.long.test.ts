@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../src/base/time.ts'
 import { ETCD_VERSIONS } from '../../src/base/version.ts'
-import { loadScenario } from '../../src/frontends/files/load-scenario.ts'
 import { check, eventually, simulate, type World } from '../../src/frontends/testing/testing.ts'
+import { loadScenario } from '../../src/harness/files/load-scenario.ts'
 import { runScenario, scenario } from '../../src/index.ts'
 import { FAULT_KINDS } from '../../src/search/faults/catalogue.ts'
 import { type FaultOptions, toMicros } from '../../src/search/faults/space.ts'
@@ -110,7 +110,7 @@ describe('a generated replacement', () => {
       async (world) => {
         await world.apply({ stop: 'm3' })
         await world.advance('1m')
-        if (world.simulation.replacements.length > 0) throw new Error('my own error')
+        if (world.simulation.world.replacements.length > 0) throw new Error('my own error')
       },
     )
 

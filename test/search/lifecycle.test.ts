@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { minutes } from '../../src/base/time.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
-import { observeBaseline } from '../../src/harness/run/verdict/baseline.ts'
+import { observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { documentFromText, edit, set } from '../../src/search/document.ts'
 import { toMicros } from '../../src/search/faults/space.ts'
@@ -113,7 +113,7 @@ duration: 8d10s`
     const document = documentFromText(text, { file: 'c.yaml', read: () => undefined })
     const { simulation, decision } = runGeneratedBaseline(document, {}, ['m1', 'm2', 'm3'])
 
-    expect(simulation.executedEventCount).toBeLessThan(1.1 * MAX_GENERATED_EVENTS)
+    expect(simulation.world.executedEventCount).toBeLessThan(1.1 * MAX_GENERATED_EVENTS)
     expect(decision.failures).toEqual([])
   },
 )

@@ -111,7 +111,9 @@ test('a test with a body passes beside faults that never end', async () => {
 
   await check(3, { seed: 1, runs: 8, faults }, async (world) => {
     await world.advance('60s')
-    sizes.add(world.simulation.activeFaults.filter(({ action }) => action.lastsForever).length)
+    sizes.add(
+      world.simulation.world.activeFaults.filter(({ action }) => action.lastsForever).length,
+    )
   })
 
   expect([...sizes].sort()).toEqual([0, 1])

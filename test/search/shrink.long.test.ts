@@ -1,6 +1,6 @@
 import { assert, expect, test } from 'vitest'
 import { detectBug, shrinkDetectedBug } from '../../scripts/bench/bug-detection.ts'
-import { signatureOf } from '../../src/harness/run/failure.ts'
+import { signatureOf } from '../../src/harness/engine/failure.ts'
 import { runScenario } from '../../src/index.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
 import { parseText } from './subjects.ts'

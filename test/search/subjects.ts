@@ -1,5 +1,5 @@
-import type { Exemption } from '../../src/harness/run/verdict/exemption.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import type { Exemption } from '../../src/harness/verdict/exemption.ts'
 import { runScenario } from '../../src/index.ts'
 import { documentFromText, type ScenarioDocument } from '../../src/search/document.ts'
 import {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Metafile } from 'esbuild'
 import { bundlePackage } from '../../scripts/build/bundle.ts'
-import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 export interface BundledPackage {
   /** The folder with etcdsim.js, worker.js and the entry points of the library. */

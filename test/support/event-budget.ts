@@ -11,7 +11,7 @@ const MAX_EVENTS_PER_TEST = 5000
 const MAX_SHARED_EVENTS = 50_000
 
 /** A served cluster follows the real clock, so the number of its events varies. */
-const EXEMPT_FOLDER = 'test/frontends/serve/'
+const EXEMPT_FOLDER = 'test/interop/serve/'
 
 function requireWithinBudget(subject: string, events: number, budget: number): void {
   if (events <= budget) return

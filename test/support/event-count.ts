@@ -1,12 +1,12 @@
 // Counts events for event-budget.ts. Vitest evaluates a setup file again for each test file, but this
 // module only once, so `step` is wrapped only once.
 
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 
 let events = 0
 
-const { step } = World.prototype
-World.prototype.step = function () {
+const { step } = SimulatedWorld.prototype
+SimulatedWorld.prototype.step = function () {
   events += 1
   return step.call(this)
 }

@@ -6,8 +6,8 @@ import {
   type ResponseOf,
 } from '../../src/etcd/api/methods.ts'
 import type { MessageInit } from '../../src/etcd/api/schema.ts'
-import { encodeGrpcFrames } from '../../src/wire/grpc/framing.ts'
-import { decodeMessage, encodeMessage } from '../../src/wire/grpc/protobuf.ts'
+import { encodeGrpcFrames } from '../../src/interop/wire/grpc/framing.ts'
+import { decodeMessage, encodeMessage } from '../../src/interop/wire/grpc/protobuf.ts'
 
 /** A request message, or its encoding. */
 type Request<M extends MethodName> = MessageInit<RequestOf<M>> | Uint8Array

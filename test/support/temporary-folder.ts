@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestProject } from 'vitest/node'
-import { toPortablePath } from '../../src/frontends/files/platform.ts'
+import { toPortablePath } from '../../src/harness/files/platform.ts'
 
 /**
  * Global setup: points `tmpdir()` at a new directory and removes it after all tests. In the suites

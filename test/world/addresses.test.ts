@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { renderRunJournal } from '../../src/harness/run/view/journal.ts'
+import { renderRunJournal } from '../../src/harness/view/journal.ts'
 import { runScenario, scenario } from '../../src/index.ts'
 
 test.each([

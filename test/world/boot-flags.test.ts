@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { recordsOf } from '../../src/harness/run/run-view.ts'
+import { recordsOf } from '../../src/harness/engine/run-view.ts'
 import { Simulation } from '../../src/index.ts'
 import { parseText, runText } from '../search/subjects.ts'
 import { longTest } from '../support/long-suite.ts'

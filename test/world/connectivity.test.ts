@@ -8,7 +8,7 @@ const ALL = ['m1', 'm2', 'm3']
 function observe(settings: string) {
   const simulation = Simulation.start(parse(`cluster: 3\n${settings}\nduration: 5s`))
   simulation.runUntil('2s')
-  const { connectivity } = simulation
+  const { connectivity } = simulation.world
   return [connectivity.canHear('m1', 'm2'), connectivity.findLargestGroup(ALL).join()]
 }
 

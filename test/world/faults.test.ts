@@ -11,7 +11,7 @@ import { handleNext } from '../../src/world/dispatch.ts'
 import { connectMachine } from '../../src/world/power.ts'
 import { ProcessHost } from '../../src/world/processes/process-host.ts'
 import { createProgramTable } from '../../src/world/processes/programs.ts'
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 import { RequestWorld } from '../sim/network/request-world.ts'
 import { IDLE_34 } from '../support/idle-34.ts'
 import { longTest, propertyRuns } from '../support/long-suite.ts'
@@ -304,7 +304,7 @@ longTest('a fault expires on time even when idle periods are fast-forwarded', ()
   const slow = { kind: 'delay', from: 'm1', to: '*', byUs: ms(5), durationUs: minutes(8) } as const
   const simulate = (isComplete: boolean) => {
     const tape = new RecordingSink()
-    const world = World.create(IDLE_34, tape)
+    const world = SimulatedWorld.create(IDLE_34, tape)
     world.schedule(minutes(3), slow)
     world.runUntil(minutes(12), { isComplete })
     const ends = tape.events.filter(({ event }) => event.kind === 'fault.healed')

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
-import { compile } from '../../src/harness/run/compile.ts'
+import { compile } from '../../src/harness/engine/compile.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/actions/action.ts'
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../support/coreos-example.ts'
 import { longTest, sampleCases } from '../support/long-suite.ts'
 import { freezeAll, sharedBetween } from './shared.ts'
 import { NULL_SINK, toyWorld } from './toy.ts'
 
 /** Three etcd 0.4 machines that bootstrap and serve requests under various faults. */
-function etcdWorld(): World {
+function etcdWorld(): SimulatedWorld {
   const definition = scenario({
     title: 'Three machines',
     'etcd-version': '0.4',
@@ -24,7 +24,7 @@ function etcdWorld(): World {
     })),
     duration: '60s',
   })
-  const world = World.create(compile(definition, {}), NULL_SINK)
+  const world = SimulatedWorld.create(compile(definition, {}), NULL_SINK)
   for (let second = 4; second < 40; second += 1) world.schedule(seconds(second), write(second))
   world.schedule(seconds(12), { kind: 'crash', machine: 'm1', disk: 'torn' })
   world.schedule(seconds(14), { kind: 'packet-loss', from: 'm2', to: 'm3', perMillion: 300_000 })
@@ -58,7 +58,7 @@ function write(second: number): Action {
 
 interface Case {
   readonly name: string
-  readonly create: () => World
+  readonly create: () => SimulatedWorld
   readonly forkTimes: readonly number[]
   readonly end: number
 }

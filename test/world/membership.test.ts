@@ -12,7 +12,7 @@ const MOVE = `
 function listConfigurations(text: string): readonly string[] {
   const simulation = Simulation.start(parseText(text))
   simulation.runToEnd()
-  return simulation.membership.history.map(({ members }) => members.join(' '))
+  return simulation.world.membership.history.map(({ members }) => members.join(' '))
 }
 
 test('a request without `to` goes to the current members, also in a saved scenario', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { seconds } from '../../src/base/time.ts'
 import type { Program } from '../../src/sim/host/program.ts'
 import { eraseProgramTypes } from '../../src/world/processes/programs.ts'
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 import { eventsOfKind, RecordingSink, TOYS, toyWorldConfig } from './toy.ts'
 
 /** Listens on each port in its arguments and emits the results. */
@@ -20,7 +20,7 @@ const opener: Program<{ readonly count: number }> = {
 
 class Ports {
   private readonly tape = new RecordingSink()
-  private readonly world = World.create(toyWorldConfig('s'), this.tape, {
+  private readonly world = SimulatedWorld.create(toyWorldConfig('s'), this.tape, {
     programs: [...TOYS, eraseProgramTypes(opener)],
   })
 
@@ -34,7 +34,7 @@ class Ports {
     return last?.results ?? []
   }
 
-  do(action: Parameters<World['apply']>[0]): this {
+  do(action: Parameters<SimulatedWorld['apply']>[0]): this {
     this.world.apply(action)
     return this
   }

@@ -4,7 +4,7 @@ import type { DiskCrashMode } from '../../src/machine/init/event.ts'
 import { TORN_RECORD } from '../../src/sim/host/disk.ts'
 import { eraseProgramTypes } from '../../src/world/processes/programs.ts'
 import { FanOut } from '../../src/world/trace/fan-out.ts'
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 import { longTest } from '../support/long-suite.ts'
 import {
   eventsOfKind,
@@ -182,7 +182,7 @@ test.each([
   ['Date.now', () => Number(process.hrtime.bigint() % 1000n) + (Date.now() % 7)],
 ])('a program that reads %s gets different fingerprints in two runs', (_, readOutside) => {
   const fingerprints = [1, 2].map(() => {
-    const world = World.create(toyWorldConfig('s'), NULL_SINK, {
+    const world = SimulatedWorld.create(toyWorldConfig('s'), NULL_SINK, {
       programs: [...TOYS, eraseProgramTypes(leaky(readOutside))],
     })
     world.apply({ kind: 'start', machine: 'a', program: 'leaky', env: {}, args: [] })
@@ -254,7 +254,7 @@ test('rejects more machines than the network supports', () => {
     .flat()
     .slice(0, 4095)
 
-  expect(() => World.create({ ...worldConfig, machines }, NULL_SINK)).toThrow(
+  expect(() => SimulatedWorld.create({ ...worldConfig, machines }, NULL_SINK)).toThrow(
     'Too many machines: 4095.',
   )
 })

@@ -6,7 +6,7 @@ import type { ExchangeId } from '../../src/sim/network/http.ts'
 import { DEFAULT_NETWORK, type MachineConfig, type WorldConfig } from '../../src/world/config.ts'
 import { eraseProgramTypes } from '../../src/world/processes/programs.ts'
 import type { TraceRecord, WorldSink } from '../../src/world/trace-record.ts'
-import { World } from '../../src/world/world.ts'
+import { SimulatedWorld } from '../../src/world/world.ts'
 
 /** A sink that stores all events and counts packets. */
 export class RecordingSink implements WorldSink {
@@ -209,8 +209,8 @@ export function toyWorld(
   seed: string,
   sink: WorldSink,
   extra: readonly Program<never>[] = [],
-): World {
-  return World.create(toyWorldConfig(seed), sink, {
+): SimulatedWorld {
+  return SimulatedWorld.create(toyWorldConfig(seed), sink, {
     programs: [...TOYS, ...extra.map(eraseProgramTypes)],
   })
 }

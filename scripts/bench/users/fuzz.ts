@@ -3,7 +3,7 @@ import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2
 import { clientHistory } from '../../../src/analysis/linearizability/v2-history.ts'
 import { assert, assertDefined } from '../../../src/base/assert.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { Simulation } from '../../../src/harness/engine/simulation.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
 import {
   machineFaults,

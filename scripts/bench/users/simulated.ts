@@ -1,7 +1,7 @@
 import { assert } from '../../../src/base/assert.ts'
 import { days, type SimTime, seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { Simulation } from '../../../src/harness/engine/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
 import { TOKEN, USER_DATA } from '../../../test/support/coreos-example.ts'

@@ -1,5 +1,5 @@
 import { cpus } from 'node:os'
-import type { Benchmark } from '../main.ts'
+import type { Benchmark } from '../benchmark.ts'
 import { showProgress } from '../progress.ts'
 import { measureInSubprocess } from '../subprocess.ts'
 import type { Cost } from './cost.ts'

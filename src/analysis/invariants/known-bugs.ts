@@ -3,7 +3,7 @@
 //
 // - An invariant that sees the cause itself, and the version profile of the member, reports a
 //   violation with `knownBug`. The `Checker` keeps it as an exemption, which does not fail the run.
-// - A rule in harness/run/verdict/known-bugs/ finds the cause in the trace of a run that has failed.
+// - A rule in harness/verdict/known-bugs/ finds the cause in the trace of a run that has failed.
 //
 // Each bug has a scenario in scenarios/upstream/, and a row in docs/reference/known-bugs.md.
 

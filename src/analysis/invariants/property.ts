@@ -1,4 +1,4 @@
-// Properties of a cluster's state: a name and a predicate, as in Stateright. In harness/run/,
+// Properties of a cluster's state: a name and a predicate, as in Stateright. In harness/engine/,
 // properties.ts creates them, property-monitor.ts evaluates them, and cluster-view.ts provides the view.
 
 import { describeArgument } from '../../base/arguments.ts'

@@ -1,5 +1,5 @@
 // `analysis/render` turns traces and simulation state into text and diagrams. It does no I/O;
-// `harness/run/view` passes it the data of a run.
+// `harness/view` passes it the data of a run.
 //
 // This file and the other `format-*` files describe one event or action. journal.ts,
 // reach-table.ts, divergence.ts and mermaid.ts each render one view, and line.ts

@@ -1,6 +1,6 @@
 import { formatIssue, type Issue, SimError } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
-import { toPortablePath } from '../files/platform.ts'
+import { toPortablePath } from '../../harness/files/platform.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
 /** Maximum number of issues to print. The rest are only counted. */

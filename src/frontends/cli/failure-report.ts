@@ -1,6 +1,6 @@
-import { formatReport } from '../../harness/run/report/format-report.ts'
+import { locateTroubleshootingPage } from '../../harness/files/package.ts'
+import { formatReport } from '../../harness/report/format-report.ts'
 import type { Run } from '../../harness/run/run.ts'
-import { locateTroubleshootingPage } from '../files/package.ts'
 import { withProgramName } from './program-name.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 

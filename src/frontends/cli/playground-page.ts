@@ -5,10 +5,10 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
+import { IncludedFiles, readDocument } from '../../harness/files/load-scenario.ts'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../harness/files/package.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import { decodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
-import { IncludedFiles, readDocument } from '../files/load-scenario.ts'
-import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../files/package.ts'
 import { SCENARIO_FILE } from '../playground/documents.ts'
 import {
   type CustomScenario,

@@ -1,5 +1,5 @@
 import { basename, relative } from 'node:path'
-import { quotePath, toUserShell } from '../files/platform.ts'
+import { quotePath, toUserShell } from '../../harness/files/platform.ts'
 
 /**
  * Matches the path of the installed program: the link that npm creates or, on Windows, the file

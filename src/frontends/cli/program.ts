@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander'
 import { findClosestName } from '../../base/text/suggest.ts'
-import { builtinScenarios, packageVersion } from '../files/package.ts'
+import { builtinScenarios, packageVersion } from '../../harness/files/package.ts'
 import { defineCommands } from './command-definitions.ts'
 import { type ExitCode, resolveOutputWidth, type Terminal } from './terminal.ts'
 

@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import { Simulation } from '../../harness/run/simulation.ts'
+import { Simulation } from '../../harness/engine/simulation.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import { openScenario } from './open-scenario.ts'
 import { loadTraceFile } from './saved-trace.ts'

@@ -3,10 +3,10 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { errorMessage, throwIssue, unlessInvalid } from '../../base/errors.ts'
+import { readDocument, resolveIncludedFile } from '../../harness/files/load-scenario.ts'
+import { toPortablePath } from '../../harness/files/platform.ts'
+import { toRealPath } from '../../harness/files/real-path.ts'
 import { isUserData } from '../../harness/scenario/lint-document.ts'
-import { readDocument, resolveIncludedFile } from '../files/load-scenario.ts'
-import { toPortablePath } from '../files/platform.ts'
-import { toRealPath } from '../files/real-path.ts'
 import type { SkippedFile } from './error-handler.ts'
 import { pathKind } from './path-kind.ts'
 

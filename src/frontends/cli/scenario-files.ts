@@ -3,13 +3,13 @@ import { throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { LoadedScenario } from '../../harness/files/load-scenario.ts'
+import { builtinPath, builtinScenarios, PACKAGE_FOLDER } from '../../harness/files/package.ts'
+import { toPortablePath } from '../../harness/files/platform.ts'
 import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
 import { parseFuzzName } from '../../search/clusters/names.ts'
-import type { LoadedScenario } from '../files/load-scenario.ts'
-import { builtinPath, builtinScenarios, PACKAGE_FOLDER } from '../files/package.ts'
-import { toPortablePath } from '../files/platform.ts'
 import { pathKind } from './path-kind.ts'
 
 /** A resolved scenario argument. */
@@ -39,7 +39,7 @@ export async function loadResolvedFile(
     })
     return { scenario, warnings: [], includedFiles: new Map() }
   }
-  const { loadScenarioWithWarnings } = await import('../files/load-scenario.ts')
+  const { loadScenarioWithWarnings } = await import('../../harness/files/load-scenario.ts')
   onRead?.(path)
   return loadScenarioWithWarnings(path, displayName, etcdVersion, onRead)
 }

@@ -20,8 +20,8 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
+import { toRealPath } from '../../harness/files/real-path.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
-import { toRealPath } from '../files/real-path.ts'
 import { pathKind } from './path-kind.ts'
 
 export interface OutputFile {

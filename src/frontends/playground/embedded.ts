@@ -1,6 +1,6 @@
 // The data that the CLI adds to the built page, as JSON in a script element.
 
-import type { RunFailure } from '../../harness/run/failure.ts'
+import type { RunFailure } from '../../harness/engine/failure.ts'
 import type { RunSpec } from './run-spec.ts'
 
 /** The ID of the script element. */

@@ -1,12 +1,8 @@
 import { buildFrames, type Frame } from '../../analysis/render/playback/frames.ts'
-import { listClusters } from '../../harness/run/report/outcome.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
-import {
-  computeTwoWorlds,
-  type TwoWorlds,
-  type WorldsStep,
-} from '../../harness/run/view/two-worlds.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
+import { listClusters } from '../../harness/report/outcome.ts'
 import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
+import { computeTwoWorlds, type TwoWorlds, type WorldsStep } from '../../harness/view/two-worlds.ts'
 import { buildScenario } from './build-scenario.ts'
 import { type PlaygroundRun, type PlayResult, play } from './play.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'

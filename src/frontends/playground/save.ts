@@ -1,11 +1,11 @@
 import { renderAsciicast } from '../../analysis/render/walk/asciicast.ts'
 import type { Run } from '../../harness/run/run.ts'
-import { serializeTrace } from '../../harness/run/view/trace.ts'
-import { renderWalkthroughSections } from '../../harness/run/view/walk.ts'
 import {
   type SerializedScenario,
   serializeScenario,
 } from '../../harness/scenario/serialize/serialize.ts'
+import { serializeTrace } from '../../harness/view/trace.ts'
+import { renderWalkthroughSections } from '../../harness/view/walk.ts'
 import { execute } from './execute.ts'
 import { withObservedAssertions } from './regression.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'

@@ -2,8 +2,8 @@
 
 import { batch, useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
-import type { WorldState, WorldsStep } from '../../harness/run/view/two-worlds.ts'
 import { findNextScenario, TWO_WORLDS } from '../../harness/scenario/lessons.ts'
+import type { WorldState, WorldsStep } from '../../harness/view/two-worlds.ts'
 import type { PlaygroundRun } from './play.ts'
 import type { TwoWorldsRun, WorldPicture } from './play-two-worlds.ts'
 import { load, nextStep, previousStep, seek } from './player/player.ts'

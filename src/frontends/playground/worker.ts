@@ -2,7 +2,7 @@
 
 import type { Issue } from '../../base/errors.ts'
 import { errorMessage } from '../../base/errors.ts'
-import type { Report } from '../../harness/run/report/report.ts'
+import type { Report } from '../../harness/report/report.ts'
 import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { UntimedStep } from './added-step.ts'

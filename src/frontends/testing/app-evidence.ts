@@ -1,15 +1,15 @@
 // Evidence that the applications of a test ran. The verdict uses it in addition to the evidence
-// from harness/run/verdict/evidence, which has no access to applications.
+// from harness/verdict/evidence, which has no access to applications.
 
 import { basename } from 'node:path'
 import { seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { endSentence, type FailureFacts } from '../../harness/run/failure.ts'
-import type { Finding } from '../../harness/run/verdict/evidence/finding.ts'
+import { endSentence, type FailureFacts } from '../../harness/engine/failure.ts'
+import type { Finding } from '../../harness/verdict/evidence/finding.ts'
+import { formatExit, type ProcessRecord, type RunningApp } from '../../interop/apps/runtime/apps.ts'
+import type { Runtime } from '../../interop/apps/runtime/process.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { findSourceLocation } from './failure.ts'
-import { formatExit, type ProcessRecord, type RunningApp } from './runtime/apps.ts'
-import type { Runtime } from './runtime/process.ts'
 
 /** What one application did on one host, across its restarts. */
 export interface AppEvidence {

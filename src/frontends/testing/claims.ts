@@ -2,8 +2,8 @@
 // that a known upstream bug has left stuck.
 
 import { SimError } from '../../base/errors.ts'
+import type { Timeline } from '../../interop/apps/timeline.ts'
 import { InvariantViolationError, isArgumentError, toError } from './failure.ts'
-import type { Timeline } from './timeline.ts'
 
 type Claim = 'safety' | 'progress'
 

@@ -13,27 +13,27 @@ import {
   type RunFailure,
   signatureOf,
   toRunFailures,
-} from '../../harness/run/failure.ts'
-import type { ClientRow } from '../../harness/run/report/events.ts'
+} from '../../harness/engine/failure.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
+import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
+import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
+import type { ClientRow } from '../../harness/report/events.ts'
+import { formatFacts, formatReport } from '../../harness/report/format-report.ts'
+import { createFailureReport, type Report } from '../../harness/report/report.ts'
+import { listKeyChanges } from '../../harness/report/writes.ts'
+import { evaluateRun, type Run } from '../../harness/run/run.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
 import {
   formatCause,
   formatFailure,
   formatFailures,
-} from '../../harness/run/report/format-failures.ts'
-import { formatFacts, formatReport } from '../../harness/run/report/format-report.ts'
-import { createFailureReport, type Report } from '../../harness/run/report/report.ts'
-import { listKeyChanges } from '../../harness/run/report/writes.ts'
-import { evaluateRun, type Run } from '../../harness/run/run.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
-import type { Decision } from '../../harness/run/verdict/verdict.ts'
-import { serializeTrace } from '../../harness/run/view/trace.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { Step } from '../../harness/scenario/schema.ts'
-import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
-import { locateTroubleshootingPage, packageVersion } from '../files/package.ts'
-import { toPortablePath, toUserShell } from '../files/platform.ts'
+} from '../../harness/verdict/format-failures.ts'
+import type { Decision } from '../../harness/verdict/verdict.ts'
+import { serializeTrace } from '../../harness/view/trace.ts'
+import type { Timeline } from '../../interop/apps/timeline.ts'
 import type { Replay, TestIdentity } from './replay.ts'
-import type { Timeline } from './timeline.ts'
 
 /** Directory for the scenario files of failed tests, relative to the working directory. */
 const OUTPUT_DIR = '.etcdsim'

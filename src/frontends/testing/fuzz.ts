@@ -15,8 +15,12 @@ import { assertDefined } from '../../base/assert.ts'
 import { unlessInvalid } from '../../base/errors.ts'
 import { hashToHexId } from '../../base/hash.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
+import {
+  SIMULATION_OPTIONS,
+  type SimulationOptions,
+} from '../../harness/engine/simulation-options.ts'
+import { loadScenario } from '../../harness/files/load-scenario.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
-import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
 import { type Extensions, extensionsOf, findMainFailure } from '../../search/attempt.ts'
 import { COVERAGE_POINTS, collectCoverage } from '../../search/coverage.ts'
@@ -27,9 +31,8 @@ import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
 import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
-import { loadScenario } from '../files/load-scenario.ts'
 import { createScenarioError, writeOutput } from './failure.ts'
-import { blameArbitrary, type Drawn, draw, isArbitrary } from './faults/arbitrary.ts'
+import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
 import {
   readLimits,

@@ -3,11 +3,13 @@
 import { unlessInvalid } from '../../base/errors.ts'
 import { type Duration, formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
+import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
+import { isClusterUp } from '../../interop/apps/cluster.ts'
 import {
   documentFromScenario,
   edit,
@@ -23,8 +25,6 @@ import {
   runBaseline,
 } from '../../search/scenario-cases.ts'
 import { latestBootOf } from '../../world/config.ts'
-import { loadScenarioArgument } from '../files/load-scenario.ts'
-import { isClusterUp } from './cluster.ts'
 
 /** A scenario without a `duration` ends this long after its last boot, step or expectation. */
 const DEFAULT_TAIL_US = seconds(30)

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
-import type { Baseline } from '../../harness/run/verdict/baseline.ts'
+import { toPortablePath } from '../../harness/files/platform.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { toPortablePath } from '../files/platform.ts'
+import type { Baseline } from '../../harness/verdict/baseline.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */
 export interface TestIdentity {

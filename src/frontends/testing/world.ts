@@ -21,28 +21,17 @@ import {
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { formatOverrun, formatTimeMs } from '../../harness/run/assertions/actual.ts'
-import { followersOf, leaderOf } from '../../harness/run/assertions/state.ts'
-import { LazyClusterView } from '../../harness/run/cluster-view.ts'
+import { formatOverrun, formatTimeMs } from '../../harness/engine/assertions/actual.ts'
+import { followersOf, leaderOf } from '../../harness/engine/assertions/state.ts'
+import { LazyClusterView } from '../../harness/engine/cluster-view.ts'
 import {
   type ExpectationResult,
   evaluateNow,
   markIfIdle,
-} from '../../harness/run/expectation-monitor.ts'
-import type { RunWarning } from '../../harness/run/failure.ts'
-import { formatFailures } from '../../harness/run/report/format-failures.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
+} from '../../harness/engine/expectation-monitor.ts'
+import type { RunWarning } from '../../harness/engine/failure.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
-import type { Baseline } from '../../harness/run/verdict/baseline.ts'
-import type { Exemption } from '../../harness/run/verdict/exemption.ts'
-import { needsWorkingCluster } from '../../harness/run/verdict/known-bugs/explain.ts'
-import { recoverAndDecide } from '../../harness/run/verdict/search-verdict.ts'
-import {
-  decideVerdict,
-  type Evidence,
-  type Verdict,
-  type VerdictOptions,
-} from '../../harness/run/verdict/verdict.ts'
 import {
   parseAssertions,
   parseSteps,
@@ -51,9 +40,17 @@ import {
 import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { latestBootOf } from '../../world/config.ts'
-import type { EventKind, EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
-import { flattenRecord } from '../../world/trace/ndjson.ts'
+import type { Baseline } from '../../harness/verdict/baseline.ts'
+import type { Exemption } from '../../harness/verdict/exemption.ts'
+import { formatFailures } from '../../harness/verdict/format-failures.ts'
+import { needsWorkingCluster } from '../../harness/verdict/known-bugs/explain.ts'
+import { recoverAndDecide } from '../../harness/verdict/search-verdict.ts'
+import {
+  decideVerdict,
+  type Evidence,
+  type Verdict,
+  type VerdictOptions,
+} from '../../harness/verdict/verdict.ts'
 import {
   type App,
   createService,
@@ -63,19 +60,32 @@ import {
   type Service,
   type ServiceOptions,
   toAppSpec,
-} from './app.ts'
+} from '../../interop/apps/app.ts'
+import {
+  clientUrl,
+  formatClusterStatus,
+  isClusterUp,
+  requireHost,
+} from '../../interop/apps/cluster.ts'
+import { type Condition, requireHolds } from '../../interop/apps/condition.ts'
+import { PendingCalls } from '../../interop/apps/pending-calls.ts'
+import type { AppSpec, Apps, RunningApp } from '../../interop/apps/runtime/apps.ts'
+import {
+  currentProcess,
+  outsideApps,
+  type Runtime,
+  throwOutsideApp,
+} from '../../interop/apps/runtime/process.ts'
+import type { Scheduler } from '../../interop/apps/runtime/scheduler.ts'
+import type { TestProcess } from '../../interop/apps/runtime/test-process.ts'
+import { V3Client, type V3Options } from '../../interop/apps/v3.ts'
+import { latestBootOf } from '../../world/config.ts'
+import type { EventKind, EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
+import { flattenRecord } from '../../world/trace/ndjson.ts'
 import { type AppEvidence, type AppEvidenceOptions, examineApps } from './app-evidence.ts'
 import { markClaim } from './claims.ts'
-import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
-import { type Condition, requireHolds } from './condition.ts'
 import { toError, VerdictError } from './failure.ts'
-import type { FaultSchedule } from './faults/schedule.ts'
-import { PendingCalls } from './pending-calls.ts'
-import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
-import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
-import type { Scheduler } from './runtime/scheduler.ts'
-import type { TestProcess } from './runtime/test-process.ts'
-import { V3Client, type V3Options } from './v3.ts'
+import type { FaultSchedule } from './fault-schedule.ts'
 
 /** Creates the runner of a test's steps, and wakes it when a request or a change of members that it awaits has a result. */
 function createStepRunner(scheduler: Scheduler): StepRunner {
@@ -220,7 +230,7 @@ export class World {
    * or have a leader. Until there is one, the machines that are meant to bootstrap it.
    */
   get members(): readonly string[] {
-    return this.scheduler.lagging.membership.current.members.slice()
+    return this.scheduler.lagging.world.membership.current.members.slice()
   }
 
   /**
@@ -346,7 +356,7 @@ export class World {
 
   /** Returns `machines` and the members that joined later, except those that were removed and not added again. */
   private listDefaultHosts(): readonly string[] {
-    const { membership, replacements } = this.scheduler.lagging
+    const { membership, replacements } = this.scheduler.lagging.world
     const stays = (name: string) =>
       !(name in membership.current.removed) || replacements.includes(name)
     return [...new Set([...this.machines.filter(stays), ...this.members])]
@@ -697,7 +707,7 @@ export class World {
     if (name === 'leader') return [leaderOf(this.simulation) ?? []].flat()
     if (name === 'follower') return followersOf(this.simulation).slice(0, 1)
     if (name === 'followers') return followersOf(this.simulation)
-    return this.scheduler.lagging.machinesOf(name)
+    return this.scheduler.lagging.world.machinesOf(name)
   }
 
   private requireV3Api(): void {

@@ -3,9 +3,9 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import type { ObservedMessage } from '../../world/raft-history.ts'
 import type { WorldSink } from '../../world/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/view.ts'
-import { World } from '../../world/world.ts'
+import { SimulatedWorld } from '../../world/world.ts'
+import { type CompileOptions, compile, createWorldExtensions } from '../engine/compile.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type CompileOptions, compile, createWorldExtensions } from './compile.ts'
 
 /** A replay only inspects state, so it discards all events. */
 const NULL_SINK: WorldSink = { emit: () => undefined }
@@ -22,7 +22,11 @@ export function replayRaftMessages(
   options: CompileOptions,
   end: { readonly now: SimTime; readonly fingerprint: string },
 ): readonly ObservedMessage[] {
-  const world = World.create(compile(scenario, options), NULL_SINK, createWorldExtensions(options))
+  const world = SimulatedWorld.create(
+    compile(scenario, options),
+    NULL_SINK,
+    createWorldExtensions(options),
+  )
   const observer = world.observeRaft()
   world.runUntil(end.now)
   return world.fingerprint === end.fingerprint ? observer.history.messages : []
@@ -31,12 +35,16 @@ export function replayRaftMessages(
 /** Replays a scenario and seeks forwards or backwards to inspect its state at any time. */
 export class Replay {
   /** Forks of the world, in order of time. The first one has handled no event. */
-  private readonly checkpoints: World[]
-  private world: World
+  private readonly checkpoints: SimulatedWorld[]
+  private world: SimulatedWorld
 
   /** @throws {SimError} BUG_UNKNOWN, PRNG_MISSING_SEED. */
   constructor(scenario: Scenario, options: CompileOptions = {}) {
-    this.world = World.create(compile(scenario, options), NULL_SINK, createWorldExtensions(options))
+    this.world = SimulatedWorld.create(
+      compile(scenario, options),
+      NULL_SINK,
+      createWorldExtensions(options),
+    )
     this.checkpoints = [this.world.fork(NULL_SINK)]
   }
 
@@ -59,7 +67,7 @@ export class Replay {
   }
 
   /** Returns the latest checkpoint that is not later than `time`. */
-  private checkpointAt(time: SimTime): World {
+  private checkpointAt(time: SimTime): SimulatedWorld {
     const checkpoint = this.checkpoints.findLast(({ now }) => now <= time)
     return assertDefined(checkpoint, 'a replay seeks to a time of at least 0')
   }

@@ -22,32 +22,32 @@ import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { ObservedMessage } from '../../world/raft-history.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
-import type { Scenario } from '../scenario/scenario.ts'
-import { bugNames } from './compile.ts'
-import type { ExpectationResult } from './expectation-monitor.ts'
+import { bugNames } from '../engine/compile.ts'
+import type { ExpectationResult } from '../engine/expectation-monitor.ts'
 import {
   listExpectedViolations,
   type RunFailure,
   type RunWarning,
   toRunFailures,
-} from './failure.ts'
-import { replayRaftMessages } from './replay.ts'
-import { createFailureReport, type Report } from './report/report.ts'
-import { Simulation } from './simulation.ts'
+} from '../engine/failure.ts'
+import { Simulation } from '../engine/simulation.ts'
 import {
   LIMIT_OPTIONS,
   SIMULATION_OPTIONS,
   type SimulationLimits,
   type SimulationOptions,
-} from './simulation-options.ts'
-import { countChecks, type RunTotals } from './totals.ts'
+} from '../engine/simulation-options.ts'
+import { createFailureReport, type Report } from '../report/report.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import {
   type Decision,
   decideVerdict,
   type Evidence,
   matchNarration,
   type Verdict,
-} from './verdict/verdict.ts'
+} from '../verdict/verdict.ts'
+import { replayRaftMessages } from './replay.ts'
+import { countChecks, type RunTotals } from './totals.ts'
 
 /** Options for `runScenario`. */
 export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'maxEvents'> {
@@ -247,15 +247,15 @@ export function summarizeChecks(
  * Returns the TypeScript call that reproduces a run with custom extensions or external actions.
  * Undefined for other runs.
  */
-function formatReproCall({ options, seed, hasExternalActions }: Simulation): string | undefined {
+function formatReproCall({ options, seed, parts }: Simulation): string | undefined {
   const { bugs = [], programs = [], properties = [] } = options
   const hasCustom =
     programs.length + properties.length > 0 || bugs.some((bug) => typeof bug !== 'string')
-  if (!hasExternalActions && !hasCustom) return undefined
+  if (!parts.recording.hasExternalActions && !hasCustom) return undefined
   // Custom extensions cannot be printed, so the call refers to them by option name.
   const given = Object.entries({ bugs, programs, properties }).filter(([, list]) => list.length > 0)
   const names = hasCustom ? given.map(([name]) => name) : []
-  if (!hasExternalActions)
+  if (!parts.recording.hasExternalActions)
     return `runScenario(scenario, { seed: ${JSON.stringify(seed)}, ${names.join(', ')} })`
   const more = hasCustom ? `, { ${names.join(', ')} }` : ''
   return `runScenario(simulation.toScenario()${more})`

@@ -11,13 +11,13 @@ import type { WorldConfig } from '../../world/config.ts'
 import { hashEvents, type TraceFile } from '../../world/trace/ndjson.ts'
 import { readTrace } from '../../world/trace/ndjson-reader.ts'
 import { TraceStore } from '../../world/trace/trace-store.ts'
+import type { ExpectationResult } from '../engine/expectation-monitor.ts'
+import { parseReport } from '../report/parse-report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { SerializedScenario } from '../scenario/serialize/serialize.ts'
-import type { ExpectationResult } from './expectation-monitor.ts'
-import { parseReport } from './report/parse-report.ts'
+import { toVerdict } from '../verdict/verdict.ts'
 import { formatReproCommand, type Run } from './run.ts'
 import { countChecks } from './totals.ts'
-import { toVerdict } from './verdict/verdict.ts'
 
 /** The scenario as `serializeTrace` stores it in the trace header. */
 interface SavedScenario {

@@ -7,16 +7,16 @@ import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
 import { isFault } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
+import { type FailureFacts, type RunWarning, withTypeScriptHint } from '../engine/failure.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import { formatReport } from '../report/format-report.ts'
+import { createFailureReport } from '../report/report.ts'
 import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { type FailureFacts, type RunWarning, withTypeScriptHint } from './failure.ts'
-import { formatFailures } from './report/format-failures.ts'
-import { formatReport } from './report/format-report.ts'
-import { createFailureReport } from './report/report.ts'
-import type { Simulation } from './simulation.ts'
-import { decideVerdict } from './verdict/verdict.ts'
+import { formatFailures } from '../verdict/format-failures.ts'
+import { decideVerdict } from '../verdict/verdict.ts'
 
 /** The longest time to wait for a request. */
 const REQUEST_TIMEOUT_US = minutes(5)
@@ -85,12 +85,14 @@ export class StepRunner {
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
       .flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(names)
-    const failed = simulation.requestFailures(names)
-    for (const { message } of ineffective) simulation.reportedSteps.add(message)
-    for (const { name } of failed) simulation.reportedSteps.add(name)
+    const failed = simulation.stepMonitor.requestFailures(names)
+    for (const { message } of ineffective) simulation.stepMonitor.reported.add(message)
+    for (const { name } of failed) simulation.stepMonitor.reported.add(name)
     throwIfAny([...ineffective, ...failed], error)
     const last = names.at(-1)
-    return last === undefined ? undefined : toRequestResult(simulation.outcomeOf(last) ?? null)
+    return last === undefined
+      ? undefined
+      : toRequestResult(simulation.stepMonitor.outcomeOf(last) ?? null)
   }
 
   /**
@@ -110,7 +112,9 @@ export class StepRunner {
     const checked = allSteps.filter(({ check }) => check !== undefined)
     const names = checked.flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(
-      names.filter((name) => !clock.lagging.reportedSteps.has(name) && !this.isListening(name)),
+      names.filter(
+        (name) => !clock.lagging.stepMonitor.reported.has(name) && !this.isListening(name),
+      ),
     )
   }
 
@@ -131,26 +135,30 @@ export class StepRunner {
   }
 
   private isListening(name: string): boolean {
-    const outcome = this.clock.lagging.outcomeOf(name)
+    const outcome = this.clock.lagging.stepMonitor.outcomeOf(name)
     return outcome != null && getLifetime(outcome.action) === 'listening'
   }
 
   private async waitForMemberChanges(): Promise<void> {
     const { clock } = this
-    const isDone = () => clock.lagging.pendingChanges.every(({ action }) => isFault(action))
+    const isDone = () => clock.lagging.world.pendingChanges.every(({ action }) => isFault(action))
     if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
   }
 
   private async waitForWorkloads(): Promise<void> {
     const { clock } = this
-    const isDone = () => clock.lagging.workloads.every(({ isFinished }) => isFinished)
-    const end = Math.max(clock.now, ...clock.lagging.workloads.map(({ endsAt }) => endsAt))
+    const isDone = () => clock.lagging.world.startedWorkloads.every(({ isFinished }) => isFinished)
+    const end = Math.max(
+      clock.now,
+      ...clock.lagging.world.startedWorkloads.map(({ endsAt }) => endsAt),
+    )
     if (!isDone()) await clock.runUntil(end + AUDIT_TIMEOUT_US, isDone)
   }
 
   private async waitForRequests(names: readonly string[]): Promise<void> {
     const { clock, awaited } = this
-    const isDone = () => names.every((name) => hasResult(clock.lagging.outcomeOf(name) ?? null))
+    const isDone = () =>
+      names.every((name) => hasResult(clock.lagging.stepMonitor.outcomeOf(name) ?? null))
     if (isDone()) return
     for (const name of names) awaited.add(name)
     await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)

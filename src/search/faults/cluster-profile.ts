@@ -1,10 +1,10 @@
 // Reads from a baseline when the cluster does something at which a fault may matter.
 
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
-import { recordsOf } from '../../harness/run/run-view.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
-import { listDisturbances } from '../../harness/run/verdict/exits.ts'
-import { readReconfiguration } from '../../harness/run/verdict/waivers.ts'
+import { recordsOf } from '../../harness/engine/run-view.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
+import { listDisturbances } from '../../harness/verdict/exits.ts'
+import { readReconfiguration } from '../../harness/verdict/waivers.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
@@ -103,7 +103,8 @@ export function profileCluster(
 }
 
 function profileMembers(simulation: Simulation, origin: SimTime) {
-  const { membership, scenario } = simulation
+  const { scenario } = simulation
+  const { membership } = simulation.world
   const toPeriod = (from: SimTime, until = Infinity) => ({
     from: from - origin,
     until: until - origin,

@@ -6,8 +6,8 @@ import type { SimTime } from '../../base/time.ts'
 import { METHODS, type MethodName, type RequestOf } from '../../etcd/api/methods.ts'
 import type { Message } from '../../etcd/api/schema.ts'
 import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
-import { recordsOf } from '../../harness/run/run-view.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
+import { recordsOf } from '../../harness/engine/run-view.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
 
 /** A client's request that has reached its server. */

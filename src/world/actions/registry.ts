@@ -209,7 +209,7 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
     hosts: onVia,
     apply: (core, { from, event }) => core.record(core.machineByName(from).number, event),
   },
-  // `World` handles these actions itself.
+  // `SimulatedWorld` handles these actions itself.
   workload: { hosts: ({ joiners }) => joiners.map(({ machine }) => machine), apply() {} },
   join: { hosts: onMachine, apply() {} },
   promote: { hosts: onMachine, apply() {} },

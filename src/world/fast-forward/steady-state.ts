@@ -16,7 +16,7 @@ const CACHE_FIELD = 'cachedDigest'
  * Compares three equally spaced snapshots of a state to determine whether it changes linearly.
  *
  * Numbers, including numbers inside strings, may grow by a constant step. Arrays and maps must keep
- * their size. Logs may grow by entries that themselves change linearly. World state is plain data,
+ * their size. Logs may grow by entries that themselves change linearly. SimulatedWorld state is plain data,
  * so this needs no knowledge of the programs.
  */
 export class SnapshotComparison {

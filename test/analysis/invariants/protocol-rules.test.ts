@@ -5,9 +5,9 @@ import { describe, expect, test } from 'vitest'
 import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import type { CheckerEvent } from '../../../src/analysis/invariants/invariant.ts'
 import { minutes } from '../../../src/base/time.ts'
-import { compile } from '../../../src/harness/run/compile.ts'
+import { compile } from '../../../src/harness/engine/compile.ts'
 import { scenario } from '../../../src/index.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 
 type Input = Parameters<typeof scenario>[0]
@@ -19,7 +19,7 @@ function checkerOf(input: Input) {
   return (alter: Alteration = (record) => record): string => {
     if (events.length === 0) {
       const built = scenario(input)
-      World.create(compile(built, {}), {
+      SimulatedWorld.create(compile(built, {}), {
         emit: (record) => events.push([record as CheckerEvent, 'emit']),
         emitTransient: (record) => events.push([record as CheckerEvent, 'emitTransient']),
       }).runUntil(built.endsAt)

@@ -3,13 +3,13 @@ import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import type { Violation } from '../../../src/analysis/invariants/invariant.ts'
 import { INVARIANT_NAMES } from '../../../src/analysis/invariants/registry.ts'
 import { seconds } from '../../../src/base/time.ts'
-import { compile } from '../../../src/harness/run/compile.ts'
+import { compile } from '../../../src/harness/engine/compile.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
 import type { InjectedBug, WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 import { longTest } from '../../support/long-suite.ts'
 
@@ -34,7 +34,7 @@ const threeMachines = (seed: string) =>
 class BuggyWorld {
   private readonly checker = new Checker()
   private readonly trace = new TraceStore()
-  private readonly world: World
+  private readonly world: SimulatedWorld
 
   constructor(inject: (rules: WorldHooks) => WorldHooks, seed = '1') {
     const bug: InjectedBug = {
@@ -45,7 +45,7 @@ class BuggyWorld {
     }
     const sink = new FanOut([this.trace, this.checker], {})
     const worldConfig = { ...compile(threeMachines(seed), {}), bugs: [bug.name] }
-    this.world = World.create(worldConfig, sink, { bugs: [bug] })
+    this.world = SimulatedWorld.create(worldConfig, sink, { bugs: [bug] })
   }
 
   at(second: number, ...actions: readonly Action[]): this {

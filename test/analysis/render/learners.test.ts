@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { SceneBuilder } from '../../../src/analysis/render/playback/scene.ts'
-import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
+import { renderWalkthrough } from '../../../src/harness/view/walk.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 
 // The last restart replays the learner's addition and its promotion.

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
 import { assertDefined } from '../../../src/base/assert.ts'
-import { listKeyChanges } from '../../../src/harness/run/report/writes.ts'
+import { listKeyChanges } from '../../../src/harness/report/writes.ts'
 import { runScenario, scenario, seconds } from '../../../src/index.ts'
 
 const run = runScenario(

@@ -7,7 +7,7 @@ import {
 import type { Program } from '../../../src/sim/host/program.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { createInstrumentedEtcd } from './instrumented-etcd.ts'
 import { RecordedListings } from './listing-order.ts'
 import { OutputCollector } from './output-collector.ts'
@@ -44,7 +44,7 @@ export function replayRecording(recording: Recording): ReplayResult {
     eraseProgramTypes(createInstrumentedEtcd(context)),
     eraseProgramTypes(discoveryServiceOnPorts(discoveryPorts(recording))),
   ]
-  const world = World.create(toWorldConfig(recording), run, { programs })
+  const world = SimulatedWorld.create(toWorldConfig(recording), run, { programs })
   for (const machine of Object.keys(recording.topology.machines)) {
     world.stubRandom(`start-time etcd ${machine}`, startTimes(recording, machine))
   }

@@ -5,7 +5,7 @@ import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
 import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import type { Run } from './compare-run.ts'
 import {
   buildSteps,
@@ -30,7 +30,7 @@ export function runEtcdServer(vector: Vector): Run {
     ...real,
     start: (system, options) => real.start(system, { ...options, files }),
   }
-  const world = World.create(toWorldConfig(vector), output, {
+  const world = SimulatedWorld.create(toWorldConfig(vector), output, {
     programs: [eraseProgramTypes(member), eraseProgramTypes({ ...real, ...REGISTRY })],
   })
   world.runUntil(STARTS_AT + RECORDED_US, { maxEvents: 1_000_000 })

@@ -8,7 +8,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import type { EtcdVersion } from '../../../src/base/version.ts'
-import { toPortablePath } from '../../../src/frontends/files/platform.ts'
+import { toPortablePath } from '../../../src/harness/files/platform.ts'
 import type { ConformanceKind, Recording } from '../kind.ts'
 import { playSequence } from '../v3-keys/play.ts'
 import type { Expected, Sequence } from '../v3-keys/sequence.ts'

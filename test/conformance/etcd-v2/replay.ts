@@ -5,7 +5,7 @@ import { PHASE_STREAM } from '../../../src/etcd/server/timer-phase.ts'
 import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
 import { DEFAULT_NETWORK, type ScheduledStep, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { pinPeerActiveSince } from './connected-since.ts'
 import { DataDirectories } from './disks.ts'
 import { createEndpointProgram } from './endpoint.ts'
@@ -81,7 +81,7 @@ export function replayRecording(
   })
   const real = createEtcdServer(CORRECT_HOOKS)
   const member = createInstrumentedMember(context, real)
-  const world = World.create(toWorldConfig(recording, guess), run, {
+  const world = SimulatedWorld.create(toWorldConfig(recording, guess), run, {
     programs: [
       eraseProgramTypes(member),
       eraseProgramTypes({ ...real, name: SECONDARY_PROGRAM }),
@@ -106,7 +106,7 @@ export function replayRecording(
 /**
  * E4: starts the registry before the recording begins and makes its first member win the election.
  */
-function pinRegistry(world: World, recording: Recording): void {
+function pinRegistry(world: SimulatedWorld, recording: Recording): void {
   if (endpointAddress(recording) !== undefined)
     world.stubRandom(`start-time endpoint ${ENDPOINT_HOST}`, [0])
   for (const [position, { name }] of registryNodes(recording).entries()) {

@@ -1,4 +1,4 @@
-import { type ServedWorld, serve } from '../../interop/served-world.ts'
+import { type ServedWorld, serve } from '../../real/served-world.ts'
 import type { ConformanceKind } from '../kind.ts'
 import { playSequence } from './play.ts'
 import type { Sequence } from './sequence.ts'

@@ -2,7 +2,7 @@ import { seconds } from '../../../src/base/time.ts'
 import { type Headers, type HttpRequest, parseHttpMethod } from '../../../src/sim/network/http.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { type Call, createProbe, NULL_SINK } from './probe.ts'
 import type { Request } from './sequence.ts'
 import type { TargetMember } from './target-member.ts'
@@ -28,7 +28,7 @@ const SETTLING_US = 20
 export class InProcessMember implements TargetMember {
   readonly clientUrl = CLIENT_URL
   readonly peerUrl = PEER_URL
-  private readonly world: World
+  private readonly world: SimulatedWorld
   private readonly calls: Call[] = []
   private readonly startUs = Date.UTC(2024, 0, 2, 3, 4, 5) * 1000 + 250_000
 
@@ -38,7 +38,7 @@ export class InProcessMember implements TargetMember {
     const programs = names.map((name) =>
       eraseProgramTypes(createProbe(`probe-${name}`, this.calls)),
     )
-    this.world = World.create(worldConfig(this.startUs), NULL_SINK, { programs })
+    this.world = SimulatedWorld.create(worldConfig(this.startUs), NULL_SINK, { programs })
     const args = [
       `--initial-advertise-peer-urls=${PEER_URL}`,
       `--listen-peer-urls=${PEER_URL}`,

@@ -1,6 +1,6 @@
 import { loadScenario } from '../../../src/node.ts'
-import type { ServedWorld } from '../../interop/served-world.ts'
-import { WireCall } from '../../interop/wire-call.ts'
+import type { ServedWorld } from '../../real/served-world.ts'
+import { WireCall } from '../../real/wire-call.ts'
 import { buildHeaders, toByteString } from './member.ts'
 import type { Request } from './sequence.ts'
 import type { TargetMember, TargetOptions } from './target-member.ts'

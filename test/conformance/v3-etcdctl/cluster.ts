@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createDefaultScenario } from '../../../src/frontends/serve/default-scenario.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import type { Scenario } from '../../../src/index.ts'
-import { type ServedWorld, serve } from '../../interop/served-world.ts'
+import { createDefaultScenario } from '../../../src/interop/serve/default-scenario.ts'
+import { type ServedWorld, serve } from '../../real/served-world.ts'
 
 /** The first three octets of the members' IP addresses. */
 const IP_PREFIX = '127.77.9'

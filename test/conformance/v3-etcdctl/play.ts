@@ -1,5 +1,5 @@
 import { request } from 'node:http'
-import { Child, type ProcessResult } from '../../interop/child.ts'
+import { Child, type ProcessResult } from '../../real/child.ts'
 import type { Cluster } from './cluster.ts'
 import { Placeholders, sortOutput, splitStderr } from './normal-form.ts'
 import type { EtcdctlCommand, Expected, GatewayRequest, Session, Step } from './session.ts'

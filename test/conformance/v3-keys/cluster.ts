@@ -1,6 +1,6 @@
 import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { Simulation } from '../../../src/harness/engine/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { type Headers, parseHttpMethod } from '../../../src/sim/network/http.ts'
 import { fromJsonLines, toJsonLines } from '../../support/grpc-json.ts'

@@ -9,7 +9,7 @@ import {
   type WorldConfig,
 } from '../../../src/world/config.ts'
 import type { TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 
 export interface ClientResponse {
   readonly status: number
@@ -33,7 +33,7 @@ export function createService(
 ) {
   const recorder = new EventRecorder()
   const discovery = { ip: '10.10.10.200', names: [], service, ...options }
-  const world = World.create(worldConfig(discovery), recorder)
+  const world = SimulatedWorld.create(worldConfig(discovery), recorder)
   world.runUntil(seconds(5))
   const send = (method: Method, url: string, body = ''): ClientResponse => {
     const id = `request ${recorder.events.length}`

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
-import type { Simulation } from '../../../src/harness/run/simulation.ts'
+import type { Simulation } from '../../../src/harness/engine/simulation.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 import { startMembers } from '../server/api/v3-world.ts'

@@ -212,7 +212,7 @@ test('a watch that is resumed before its first event reports the write that prec
 
   run.runUntil('9s')
 
-  expect(run.outcomeOf('watch')?.text).toBe('PUT\na\n1\n')
+  expect(run.stepMonitor.outcomeOf('watch')?.text).toBe('PUT\na\n1\n')
 })
 
 describe('a prefix of a command', () => {

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
-import { createPlan, type Plan } from '../../../src/frontends/confirm/plan.ts'
 import { type ScenarioInput, scenario } from '../../../src/index.ts'
+import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
 
 const ALL = ['3.4', '3.5', '3.6', '3.7'] as const
 

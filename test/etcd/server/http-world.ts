@@ -27,7 +27,7 @@ import type { Action } from '../../../src/world/actions/action.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
 import type { WorldSink } from '../../../src/world/trace-record.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 /** The test members. Machine `a` has ID `aaaa` and address 10.0.0.1, and so on. */
@@ -155,12 +155,13 @@ function emitReports(reports: readonly TransportReport[], system: System): void 
 /** A world of three machines that run the transport test program. */
 export class TransportWorld {
   readonly tape: RecordingSink
-  readonly world: World
+  readonly world: SimulatedWorld
 
-  constructor(seed = 'talking', world?: World, tape = new RecordingSink()) {
+  constructor(seed = 'talking', world?: SimulatedWorld, tape = new RecordingSink()) {
     this.tape = tape
     this.world =
-      world ?? World.create(worldConfig(seed), tape, { programs: [eraseProgramTypes(sender)] })
+      world ??
+      SimulatedWorld.create(worldConfig(seed), tape, { programs: [eraseProgramTypes(sender)] })
   }
 
   /** Starts the program on each machine, with the other two as its peers. */
@@ -190,7 +191,7 @@ export class TransportWorld {
   }
 
   /** Returns an independent copy of the world that emits to `sink`. */
-  fork(sink: WorldSink): World {
+  fork(sink: WorldSink): SimulatedWorld {
     return this.world.fork(sink)
   }
 

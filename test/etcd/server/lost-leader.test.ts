@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { MACHINES, type MachineName, SmallCluster } from '../../property/etcd-34-cluster.ts'
 import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
@@ -12,7 +12,7 @@ const addressOf = (machine: string) => `10.0.0.${machine.slice(1)}`
 /** A three-member cluster whose two followers have been killed. */
 class LoneLeaderCluster {
   readonly tape = new RecordingSink()
-  readonly world = World.create(
+  readonly world = SimulatedWorld.create(
     {
       etcdVersion: '3.4',
       seed: 'survivor',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { computeMemberId } from '../../../src/etcd/server/ids.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { requestStep } from '../../conformance/etcd-v2/external-request.ts'
 import { IDLE_34 } from '../../support/idle-34.ts'
 import { RecordingSink } from '../../world/toy.ts'
@@ -10,7 +10,7 @@ import { RecordingSink } from '../../world/toy.ts'
 // as the previous one.
 test('a removed member that restarts aborts publishing its attributes and logs it', () => {
   const tape = new RecordingSink()
-  const world = World.create({ ...IDLE_34, seed: 'removed' }, tape)
+  const world = SimulatedWorld.create({ ...IDLE_34, seed: 'removed' }, tape)
   world.runUntil(12_000_000)
   const id = computeMemberId(['http://10.0.0.3:2380'], 'etcd-cluster')
   const url = `http://10.0.0.1:2379/v2/members/${id}`

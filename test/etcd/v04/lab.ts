@@ -7,7 +7,7 @@ import type { Action } from '../../../src/world/actions/action.ts'
 import type { InjectedBug } from '../../../src/world/bug-hooks.ts'
 import { DEFAULT_NETWORK, type ScheduledStep, type WorldConfig } from '../../../src/world/config.ts'
 import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 
@@ -82,7 +82,7 @@ function shorten(text: string): string {
 /** A world of bare machines for running etcd 0.4, and a discovery service with one token. */
 export class Lab {
   readonly recorder = new EventRecorder()
-  readonly world: World
+  readonly world: SimulatedWorld
 
   constructor(
     options: {
@@ -96,7 +96,7 @@ export class Lab {
     const names = Array.from({ length: machines }, (_, index) => `m${index + 1}`)
     const config = worldConfig(seed, names, bugs)
     const discovery = config.discovery && { ...config.discovery, members: storages }
-    this.world = World.create({ ...config, discovery }, this.recorder, { bugs })
+    this.world = SimulatedWorld.create({ ...config, discovery }, this.recorder, { bugs })
   }
 
   /** Starts etcd on a machine. `settings` add to or override the default environment variables. */

@@ -5,7 +5,7 @@ import { join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
 import { detectProgramName } from '../../../src/frontends/cli/program-name.ts'
-import { toPortablePath } from '../../../src/frontends/files/platform.ts'
+import { toPortablePath } from '../../../src/harness/files/platform.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { builtinScenarios } from '../../../src/frontends/files/package.ts'
 import { type PlaygroundRun, play } from '../../../src/frontends/playground/play.ts'
 import type { RunSpec, ScenarioLibrary } from '../../../src/frontends/playground/run-spec.ts'
 import { exportRun } from '../../../src/frontends/playground/save.ts'
+import { builtinScenarios } from '../../../src/harness/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import type { Scenario } from '../../../src/index.ts'
 

@@ -16,8 +16,8 @@ import {
 import type { RunSpec } from '../../../src/frontends/playground/run-spec.ts'
 import { exportRun } from '../../../src/frontends/playground/save.ts'
 import { computeContactIntervals } from '../../../src/frontends/playground/stage/contact-intervals.ts'
-import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { serializeTrace } from '../../../src/harness/view/trace.ts'
 import { runScenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 

@@ -3,7 +3,7 @@ import { isInFlight } from '../../../src/analysis/render/playback/raft-state.ts'
 import type { AddedStep } from '../../../src/frontends/playground/added-step.ts'
 import type { PlaygroundRun } from '../../../src/frontends/playground/play.ts'
 import { describeQuorum } from '../../../src/frontends/playground/quorum.ts'
-import { NO_DIFFERENCE } from '../../../src/harness/run/report/what-if.ts'
+import { NO_DIFFERENCE } from '../../../src/harness/report/what-if.ts'
 import { LIBRARY, playValid } from './library.ts'
 
 const whatIf = (scenarioName: string, ...steps: readonly AddedStep[]): PlaygroundRun =>

@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
 import {
   check,
   faults,
@@ -14,6 +13,7 @@ import {
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import type { Step } from '../../../src/index.ts'
+import { loadWithAppHosts } from '../../../src/interop/apps/cluster.ts'
 import { FAULT_KINDS } from '../../../src/search/faults/catalogue.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'

@@ -16,7 +16,7 @@ test('apply waits for a join, and rejects with the reason if it fails', () =>
 test('apply waits for a promotion and a removal', () =>
   simulate({ cluster: { size: 1, spares: 1 } }, { seed: 1 }, async (world) => {
     await world.apply([{ join: { machine: 'm2', learner: true } }, { promote: 'm2' }])
-    expect(world.simulation.membership.current.voters).toEqual(['m1', 'm2'])
+    expect(world.simulation.world.membership.current.voters).toEqual(['m1', 'm2'])
     await world.apply({ 'remove-member': 'm2' })
     expect(world.members).toEqual(['m1'])
     await expect(world.apply({ promote: { machine: 'm2', timeout: '1s' } })).rejects.toThrow(

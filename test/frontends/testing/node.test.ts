@@ -424,7 +424,7 @@ describe('time', () => {
         },
         '2d',
       )
-      return { expiredAfter, packets: world.simulation.packets.length }
+      return { expiredAfter, packets: world.simulation.parts.packets.length }
     })
 
     expect(expiredAfter).toBe(86_400)

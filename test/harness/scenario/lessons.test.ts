@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
-import { builtinScenarios } from '../../../src/frontends/files/package.ts'
+import { builtinScenarios } from '../../../src/harness/files/package.ts'
 import {
   COURSE,
   findNextScenario,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { builtinScenarios } from '../../../src/frontends/files/package.ts'
+import { builtinScenarios } from '../../../src/harness/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'

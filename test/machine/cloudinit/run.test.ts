@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/config.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 import { USER_DATA } from '../../support/coreos-example.ts'
 import { longTest } from '../../support/long-suite.ts'
@@ -43,7 +43,7 @@ function boot(...datasources: readonly DatasourceConfig[]) {
     steps: [],
     bugs: [],
   } as const
-  return { world: World.create(worldConfig, notes), notes }
+  return { world: SimulatedWorld.create(worldConfig, notes), notes }
 }
 
 /**

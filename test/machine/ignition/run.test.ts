@@ -6,7 +6,7 @@ import type { Program } from '../../../src/sim/host/program.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
 import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 import { EXAMPLE_BUTANE } from './example-butane.ts'
 
@@ -47,7 +47,7 @@ interface Boot {
 function boot(userData: string, { source = {}, steps = [] }: Boot = {}) {
   const notes = new EventRecorder()
   const datasource = { provider: 'ec2', userData, userDataFile: 'config.bu', ...source }
-  const world = World.create(
+  const world = SimulatedWorld.create(
     {
       etcdVersion: '3.4',
       seed: 's',

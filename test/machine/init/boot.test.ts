@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { days, seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 
 const MACHINE_ID = '0d79b4791be9688332cc05367366551e'
@@ -26,7 +26,7 @@ coreos:
  */
 function boot(userData: string, options: { hasDiscovery?: boolean } = {}) {
   const notes = new EventRecorder()
-  const world = World.create(
+  const world = SimulatedWorld.create(
     {
       etcdVersion: '0.4',
       seed: 's',

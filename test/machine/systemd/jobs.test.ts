@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 
 // The expected lines are what systemd 252 logged for the same units and commands, without
@@ -37,7 +37,7 @@ function journalOf(
     privateIpv4: '10.10.10.1',
     publicIpv4: null,
   }
-  const world = World.create(
+  const world = SimulatedWorld.create(
     {
       etcdVersion: '0.4',
       seed: 's',

@@ -3,8 +3,8 @@
 import fc from 'fast-check'
 import { AssertionError } from '../../../src/base/assert.ts'
 import { parseDuration } from '../../../src/base/text/duration.ts'
-import { loadScenarioArgument } from '../../../src/frontends/files/load-scenario.ts'
 import { check, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { loadScenarioArgument } from '../../../src/harness/files/load-scenario.ts'
 import type { ScenarioArgument } from '../../../src/harness/scenario/build.ts'
 import { type Run, type RunWarning, runScenario, SimError } from '../../../src/index.ts'
 

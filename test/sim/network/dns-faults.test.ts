@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { findActionLimit } from '../../../src/frontends/confirm/limits.ts'
+import { findActionLimit } from '../../../src/interop/confirm/limits.ts'
 import { createSubject, parseText, runText } from '../../search/subjects.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { rowsOf } from '../../support/report.ts'

@@ -4,7 +4,7 @@ import type { Program } from '../../../src/sim/host/program.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 const NO_TIMEOUTS = { dial: NEVER, header: NEVER, total: NEVER }
@@ -49,7 +49,7 @@ function countPacketsForTenRequests(connection: string): number {
   const worldConfig = { seed: 'alone', startUs: 0, network: DEFAULT_NETWORK, machines } as const
   const rest = { etcdVersion: '3.4', discovery: null, steps: [], bugs: [] } as const
   const programs = [eraseProgramTypes(client), eraseProgramTypes(server)]
-  const world = World.create({ ...worldConfig, ...rest }, tape, { programs })
+  const world = SimulatedWorld.create({ ...worldConfig, ...rest }, tape, { programs })
   world.apply({ kind: 'start', machine: 'b', program: 'test-server', env: {}, args: [] })
   world.runUntil(ms(50))
   world.apply({ kind: 'start', machine: 'a', program: 'test-client', env: {}, args: [connection] })

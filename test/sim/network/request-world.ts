@@ -4,7 +4,7 @@ import type { ConnectionFailure, ExchangeId } from '../../../src/sim/network/htt
 import type { Action } from '../../../src/world/actions/action.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 /** The outcome and duration of one request. */
@@ -86,7 +86,7 @@ const server: Program<{ readonly mode: string | undefined }> = {
  */
 export class RequestWorld {
   readonly tape = new RecordingSink()
-  readonly world: World
+  readonly world: SimulatedWorld
 
   constructor(seed = 'asking') {
     const worldConfig: WorldConfig = {
@@ -100,7 +100,7 @@ export class RequestWorld {
       bugs: [],
     }
     const programs = [eraseProgramTypes(client), eraseProgramTypes(server)]
-    this.world = World.create(worldConfig, this.tape, { programs })
+    this.world = SimulatedWorld.create(worldConfig, this.tape, { programs })
   }
 
   do(...actions: readonly Action[]): this {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
-import { decideVerdict } from '../../../src/harness/run/verdict/verdict.ts'
+import { Simulation } from '../../../src/harness/engine/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
+import { decideVerdict } from '../../../src/harness/verdict/verdict.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 /** Runs the steps one second apart, and then a request whose output is returned. */

@@ -3,7 +3,7 @@ import { ms } from '../../../src/base/time.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, type ScenarioInput, Simulation, seconds } from '../../../src/index.ts'
-import { threeMachines } from '../../harness/run/small-scenario.ts'
+import { threeMachines } from '../../harness/engine/small-scenario.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>

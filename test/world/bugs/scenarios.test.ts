@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { loadScenario } from '../../../src/frontends/files/load-scenario.ts'
+import { loadScenario } from '../../../src/harness/files/load-scenario.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
 import { attempt } from '../../../src/search/attempt.ts'

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hours, minutes, ms, seconds } from '../../../src/base/time.ts'
-import { compile } from '../../../src/harness/run/compile.ts'
+import { compile } from '../../../src/harness/engine/compile.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
 import type { WorldConfig } from '../../../src/world/config.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 import { IDLE_34 } from '../../support/idle-34.ts'
 import { propertyRuns } from '../../support/long-suite.ts'
@@ -39,7 +39,7 @@ function simulate(
   isComplete: boolean,
 ) {
   const trace = new TraceStore()
-  const world = World.create(worldConfig, trace)
+  const world = SimulatedWorld.create(worldConfig, trace)
   for (const { at, action } of steps) world.schedule(at, action)
   const seen = times.map((at) => {
     const end = world.runUntil(at, { isComplete })
@@ -170,7 +170,7 @@ test.each([
   const packet = () => {
     packets += 1
   }
-  const world = World.create(worldConfig, { emit() {}, emitTransient() {}, packet })
+  const world = SimulatedWorld.create(worldConfig, { emit() {}, emitTransient() {}, packet })
   world.runUntil(minutes(10))
   packets = 0
   world.runUntil(hours(5))

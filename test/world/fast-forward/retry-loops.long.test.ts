@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { days, hours, minutes, seconds } from '../../../src/base/time.ts'
 import { play } from '../../../src/frontends/playground/play.ts'
-import { compile } from '../../../src/harness/run/compile.ts'
+import { compile } from '../../../src/harness/engine/compile.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import type { WorldConfig } from '../../../src/world/config.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
-import { World } from '../../../src/world/world.ts'
+import { SimulatedWorld } from '../../../src/world/world.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'loop.yaml', read: () => undefined })
 
@@ -16,7 +16,7 @@ const parse = (text: string) => parseScenario(text, { file: 'loop.yaml', read: (
 function expectSameRun(config: WorldConfig, until: number): TraceStore {
   const run = (isComplete: boolean) => {
     const trace = new TraceStore()
-    const world = World.create(config, trace)
+    const world = SimulatedWorld.create(config, trace)
     world.runUntil(until, { isComplete })
     const state = [world.fingerprint, world.machines(), world.members(), world.discoveryStorage()]
     return { world, trace, state: JSON.stringify(state) }
@@ -109,7 +109,7 @@ test('a custom invariant sees every event of a loop', () => {
 })
 
 test('a new condition is checked for a whole cycle before the loop is skipped', () => {
-  const world = World.create(compile(parse(WRONG_FLAG), {}), new TraceStore())
+  const world = SimulatedWorld.create(compile(parse(WRONG_FLAG), {}), new TraceStore())
   // The cycle is known by then, but may not be skipped.
   world.runUntil(() => false, { by: hours(1), mayEnd: () => true })
   world.runUntil(hours(1) + minutes(1) - 1)

@@ -15,13 +15,13 @@ import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import type { Connectivity } from '../../../world/connectivity.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { RunningMember } from '../../../world/view.ts'
-import type { World } from '../../../world/world.ts'
+import type { SimulatedWorld } from '../../../world/world.ts'
 import type { V3State } from '../v3/state.ts'
 import type { MachineRecord, RunHistory } from './history.ts'
 
 /** The parts of a running simulation that a sample reads. */
 export interface SampledRun {
-  readonly world: World
+  readonly world: SimulatedWorld
   /** May lie between the world's last event and its next one. */
   readonly now: SimTime
   readonly registry: (token: string) => TokenView | undefined
@@ -38,7 +38,7 @@ export interface WorkingLeader extends SteadyMember {
 
 export class Sample {
   readonly now: SimTime
-  readonly world: World
+  readonly world: SimulatedWorld
   readonly connectivity: Connectivity
   readonly registry: SampledRun['registry']
   readonly history: RunHistory

@@ -7,7 +7,7 @@
 //
 // The parent folder holds the shared parts (`format-*.ts` for wording, `line.ts` for terminal
 // layout) and the journal and reachability views. All renderers are pure functions;
-// `harness/run/view` supplies their input.
+// `harness/view` supplies their input.
 
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'

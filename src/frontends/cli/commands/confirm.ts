@@ -3,20 +3,20 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { formatReason } from '../../../harness/run/report/format-failures.ts'
 import { runScenario } from '../../../harness/run/run.ts'
-import { differs, type Row } from '../../confirm/compare.ts'
+import { formatReason } from '../../../harness/verdict/format-failures.ts'
+import { differs, type Row } from '../../../interop/confirm/compare.ts'
 import {
   type Confirmation,
   confirm,
   isUnaccepted,
   type Prepared,
   prepare,
-} from '../../confirm/confirm.ts'
-import { isListedRace } from '../../confirm/departures.ts'
-import { findInstallations, readInstallation } from '../../confirm/installations.ts'
-import type { Plan } from '../../confirm/plan.ts'
-import type { RealRun } from '../../confirm/replay.ts'
+} from '../../../interop/confirm/confirm.ts'
+import { isListedRace } from '../../../interop/confirm/departures.ts'
+import { findInstallations, readInstallation } from '../../../interop/confirm/installations.ts'
+import type { Plan } from '../../../interop/confirm/plan.ts'
+import type { RealRun } from '../../../interop/confirm/replay.ts'
 import { formatSkipped, formatWarnings, renderIssues } from '../error-handler.ts'
 import { openScenarios } from '../open-scenario.ts'
 import { loadScenarioSource } from '../scenario-files.ts'

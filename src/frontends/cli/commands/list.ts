@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { load } from 'js-yaml'
 import { truncateToWidth } from '../../../analysis/render/line.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
+import { builtinPath, builtinScenarios } from '../../../harness/files/package.ts'
 import { findLessonNumber, LESSONS, TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
 import { BUGS } from '../../../world/bugs/registry.ts'
-import { builtinPath, builtinScenarios } from '../../files/package.ts'
 import { type ExitCode, resolveOutputStyle, type Terminal } from '../terminal.ts'
 
 interface Entry {

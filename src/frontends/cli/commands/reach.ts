@@ -1,8 +1,8 @@
 import { renderReachMatrix } from '../../../analysis/render/reach-table.ts'
 import type { ReachMatrix } from '../../../analysis/render/reachability.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import type { Simulation } from '../../../harness/run/simulation.ts'
-import { findFirstBlocked, probeReachability } from '../../../harness/run/view/reach.ts'
+import type { Simulation } from '../../../harness/engine/simulation.ts'
+import { findFirstBlocked, probeReachability } from '../../../harness/view/reach.ts'
 import { formatSimulationTitle, type RunUntilOptions, runScenarioUntil } from '../run-at.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 

@@ -3,13 +3,17 @@ import { errorMessage, throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import { quotePath } from '../../../harness/files/platform.ts'
 import { FailedRunError } from '../../../harness/run/step-runner.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { createDefaultScenario } from '../../../interop/serve/default-scenario.ts'
+import type {
+  ServedCluster,
+  ServeOptions,
+  TlsOptions,
+} from '../../../interop/serve/served-cluster.ts'
+import { startServer } from '../../../interop/serve/server.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { quotePath } from '../../files/platform.ts'
-import { createDefaultScenario } from '../../serve/default-scenario.ts'
-import type { ServedCluster, ServeOptions, TlsOptions } from '../../serve/served-cluster.ts'
-import { startServer } from '../../serve/server.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'

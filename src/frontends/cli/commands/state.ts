@@ -1,7 +1,7 @@
-import { formatReport } from '../../../harness/run/report/format-report.ts'
-import { createReport } from '../../../harness/run/report/report.ts'
-import { captureState } from '../../../harness/run/view/state.ts'
-import { locateTroubleshootingPage } from '../../files/package.ts'
+import { locateTroubleshootingPage } from '../../../harness/files/package.ts'
+import { formatReport } from '../../../harness/report/format-report.ts'
+import { createReport } from '../../../harness/report/report.ts'
+import { captureState } from '../../../harness/view/state.ts'
 import { formatSimulationTitle, type RunUntilOptions, runScenarioUntil } from '../run-at.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 

@@ -14,13 +14,24 @@ import { formatCount } from '../../../base/text/format-count.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { Simulation } from '../../../harness/run/simulation.ts'
-import { type Baseline, observeBaseline } from '../../../harness/run/verdict/baseline.ts'
-import { markGenerated } from '../../../harness/run/verdict/evidence/faults.ts'
+import { Simulation } from '../../../harness/engine/simulation.ts'
+import { packageVersion } from '../../../harness/files/package.ts'
+import { toPortablePath } from '../../../harness/files/platform.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize/serialize.ts'
+import { type Baseline, observeBaseline } from '../../../harness/verdict/baseline.ts'
+import { markGenerated } from '../../../harness/verdict/evidence/faults.ts'
+import {
+  type Execution,
+  execute,
+  hasFailed,
+  waitForSpareTime,
+} from '../../../interop/exec/execution.ts'
+import { OTHER_FATAL_SIGNALS } from '../../../interop/exec/process-tree.ts'
+import { addClientHosts } from '../../../interop/serve/clients.ts'
+import { bootstrapTimeOf } from '../../../interop/serve/server.ts'
 import { formatCoverage, measureClientCoverage } from '../../../search/client-coverage.ts'
 import { profileCluster } from '../../../search/faults/cluster-profile.ts'
 import { createProfile, type Profile } from '../../../search/faults/profile.ts'
@@ -35,10 +46,6 @@ import type { Subject } from '../../../search/search.ts'
 import { type FaultList, removeFaults } from '../../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
 import { drawFaults } from '../../../search/strategies/clients.ts'
-import { packageVersion } from '../../files/package.ts'
-import { toPortablePath } from '../../files/platform.ts'
-import { addClientHosts } from '../../serve/clients.ts'
-import { bootstrapTimeOf } from '../../serve/server.ts'
 import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ReportedRun, reportSearch } from '../report-search.ts'
@@ -53,8 +60,6 @@ import {
 import { countSeeds, iterateSeeds } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { checkWritable, createOutputDirectory, writeScenario } from '../write-file.ts'
-import { type Execution, execute, hasFailed, waitForSpareTime } from './execution.ts'
-import { OTHER_FATAL_SIGNALS } from './process-tree.ts'
 import {
   createReport,
   failAsIdle,

@@ -1,8 +1,8 @@
 import { formatLiteral } from '../../../base/text/format-literal.ts'
-import { signatureOf } from '../../../harness/run/failure.ts'
+import { signatureOf } from '../../../harness/engine/failure.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
+import { type Execution, hasFailed } from '../../../interop/exec/execution.ts'
 import type { RunReport } from '../reporters/run-report.ts'
-import { type Execution, hasFailed } from './execution.ts'
 
 const OUTPUT_LINES = 20
 

@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path'
 import { escapeOutput } from '../../../base/text/escape.ts'
-import { toPortablePath } from '../../files/platform.ts'
+import { toPortablePath } from '../../../harness/files/platform.ts'
 import { appendToFile, type OutputFile } from '../write-file.ts'
 import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
 import { formatTotals, prettyReporter } from './pretty.ts'

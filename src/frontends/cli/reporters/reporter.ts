@@ -7,7 +7,7 @@
 
 import type { Issue } from '../../../base/errors.ts'
 import { formatShare } from '../../../base/text/format-count.ts'
-import type { FaultCounts } from '../../../harness/run/verdict/evidence/faults.ts'
+import type { FaultCounts } from '../../../harness/verdict/evidence/faults.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
 

@@ -4,6 +4,7 @@
 import { statSync } from 'node:fs'
 import { unlessInvalid } from '../../../base/errors.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../../search/attempt.ts'
 import {
@@ -22,7 +23,6 @@ import {
   createCases,
   runBaseline,
 } from '../../../search/scenario-cases.ts'
-import { IncludedFiles, readDocument } from '../../files/load-scenario.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { PlannedRun } from './plan.ts'
 

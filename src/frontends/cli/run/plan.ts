@@ -1,5 +1,5 @@
-import { describeUncheckedExpectations } from '../../../harness/run/verdict/exemption.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { describeUncheckedExpectations } from '../../../harness/verdict/exemption.ts'
 import type { RunGroup } from '../reporters/reporter.ts'
 import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 

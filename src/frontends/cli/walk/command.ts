@@ -3,15 +3,15 @@
 // This file selects the output mode: an interactive pager in a terminal (pager.ts), plain text
 // otherwise (print.ts), or an asciicast recording (asciicast.ts). The pager reads keys through
 // keyboard.ts, navigates with pager-cursor.ts and draws with pager-frame.ts. The walkthrough itself
-// is rendered in src/harness/run/view.
+// is rendered in src/harness/view.
 
 import { throwIssue } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
-import { DEFAULT_WIDTH } from '../../../harness/run/view/walk-style.ts'
-import { renderWalkthroughTitle } from '../../../harness/run/view/walk-title.ts'
+import { locateTroubleshootingPage } from '../../../harness/files/package.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { DEFAULT_WIDTH } from '../../../harness/view/walk-style.ts'
+import { renderWalkthroughTitle } from '../../../harness/view/walk-title.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { locateTroubleshootingPage } from '../../files/package.ts'
 import { openScenario } from '../open-scenario.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
@@ -114,7 +114,7 @@ async function leaveOut(scenario: Scenario, step: string, isSaved: boolean): Pro
     const message = `There is no step "${step}": the scenario has ${formatCount(scenario.steps.length, 'step')}.`
     throwIssue({ code: 'BAD_ARGUMENT', message, hint: 'Count them from 1, in order of time.' })
   }
-  const { leaveOutStep } = await import('../../../harness/run/report/experiment.ts')
+  const { leaveOutStep } = await import('../../../harness/report/experiment.ts')
   const changed = leaveOutStep(scenario, Number(step))
   // The expectations of a lesson describe its own run, and a what-if is meant to break them.
   return scenario.narration.steps.length > 0 ? { ...changed, expect: [] } : changed

@@ -1,6 +1,6 @@
 import { Replay } from '../../../harness/run/replay.ts'
-import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
-import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
+import { renderWalkthroughSections } from '../../../harness/view/walk.ts'
+import type { WalkthroughOptions } from '../../../harness/view/walk-style.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
 import {

@@ -1,15 +1,15 @@
-import { formatWithoutCommand, listRepeatCommand } from '../../../harness/run/report/experiment.ts'
-import { describeWhatIf } from '../../../harness/run/report/what-if.ts'
+import { Simulation } from '../../../harness/engine/simulation.ts'
+import { formatWithoutCommand, listRepeatCommand } from '../../../harness/report/experiment.ts'
+import { describeWhatIf } from '../../../harness/report/what-if.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
-import { Simulation } from '../../../harness/run/simulation.ts'
-import { experimentFor, renderWalkthrough } from '../../../harness/run/view/walk.ts'
-import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import {
   findNextScenario,
   findVersionCounterpart,
   formatWalkCommand,
 } from '../../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { experimentFor, renderWalkthrough } from '../../../harness/view/walk.ts'
+import type { WalkthroughOptions } from '../../../harness/view/walk-style.ts'
 import { listReproCommand, reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import { formatExtensionArgs, loadExtensions } from '../run/extensions.ts'

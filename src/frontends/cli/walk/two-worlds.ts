@@ -4,18 +4,18 @@ import { Line, type LineLayout, wrapText } from '../../../analysis/render/line.t
 import { renderTitle } from '../../../analysis/render/walk/title.ts'
 import { formatTime } from '../../../base/text/format-time.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
-import {
-  computeTwoWorlds,
-  type TwoWorlds,
-  type WorldsStep,
-} from '../../../harness/run/view/two-worlds.ts'
+import { loadScenario } from '../../../harness/files/load-scenario.ts'
+import { builtinPath } from '../../../harness/files/package.ts'
 import {
   findNextScenario,
   formatWalkCommand,
   TWO_WORLDS,
 } from '../../../harness/scenario/lessons.ts'
-import { loadScenario } from '../../files/load-scenario.ts'
-import { builtinPath } from '../../files/package.ts'
+import {
+  computeTwoWorlds,
+  type TwoWorlds,
+  type WorldsStep,
+} from '../../../harness/view/two-worlds.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 import { redrawScreen } from './pager.ts'
 import { actionForKey } from './pager-cursor.ts'

@@ -4,8 +4,8 @@ import {
   formatEventText,
   formatFindings,
   formatState,
-} from '../../../harness/run/report/format-report.ts'
-import type { Report } from '../../../harness/run/report/report.ts'
+} from '../../../harness/report/format-report.ts'
+import type { Report } from '../../../harness/report/report.ts'
 import { requestReport, seek } from '../player/player.ts'
 import type { RunSpec } from '../run-spec.ts'
 import { currentFrame, formatTimestamp, frameIndexOfPoint, playback, runSpec } from '../state.ts'

@@ -1,6 +1,6 @@
 import type { Issue } from '../../../base/errors.ts'
 import { isSameJson } from '../../../base/json.ts'
-import type { Report } from '../../../harness/run/report/report.ts'
+import type { Report } from '../../../harness/report/report.ts'
 import {
   appendStep,
   isCommand,

@@ -1,5 +1,5 @@
-import type { RunFailure } from '../../../harness/run/failure.ts'
-import { formatCause } from '../../../harness/run/report/format-failures.ts'
+import type { RunFailure } from '../../../harness/engine/failure.ts'
+import { formatCause } from '../../../harness/verdict/format-failures.ts'
 import {
   activeTab,
   currentRun,

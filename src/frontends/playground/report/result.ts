@@ -1,5 +1,5 @@
 import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
-import type { RunFailure } from '../../../harness/run/failure.ts'
+import type { RunFailure } from '../../../harness/engine/failure.ts'
 import { formatReproCommand, type Run } from '../../../harness/run/run.ts'
 import type { Execution } from '../execute.ts'
 import type { RunSpec } from '../run-spec.ts'

@@ -5,7 +5,7 @@ import {
 } from '../../../analysis/render/playback/client-operations.ts'
 import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
 import { REQUEST_EVENT_KINDS } from '../../../analysis/requests/outcome.ts'
-import type { RunFailure } from '../../../harness/run/failure.ts'
+import type { RunFailure } from '../../../harness/engine/failure.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { isRequestAction } from '../../../world/actions/action-properties.ts'
 

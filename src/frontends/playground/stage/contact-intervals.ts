@@ -1,5 +1,5 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
-import type { Simulation } from '../../../harness/run/simulation.ts'
+import type { Simulation } from '../../../harness/engine/simulation.ts'
 import { FIRST_MACHINE } from '../../../world/hosts.ts'
 
 /** An interval during which a machine kept receiving packets from one peer. */
@@ -16,7 +16,11 @@ export type ContactIntervals = Readonly<Record<string, readonly ContactInterval[
 const CONTACT_TIMEOUT_US = seconds(1)
 
 /** Computes contact intervals from all delivered packets, including those without a trace event. */
-export function computeContactIntervals({ scenario, packets, now }: Simulation): ContactIntervals {
+export function computeContactIntervals({
+  scenario,
+  parts: { packets },
+  now,
+}: Simulation): ContactIntervals {
   const names = scenario.machines.map(({ name }) => name)
   const contacts = new Map<string, { peer: string; from: SimTime; to: SimTime }[]>(
     names.map((name) => [name, []]),

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { memberAt } from '../../../../src/analysis/render/playback/raft-state.ts'
-import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
+import { createRunPlayback } from '../../../../src/harness/view/playback.ts'
 import { runScenario, type Scenario, Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { longTest } from '../../../support/long-suite.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { findKeyEvents } from '../../../../src/analysis/render/playback/key-events.ts'
 import { buildWalkRows } from '../../../../src/analysis/render/walk/rows.ts'
-import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
+import { renderWalkthrough } from '../../../../src/harness/view/walk.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { longTest, sampleCases } from '../../../support/long-suite.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../../../src/base/time.ts'
 import { COMPARE_TARGET } from '../../../../src/etcd/mvcc/request.ts'
-import type { Simulation } from '../../../../src/harness/run/simulation.ts'
+import type { Simulation } from '../../../../src/harness/engine/simulation.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
 

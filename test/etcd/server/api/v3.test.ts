@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../../src/base/time.ts'
 import { v3Call, v3Send } from '../../../../src/etcd/client/v3-call.ts'
-import type { Simulation } from '../../../../src/harness/run/simulation.ts'
+import type { Simulation } from '../../../../src/harness/engine/simulation.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
 

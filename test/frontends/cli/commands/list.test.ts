@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { builtinScenarios } from '../../../../src/frontends/files/package.ts'
+import { builtinScenarios } from '../../../../src/harness/files/package.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { BUG_NAMES } from '../../../../src/world/bugs/registry.ts'
 import { longTest, sampleCases } from '../../../support/long-suite.ts'

@@ -101,7 +101,7 @@ test('--json lists every pair', async () => {
 
 longTest('probing does not change the fingerprint', async () => {
   const { Simulation, seconds } = await import('../../../../src/index.ts')
-  const { probeReachability } = await import('../../../../src/harness/run/view/reach.ts')
+  const { probeReachability } = await import('../../../../src/harness/view/reach.ts')
   const { loadScenario } = await import('../../../../src/node.ts')
   const scenario = loadScenario('scenarios/leader-partition.yaml')
   const probed = Simulation.start(scenario)

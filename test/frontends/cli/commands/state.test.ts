@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { captureState } from '../../../../src/harness/run/view/state.ts'
+import { captureState } from '../../../../src/harness/view/state.ts'
 import { type Report, Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { longTest } from '../../../support/long-suite.ts'

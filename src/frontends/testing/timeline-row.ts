@@ -1,4 +1,0 @@
-import type { ClientRow } from '../../harness/run/report/events.ts'
-
-/** Something that an application did or saw, or the start or end of a fault. */
-export type TimelineRow = Omit<ClientRow, 'kind'> & { readonly kind: ClientRow['kind'] | 'fault' }

@@ -1,0 +1,167 @@
+import {
+  findHealthProblems,
+  type HealthProblem,
+  isOutsideCluster,
+} from '../../analysis/health/health-problems.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { addsMember } from '../../world/actions/member-changes.ts'
+import type { MachineConfig } from '../../world/config.ts'
+import { type Configuration, listInitialMachines } from '../../world/membership.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
+import type { RunView } from './run-view.ts'
+
+/** How far the most recent etcd process on a machine got towards being a member. */
+type Progress =
+  /** The machine is configured to run etcd, but has not started it. */
+  | { readonly kind: 'expected' }
+  | { readonly kind: 'started' }
+  | { readonly kind: 'proxy' | 'standby' }
+  | { readonly kind: 'member'; readonly clusterId: string }
+
+/** The kinds of event after which a cluster can have become healthy. */
+const PROGRESS_KIND =
+  /^(raft\.(applied|became-leader|leader-changed|snapshot-restored)|(member|server|standby|proxy|join|fault|action)\.)/
+
+/**
+ * Tracks which machines are meant to be members, for the `healthy` expectation. A machine counts if
+ * it is on the member list, is joining, runs etcd or is scheduled to run it. Proxies and removed
+ * members do not count. This class needs no trace, and it assumes that a scenario
+ * intends one cluster.
+ */
+export class IntendedMembers implements WorldSink {
+  private readonly machines: readonly MachineConfig[]
+  private readonly progress: Map<string, Progress>
+  /** True if the cluster has been healthy at some time. */
+  wasHealthy: boolean
+  private mayHaveRecovered: boolean
+
+  constructor(machines: readonly MachineConfig[], from?: IntendedMembers) {
+    this.machines = machines
+    this.wasHealthy = from?.wasHealthy ?? false
+    this.mayHaveRecovered = from?.mayHaveRecovered ?? false
+    this.progress = new Map(
+      from?.progress ?? listInitialMachines(machines).map((name) => [name, { kind: 'expected' }]),
+    )
+  }
+
+  emit(record: TraceRecord<DomainEvent>): void {
+    // Sinks are typed with the base event type, but the world only emits TraceEvents.
+    const { event, machine } = record as TraceRecord
+    const { progress } = this
+    this.mayHaveRecovered ||= PROGRESS_KIND.test(event.kind)
+    if (event.kind === 'action.applied') this.recordAction(event.action)
+    if (machine === null) return
+    switch (event.kind) {
+      case 'config.applied':
+        if (!progress.has(machine) && event.units.some((unit) => unit.startsWith('etcd')))
+          progress.set(machine, { kind: 'expected' })
+        break
+      case 'process.started':
+        if (isEtcd(event.program) && (progress.get(machine)?.kind ?? 'expected') === 'expected')
+          progress.set(machine, { kind: 'started' })
+        break
+      case 'member-change.failed':
+        if (addsMember(event.action) && progress.get(machine)?.kind === 'expected')
+          progress.delete(machine)
+        break
+      case 'proxy.started':
+        progress.set(machine, { kind: 'proxy' })
+        break
+      case 'standby.started':
+        progress.set(machine, { kind: 'standby' })
+        break
+      case 'standby.promoted':
+        progress.set(machine, { kind: 'started' })
+        break
+      case 'cluster.created':
+      case 'cluster.bootstrapped':
+      case 'cluster.id-learned':
+        progress.set(machine, { kind: 'member', clusterId: event.clusterId })
+        break
+      default:
+    }
+  }
+
+  /** Updates and returns `wasHealthy`. Call it between events, so that it sees a consistent state. */
+  observeHealth(view: RunView): boolean {
+    if (this.mayHaveRecovered)
+      this.wasHealthy ||= !this.awaitsMachine() && this.findProblems(view)?.length === 0
+    this.mayHaveRecovered = false
+    return this.wasHealthy
+  }
+
+  /**
+   * Returns true if a machine has yet to start etcd, so that the cluster cannot be healthy. This is
+   * much cheaper than `findProblems`, which would dominate the boot of a large cluster.
+   */
+  private awaitsMachine(): boolean {
+    return this.machines.some(({ name }) => this.progress.get(name)?.kind === 'expected')
+  }
+
+  private recordAction(action: Action): void {
+    if (action.kind === 'start' && isEtcd(action.program) && !this.progress.has(action.machine))
+      this.progress.set(action.machine, { kind: 'expected' })
+  }
+
+  /** Ignores fast-forwarded events, because the membership of an idle cluster does not change. */
+  repeat(): void {}
+
+  fork(): IntendedMembers {
+    return new IntendedMembers(this.machines, this)
+  }
+
+  /**
+   * Returns the problems that keep the intended members from being healthy. Returns null if no
+   * machine is meant to be a member.
+   */
+  findProblems(view: RunView): readonly HealthProblem[] | null {
+    const states = new Map(view.machines().map((machine) => [machine.name, machine]))
+    const all = view.members()
+    const running = all.filter(({ machine }) => states.get(machine)?.paused === false)
+    const { membership } = view.world
+    const machines = [...states.keys()].filter((machine) => {
+      const isLeader = running.some((own) => own.machine === machine && own.view.role === 'leader')
+      const isJoining = view.world.pendingChanges.some(
+        ({ action }) => action.machine === machine && addsMember(action),
+      )
+      return isLeader || isJoining || this.isIntended(machine, membership.current)
+    })
+    if (machines.length === 0) return null
+    return findHealthProblems({
+      machines,
+      members: running.filter(({ machine }) => machines.includes(machine)),
+      connectivity: view.world.connectivity,
+      hasMachine: (entry) => {
+        // If the machine's etcd knows a leader, it is working as some other member, so the machine
+        // does not stand for this entry of the member list.
+        const machine = membership.machineOf(entry) ?? states.get(view.machineOf(entry.name))?.name
+        const own = running.find((member) => member.machine === machine)?.view
+        return machine !== undefined && (own === undefined || own.leader === '')
+      },
+      explainAbsence: (machine) => {
+        if ((this.progress.get(machine)?.kind ?? 'expected') === 'expected') return 'not-started'
+        const { power, paused } = states.get(machine) ?? {}
+        return power === 'off' || paused === true ? 'stopped' : 'not-running'
+      },
+    })
+  }
+
+  private isIntended(machine: string, { clusterId, members, removed }: Configuration): boolean {
+    const progress = this.progress.get(machine)
+    const isListed = clusterId !== null && members.includes(machine)
+    switch (progress?.kind) {
+      case undefined:
+        return isListed
+      case 'proxy':
+      case 'standby':
+        return !isOutsideCluster(progress.kind, isListed)
+      // A removed machine counts again if it has started another cluster.
+      case 'member':
+        return progress.clusterId !== removed[machine]
+      default:
+        return !(machine in removed)
+    }
+  }
+}

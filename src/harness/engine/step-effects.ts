@@ -1,0 +1,96 @@
+// The world counts what each action touches (world/actions/effects.ts). This file attributes those
+// counts to the steps of a run.
+
+import { formatAction } from '../../analysis/render/format-action.ts'
+import { formatLiteral } from '../../base/text/format-literal.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { type Effect, isEffective } from '../../world/actions/effects.ts'
+import type { ScenarioStep } from '../scenario/scenario.ts'
+import { formatTimeMs } from './assertions/actual.ts'
+import type { FailureFacts } from './failure.ts'
+import type { StepMonitor } from './step-monitor.ts'
+
+/** The parts of a `Simulation` that say what its steps have touched. */
+export interface RunWithEffects {
+  readonly world: { readonly effects: { readonly all: readonly Effect[] } }
+  readonly steps: readonly ScenarioStep[]
+  readonly stepMonitor: Pick<StepMonitor, 'reported' | 'outcomeOf'>
+}
+
+/** A group of effects. At least one of them must have touched something. */
+export interface EffectGroup {
+  /** Undefined for an action that is not from a step. */
+  readonly step: ScenarioStep | undefined
+  readonly effects: [Effect, ...Effect[]]
+}
+
+/**
+ * Reports the steps that have had no effect and cannot have one later.
+ * @param from The number of effects to skip.
+ */
+export function findFinalFailures(run: RunWithEffects, from: number): readonly FailureFacts[] {
+  const effects = run.world.effects.all.slice(from)
+  if (effects.every(isEffective)) return []
+  return groupEffects(effects, run.steps).filter(isFinalGroup).flatMap(describeNoEffect)
+}
+
+/** Returns the steps of which an action has had no effect, also those with `allow-failure`. */
+export const listIdleSteps = ({ world, steps }: RunWithEffects): readonly ScenarioStep[] =>
+  groupEffects(world.effects.all, steps).flatMap((group) =>
+    group.effects.some(isEffective) ? [] : (group.step ?? []),
+  )
+
+export const isFinalGroup = ({ effects }: EffectGroup): boolean =>
+  effects.every(({ isFinal }) => isFinal)
+
+/**
+ * Groups the effects by step, except that each action on a machine forms its own group. A network
+ * fault needs to touch only one of its links, because some links carry no traffic, such as those
+ * between the followers of etcd 0.4.
+ */
+export function groupEffects(
+  effects: readonly Effect[],
+  steps: readonly ScenarioStep[],
+): readonly EffectGroup[] {
+  const stepsByAction = new Map<Action, ScenarioStep[]>(effects.map(({ origin }) => [origin, []]))
+  for (const step of steps) for (const action of step.actions) stepsByAction.get(action)?.push(step)
+  const groups = new Map<ScenarioStep | Effect, EffectGroup>()
+  for (const effect of effects) {
+    const { origin, action, at } = effect
+    const step = stepsByAction.get(origin)?.findLast((one) => one.at <= at)
+    const key =
+      step === undefined || 'machine' in action || action.kind === 'select' ? effect : step
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, { step, effects: [effect] })
+    else group.effects.push(effect)
+  }
+  return [...groups.values()]
+}
+
+export function describeNoEffect({ step, effects }: EffectGroup): readonly FailureFacts[] {
+  if (step?.check === undefined || effects.some(isEffective)) return []
+  const [{ action, at, touched, reason: none }] = effects
+  const noun = action.kind === 'drop-message' ? 'messages' : 'requests'
+  const reason =
+    'nth' in action && touched > 0 ? `only ${touched} of ${action.nth} ${noun} matched` : none
+  const time = formatTimeMs(at)
+  const text =
+    step.written === undefined ? `(${formatAction(action)})` : formatLiteral(step.written.step)
+  const message =
+    action.kind === 'select'
+      ? `A step at ${time} was skipped because ${reason}.`
+      : `The step at ${time} ${text} had no effect, because ${reason}.`
+  return [
+    {
+      kind: 'step',
+      name: action.kind,
+      signature: `step ${action.kind} had no target`,
+      message,
+      expected: 'the step to take effect',
+      received: reason,
+      hint: 'Change the step, or add `allow-failure: true` to it.',
+      at,
+      location: step.check.location,
+    },
+  ]
+}

@@ -1,0 +1,214 @@
+import { formatAction } from '../../analysis/render/format-action.ts'
+import {
+  advanceOutcome,
+  getLifetime,
+  hasFailed,
+  hasSucceeded,
+  isEmptyWatch,
+  type RequestOutcome,
+  requestIdOf,
+} from '../../analysis/requests/outcome.ts'
+import { toRequestResult } from '../../analysis/requests/result.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { isRequestAction } from '../../world/actions/action-properties.ts'
+import type { PendingChange } from '../../world/actions/member-changes.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
+import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
+import { responseNameOf, StepIndex } from '../scenario/parse-steps.ts'
+import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import { describeRequest, formatRequestResult } from './assertions/actual.ts'
+import { hasConnected } from './assertions/vacuous.ts'
+import type { ExpectationResult } from './expectation-monitor.ts'
+import { endSentence, type FailureFacts } from './failure.ts'
+import type { RunView } from './run-view.ts'
+
+interface MonitoredRequest {
+  readonly step: ScenarioStep
+  readonly outcome: RequestOutcome | null
+}
+
+/**
+ * Finds the steps that failed: requests that returned an error or never finished, and changes of members.
+ * Only steps with a `check` are examined. evidence/faults.ts finds the steps that had no effect.
+ */
+export class StepMonitor implements WorldSink {
+  private readonly scenario: Scenario
+  private readonly view: RunView
+  private readonly requests: Map<string, MonitoredRequest>
+  /** The scenario's steps, followed by those that were added during the run. */
+  readonly index: StepIndex
+  /** The changes of members that have failed so far. */
+  readonly failedChanges: FailureFacts[]
+  /**
+   * The failures that were already thrown to a test as errors. A failed request is identified by
+   * its name, and any other failure by its message.
+   */
+  readonly reported: Set<string>
+
+  constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
+    this.scenario = scenario
+    this.view = view
+    this.requests = new Map(from?.requests ?? listRequests(scenario))
+    this.index = new StepIndex(from?.index.steps ?? scenario.steps)
+    this.failedChanges = [...(from?.failedChanges ?? [])]
+    this.reported = new Set(from?.reported)
+  }
+
+  /** Monitors a step that was applied during the run, instead of being written in the scenario. */
+  add(step: ScenarioStep): void {
+    this.index.add(step)
+    const name = responseNameOf(step)
+    if (name !== undefined) this.requests.set(name, { step, outcome: null })
+  }
+
+  /** Returns null if the request has not been sent, and undefined if no step has that name. */
+  outcomeOf(name: string): RequestOutcome | null | undefined {
+    return this.requests.get(name)?.outcome
+  }
+
+  emit(event: TraceRecord<DomainEvent>): void {
+    // Sinks are typed with the base event type, but the world only emits TraceEvents.
+    const recorded = event as TraceRecord
+    if (recorded.event.kind === 'member-change.failed')
+      this.failedChanges.push(...this.describeChangeFailure(recorded.event, 'failed', event.t))
+    const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
+    const request = id === undefined ? undefined : this.requests.get(id)
+    if (id === undefined || request === undefined) return
+    this.requests.set(id, { ...request, outcome: advanceOutcome(request.outcome, recorded) })
+  }
+
+  /** No request starts or ends during a fast-forward. */
+  repeat(): void {}
+
+  /** Returns the failed steps that no expectation covers, as if the run ended now. */
+  failures(expectations: readonly ExpectationResult[]): readonly FailureFacts[] {
+    const requests = this.requestFailures([...this.requests.keys()], expectations)
+    const changes = this.view.world.pendingChanges.flatMap((change) =>
+      this.describeChangeFailure(change, 'had not finished when the run ended', this.view.now),
+    )
+    return [...this.failedChanges, ...requests, ...changes]
+      .filter(({ name, message }) => !this.reported.has(name) && !this.reported.has(message))
+      .sort((a, b) => a.at - b.at)
+  }
+
+  /** Like `failures`, but examines only the named requests. */
+  requestFailures(
+    names: readonly string[],
+    expectations: readonly ExpectationResult[] = [],
+  ): readonly FailureFacts[] {
+    return names
+      .flatMap((name) => (this.reported.has(name) ? [] : (this.requests.get(name) ?? [])))
+      .flatMap(({ step, outcome }) => {
+        if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome, this.view))
+          return []
+        if (expectations.some((result) => coversFailure(result, outcome))) return []
+        return [describeRequestFailure(step, outcome, this.view, this.view.now)]
+      })
+      .sort((a, b) => a.at - b.at)
+  }
+
+  private describeChangeFailure(
+    change: PendingChange,
+    outcome: string,
+    at: SimTime,
+  ): readonly FailureFacts[] {
+    const { action, since, reason } = change
+    const check = this.findStep(change)?.check
+    if (check === undefined) return []
+    const step = `The step at ${formatDuration(since)} (${formatAction(action)})`
+    return [
+      {
+        kind: 'step',
+        name: action.kind,
+        message: `${step} ${outcome}, because ${reason}.`,
+        expected: 'the change to take effect',
+        received: reason,
+        hint: 'Change the step, or add `allow-failure: true` to it.',
+        at,
+        location: check.location,
+      },
+    ]
+  }
+
+  /** Finds the step of a change. The step may name a role or an alias instead of the machine. */
+  private findStep({ action, since: at }: PendingChange): ScenarioStep | undefined {
+    const { machines } = this.scenario
+    const isSource = (planned: Action): boolean =>
+      planned.kind === action.kind &&
+      machines.every(({ name }) => !isOn(planned, name) || isOn(action, name))
+    return this.index.steps.findLast((step) =>
+      step.actions.some((planned) =>
+        planned.kind === 'trigger'
+          ? step.at < at && isSource(planned.action)
+          : step.at === at && isSource(planned),
+      ),
+    )
+  }
+}
+
+const isOn = (action: Action, machine: string | null): boolean =>
+  'machine' in action && action.machine === machine
+
+const listRequests = ({ steps }: Scenario): readonly [string, MonitoredRequest][] =>
+  steps.flatMap((step) =>
+    step.actions
+      .map(withoutTrigger)
+      .filter(isRequestAction)
+      .map(({ id }): [string, MonitoredRequest] => [id, { step, outcome: null }]),
+  )
+
+function isFailedOrStuck(outcome: RequestOutcome, view: RunView): boolean {
+  if (outcome.isDisconnected || hasSucceeded(outcome)) return false
+  if (hasFailed(outcome) || getLifetime(outcome.action) !== 'listening') return true
+  return view.isTraceComplete && !hasConnected(outcome, view.now, view)
+}
+
+/** Returns true if an expectation names a request that failed, or itself reports one that is pending. */
+function coversFailure(
+  { expectation, holds }: ExpectationResult,
+  outcome: RequestOutcome,
+): boolean {
+  const { action } = outcome
+  if (!expectation.assertions.some((one) => 'id' in one && one.id === action.id)) return false
+  // A scenario may intend a `lock`, `elect` or `watch` to be still waiting when the run ends.
+  return !holds || hasFailed(outcome) || getLifetime(action) !== 'finite'
+}
+
+function describeRequestFailure(
+  step: ScenarioStep,
+  outcome: RequestOutcome,
+  view: RunView,
+  now: SimTime,
+): FailureFacts {
+  const { action, endedAt } = outcome
+  const isPending = !hasFailed(outcome)
+  const { status, exitCode } = toRequestResult(outcome)
+  const [summary, remedy] = !isPending
+    ? ['A step failed', `If that is intended, assert its result with \`response: ${action.id}\``]
+    : getLifetime(action) === 'listening'
+      ? ['A step never connected', 'Send it to a member that it can reach']
+      : ['A step was still pending when the run ended', 'Give it more time']
+  return {
+    kind: 'step',
+    name: action.id,
+    signature: `step ${action.id} ${isPending ? 'pending' : (status ?? exitCode)}`,
+    message: endSentence(`${summary}: ${describeRequest(outcome, view)}`),
+    expected:
+      action.kind === 'etcdctl'
+        ? 'exit-code: 0'
+        : isEmptyWatch(outcome)
+          ? 'a change'
+          : 'a 2xx status',
+    received: formatRequestResult(outcome),
+    hint:
+      step.written !== undefined && !isPending
+        ? 'If the request may fail, add `allow-failure: true` to the step, and check `ok` in its result.'
+        : `${remedy}, or add \`allow-failure: true\` to the step.`,
+    at: endedAt ?? now,
+    location: step.check?.location ?? null,
+    data: { requests: [action.id], machines: [action.from] },
+  }
+}

@@ -1,0 +1,448 @@
+// Chooses the events of a report.
+//
+// The rows of steps, starts, exits, members and leaders are always candidates. Other events become
+// candidates if the failure cites them or concerns them, or if the `cause` of a candidate leads to
+// them. An ordinary boot is replaced by one row, and the repetitions of an event are folded. The
+// report then shows the latest rows of each topic, and keeps the others as minor rows.
+
+import { formatEvent } from '../../analysis/render/format-event.ts'
+import { createIdNamer, ID_KINDS } from '../../analysis/render/member-ids.ts'
+import { collectOutcomes, REQUEST_EVENT_KINDS } from '../../analysis/requests/outcome.ts'
+import { partitionPoint } from '../../base/sorted.ts'
+import { isRoutineLogLine } from '../../base/text/log-line.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { redactText } from '../../base/text/redact.ts'
+import { truncate } from '../../base/text/truncate.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
+import { isRequestAction } from '../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { fieldOf } from '../../world/pattern.ts'
+import type { Trace } from '../../world/trace/trace-store.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import { shortId } from './clusters.ts'
+import { describeRequest } from './requests.ts'
+import { type Row, RowWriter, type Topic, toPlainRow } from './rows.ts'
+import type { Subject } from './subject.ts'
+import { findEntry } from './troubleshooting.ts'
+import { type KeyChange, listKeyChanges } from './writes.ts'
+
+/** A row in the events of a report. */
+export interface ReportEvent {
+  /** The event's sequence number in the trace. 0 for a row about the client of a test. */
+  readonly seq: number
+  /** Virtual time, in microseconds. */
+  readonly t: SimTime
+  /** A host, or `step`, `fault`, `boot` or `network`. */
+  readonly actor: string
+  /** What happened, as a phrase. */
+  readonly text: string
+  /** What a program printed about it. Absent if there is nothing. */
+  readonly quote?: string
+  /**
+   * Present if the row stands for several occurrences. `lastAt` is null if time was fast-forwarded
+   * after the first, so that there may have been more.
+   */
+  readonly repeats?: { readonly count: number; readonly lastAt: SimTime | null }
+  /** True if only a verbose report shows the row. */
+  readonly isMinor: boolean
+}
+
+/** What an application or the body of a test did or saw, which the trace does not record. */
+export interface ClientRow {
+  readonly at: SimTime
+  readonly host: string
+  readonly kind: 'call' | 'failed' | 'server' | 'process' | 'log'
+  readonly text: string
+}
+
+type Group = Topic | ClientRow['kind'] | 'cited' | 'concerned' | 'cause' | 'write'
+
+interface Candidate extends Omit<Row, 'topic'>, Pick<ReportEvent, 'repeats'> {
+  readonly topic: Group
+}
+
+/** The number of rows that a report shows of each group. */
+const MAX_ROWS: Readonly<Record<Group, number>> = {
+  step: 24,
+  cited: 8,
+  concerned: 6,
+  cause: 2,
+  write: 3,
+  request: 6,
+  'failed-request': 3,
+  start: 4,
+  exit: 4,
+  membership: 6,
+  leadership: 4,
+  expiry: 3,
+  dial: 2,
+  message: 2,
+  'etcd-log': 2,
+  minor: 0,
+  detail: 0,
+  call: 8,
+  failed: 8,
+  server: 6,
+  process: 6,
+  log: 12,
+}
+
+/** A verbose report adds at most this many of the latest minor rows. */
+const MAX_MINOR_ROWS = 200
+/**
+ * An event that occurs this often always becomes one row. A rarer one does so only if no step or
+ * client call lies between its occurrences.
+ */
+const MIN_FOLDED = 3
+/** A line of etcd's log that occurs less often is minor. */
+const MIN_LOG_REPEATS = 5
+const MAX_CAUSE_DEPTH = 200
+const MAX_ACTION_DEPTH = 12
+const MAX_TEXT_LENGTH = 400
+
+export function listEvents(
+  run: Simulation,
+  subject: Subject,
+  clientRows: readonly ClientRow[],
+): readonly ReportEvent[] {
+  const { rows, skippedAt } = describeTrace(run, subject)
+  const nameIds = createIdNamer(run.eventsOfKind(ID_KINDS, 'unrepeated'))
+  const all = [
+    ...rows.map((row) => (clientRows.length === 0 ? row : withDecimalLease(row))),
+    ...clientRows.filter(({ at }) => at <= run.now).map(toCandidate),
+  ].sort((a, b) => a.t - b.t)
+  const left = { ...MAX_ROWS }
+  const folded = demoteLogLines(foldRepetitions(all, skippedAt))
+  const lastOf = ({ t, repeats }: Candidate) => repeats?.lastAt ?? t
+  const latestFirst = folded.toReversed().sort((a, b) => lastOf(b) - lastOf(a))
+  const shown = new Set(latestFirst.filter(({ topic }) => left[topic]-- > 0))
+  const minor = new Set(latestFirst.filter((row) => !shown.has(row)).slice(0, MAX_MINOR_ROWS))
+  const format = (text: string) => truncate(nameIds(redactText(text)), MAX_TEXT_LENGTH)
+  return folded
+    .filter((row) => shown.has(row) || minor.has(row))
+    .map((row) => {
+      const { seq, t, actor, text, quote, repeats } = row
+      const optional = { ...(quote && { quote: format(quote) }), ...(repeats && { repeats }) }
+      return { seq, t, actor, text: format(text), ...optional, isMinor: minor.has(row) }
+    })
+}
+
+const CLIENT_VERBS = {
+  call: 'calls ',
+  failed: 'FAILED ',
+  server: '',
+  process: 'application ',
+  log: 'logs: ',
+}
+
+const toCandidate = ({ at, host, kind, text }: ClientRow): Candidate => ({
+  seq: 0,
+  t: at,
+  actor: host,
+  text: CLIENT_VERBS[kind] + text,
+  topic: kind,
+})
+
+/** The calls of a test have lease IDs in decimal, so its other rows use that form too. */
+const withDecimalLease = (row: Candidate): Candidate => ({
+  ...row,
+  text: row.text.replace(/(?<=\blease )[\da-f]{16}\b/, (id) => String(BigInt(`0x${id}`))),
+})
+
+/** Returns the candidates in the order of the trace, and the last time that was fast-forwarded. */
+function describeTrace(run: Simulation, subject: Subject) {
+  const { trace } = run
+  const writer = new RowWriter((record) => listNextEvents(trace, record))
+  const outcomes = collectOutcomes(run.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated'))
+  const changes = new Map(listKeyChanges(run).map((change) => [change.record.seq, change]))
+  const rows = new Map<number, Candidate>()
+  const records = new Map<number, TraceRecord>()
+  const failedRequests = new Set<number | undefined>()
+  let [nextSeq, lastAt, skippedAt] = [trace.first, 0, -1]
+  for (const record of trace.unrepeated(undefined, trace.first)) {
+    const { seq, event, machine } = record
+    if (seq > nextSeq) skippedAt = lastAt
+    ;[nextSeq, lastAt] = [seq + 1, record.t]
+    // The row of a step's request says all about the messages of its client.
+    const isOfStep = () =>
+      /^(client|etcdctl|http)\./.test(event.kind) &&
+      /request$/.test(rows.get(findAction(trace, record)?.seq ?? 0)?.topic ?? '')
+    const isCited = subject.cites(record) && !isOfStep()
+    if (isDiscoveryHost(machine) && !isCited) continue
+    let row: Candidate | undefined = writer.describe(record)
+    if (event.kind === 'action.applied' && isRequestAction(event.action)) {
+      const outcome = outcomes.get(event.action.id)
+      // An application's requests are among the rows of the clients.
+      if (outcome?.sentAt === record.t && (isCited || event.action.kind !== 'raw-request'))
+        row = { ...toPlainRow(record), ...describeRequest(run, outcome) }
+      if (row?.topic === 'failed-request') failedRequests.add(seq)
+    }
+    // What etcd logs while it handles a request that fails usually gives the reason.
+    if (isWarning(event) && failedRequests.has(findAction(trace, record)?.seq))
+      row = { ...toPlainRow(record), topic: 'message' }
+    const change = changes.get(seq)
+    if (change?.isUnacknowledged) row = describeUnacknowledged(record, change)
+    else if (isCited) row = { ...(row ?? toPlainRow(record)), topic: 'cited' }
+    // The row of a request says all about the change that it makes.
+    else if (change?.sources.length) row = undefined
+    else if (
+      (row?.topic ?? 'detail') === 'detail' &&
+      !writer.firstReports.has(seq) &&
+      subject.concerns(record)
+    )
+      row = { ...(row ?? toPlainRow(record)), topic: 'concerned' }
+    if (row === undefined) continue
+    rows.set(seq, row)
+    records.set(seq, record)
+  }
+  if (nextSeq <= trace.length) skippedAt = lastAt
+  collapseBoot(run, rows)
+  mergeSteps(rows, records)
+  dropWonCampaigns(rows, records)
+  promoteCauses(trace, rows, records, writer.firstReports)
+  dropRepeatedOutput(trace, rows, records)
+  const candidates = [...rows.values()].filter(({ topic }) => topic !== 'detail')
+  return { rows: candidates.sort((a, b) => a.seq - b.seq), skippedAt }
+}
+
+const isWarning = (event: TraceEvent): boolean =>
+  event.kind === 'journal.line' && event.source.startsWith('etcd') && !isRoutineLogLine(event.text)
+
+function* listNextEvents(trace: Trace, { seq, t, machine }: TraceRecord): Generator<TraceEvent> {
+  for (const next of trace.from(seq + 1)) {
+    if (next.t > t) return
+    if (next.machine === machine) yield next.event
+  }
+}
+
+function describeUnacknowledged(record: TraceRecord, { sources }: KeyChange): Candidate {
+  const row = toPlainRow(record)
+  const text =
+    sources.length === 1
+      ? `commits a write whose outcome is unknown to its client (${row.text})`
+      : `commits one of ${sources.length} writes whose outcome is unknown to their clients (${row.text})`
+  return { ...row, text, topic: 'write' }
+}
+
+/** A machine that serves this long after the first one is late, and keeps its own rows. */
+const MAX_BOOT_SPREAD_US = seconds(10)
+
+const BOOT_KINDS = new Set<TraceEvent['kind']>([
+  'etcd.configured',
+  'server.listening',
+  'cluster.created',
+  'cluster.bootstrapped',
+  'cluster.id-learned',
+  'raft.became-leader',
+])
+
+/**
+ * Replaces the rows of an ordinary boot by one. It covers the machines whose first start of etcd
+ * serves clients in the first cluster, before any step or exit has disturbed that.
+ */
+function collapseBoot(run: Simulation, rows: Map<number, Candidate>): void {
+  const all = [...rows.values()]
+  const records = [...run.eventsOfKind(BOOT_KINDS, 'unrepeated')].filter(
+    ({ machine }) => !isDiscoveryHost(machine),
+  )
+  const firstServing = records.find(({ event }) => event.kind === 'server.listening')?.seq ?? 0
+  const end = all.find(
+    ({ seq, t, actor, topic }) =>
+      (topic === 'step' && t > 0) || (actor === 'step' && seq > firstServing),
+  )
+  const deadline = (run.trace.at(firstServing)?.t ?? 0) + MAX_BOOT_SPREAD_US
+  const early = records.filter(({ seq, t }) => seq < (end?.seq ?? Infinity) && t <= deadline)
+  const clusterOf = (machine: string | null) =>
+    early.flatMap(
+      (one) => (one.machine === machine && 'clusterId' in one.event && one.event.clusterId) || [],
+    )[0]
+  const clusterId = clusterOf(early.find(({ seq }) => seq === firstServing)?.machine ?? null)
+  // Machines with equal flags bootstrap separate clusters that have equal IDs.
+  const hasTwin = (machine: string | null, id: string) =>
+    early.some((one) => one.machine !== machine && fieldOf(one, 'memberId') === id)
+  const serving = early.filter(
+    ({ seq, machine, event }) =>
+      event.kind === 'server.listening' &&
+      clusterOf(machine) === clusterId &&
+      !hasTwin(machine, event.memberId) &&
+      all.filter((row) => row.actor === machine && row.topic === 'start' && row.seq < seq)
+        .length === 1,
+  )
+  const machines = serving.flatMap(({ machine }) => machine ?? [])
+  const own = early.filter(({ machine }) => machines.includes(machine ?? ''))
+  const firstLeader = own.find(({ event }) => event.kind === 'raft.became-leader')
+  const last = own.findLast(
+    (one) =>
+      serving.includes(one) || one === firstLeader || one.event.kind === 'cluster.id-learned',
+  )
+  const leader = own.findLast(
+    ({ seq, event }) => event.kind === 'raft.became-leader' && seq <= (last?.seq ?? 0),
+  )
+  if (clusterId === undefined || last === undefined || leader === undefined) return
+  const isOfBoot = ({ seq, actor, topic }: Candidate) =>
+    seq <= last.seq && machines.includes(actor) && !['cited', 'exit', 'message'].includes(topic)
+  const covered = all.filter(isOfBoot)
+  const versions = new Set(
+    covered.flatMap(({ text }) => /^starts etcd (\S+)/.exec(text)?.[1] ?? []),
+  )
+  for (const { seq } of covered) rows.delete(seq)
+  const text = `cluster ${shortId(clusterId)} runs etcd ${[...versions].join(' and ')} on ${formatNameList(machines)}, led by ${leader.machine}`
+  rows.set(-last.seq, { seq: last.seq, t: last.t, actor: 'boot', text, topic: 'step' })
+}
+
+/** Gives one row to a step that acts on several machines, and to the end of such a fault. */
+function mergeSteps(rows: Map<number, Candidate>, records: ReadonlyMap<number, TraceRecord>): void {
+  const steps = new Map<string, { readonly row: Candidate; readonly machines: string[] }>()
+  for (const [seq, row] of rows) {
+    const event = records.get(seq)?.event
+    if (!(event && 'action' in event && 'machine' in event.action)) continue
+    const { machine, ...action } = event.action
+    const key = JSON.stringify([row.t, event.kind, action])
+    const { row: first, machines } = steps.get(key) ?? { row, machines: [] }
+    steps.set(key, { row: first, machines: [...machines, machine] })
+    if (first === row) continue
+    rows.delete(seq)
+    const all = { ...event.action, machine: formatNameList([...machines, machine]) }
+    rows.set(first.seq, { ...first, text: formatEvent({ ...event, action: all } as TraceEvent) })
+  }
+}
+
+/** A request needs no output if its effect has a row, as a new member or a lease has. */
+function dropRepeatedOutput(
+  trace: Trace,
+  rows: Map<number, Candidate>,
+  records: ReadonlyMap<number, TraceRecord>,
+): void {
+  for (const record of records.values()) {
+    const isShown = (rows.get(record.seq)?.topic ?? 'detail') !== 'detail'
+    if (!isShown || !/^(member\.|lease\.granted|snapshot\.restored)/.test(record.event.kind))
+      continue
+    const { quote: _, ...row } = rows.get(findAction(trace, record)?.seq ?? 0) ?? {}
+    if ('topic' in row && row.topic === 'request') rows.set(row.seq, row)
+  }
+}
+
+/** Returns the action from which the causes of an event lead to it, if they do so in a few steps. */
+function findAction(trace: Trace, record: TraceRecord): TraceRecord | undefined {
+  let cause: TraceRecord | undefined = record
+  for (let depth = 0; depth < MAX_ACTION_DEPTH && cause !== undefined; depth += 1) {
+    if (cause.event.kind === 'action.applied') return cause
+    cause = cause.cause < trace.first ? undefined : trace.at(cause.cause)
+  }
+  return undefined
+}
+
+/** The row of a new leader implies its campaign. */
+function dropWonCampaigns(rows: Map<number, Candidate>, records: ReadonlyMap<number, TraceRecord>) {
+  const campaigns = new Map<string, number>()
+  for (const { seq, machine, event } of records.values()) {
+    if (event.kind === 'raft.became-candidate') campaigns.set(`${machine} ${event.term}`, seq)
+    if (event.kind !== 'raft.became-leader') continue
+    const campaign = campaigns.get(`${machine} ${event.term}`) ?? 0
+    if (rows.get(campaign)?.topic !== 'cited') rows.delete(campaign)
+  }
+}
+
+/** The groups of rows whose causes are worth following. */
+const EFFECTS: readonly Group[] = ['cited', 'concerned', 'leadership', 'expiry']
+
+/** Makes the details that have caused other rows candidates. */
+function promoteCauses(
+  trace: Trace,
+  rows: Map<number, Candidate>,
+  records: ReadonlyMap<number, TraceRecord>,
+  firstReports: ReadonlyMap<number, number>,
+): void {
+  const visited = new Set<number>()
+  const grants = new Map<unknown, number>()
+  for (const { seq, event } of records.values())
+    if (event.kind === 'lease.granted') grants.set(event.lease, seq)
+  // All leases share one timer, so the `cause` of an expiry may be the grant of another lease.
+  const causeOf = (record: TraceRecord | undefined): number =>
+    (record?.event.kind === 'lease.granted'
+      ? undefined
+      : grants.get(record && fieldOf(record, 'lease'))) ??
+    record?.cause ??
+    0
+  const effects = [...rows.values()].filter(({ topic }) => EFFECTS.includes(topic))
+  for (const effect of effects.slice(-MAX_MINOR_ROWS)) {
+    let seq = causeOf(records.get(effect.seq))
+    for (
+      let depth = 0;
+      depth < MAX_CAUSE_DEPTH && seq >= trace.first && !visited.has(seq);
+      depth += 1
+    ) {
+      visited.add(seq)
+      const row = rows.get(firstReports.get(seq) ?? seq)
+      if (row?.topic === 'detail') rows.set(row.seq, { ...row, topic: 'cause' })
+      seq = causeOf(trace.at(seq))
+    }
+  }
+}
+
+/**
+ * Keeps one row for each message that etcd repeats. Several members often log about the same thing,
+ * which then has the same entry on the troubleshooting page.
+ */
+function demoteLogLines(rows: readonly Candidate[]): readonly Candidate[] {
+  const seen = new Set<string | undefined>()
+  return rows.map((row) => {
+    const anchor = findEntry(row.quote ?? '')?.anchor
+    const isRare = (row.repeats?.count ?? 1) < MIN_LOG_REPEATS
+    if (row.topic === 'etcd-log' && (isRare || seen.has(anchor))) return { ...row, topic: 'minor' }
+    if (anchor !== undefined) seen.add(anchor)
+    return row
+  })
+}
+
+/** Replaces the repetitions of one event on one machine by their first occurrence. Steps stay. */
+function foldRepetitions(rows: readonly Candidate[], skippedAt: SimTime): readonly Candidate[] {
+  const groups = new Map<unknown, Candidate[]>()
+  const keyOf = (row: Candidate) => {
+    const words = `${row.text} ${row.quote}`
+    return row.topic === 'step'
+      ? row
+      : `${row.actor} ${row.pattern ?? words} ${words.replace(NUMBER, '#')}`
+  }
+  for (const row of rows) {
+    const group = groups.get(keyOf(row)) ?? []
+    groups.set(keyOf(row), group)
+    group.push(row)
+  }
+  const steps = rows.filter(({ seq, actor }) => seq === 0 || actor === 'step' || actor === 'fault')
+  const hasStepWithin = (group: readonly Candidate[]) => {
+    const [from = 0, until = 0] = [group[0]?.t, group.at(-1)?.t]
+    const next = steps[partitionPoint(steps, ({ t }) => t < from)]
+    return from < until && next !== undefined && next.t <= until
+  }
+  return rows.flatMap((row) => {
+    const group = groups.get(keyOf(row)) ?? []
+    if (group.length === 1 || (group.length < MIN_FOLDED && hasStepWithin(group))) return row
+    if (row !== group[0]) return []
+    const lastAt = row.t <= skippedAt ? null : (group.at(-1)?.t ?? row.t)
+    const topic = group.some((one) => one.topic === 'cited') ? 'cited' : row.topic
+    const text = mergeTexts(group.map((one) => one.text))
+    const quote = mergeTexts(group.map((one) => one.quote ?? ''))
+    return { ...row, text, quote, topic, repeats: { count: group.length, lastAt } }
+  })
+}
+
+/** A number, an ID, an address or a duration. */
+const NUMBER = /[\w.]*\d(?:[\w.]*\w)?/g
+
+const QUANTITY = /^\d+(\.\d+)?[a-zµ]{0,2}$/
+const MAX_ALTERNATIVES = 3
+
+/** Merges texts that differ only in numbers and IDs: `term 3 or 4`, or from first to last, `term 3 to 7`. */
+function mergeTexts(texts: readonly string[]): string {
+  const numbers = texts.map((text) => text.match(NUMBER) ?? [])
+  let position = -1
+  return (texts[0] ?? '').replace(NUMBER, () => {
+    position += 1
+    const values = [...new Set(numbers.map((own) => own[position]))]
+    if (values.length > 2 && values.every((value) => QUANTITY.test(value ?? '')))
+      return `${values[0]} to ${numbers.at(-1)?.[position]}`
+    return values.length > MAX_ALTERNATIVES ? `${values[0]} or others` : values.join(' or ')
+  })
+}

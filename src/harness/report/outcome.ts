@@ -1,0 +1,249 @@
+// The outcome of a run as one value, and the difference between two outcomes in sentences.
+
+import { formatAction } from '../../analysis/render/format-action.ts'
+import { truncateValue } from '../../analysis/render/format-rpc.ts'
+import { findClientOperations } from '../../analysis/render/playback/client-operations.ts'
+import {
+  collectOutcomes,
+  hasFailed,
+  hasSucceeded,
+  REQUEST_EVENT_KINDS,
+} from '../../analysis/requests/outcome.ts'
+import { capitalize } from '../../base/text/capitalize.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { type Micros, ms, type SimTime } from '../../base/time.ts'
+import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
+import type { Outage } from '../../world/availability.ts'
+import { addressOf } from '../../world/config.ts'
+import type { RunningMember } from '../../world/view.ts'
+import { formatTimeMs } from '../engine/assertions/actual.ts'
+import { readKeys } from '../engine/cluster-view.ts'
+import { listActiveMembers, type RunView } from '../engine/run-view.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import { listErrorExits } from '../verdict/evidence/system.ts'
+import { isUncommittedWrite, listKeyChanges } from './writes.ts'
+
+/** What came of a run. Plain JSON data. */
+export interface RunOutcome {
+  readonly endedAt: SimTime
+  /** The requests and commands of the steps, in the order of sending. */
+  readonly requests: readonly RequestSummary[]
+  /** The members that run at the end, grouped by their leader. The largest cluster comes first. */
+  readonly clusters: readonly ClusterSummary[]
+  /** The machines on the member list at the end. */
+  readonly listed: readonly string[]
+  /** The exits of etcd with an error. */
+  readonly exits: ReturnType<typeof listErrorExits>
+  readonly outages: readonly Outage[]
+}
+
+interface RequestSummary {
+  readonly id: string
+  /** Such as `etcdctl put a 1 on m1`. */
+  readonly request: string
+  /** The subject of a sentence about the request, such as `the write of a: 1`. */
+  readonly subject: string
+  /** The machine that the client contacts. Empty if it may contact several. */
+  readonly via: string
+  readonly sentAt: SimTime
+  readonly endedAt: SimTime | null
+  readonly state: 'succeeded' | 'failed' | 'pending'
+  /** A summary of the response or the error. */
+  readonly result: string
+  /** For a write that failed for its client, whether it was committed. Absent if the trace cannot tell. */
+  readonly isCommitted?: boolean
+  /** For a request that has not succeeded, what stood in its way, such as `m1 had no power`. */
+  readonly obstacle?: string | undefined
+}
+
+interface ClusterSummary {
+  readonly members: readonly string[]
+  /** Null for members of one cluster that follow no running leader. */
+  readonly leader: string | null
+  /** The keys on the member that has applied the most entries. */
+  readonly keys: Keys
+  /** The keys on each member, in the order of `members`. */
+  readonly stores: readonly Keys[]
+}
+
+type Keys = Readonly<Record<string, string>>
+
+/** Returns the outcome of a run up to now. Needs the complete trace. */
+export function readOutcome(simulation: Simulation): RunOutcome {
+  return {
+    endedAt: simulation.now,
+    requests: listRequests(simulation),
+    clusters: listClusters(simulation),
+    listed: simulation.world.membership.current.members,
+    exits: listErrorExits(simulation),
+    outages: simulation.world.availability.outages,
+  }
+}
+
+function listRequests(simulation: Simulation): readonly RequestSummary[] {
+  const events = [...simulation.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated')]
+  const outcomes = collectOutcomes(events)
+  const changes = listKeyChanges(simulation)
+  const machines = simulation.scenario.machines.map((one) => ({
+    name: one.name,
+    ip: addressOf(one),
+  }))
+  const unacknowledged = changes.flatMap(({ isUnacknowledged, sources }) =>
+    isUnacknowledged && sources.length === 1 ? sources : [],
+  )
+  return findClientOperations(events, machines).flatMap(({ id, request: call, via, states }) => {
+    const outcome = outcomes.get(id)
+    if (outcome === undefined || outcome.action.kind === 'raw-request') return []
+    const { action, sentAt, endedAt } = outcome
+    const state = hasFailed(outcome) ? 'failed' : hasSucceeded(outcome) ? 'succeeded' : 'pending'
+    const result = states.at(-1)?.text ?? ''
+    const request = formatAction(action)
+    const [, verb, target] = /^(write|read)s (.*)/.exec(call) ?? []
+    const subject = verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`
+    const summary = { id, request, subject, via, sentAt, endedAt, state, result } as const
+    if (state !== 'failed') return summary
+    if (unacknowledged.some((write) => write.outcome.action.id === id))
+      return { ...summary, isCommitted: true }
+    return isUncommittedWrite(action, sentAt, changes)
+      ? { ...summary, isCommitted: false }
+      : summary
+  })
+}
+
+/** Groups the running members by their leader. The largest cluster comes first. */
+export const listClusters = (run: RunView): readonly ClusterSummary[] =>
+  groupByLeader(listActiveMembers(run))
+
+function groupByLeader(members: readonly RunningMember[]): readonly ClusterSummary[] {
+  const { leader, following, notFollowing } = clusterStatus(members)
+  const group = leader
+    ? following
+    : notFollowing.filter(({ view }) => view.clusterId === notFollowing[0]?.view.clusterId)
+  const newest = findNewestMember(group)
+  if (newest === undefined) return []
+  const stores = group.map(({ view }) => Object.fromEntries(readKeys(view)))
+  const cluster = {
+    members: group.map(({ machine }) => machine),
+    leader: leader?.machine ?? null,
+    keys: stores[group.indexOf(newest)] ?? {},
+    stores,
+  }
+  return [cluster, ...groupByLeader(notFollowing.filter((member) => !group.includes(member)))]
+}
+
+/**
+ * Describes how `outcome` differs from `original`. Each item says what happened, and then what
+ * happened in the original run. The requests that both runs have sent come first, and then the
+ * keys, the clusters, the exits and the outages.
+ */
+export function describeDifference(original: RunOutcome, outcome: RunOutcome): readonly string[] {
+  const compare = (start: string, format: (one: RunOutcome) => string, again = '') =>
+    format(outcome) === format(original)
+      ? []
+      : [`${start}${format(outcome)}. In the original run, ${again}${format(original)}.`]
+  const sent = new Map(original.requests.map((request) => [request.id, request]))
+  const keys = [original, outcome].flatMap(({ clusters }) => Object.keys(clusters[0]?.keys ?? {}))
+  const hasStores = original.clusters.length > 0 && outcome.clusters.length > 0
+  return [
+    ...outcome.requests.flatMap((request) => {
+      const before = sent.get(request.id)
+      if (before === undefined || isAlike(before, request)) return []
+      const subject = `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)}`
+      const [now, then] = [request, before].map(
+        (one) => formatResult(one) + (one.obstacle ? `, at a time when ${one.obstacle}` : ''),
+      )
+      return `${subject} ${now}. In the original run, it ${then}.`
+    }),
+    ...(hasStores ? [...new Set(keys)].sort() : [])
+      .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
+      .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
+    ...compare(
+      'At the end, the member list has ',
+      ({ listed }) => formatNameList(listed) || 'nobody',
+      'it has ',
+    ),
+    ...compare('At the end, ', formatClusters),
+    ...describeOwnExits(outcome, original, 'exited'),
+    ...describeOwnExits(original, outcome, 'did not exit'),
+    ...(['quorum', 'leader'] as const).flatMap((lacks) => {
+      const difference = sumOutages(outcome, lacks) - sumOutages(original, lacks)
+      if (Math.abs(difference) < MIN_OUTAGE_DIFFERENCE_US) return []
+      return compare('The cluster ', (one) => formatOutages(one, lacks), 'it ')
+    }),
+  ]
+}
+
+/** That the trace can rule out a commit in only one of the runs is no difference. */
+const isAlike = (a: RequestSummary, b: RequestSummary): boolean =>
+  a.state === b.state && a.result === b.result && !a.isCommitted === !b.isCommitted
+
+const lookUp = (keys: Keys, key: string) => (Object.hasOwn(keys, key) ? keys[key] : undefined)
+
+/** Reads the newest copy in the largest cluster, because a member that lags does not change a key. */
+const readNewest = ({ clusters }: RunOutcome, key: string) => lookUp(clusters[0]?.keys ?? {}, key)
+
+/** Formats a key on the running members. A member that is not running may have another value. */
+function formatKey({ clusters }: RunOutcome, key: string): string {
+  const holders = new Map<string | undefined, readonly string[]>()
+  for (const { members, stores } of clusters) {
+    for (const [index, member] of members.entries()) {
+      const value = lookUp(stores[index] ?? {}, key)
+      holders.set(value, [...(holders.get(value) ?? []), member])
+    }
+  }
+  const clauses = [...holders].map(([value, members]) => {
+    const text = value === undefined ? 'missing' : JSON.stringify(truncateValue(value))
+    return `${text} on ${formatNameList(members)}`
+  })
+  return `${key} is ${clauses.join(', and ')}`
+}
+
+function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): readonly string[] {
+  const names = [...new Set(own.exits.map(({ machine }) => machine))]
+    .filter((name) => !other.exits.some(({ machine }) => machine === name))
+    .sort()
+  return names.length === 0
+    ? []
+    : [`Unlike in the original run, etcd ${verb} with an error on ${formatNameList(names)}.`]
+}
+
+function formatResult({ subject, state, result, isCommitted }: RequestSummary): string {
+  const unknown = `its client got only an error (${result})`
+  if (isCommitted) return `was committed, but ${unknown}`
+  if (state === 'failed' && /time|deadline/i.test(result) && !subject.startsWith('the read'))
+    return isCommitted === false
+      ? `was not committed, and ${unknown}`
+      : `has an unknown outcome (${result})`
+  if (state === 'failed') return `failed (${result})`
+  if (state === 'pending')
+    return result === 'waiting' ? 'got no response' : `was still running (${result})`
+  if (result === 'OK') return 'succeeded'
+  return subject.startsWith('the request') ? `ended (${result})` : `returned "${result}"`
+}
+
+/** A smaller difference comes from the random timing of elections. */
+const MIN_OUTAGE_DIFFERENCE_US = ms(500)
+
+const sumOutages = ({ outages, endedAt }: RunOutcome, lacks: Outage['lacks']): Micros =>
+  outages
+    .filter((outage) => outage.lacks === lacks)
+    .reduce((sum, { from, until }) => sum + (until ?? endedAt) - from, 0)
+
+function formatOutages(outcome: RunOutcome, lacks: Outage['lacks']): string {
+  const sum = sumOutages(outcome, lacks)
+  if (lacks === 'quorum')
+    return sum === 0 ? 'always had a quorum' : `had no quorum for ${formatElapsed(sum)}`
+  return sum === 0
+    ? 'had a leader whenever it had a quorum'
+    : `had a quorum but no leader for ${formatElapsed(sum)}`
+}
+
+const formatClusters = ({ clusters }: RunOutcome): string =>
+  clusters
+    .map(({ members, leader }) => {
+      const others = formatNameList(members.filter((member) => member !== leader))
+      if (leader === null) return `${others} ${members.length > 1 ? 'have' : 'has'} no leader`
+      return others === '' ? `${leader} leads alone` : `${leader} leads ${others}`
+    })
+    .join(', and ') || 'no member is running'

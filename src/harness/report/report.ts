@@ -1,0 +1,182 @@
+// The report of a run: what happened, as facts. It infers no cause and gives no advice. Every entry
+// point prints this one value, and a saved trace has it in its footer.
+//
+// events.ts chooses the events, which rows.ts and requests.ts describe, subject.ts relates to the
+// failure and writes.ts to the requests that made them. clusters.ts and settings.ts describe the
+// state. diagnoses.ts evaluates the named conditions, and troubleshooting.ts links etcd's messages to
+// the documentation. format-report.ts and format-failures.ts produce the text.
+//
+// Two files compare runs: outcome.ts for the what-ifs of the playground, and experiment.ts for
+// `walk --explain`.
+
+import { formatProblems } from '../../analysis/health/health-problems.ts'
+import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
+import { type Rule, requireArgument } from '../../base/arguments.ts'
+import { formatTime } from '../../base/text/format-time.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import type { SimTime } from '../../base/time.ts'
+import { disturbs } from '../../world/actions/active-faults.ts'
+import { isHealthy } from '../engine/assertions/state.ts'
+import { bugNames } from '../engine/compile.ts'
+import { type Diagnosis, findDiagnoses } from '../engine/diagnoses/diagnoses.ts'
+import { listSettings, type ReportSetting } from '../engine/diagnoses/settings.ts'
+import { type FailureFacts, type RunFailure, toRunFailures } from '../engine/failure.ts'
+import { rewind } from '../engine/rewind.ts'
+import { Simulation } from '../engine/simulation.ts'
+import { sortFailures } from '../verdict/format-failures.ts'
+import { explainStuckCluster } from '../verdict/known-bugs/explain.ts'
+import type { Verdict } from '../verdict/verdict.ts'
+import { describeClusters, type ReportCluster, type ReportRegistry } from './clusters.ts'
+import { type ClientRow, listEvents, type ReportEvent } from './events.ts'
+import { listClusters } from './outcome.ts'
+import { findSubject } from './subject.ts'
+import { findEntry, type TroubleshootingEntry } from './troubleshooting.ts'
+
+/** The facts of a run at its first failure, or else at its end. Plain JSON data. */
+export interface Report {
+  /** The time that the report describes, in microseconds since the start of the run. */
+  readonly at: SimTime
+  /** The failures of the whole run, beginning with the one that the report is about. */
+  readonly failures: readonly RunFailure[]
+  /** Sentences about the run as a whole, such as the known upstream bugs that it hit. */
+  readonly notes: readonly string[]
+  /** True if the cluster is healthy, in the sense of the `healthy` assertion. */
+  readonly isHealthy: boolean
+  /** The state of the cluster in one sentence. */
+  readonly outcome: string
+  /** The named conditions that have held, oldest first. Empty if the trace is incomplete. */
+  readonly diagnoses: readonly Diagnosis[]
+  /** The events, oldest first. */
+  readonly events: readonly ReportEvent[]
+  /** Each distinct member list. */
+  readonly clusters: readonly ReportCluster[]
+  /** The states of the machines that are meant to run etcd, but are in no member list. */
+  readonly otherMachines: readonly ReportSetting[]
+  /** The discovery tokens in use. */
+  readonly registries: readonly ReportRegistry[]
+  /** The settings that set machines apart, and those of the environment that are not the defaults. */
+  readonly settings: readonly ReportSetting[]
+  /** The entries of the troubleshooting page for the messages in `failures` and `events`. */
+  readonly links: readonly TroubleshootingEntry[]
+}
+
+/** What a report needs beyond its simulation. */
+export interface ReportInput {
+  readonly failures?: readonly FailureFacts[]
+  readonly verdict?: Verdict
+  readonly clientRows?: readonly ClientRow[]
+}
+
+const SIMULATION: Rule = {
+  expected: 'a Simulation',
+  accepts: (value) => value instanceof Simulation,
+}
+
+/**
+ * Returns the report of a simulation at its current time. Does not change the simulation.
+ * @throws {SimError} BAD_ARGUMENT.
+ * @example
+ * ```ts
+ * import { createReport, formatReport, scenario, Simulation } from 'etcdsim'
+ *
+ * const run = Simulation.start(scenario({ cluster: 3, duration: '1m' }))
+ * run.runUntil('10s')
+ * const lines = formatReport(createReport(run))
+ * ```
+ */
+export function createReport(simulation: Simulation): Report {
+  requireArgument('simulation of createReport', simulation, SIMULATION)
+  return createFailureReport(simulation, {})
+}
+
+/** Returns the report of a run at the first of its failures, or else at its current time. */
+export function createFailureReport(simulation: Simulation, input: ReportInput): Report {
+  const { verdict, clientRows = [] } = input
+  const facts = sortFailures(input.failures ?? [])
+  const [first] = facts
+  // An exit of etcd is judged at the end of the run, which also shows whether a restart has helped.
+  const run = first && first.kind !== 'system' ? rewind(simulation, first.at) : simulation
+  const failures = toRunFailures(facts, simulation)
+  const events = listEvents(run, findSubject(run, first), clientRows)
+  const { apart, ...state } = describeClusters(run)
+  const bugs = [...new Set([...run.scenario.bugs, ...bugNames(run.options)])]
+  const latestFirst = events.filter(({ isMinor }) => !isMinor).reverse()
+  const logged = latestFirst.filter(({ text }) => text === 'logs')
+  const entriesOf = (rows: readonly ReportEvent[]) =>
+    rows.flatMap(({ quote = '' }) => findEntry(quote) ?? [])
+  // The first two links are for the latest error, and for the latest message that etcd repeats.
+  const errors = [
+    ...failures
+      .slice(0, 1)
+      .flatMap(({ message, received }) => findEntry(`${message} ${received}`) ?? []),
+    ...entriesOf(latestFirst.filter((row) => !logged.includes(row))),
+  ]
+  const links = [
+    ...errors.slice(0, 1),
+    ...entriesOf(logged).slice(0, 1),
+    ...errors,
+    ...entriesOf(logged),
+  ]
+  return {
+    at: run.now,
+    failures,
+    notes: listNotes(simulation, verdict, failures.length),
+    isHealthy: isHealthy(run),
+    outcome: describeOutcome(run, first?.kind === 'invariant'),
+    diagnoses: findDiagnoses(run),
+    events,
+    ...state,
+    settings: [
+      ...listSettings(run, apart),
+      ...(bugs.length === 0 ? [] : [{ subject: 'injected bugs', text: bugs.join(', ') }]),
+    ],
+    links: links.filter(
+      (link, index) => links.findIndex((one) => one.anchor === link.anchor) === index,
+    ),
+  }
+}
+
+function listNotes(run: Simulation, verdict: Verdict | undefined, failureCount: number): string[] {
+  const named = verdict?.knownBugs ?? []
+  const stuck = isHealthy(run) ? undefined : explainStuckCluster(run)
+  return [
+    ...(verdict?.kind === 'passed' ? named.map((name) => describeKnownBug(name)) : []),
+    ...(verdict && 'reasons' in verdict ? verdict.reasons.slice(failureCount) : []),
+    ...(stuck === undefined || named.includes(stuck)
+      ? []
+      : [describeKnownBug(stuck, 'The run hit')]),
+  ]
+}
+
+function describeOutcome(run: Simulation, isViolated: boolean): string {
+  const at = `At ${formatTime(run.now, run.now)}`
+  const problems = run.healthProblems()
+  const led = listClusters(run).filter(({ leader }) => leader !== null)
+  const outage = run.world.availability.outages.find(({ until }) => until === null)
+  if (problems === null) return `${at}, no machine runs a member.`
+  if (problems.length === 0) {
+    const { members } = run.world.membership.current
+    const faults = run.world.activeFaults.flatMap(({ action }) =>
+      members.some((a) => members.some((b) => disturbs(action, a, b))) ? formatAction(action) : [],
+    )
+    const under = faults.length === 0 ? '' : `, under these faults: ${faults.join('; ')}`
+    // A fault or a violation can make a cluster useless without changing the role of any member.
+    const health = isViolated || under ? '' : 'healthy, and '
+    return `${at}, the cluster is ${health}led by ${led[0]?.leader}${under}.`
+  }
+  const ids = new Set(run.members().flatMap(({ view }) => view.clusterId ?? []))
+  if (ids.size > 1) {
+    const groups = [...ids].map((id) =>
+      formatNameList(
+        run.members().flatMap(({ machine, view }) => (view.clusterId === id ? machine : [])),
+      ),
+    )
+    return `${at}, there are ${ids.size} clusters: ${groups.join('; ')}.`
+  }
+  if (outage === undefined) return `${at}, the cluster is not healthy: ${formatProblems(problems)}.`
+  const since = formatTime(outage.from, run.now)
+  return outage.lacks === 'quorum'
+    ? `${at}, the cluster has had no quorum since ${since}.`
+    : `${at}, a majority of the voters has been running without a leader since ${since}.`
+}

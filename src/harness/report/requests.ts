@@ -1,0 +1,87 @@
+// Describes the request of a step together with its result, as one row of a report.
+
+import { formatConnectionFailure } from '../../analysis/render/format-event.ts'
+import { hasFailed, type RequestOutcome, readOutput } from '../../analysis/requests/outcome.ts'
+import { hostOf } from '../../base/address.ts'
+import { formatTime } from '../../base/text/format-time.ts'
+import { summarizeJsonLogLine } from '../../base/text/log-line.ts'
+import { REDACTED } from '../../base/text/redact.ts'
+import { truncate } from '../../base/text/truncate.ts'
+import { ms } from '../../base/time.ts'
+import type { RequestAction } from '../../world/actions/action-properties.ts'
+import type { RunView } from '../engine/run-view.ts'
+import type { Row } from './rows.ts'
+
+const MAX_ARGUMENT_LENGTH = 200
+const MAX_OUTPUT_LENGTH = 120
+/** A result that takes longer than this is given with its time. */
+const SLOW_US = ms(100)
+
+/** The fields that every JSON response of the v3 or the v2 API has. They would fill the row. */
+const ROUTINE_FIELDS = /"header":\{[^}]*\},?|,"(modified|created)Index":\d+/g
+
+const NEW_USER_PASSWORD = /(?<=\buser add \S+?:)\S+|(?<=\buser (add|passwd) .*<<< )\S+( \| \S+)?/
+
+const toLine = (text: string, length: number): string =>
+  truncate(text.trim().replace(/\s*\n\s*/g, ' | '), length)
+
+export function describeRequest(
+  run: RunView,
+  outcome: RequestOutcome,
+): Pick<Row, 'text' | 'quote' | 'topic' | 'pattern'> {
+  const { action, sentAt, endedAt, failure, status, exitCode } = outcome
+  const request = formatRequest(run, action).replace(NEW_USER_PASSWORD, REDACTED)
+  const output = readOutput(outcome).replace(ROUTINE_FIELDS, '')
+  if (endedAt === null) {
+    const quote = toLine(output, MAX_OUTPUT_LENGTH)
+    const isSilent = quote === ''
+    return isSilent
+      ? { topic: 'request', text: `${request} has no result yet` }
+      : { topic: 'request', text: `${request} is running`, quote }
+  }
+  const when = endedAt - sentAt > SLOW_US ? ` at ${formatTime(endedAt, run.now)}` : ''
+  if (!hasFailed(outcome)) {
+    const quote = toLine(output, MAX_OUTPUT_LENGTH) || 'no output'
+    return { topic: 'request', text: `${request}${when && ` ends${when}`}`, quote }
+  }
+  const quote =
+    failure !== null
+      ? formatConnectionFailure(failure)
+      : exitCode !== null
+        ? findCommandError(output)
+        : toLine(`${status} ${output}`, MAX_ARGUMENT_LENGTH)
+  return {
+    topic: 'failed-request',
+    text: `${request} fails${when}`,
+    quote,
+    pattern: request + quote,
+  }
+}
+
+/** Formats a request with the machine that sends it and, if that is another one, the member that it asks. */
+export function formatRequest(run: RunView, action: RequestAction): string {
+  const from = action.from === 'operator' ? '' : ` on ${action.from}`
+  if (action.kind === 'raw-request') return `${action.method} ${action.path}${from}`
+  if (action.kind === 'request')
+    return `${action.method} ${action.url} ${toLine(action.body, MAX_OUTPUT_LENGTH)}`.trim() + from
+  const { tool = 'etcdctl', args, input, endpoints } = action
+  const words = args.map((arg) => toLine(arg, MAX_ARGUMENT_LENGTH) || '""')
+  const [endpoint, other] = endpoints
+  const target = run.machines().find(({ ip }) => ip === hostOf(endpoint ?? ''))?.name
+  const isAddressed = endpoint !== undefined && other === undefined && target !== action.from
+  return [
+    `${tool} ${words.join(' ')}`,
+    input === '' ? '' : ` <<< ${toLine(input, MAX_OUTPUT_LENGTH)}`,
+    from,
+    isAddressed ? ` through ${target ?? endpoint}` : '',
+  ].join('')
+}
+
+/** etcdctl prints its error last. The error of its last attempt, which it logs before, may say more. */
+function findCommandError(output: string): string {
+  const lines = output.trim().split('\n')
+  const last = lines.at(-1) ?? ''
+  const logged = lines.flatMap((line) => summarizeJsonLogLine(line) ?? []).at(-1)
+  const [, detail = ''] = /desc = (.*)\)$/.exec(logged ?? '') ?? []
+  return last.includes(detail) ? last : `${last} (${detail})`
+}

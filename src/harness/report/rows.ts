@@ -1,0 +1,339 @@
+// Describes the events of a trace as the rows of a report. events.ts chooses among those rows.
+
+import {
+  formatEvent,
+  formatExitStatus,
+  formatMemberChangeEnd,
+} from '../../analysis/render/format-event.ts'
+import { formatTerm } from '../../base/term.ts'
+import { REMOVED_ERROR, summarizeLogLine } from '../../base/text/log-line.ts'
+import { truncate } from '../../base/text/truncate.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { hasProperty, isHarmful } from '../../world/actions/action-properties.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import { eventFieldsOf } from '../../world/trace/event-schema.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
+import { formatChangedSettings, readSettings } from '../engine/diagnoses/settings.ts'
+import { findEtcdError } from '../engine/etcd-errors.ts'
+import type { RecordOf } from '../engine/run-view.ts'
+import { shortId } from './clusters.ts'
+import { findEntry } from './troubleshooting.ts'
+
+/**
+ * The topic of a row. A report shows the latest rows of each topic. A `detail` is shown only if the
+ * failure concerns it, or if it has caused another row. A `minor` row is shown only on request.
+ */
+export type Topic =
+  | 'step'
+  | 'request'
+  | 'failed-request'
+  | 'start'
+  | 'exit'
+  | 'membership'
+  | 'leadership'
+  | 'expiry'
+  | 'dial'
+  | 'message'
+  | 'etcd-log'
+  | 'minor'
+  | 'detail'
+
+export interface Row {
+  readonly seq: number
+  readonly t: SimTime
+  readonly actor: string
+  readonly text: string
+  readonly quote?: string
+  readonly topic: Topic
+  /**
+   * The part that the repetitions of the event share. The rest of them may differ in numbers and IDs.
+   * Default: the whole row.
+   */
+  readonly pattern?: string
+}
+
+type Description = Pick<Row, 'topic'> & Partial<Pick<Row, 'text' | 'quote' | 'pattern'>>
+
+/** The topic of each kind of event that needs no more than its usual wording. */
+const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
+  'fault.healed': 'step',
+  'member-change.finished': 'membership',
+  'datasource.failed': 'exit',
+  'etcd.setting-ignored': 'message',
+  'dial.blocked': 'dial',
+  'dial.tls-failed': 'dial',
+  'discovery.registered': 'membership',
+  'discovery.state-created': 'membership',
+  'discovery.state-found': 'membership',
+  'discovery.peers-listed': 'membership',
+  'discovery.waiting': 'membership',
+  'discovery.failed': 'membership',
+  'cluster.join-accepted': 'membership',
+  'standby.started': 'membership',
+  'standby.promoted': 'membership',
+  'proxy.started': 'membership',
+  'raft.became-leader': 'leadership',
+  'raft.truncated': 'leadership',
+  'lease.extended': 'expiry',
+  'lease.expired': 'expiry',
+  'store.expired': 'expiry',
+  'lease.granted': 'detail',
+  'kv.changed': 'detail',
+  'store.changed': 'detail',
+  'raft.snapshot-restored': 'detail',
+  'cluster.version-changed': 'detail',
+}
+
+/** The events that every member reports when it applies a log entry, and again when it replays it. */
+const REPLICATED_KIND = /^(member\.|kv\.changed|store\.|lease\.granted|cluster\.version)/
+
+const isFailure = (event: TraceEvent): boolean =>
+  event.kind === 'config.rejected' ||
+  event.kind === 'datasource.failed' ||
+  (event.kind === 'process.exited' && isEtcd(event.program))
+
+/** What is known about one machine at an event. */
+interface MachineLog {
+  settings?: ReturnType<typeof readSettings>
+  /** The lines and errors of its etcd since that started. */
+  output: TraceEvent[]
+  isLeader: boolean
+  /** When a row last reported an exit or another failure on the machine. */
+  failedAt?: SimTime
+  /** The last entry that it has applied. */
+  applied?: RecordOf<'raft.applied'>['event']
+}
+
+/** Describes the records of a trace. It must see all of them, in order. */
+export class RowWriter {
+  private readonly machines = new Map<string | null, MachineLog>()
+  /** The first report of each replicated change. */
+  private readonly reported = new Map<string, number>()
+  /** The first report of the change that each later report repeats, by `seq`. */
+  readonly firstReports = new Map<number, number>()
+  private readonly initialMembers = new Set<string>()
+  private readonly booted = new Set<string>()
+  private hasHadFault = false
+  /** Returns the later events of a record's machine in the same microsecond. */
+  private readonly listNext: (record: TraceRecord) => Iterable<TraceEvent>
+
+  constructor(listNext: RowWriter['listNext']) {
+    this.listNext = listNext
+  }
+
+  /** Returns undefined for an event that is routine, or that another row implies. */
+  describe(record: TraceRecord): Row | undefined {
+    const log = this.machines.get(record.machine) ?? { output: [], isLeader: false }
+    this.machines.set(record.machine, log)
+    const description = this.repeatsEarlierReport(record, log)
+      ? undefined
+      : this.classify(record, log)
+    return description && { ...toPlainRow(record), ...description }
+  }
+
+  private classify(record: TraceRecord, log: MachineLog): Description | undefined {
+    const { event } = record
+    if (event.kind === 'raft.applied') log.applied = event
+    if (event.kind === 'cluster.created') this.initialMembers.add(event.memberId)
+    if (event.kind === 'member.removed') this.initialMembers.delete(event.peerId)
+    if (event.kind === 'raft.became-leader') log.isLeader = true
+    if (isFailure(event)) log.failedAt = record.t
+    if ('memberIds' in event) for (const id of event.memberIds) this.initialMembers.add(id)
+    switch (event.kind) {
+      case 'action.applied':
+        return this.isRoutine(event.action) ? undefined : { topic: 'step' }
+      case 'etcd.started':
+        return describeStart(event, log, this.findNext(record, 'etcd.configured'))
+      case 'etcd.failed':
+        log.output.push(event)
+        return undefined
+      case 'journal.line': {
+        if (event.source.startsWith('etcd')) log.output.push(event)
+        const isEcho = () => log.failedAt === record.t || [...this.listNext(record)].some(isFailure)
+        const description = describeLine(event, isEcho)
+        if (description && !event.source.startsWith('etcd')) log.failedAt = record.t
+        return description
+      }
+      case 'process.exited':
+        return isEtcd(event.program) ? describeExit(event, log) : undefined
+      case 'raft.became-follower':
+        if (!log.isLeader) return undefined
+        log.isLeader = false
+        return {
+          topic: 'leadership',
+          text: `steps down to follower in term ${formatTerm(event.term)}`,
+        }
+      case 'raft.became-candidate':
+        return { topic: 'detail', pattern: '' }
+      case 'member.added': {
+        if (this.initialMembers.has(event.peerId)) return undefined
+        const role = this.findNext(record, 'member.learner-added') ? 'learner' : 'voter'
+        return {
+          topic: 'membership',
+          text: `adds ${formatPeer(event)} as a ${role}, at ${event.peerUrl}`,
+        }
+      }
+      default:
+        return describeOther(event)
+    }
+  }
+
+  /** The row of a start says all about a `start` step. Requests are described with their results. */
+  private isRoutine(action: Action): boolean {
+    this.hasHadFault ||= isHarmful(action)
+    if (action.kind === 'heal') return !this.hasHadFault
+    if (action.kind === 'start') return isEtcd(action.program)
+    if (action.kind === 'boot' && !this.booted.has(action.machine)) {
+      this.booted.add(action.machine)
+      return action.change === undefined
+    }
+    if (action.kind === 'workload') return false
+    return hasProperty(action, 'traffic') || hasProperty(action, 'reactive')
+  }
+
+  private findNext<K extends TraceEvent['kind']>(record: TraceRecord, kind: K) {
+    for (const event of this.listNext(record)) {
+      if (event.kind === kind) return event as RecordOf<K>['event']
+      if (event.kind === 'raft.applied' || event.kind === 'etcd.started') break
+    }
+    return undefined
+  }
+
+  private repeatsEarlierReport(record: TraceRecord, log: MachineLog): boolean {
+    const { event, seq } = record
+    if (!REPLICATED_KIND.test(event.kind)) return false
+    // etcd 0.4, whose members have their names as IDs, reports an entry before its effects.
+    const isAfterEntry = 'memberId' in event && event.memberId === event.name
+    const entry = isAfterEntry ? log.applied : this.findNext(record, 'raft.applied')
+    const { clusterId, index, term } = entry ?? {}
+    const change = { ...event, name: '', memberId: '', peerName: '', peerMachine: '' }
+    const key = JSON.stringify([change, clusterId, index, term])
+    const first = this.reported.get(key)
+    if (first === undefined) this.reported.set(key, seq)
+    else this.firstReports.set(seq, first)
+    return first !== undefined
+  }
+}
+
+/** Returns the row of an event in its usual wording. */
+export function toPlainRow({ seq, t, machine, event }: TraceRecord): Row {
+  const action = 'action' in event ? event.action : undefined
+  const actor = machine ?? (action === undefined ? 'network' : isHarmful(action) ? 'fault' : 'step')
+  const row = { seq, t, actor, topic: 'detail' } as const
+  // A custom program can emit its own kinds of events.
+  if (eventFieldsOf(event.kind) === undefined) return { ...row, text: `emits ${event.kind}` }
+  if (event.kind === 'journal.line')
+    return { ...row, text: 'logs', quote: summarizeLogLine(event.text) }
+  if ('body' in event) {
+    const messages = 'grpcPreview' in event ? event.grpcPreview?.messages : undefined
+    const quote = truncate(messages ? JSON.stringify(messages) : event.body.trim(), MAX_BODY_LENGTH)
+    return { ...row, text: formatEvent(event), quote }
+  }
+  const keys = 'keys' in event && event.keys.length > 0 ? `, with ${formatKeys(event.keys)}` : ''
+  return { ...row, text: formatEvent(event) + keys }
+}
+
+const MAX_BODY_LENGTH = 160
+const MAX_KEYS = 3
+
+function formatKeys(keys: readonly string[]): string {
+  const more = keys.length > MAX_KEYS ? ` and ${keys.length - MAX_KEYS} more` : ''
+  return `the key${keys.length === 1 ? '' : 's'} ${keys.slice(0, MAX_KEYS).join(', ')}${more}`
+}
+
+const formatPeer = ({ peerId, peerMachine }: { peerId: string; peerMachine: string }): string =>
+  `member ${shortId(peerId)}${peerMachine === '' ? '' : ` (${peerMachine})`}`
+
+function describeOther(event: TraceEvent): Description | undefined {
+  const membership = (text: string) => ({ topic: 'membership', text }) as const
+  switch (event.kind) {
+    case 'member.removed':
+      return membership(`removes ${formatPeer(event)}`)
+    case 'member.promoted':
+      return membership(`promotes ${formatPeer(event)} to a voter`)
+    case 'member.updated':
+      return membership(`lists ${formatPeer(event)} at ${event.peerUrl}`)
+    case 'cluster.created':
+      return membership(`bootstraps cluster ${shortId(event.clusterId)}`)
+    case 'cluster.bootstrapped':
+      return membership(
+        `bootstraps cluster ${shortId(event.clusterId)} of size ${event.memberIds.length}, as member ${shortId(event.memberId)}`,
+      )
+    case 'snapshot.restored':
+      return membership(
+        `restores revision ${event.revision} to ${event.dataDir}, as cluster ${shortId(event.clusterId)} of size ${event.memberIds.length}`,
+      )
+    case 'discovery.srv-resolved':
+      return membership(
+        `looks up the SRV records of ${event.domain}, and gets ${event.peers.join(' ') || 'no peers'}`,
+      )
+    case 'cluster.join-failed':
+      return { topic: 'minor', text: `cannot join through ${event.via}`, quote: event.reason }
+    case 'member-change.failed':
+      return { topic: 'exit', text: formatMemberChangeEnd(event), quote: event.reason }
+    case 'raft.heartbeat-late':
+      return { topic: 'message', text: 'sends a heartbeat late' }
+    case 'config.rejected':
+      return { topic: 'exit', text: 'rejects its user-data', quote: event.message }
+    default: {
+      const topic = TOPICS[event.kind]
+      return topic && { topic }
+    }
+  }
+}
+
+function describeStart(
+  event: RecordOf<'etcd.started'>['event'],
+  log: MachineLog,
+  config: RecordOf<'etcd.configured'>['event'] | undefined,
+): Description {
+  const settings = readSettings(event)
+  const changes = log.settings === undefined ? '' : formatChangedSettings(log.settings, settings)
+  Object.assign(log, { settings, output: [], isLeader: false })
+  const text = [
+    `starts etcd ${event.etcdVersion}`,
+    config === undefined ? '' : ` ${describeData(config)}`,
+    changes === '' ? '' : `, now with ${changes}`,
+  ]
+  return { topic: 'start', text: text.join('') }
+}
+
+function describeData(config: RecordOf<'etcd.configured'>['event']): string {
+  const { storedMemberId, dataDir, bootstrapMode } = config
+  if (storedMemberId !== '')
+    return `with the data of member ${shortId(storedMemberId)} in ${dataDir}`
+  if (bootstrapMode === 'proxy' || bootstrapMode === 'restart') return `with ${dataDir}`
+  return `without data in ${dataDir}${bootstrapMode === 'existing' ? ', to join a cluster' : ''}`
+}
+
+/** A step that stops etcd says enough about a clean exit. */
+function describeExit(event: RecordOf<'process.exited'>['event'], log: MachineLog): Description {
+  const quote = findEtcdError(log.output, event.code ?? 0)
+  log.isLeader = false
+  const text =
+    event.code === null
+      ? `etcd is ended by ${formatExitStatus(event)}`
+      : `etcd exits with code ${event.code}`
+  if (!event.code && quote !== REMOVED_ERROR) return { topic: 'minor', text }
+  return { topic: 'exit', text, quote, pattern: text }
+}
+
+/** The lines in which systemd and the provisioning report that they could not start something. */
+const INIT_FAILURE = /\b(failed|error|not found|refusing|status=[1-9]\d*)\b/i
+
+/**
+ * A line of etcd gets a row if the troubleshooting page has an entry for it.
+ * @param isEcho True if another row reports the failure that the line is about.
+ */
+function describeLine(
+  { source, text }: RecordOf<'journal.line'>['event'],
+  isEcho: () => boolean,
+): Description | undefined {
+  if (!source.startsWith('etcd')) {
+    const isNew = INIT_FAILURE.test(text) && !isEcho()
+    return isNew ? { topic: 'message', text: `${source} logs` } : undefined
+  }
+  const isKnown = findEntry(text) !== undefined && !isEcho()
+  return isKnown ? { topic: 'etcd-log', pattern: '' } : undefined
+}

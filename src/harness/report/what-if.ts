@@ -1,0 +1,107 @@
+// The answer to a what-if: how a changed run differs from the original, and what stood in the way of
+// its requests. The playground and `walk --without` show the same sentences.
+
+import { hostOf } from '../../base/address.ts'
+import { isMajority } from '../../base/majority.ts'
+import { capitalize } from '../../base/text/capitalize.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { ms, type SimTime } from '../../base/time.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { formatTimeMs } from '../engine/assertions/actual.ts'
+import { rewind } from '../engine/rewind.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import { describeDifference, type RunOutcome, readOutcome } from './outcome.ts'
+
+/** Each obstacle costs a repetition of the run up to its request. */
+const MAX_OBSTACLES = 4
+
+/** A request that has not ended after this time has met its obstacle. */
+const PROMPT_US = ms(100)
+
+export const NO_DIFFERENCE =
+  'The results of the requests, the stored values and the members are as in the original run.'
+
+/** Returns the differences between two runs that have ended, the most important first. Never empty. */
+export function describeWhatIf(original: Simulation, changed: Simulation): readonly string[] {
+  const outcome = readWithObstacles(changed)
+  // An added step prolongs the run, which by itself must not count as a longer outage.
+  const before = { ...readWithObstacles(original), endedAt: outcome.endedAt }
+  const compare = (part: Partial<RunOutcome>) =>
+    describeDifference({ ...outcome, ...part }, outcome)
+  const [led, ledBefore] = [countLeaders(outcome), countLeaders(before)]
+  const isSplitChanged = led !== ledBefore && Math.max(led, ledBefore) > 1
+  const [listed, listedBefore] = [formatRegistry(changed), formatRegistry(original)]
+  // A sentence that occurs twice keeps its first place.
+  const sentences = new Set([
+    // The sentence about the members follows those about the keys.
+    ...(isSplitChanged ? compare({ clusters: before.clusters }).slice(-1) : []),
+    ...compare({ requests: before.requests }),
+    ...describeOtherRequests(before, outcome),
+    ...compare(before),
+    ...(listed === listedBefore
+      ? []
+      : [
+          `At the end, the discovery registry lists ${listed}. In the original run, it lists ${listedBefore}.`,
+        ]),
+  ])
+  return sentences.size > 0 ? [...sentences] : [NO_DIFFERENCE]
+}
+
+/** A step that addresses a role, such as the leader, may reach another machine or none. */
+function describeOtherRequests(original: RunOutcome, { requests }: RunOutcome): readonly string[] {
+  return original.requests.flatMap(({ id, subject, via, sentAt }) => {
+    const other = requests.find((one) => one.id === id)?.via
+    if (other === via) return []
+    return other === undefined
+      ? `${capitalize(subject)} was never sent. In the original run, it was sent at ${formatTimeMs(sentAt)}.`
+      : `${capitalize(subject)} went to ${other} instead of ${via}, because the scenario chooses that machine by its role.`
+  })
+}
+
+const countLeaders = ({ clusters }: RunOutcome): number =>
+  clusters.filter(({ leader }) => leader !== null).length
+
+function formatRegistry(simulation: Simulation): string {
+  const hosts = simulation.registry()?.entries.map(({ url }) => hostOf(url))
+  return formatNameList([...new Set(hosts)].sort()) || 'no address'
+}
+
+function readWithObstacles(simulation: Simulation): RunOutcome {
+  const outcome = readOutcome(simulation)
+  const failed = outcome.requests.filter(({ state }) => state !== 'succeeded')
+  const requests = outcome.requests.map((request) => {
+    if (!failed.slice(0, MAX_OBSTACLES).includes(request)) return request
+    const at = Math.min(request.sentAt + PROMPT_US, request.endedAt ?? simulation.now)
+    return { ...request, obstacle: findObstacle(simulation, at, request.via) }
+  })
+  return { ...outcome, requests }
+}
+
+/** Returns what kept a machine from serving a client at some time, if the state of the cluster shows it. */
+function findObstacle(run: Simulation, at: SimTime, machine: string): string | undefined {
+  const then = rewind(run, at)
+  if (then.now !== at) return undefined
+  const { connectivity } = then.world
+  const running = then.members().map((one) => one.machine)
+  if (then.machine(machine)?.power === 'off') return `${machine} had no power`
+  if (machine !== '' && !running.includes(machine)) return `${machine} was not a running member`
+  const { voters, clusterId } = then.world.membership.current
+  if (clusterId === null) return 'the cluster had not formed'
+  const outage = run.world.availability.outages.find(
+    ({ from, until }) => from <= at && at < (until ?? Infinity),
+  )
+  if (outage?.lacks === 'quorum') {
+    const { length } = connectivity.findLargestGroup(voters.filter((one) => running.includes(one)))
+    const count = isMajority(length, voters.length) ? 'no majority' : `only ${length}`
+    return `${count} of the ${voters.length} members could work together`
+  }
+  const isCut = (one: string) => running.includes(one) && !connectivity.canHear(machine, one)
+  if (voters.includes(machine) && voters.some(isCut)) {
+    const { leader } = clusterStatus(then.members())
+    const reached = voters.filter((one) => running.includes(one) && !isCut(one))
+    if (!isMajority(reached.length, voters.length))
+      return `${machine} was cut off from the majority`
+    if (leader && isCut(leader.machine)) return `${machine} was cut off from the leader`
+  }
+  return outage && 'the cluster had no leader'
+}

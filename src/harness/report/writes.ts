@@ -1,0 +1,166 @@
+// Finds the writes that etcd committed although their client saw no success.
+//
+// A change of a key does not name its request, so it is attributed by elimination: its sources are
+// all the requests that may have made it.
+
+import {
+  hasFailed,
+  hasSucceeded,
+  REQUEST_EVENT_KINDS,
+  type RequestOutcome,
+  updateOutcomes,
+} from '../../analysis/requests/outcome.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
+import type { SimTime } from '../../base/time.ts'
+import { METHODS } from '../../etcd/api/methods.ts'
+import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
+import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import type { GrpcBody } from '../../sim/network/http.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { isAudit, type RequestAction } from '../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
+import type { RunView } from '../engine/run-view.ts'
+
+/** A request that may change keys. */
+export interface Write {
+  outcome: RequestOutcome
+  /** The changes that it asks for, such as `v3 put a`, or `ANY`. */
+  readonly changes: readonly string[]
+  /** The gRPC response, once it has arrived. */
+  response?: GrpcBody
+}
+
+/** A change of a key, as the first member applied it. */
+export interface KeyChange {
+  readonly record: TraceRecord
+  readonly key: string
+  /** The requests that may have made the change. Empty if none did, or if the trace cannot tell. */
+  readonly sources: readonly Write[]
+  /** True if one of `sources` made the change, and none of them succeeded for its client. */
+  readonly isUnacknowledged: boolean
+}
+
+/** Stands for the change of a request that may write any key. */
+const ANY = '*'
+
+const KINDS = new Set([...REQUEST_EVENT_KINDS, 'kv.changed', 'store.changed', 'lease.expired'])
+
+/** Returns the changes of keys so far, and the requests that may have made each. */
+export function listKeyChanges(run: Pick<RunView, 'eventsOfKind'>): readonly KeyChange[] {
+  const outcomes = new Map<string, RequestOutcome>()
+  const writes = new Map<RequestAction, Write>()
+  /** The writes that have not been acknowledged yet, and so may make the next change. */
+  const open = new Set<Write>()
+  const expired = new Set<string>()
+  const changes = new Map<string, Omit<KeyChange, 'isUnacknowledged'> & { index: number }>()
+  let hasOtherWriters = false
+  for (const record of run.eventsOfKind(KINDS, 'unrepeated')) {
+    const { machine, event } = record
+    const outcome = updateOutcomes(outcomes, record)
+    if (outcome !== undefined) {
+      const write = writes.get(outcome.action) ?? { outcome, changes: listChanges(outcome.action) }
+      writes.set(outcome.action, write)
+      write.outcome = outcome
+      if (event.kind === 'client.chunk' && event.grpc) write.response ??= event.grpc
+      if (write.changes.length === 0 || isAcknowledged(write)) open.delete(write)
+      else open.add(write)
+    }
+    if (event.kind === 'action.applied') hasOtherWriters ||= writesWithoutRequest(event.action)
+    if (event.kind === 'lease.expired')
+      for (const key of event.keys) expired.add(`v3 delete ${key}`)
+    if (event.kind !== 'kv.changed' && event.kind !== 'store.changed') continue
+    const { operation, key } = event
+    const [api, index] =
+      event.kind === 'kv.changed' ? ['v3', event.revision] : ['v2', event.storeIndex]
+    const change = `${api} ${/delete/i.test(operation) ? 'delete' : 'put'} ${key}`
+    if (isDiscoveryHost(machine) || changes.has(`${index} ${change}`)) continue
+    const sources =
+      hasOtherWriters || expired.delete(change)
+        ? []
+        : [...open].filter((write) => write.changes.some((one) => one === change || one === ANY))
+    changes.set(`${index} ${change}`, { record, key, index, sources })
+  }
+  return [...changes.values()].map(({ record, key, index, sources: all }) => {
+    const sources = all.filter((write) => (readIndex(write) ?? index) === index)
+    const isUnacknowledged =
+      sources.length > 0 &&
+      sources.every((write) => !write.changes.includes(ANY) && hasGivenUp(write))
+    return { record, key, sources, isUnacknowledged }
+  })
+}
+
+/** Returns true if a request asks for a change, and no key that it names has changed since it was sent. */
+export function isUncommittedWrite(
+  action: RequestAction,
+  sentAt: SimTime,
+  changes: readonly KeyChange[],
+): boolean {
+  const wanted = listChanges(action)
+  if (wanted.length === 0 || wanted.includes(ANY)) return false
+  return !changes.some(
+    ({ record, key }) => record.t >= sentAt && wanted.some((one) => one.endsWith(` ${key}`)),
+  )
+}
+
+function isAcknowledged({ outcome, response }: Write): boolean {
+  const isGrpc = outcome.action.kind === 'raw-request' && typeof outcome.action.body !== 'string'
+  return isGrpc ? response !== undefined && !response.error : hasSucceeded(outcome)
+}
+
+const hasGivenUp = (write: Write): boolean =>
+  !isAcknowledged(write) &&
+  (hasFailed(write.outcome) || write.outcome.isDisconnected || write.response !== undefined)
+
+/** Returns the revision or index that an acknowledged write has reported, if it has. */
+function readIndex(write: Write): number | undefined {
+  if (!isAcknowledged(write)) return undefined
+  const { header } = (write.response?.messages[0] ?? {}) as { header?: { revision?: number } }
+  return Number(header?.revision ?? write.outcome.result?.index) || undefined
+}
+
+const writesWithoutRequest = (action: Action): boolean =>
+  (action.kind === 'expire' && action.target.kind === 'lease') ||
+  (action.kind === 'workload' && !isAudit(action))
+
+/** Returns the changes that a request asks for, such as `v3 put a`. */
+function listChanges(action: RequestAction): readonly string[] {
+  if (action.kind === 'etcdctl') return listCommandChanges(action)
+  if (action.method === 'GET') return []
+  const path = action.kind === 'request' ? action.url.replace(/^\w+:\/\/[^/]*/, '') : action.path
+  const [, key] = /\/v2\/keys(\/[^?]*)/.exec(path) ?? []
+  if (key !== undefined) return [`v2 ${action.method === 'DELETE' ? 'delete' : 'put'} ${key}`]
+  const rpc = rpcOf({ path })
+  const [, name] = /\.KV\/(Put|DeleteRange|Txn)$/.exec(rpc ?? '') ?? []
+  if (rpc === undefined || name === undefined)
+    return /revoke|lock|election/i.test(path) ? [ANY] : []
+  return listOperationChanges({ [`request${name}`]: parseBody(METHODS[rpc][0], action.body) })
+}
+
+function listCommandChanges(action: Extract<RequestAction, { kind: 'etcdctl' }>): string[] {
+  const { operation, key, recursive } = action.keyRequest ?? {}
+  if (operation === 'get' || operation === 'watch') return []
+  if (operation !== undefined) return [recursive ? ANY : `v3 ${operation} ${key}`]
+  const line = parseEtcdctlArgs(action.args)
+  if ('kind' in line) return []
+  const { name, positionals, flags } = line
+  if (name === 'put') return [`v3 put ${positionals[0]}`]
+  const isOneKey = positionals.length === 1 && !flags.has('prefix') && !flags.has('from-key')
+  if (name === 'del' && isOneKey) return [`v3 delete ${positionals[0]}`]
+  return ['del', 'txn', 'lease revoke'].includes(name) ? [ANY] : []
+}
+
+/** The fields of a KV request that name the keys that it writes. */
+interface Operation {
+  readonly requestPut?: { readonly key: string }
+  readonly requestDeleteRange?: { readonly key: string; readonly rangeEnd?: string }
+  readonly requestTxn?: { readonly success?: Operation[]; readonly failure?: Operation[] }
+}
+
+function listOperationChanges({ requestPut, requestDeleteRange, requestTxn }: Operation): string[] {
+  if (requestPut) return [`v3 put ${decodeUtf8(requestPut.key)}`]
+  if (requestDeleteRange)
+    return [requestDeleteRange.rangeEnd ? ANY : `v3 delete ${decodeUtf8(requestDeleteRange.key)}`]
+  const { success = [], failure = [] } = requestTxn ?? {}
+  return [...success, ...failure].flatMap(listOperationChanges)
+}

@@ -1,0 +1,116 @@
+// What a search learns from its run without generated faults, and holds the other runs to.
+
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
+import { isMemberChange } from '../../world/actions/member-changes.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { checkRunLinearizability } from '../engine/assertions/linearizable.ts'
+import { recordsOf } from '../engine/run-view.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import type { Step } from '../scenario/schema.ts'
+import { listErrorExits } from './evidence/system.ts'
+import { toExitKey } from './exits.ts'
+import { AUDIT_US, awaitRecovery, type RecoveryCheck, runAudit } from './recovery.ts'
+import { isStrictRun } from './verdict.ts'
+import { listUnhealthyWaivers, readReconfiguration, type Waiver } from './waivers.ts'
+
+/** What the run without generated faults has shown. Plain JSON data. */
+export interface Baseline extends RecoveryCheck {
+  /** The intended exits, as `toExitKey` gives them. */
+  readonly exits: readonly string[]
+  /** The invariants that the scenario violates on purpose. */
+  readonly violated: readonly string[]
+  readonly isLinearizable: boolean
+  /** If true, a run fails if it needs a waiver of recovery that the baseline did not need. */
+  readonly isStrict: boolean
+  /** The machines that the steps leave unable to work even without faults. */
+  readonly waivers: readonly Waiver[]
+  /** Present for a generated scenario. */
+  readonly model?: Model
+}
+
+/** What the generator of a scenario predicts for its end. */
+export interface Model {
+  readonly isHealthy: boolean
+  readonly members?: readonly string[] | undefined
+  /** The baseline's `listLastingChanges`. The model applies only to a run that has them too. */
+  readonly changes: readonly string[]
+}
+
+/**
+ * Examines a baseline that has ended. Does not change it.
+ * @param trustsHealth If true, a healthy cluster is assumed to pass its audit, which saves running it.
+ */
+export function observeBaseline(ended: Simulation, trustsHealth = false): Baseline {
+  const simulation = finishElection(ended)
+  const problems = simulation.healthProblems() ?? []
+  const members = simulation.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const { leader, following } = clusterStatus(members)
+  const serving = following
+    .map(({ machine }) => machine)
+    .filter((name) => !problems.some(({ machine }) => machine === name))
+  const mix = Object.assign(
+    {},
+    ...simulation.world.startedWorkloads.map(({ config }) => config.mix),
+  )
+  // The audit skips machines that are off, and follows the member list. A fault can change that list.
+  const isWhole =
+    leader?.view.members.length === serving.length ||
+    problems.every(
+      ({ kind, machine }) =>
+        kind === 'learner' || (simulation.machine(machine)?.power ?? 'off') === 'off',
+    )
+  const hasFixedSize =
+    listLastingChanges(simulation).length === 0 && !mix.membership && serving.length > 1
+  const fields = {
+    ...(!isWhole && { to: serving }),
+    ...(hasFixedSize && { 'min-members': serving.length }),
+    ...((mix.auth || mix.alarm) && { mix }),
+    // A property may say that nothing expires.
+    ...(simulation.properties.count > 0 && { ttl: false }),
+  }
+  const step: Step = { audit: Object.keys(fields).length === 0 || fields }
+  const isAudited =
+    simulation.scenario.endsWithWorkload === true &&
+    simulation.world.startedWorkloads.every(({ isFinished }) => isFinished)
+  const isServing =
+    serving.length > 0 &&
+    (isAudited ||
+      (trustsHealth && problems.length === 0) ||
+      runAudit(simulation.fork(), step, AUDIT_US))
+  const waivers = listUnhealthyWaivers(simulation)
+  const isUnexplained = !isServing && waivers.length === 0
+  return {
+    audit: isServing ? step : null,
+    serving,
+    exits: [...new Set(listErrorExits(simulation).map(({ reason }) => toExitKey(reason)))],
+    violated: [...new Set(simulation.violations().map(({ invariant }) => invariant))],
+    isLinearizable: checkRunLinearizability(simulation).kind !== 'violated',
+    isStrict: isStrictRun(simulation),
+    waivers: isUnexplained ? [{ machine: 'the members', cause: 'not-serving' }] : waivers,
+  }
+}
+
+/** A baseline may end during an election. Returns a fork in which that is over, or else the run itself. */
+function finishElection(simulation: Simulation): Simulation {
+  const isLed = (run: Simulation) =>
+    !run.healthProblems()?.some(({ kind }) => ['no-leader', 'lagging', 'starting'].includes(kind))
+  if (isLed(simulation)) return simulation
+  const fork = simulation.fork()
+  return awaitRecovery(fork, () => isLed(fork), AUDIT_US) ? fork : simulation
+}
+
+/** Describes each step whose effect does not end by itself: its target, its result and the voters at that time. */
+export const listLastingChanges = (simulation: Simulation): readonly string[] =>
+  recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) => {
+    const describe = (step: unknown, result?: unknown) =>
+      JSON.stringify([step, result, simulation.world.membership.at(t)?.voters])
+    const change = readReconfiguration(simulation, action)
+    if (change !== undefined) return describe(change.request, change.isDone)
+    if (isMemberChange(action))
+      return describe(action, recordsOf(simulation, 'member-change.failed', action.machine).length)
+    const isLasting = isFault(action)
+      ? action.durationUs === undefined && !action.lastsForever
+      : action.kind === 'wipe' || hasProperty(action, 'edits-disk')
+    return isLasting ? describe(action) : []
+  })

@@ -1,0 +1,21 @@
+import type { RunWarning } from '../../engine/failure.ts'
+import type { EvidenceInput } from './finding.ts'
+
+/** Counts of the assertions of a run. */
+export interface AssertionEvidence {
+  /** The number of assertions in the expectations that were decided. */
+  readonly decided: number
+}
+
+export function countAssertions({ expectations }: EvidenceInput): AssertionEvidence {
+  const decided = expectations.filter(({ at }) => at !== null)
+  return { decided: decided.flatMap(({ expectation }) => expectation.assertions).length }
+}
+
+/** Warns of the expectations that held, but had nothing to look at. */
+export const warnOfIdleAssertions = ({ expectations }: EvidenceInput): readonly RunWarning[] =>
+  expectations.flatMap(({ expectation: { text, location }, idleReason }) => {
+    if (idleReason === undefined) return []
+    const message = `The assertion { ${text} } had nothing to look at: ${idleReason}.`
+    return { kind: 'idle-assertion', subject: text, message, location }
+  })

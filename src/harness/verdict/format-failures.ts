@@ -1,0 +1,117 @@
+// Formats failures as text, for the report, the reporters and the errors of the test library.
+
+import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
+import { formatCount } from '../../base/text/format-count.ts'
+import type { RunFailure } from '../engine/failure.ts'
+import type { SourceLocation } from '../scenario/errors/issues.ts'
+
+/** The parts of a failure that are printed. */
+export type PrintedFailure = Omit<RunFailure, 'signature'>
+
+/** The number of failures after the first that get a line each. */
+const MAX_FURTHER = 2
+const MAX_LISTED = 5
+const LABEL_WIDTH = 'Expected: '.length
+
+/**
+ * Sorts failures by time, except that the user's own invariants come first. An exit of etcd comes
+ * last, because it is among the events of the report anyway.
+ */
+export function sortFailures<F extends PrintedFailure>(failures: readonly F[]): readonly F[] {
+  const rank = ({ kind, name }: F): number =>
+    kind === 'invariant' && !INVARIANT_NAMES.includes(name) ? 0 : kind === 'system' ? 2 : 1
+  return failures.toSorted((a, b) => rank(a) - rank(b) || a.at - b.at)
+}
+
+/**
+ * Formats the first failure of a run in detail. A further failure gets a line if it is of another
+ * kind or invariant. A last line says where the remaining failures are.
+ *
+ * @param isVerbose If true, every failure is shown in detail.
+ */
+export function formatFailures(
+  failures: readonly PrintedFailure[],
+  isVerbose = false,
+): readonly string[] {
+  const sorted = sortFailures(failures)
+  if (isVerbose) return sorted.flatMap(formatFailure)
+  const [first, ...others] = sorted
+  if (first === undefined) return []
+  const checkOf = ({ kind, name }: PrintedFailure) => (kind === 'invariant' ? name : kind)
+  const isNew = (failure: PrintedFailure) =>
+    failure.kind !== 'system' &&
+    failure ===
+      sorted.find((one) => checkOf(one) === checkOf(failure) || one.message === failure.message)
+  const further = others.filter(isNew).slice(0, MAX_FURTHER)
+  return [
+    ...formatFailure(first),
+    ...further.map(({ location, message }) => {
+      const where = location === null ? '' : ` (line ${location.line})`
+      return `Also${where}: ${message.split('\n', 1)[0]}`
+    }),
+    ...listOthers(others.filter((failure) => !further.includes(failure))),
+  ]
+}
+
+function listOthers(failures: readonly PrintedFailure[]): readonly string[] {
+  if (failures.length === 0) return []
+  const lines = [...new Set(failures.flatMap(({ location }) => location?.line ?? []))]
+  const listed = lines.sort((a, b) => a - b).slice(0, MAX_LISTED)
+  const more = lines.length > listed.length ? ', ...' : ''
+  const noun = lines.length === 1 ? 'line' : 'lines'
+  const places = new Set([
+    ...failures.flatMap(({ kind, name }) => (kind === 'invariant' ? name : [])),
+    ...(failures.some(({ name }) => name === 'exit') ? ['an exit of etcd'] : []),
+    ...(lines.length === 0 ? [] : [`${noun} ${listed.join(', ')}${more}`]),
+  ])
+  return [
+    `${formatCount(failures.length, 'more failure')}${places.size === 0 ? '' : ` (${[...places].join('; ')})`}.`,
+  ]
+}
+
+/**
+ * Formats one failure: its cause, the expected and received values, the nearest event, its source
+ * line and the hint.
+ */
+export function formatFailure(failure: PrintedFailure): readonly string[] {
+  const { expected, nearest, location, hint } = failure
+  const details = [
+    ...(expected === undefined
+      ? []
+      : [...label('Expected', expected), ...label('Received', formatReceived(failure))]),
+    ...label('Nearest', nearest),
+    ...label('Source', location === null ? undefined : formatLocation(location)),
+    // The last line of a code frame is its caret, and the failing line precedes that.
+    ...(location?.excerpt.split('\n').slice(-2, -1) ?? []),
+    ...label('Hint', hint),
+  ]
+  return [...formatCause(failure).split('\n'), ...details.map((line) => `  ${line}`)]
+}
+
+/** Returns the received value, without any part that only repeats the message. */
+function formatReceived({ message, received = '' }: PrintedFailure): string | undefined {
+  if (received.includes(' ') && message.includes(received)) return undefined
+  return received.replace(` (${message.slice(0, -1)})`, '')
+}
+
+/** Returns the message as a sentence. A name at its start, such as m1 or etcd, keeps its case. */
+export const formatCause = ({ message }: Pick<RunFailure, 'message'>): string =>
+  message
+    .replace(/^it /, 'The expectation ')
+    .replace(/^(?=(?:a(?! is )|an|all|no|the|there) )./, (letter) => letter.toUpperCase())
+
+/** Puts a label before the first line of a text and aligns the other lines with that line. */
+const label = (name: string, text: string | undefined): readonly string[] =>
+  text
+    ?.split('\n')
+    .map((line, index) => (index === 0 ? `${name}:` : '').padEnd(LABEL_WIDTH) + line) ?? []
+
+const formatLocation = ({ file, line, column }: SourceLocation): string =>
+  `${file}:${line}:${column}`
+
+/** Formats a failure on one line: `file:line:column: message hint`. */
+export function formatReason({ kind, name, location, message, hint }: PrintedFailure): string {
+  const where = location === null ? '' : `${formatLocation(location)}: `
+  const text = kind === 'expectation' ? `Expected { ${name} }, but ${message}` : message
+  return `${where}${text}${hint === undefined ? '' : ` ${hint}`}`
+}

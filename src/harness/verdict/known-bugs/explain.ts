@@ -1,0 +1,181 @@
+// Decides which failures of a run a known upstream bug explains. analysis/invariants/known-bugs.ts
+// lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
+// recover, and unsafe.ts those for violations and panics.
+
+import { isMajority } from '../../../base/majority.ts'
+import { seconds } from '../../../base/time.ts'
+import { clusterStatus } from '../../../sim/host/cluster-status.ts'
+import {
+  type ListedMember,
+  listRaftMembers,
+  type MemberView,
+} from '../../../sim/host/member-view.ts'
+import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
+import { describeViolation, endSentence, type FailureFacts } from '../../engine/failure.ts'
+import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
+import type { Assertion } from '../../scenario/scenario.ts'
+import type { KnownBugRule } from './rule.ts'
+import { acceptsLog, STUCK_RULES } from './stuck.ts'
+import { UNSAFE_RULES } from './unsafe.ts'
+
+function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRule[] {
+  // A rule needs the whole chain of events, and often that some event is absent.
+  if (!isTraceComplete) return []
+  const versions = [scenario, ...scenario.machines].map(
+    ({ etcdVersion }) => etcdVersion ?? scenario.etcdVersion,
+  )
+  return [...UNSAFE_RULES, ...STUCK_RULES].filter(({ affects }) => versions.some(affects))
+}
+
+/** Returns whether an assertion requires a workload's audit to finish. */
+export const isRecoveryAssertion = (
+  assertion: Assertion,
+): assertion is Extract<Assertion, { kind: 'event' }> =>
+  assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
+
+/** Returns the failure, with `knownBug` if a known upstream bug explains it. */
+export function explainFailure(run: RunView, failure: FailureFacts): FailureFacts {
+  const knownBug = failure.knownBug ?? findCause(run, failure)
+  return knownBug === undefined ? failure : { ...failure, knownBug }
+}
+
+/** Returns the exits that a known upstream bug has caused, whether or not the run allows them. */
+export function listKnownExits(run: RunView): readonly FailureFacts[] {
+  const exits = new Map(recordsOf(run, 'etcd.failed').map((one) => [one.event.error, one]))
+  return [...exits].flatMap(([error, { t: at, machine }]) => {
+    const message = endSentence(`etcd exited on ${machine}: ${error}`)
+    const facts = { kind: 'system', name: 'exit', signature: 'system exit 1' } as const
+    const failure = explainFailure(run, { ...facts, message, at, location: null })
+    return failure.knownBug === undefined ? [] : failure
+  })
+}
+
+export const needsWorkingCluster = (assertion: Assertion): boolean =>
+  (assertion.kind === 'healthy' && assertion.expected) ||
+  (assertion.kind === 'leader' && assertion.machine === 'any')
+
+function findCause(run: RunView, failure: FailureFacts): string | undefined {
+  const { expectation, data, at } = failure
+  const asserts = (test: (assertion: Assertion) => boolean) => expectation?.assertions.every(test)
+  if (failure.isUnfinishedAudit || asserts(isRecoveryAssertion)) return explainStuckCluster(run)
+  if (at === run.now && asserts(needsWorkingCluster)) return explainStuckCluster(run)
+  const absent = expectation?.assertions
+    .flatMap((one) => (one.kind === 'members' ? one.machines : []))
+    .filter((machine) => !run.world.membership.current.members.includes(machine))
+  if (at === run.now && absent?.length && asserts(({ kind }) => kind === 'members'))
+    return explainMissingProgress(run, absent)
+  // A v3 history that is not linearizable has the cause of the violation that showed it.
+  const anomaly =
+    asserts(({ kind }) => kind === 'linearizable') &&
+    run.violations().find((one) => data?.machines && one.data?.machines === data.machines)
+  if (anomaly) return explainFailure(run, describeViolation(anomaly)).knownBug
+  return listRules(run).find(({ explains }) => explains?.(run, failure))?.name
+}
+
+/** Returns the known upstream bug that keeps the cluster from recovering now, if there is one. */
+export function explainStuckCluster(run: RunView): string | undefined {
+  const found = listRules(run)
+    .map((rule) => ({ ...rule, victims: rule.findVictims?.(run) ?? [] }))
+    .filter(({ victims }) => victims.length > 0)
+  if (found.length === 0 || !isStuckBecauseOf(run, found)) return undefined
+  // If no bug is enough by itself, several have taken a member each.
+  return (found.find((bug) => isStuckBecauseOf(run, [bug])) ?? found[0])?.name
+}
+
+/** Returns true if a known upstream bug keeps some machine out of the cluster now. */
+export const hasVictims = (run: RunView): boolean =>
+  listRules(run).some(({ findVictims }) => findVictims?.(run).length)
+
+/** Returns the known upstream bug that keeps the cluster or one of these machines from making progress. */
+export const explainMissingProgress = (
+  run: RunView,
+  machines: readonly string[],
+): string | undefined =>
+  explainStuckCluster(run) ??
+  listRules(run).find(({ findVictims }) => findVictims?.(run).some((one) => machines.includes(one)))
+    ?.name
+
+/** A follower of a working leader is at most this many entries behind. */
+const MAX_LAG = 1
+
+/** A working leader commits an entry within this time. */
+const MAX_COMMIT_US = seconds(2)
+
+/**
+ * Returns true if the absence of the bugs' victims accounts for the state of the cluster: either only
+ * they are missing from a majority, or the cluster works and only they are missing from it.
+ */
+function isStuckBecauseOf(
+  run: RunView,
+  bugs: readonly (KnownBugRule & { readonly victims: readonly string[] })[],
+): boolean {
+  const victims = bugs.flatMap((bug) => bug.victims)
+  const { machines, discovery } = run.scenario
+  const members = listActiveMembers(run)
+  const machineOf = (entry: ListedMember) => run.world.membership.machineOf(entry) ?? entry.name
+  const { leader, following, notFollowing } = clusterStatus(members)
+  const isVictim = (machine: string) => victims.includes(machine)
+  const { connectivity } = run.world
+  const isAbsent = (machine: string) =>
+    // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
+    (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
+    run.machine(machine)?.power !== 'on' ||
+    isDisturbedForever(run.world.activeFaults, machine, leader?.machine ?? 'operator') ||
+    recordsOf(run, 'etcd.configured', machine).length === 0
+  const isVoter = (machine: string) =>
+    !members.some((member) => member.machine === machine && member.view.isLearner)
+  // A learner that has not received the log does not know that it is one.
+  const votersOf = (view: MemberView): readonly string[] =>
+    listRaftMembers(view)
+      .filter((entry) => view.detailsOf?.(entry)?.isLearner !== true)
+      .map(machineOf)
+      .filter(isVoter)
+  const lacksQuorum = (view: MemberView): boolean => {
+    const voters = votersOf(view)
+    const others = voters.filter((machine) => !isVictim(machine) && !isAbsent(machine))
+    const { length } = connectivity.findLargestGroup(others)
+    const withVictims = length + voters.filter(isVictim).length
+    // If the others are not connected among themselves, the outage has another cause too.
+    const isOnlyCause = length === others.length && isMajority(withVictims, voters.length)
+    return isOnlyCause && !isMajority(length, voters.length)
+  }
+  // Member lists can differ, and one candidate with a majority of its own list is enough.
+  const canWin = ({ machine: candidate, view: own }: (typeof members)[number]): boolean => {
+    const voters = votersOf(own)
+    const votes = notFollowing.filter(
+      ({ machine, view }) =>
+        voters.includes(machine) &&
+        connectivity.isConnected(machine, candidate) &&
+        // A member that waits for a snapshot votes, but does not campaign.
+        (view.role === 'snapshotting' ? machine !== candidate : !isVictim(machine)) &&
+        view.members.map(machineOf).includes(candidate) &&
+        acceptsLog(view, own),
+    )
+    const campaigns = own.lastIndex > 0 && votes.some(({ machine }) => machine === candidate)
+    return campaigns && isMajority(votes.length, voters.length)
+  }
+  if (leader === undefined) {
+    if (members.some(canWin)) return false
+    const views = members.map(({ view }) => view).filter((view) => view.members.length > 0)
+    if (views.length > 0) return views.some(lacksQuorum)
+    const started = machines.filter(
+      ({ name }) => recordsOf(run, 'etcd.configured', name).length > 0,
+    )
+    const size = discovery?.size ?? started.length
+    return !isMajority(size - new Set(victims).size, size)
+  }
+  if (lacksQuorum(leader.view)) return true
+  const working = following
+    .filter(({ view }) => view.shutdown === undefined)
+    .filter(({ view }) => view.appliedIndex >= leader.view.commitIndex - MAX_LAG)
+    .map(({ machine }) => machine)
+  const missing = leader.view.members
+    .map(machineOf)
+    .filter((machine) => !working.includes(machine) && !isAbsent(machine))
+  const isCommitOverdue = recordsOf(run, 'raft.appended', leader.machine).some(
+    ({ t, event: { term, index } }) =>
+      term === leader.view.term && index > leader.view.commitIndex && t < run.now - MAX_COMMIT_US,
+  )
+  const keptOut = bugs.flatMap((bug) => (bug.needsQuorumLoss ? [] : bug.victims))
+  return !isCommitOverdue && missing.length > 0 && missing.every((one) => keptOut.includes(one))
+}

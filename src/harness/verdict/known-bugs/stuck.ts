@@ -1,0 +1,533 @@
+// The known upstream bugs that keep a cluster from recovering. Each function returns the machines
+// to which the whole chain of events has happened.
+
+import { isMajority } from '../../../base/majority.ts'
+import { REMOVED_TERM } from '../../../base/term.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
+import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
+import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
+import { profileOf } from '../../../etcd/server/profile.ts'
+import { listRaftMembers, type MemberView } from '../../../sim/host/member-view.ts'
+import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
+import { disturbs } from '../../../world/actions/active-faults.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { RunningMember } from '../../../world/view.ts'
+import {
+  listActiveMembers,
+  listForcedStarts,
+  type RunView,
+  recordsOf,
+} from '../../engine/run-view.ts'
+import { between, type KnownBugRule } from './rule.ts'
+
+const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
+  hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests
+
+export const STUCK_RULES: readonly KnownBugRule[] = [
+  {
+    name: 'registered-but-never-started',
+    affects: hasV3Api,
+    findVictims: findRejectedMembers,
+  },
+  {
+    name: 'wal-without-members',
+    affects: hasV3Api,
+    findVictims: findMembersWithoutLog,
+  },
+  {
+    name: 'joiners-wait-for-each-other',
+    affects: lacksVersionTimeout,
+    findVictims: findDeadlockedJoiners,
+  },
+  {
+    name: 'join-waits-for-frozen-peer',
+    affects: lacksVersionTimeout,
+    findVictims: findJoinersWithSilentPeer,
+  },
+  {
+    name: 'shutdown-waits-for-frozen-peer',
+    affects: lacksVersionTimeout,
+    findVictims: findMembersStuckInShutdown,
+  },
+  {
+    name: 'removed-before-commit-spread',
+    affects: hasV3Api,
+    findVictims: findRemovedButNeeded,
+  },
+  {
+    name: 'forced-start-undone',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).readsVotersFromDatabase,
+    findVictims: findUndoneForcedStarts,
+  },
+  {
+    name: 'told-it-was-removed',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersInRemovedTerm,
+  },
+  {
+    name: 'token-state-without-cluster',
+    affects: (version) => version === '0.4',
+    findVictims: findUsersOfSpentToken,
+  },
+  {
+    name: 'added-but-never-joined',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersThatNeverJoined,
+    needsQuorumLoss: true,
+  },
+  {
+    name: 'stuck-snapshotting',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersStuckAfterSnapshot,
+  },
+  {
+    name: 'logs-block-election',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersWithBlockingLog,
+  },
+  {
+    name: 'removed-member-hangs',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersHungAfterRemoval,
+  },
+  {
+    name: 'standby-without-cluster',
+    affects: (version) => version === '0.4',
+    findVictims: findStandbysWithoutCluster,
+  },
+]
+
+const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
+  ...new Set(records.flatMap(({ machine }) => machine ?? [])),
+]
+
+const listFaults = (run: RunView) =>
+  recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
+
+/** Allows for the messages that are in flight or being retried when a fault starts or ends. */
+const FAULT_SLACK_US = seconds(1)
+
+const hasFaultDuring = (run: RunView, from: SimTime, to: SimTime): boolean =>
+  listFaults(run).some(({ t, event: { action } }) => {
+    const end = t + (isFault(action) ? (action.durationUs ?? run.now) : 0)
+    return t <= to + FAULT_SLACK_US && end >= from - FAULT_SLACK_US
+  })
+
+/** Returns the event with which the etcd process that caused an event ended, if it has ended. */
+function findEnd(
+  run: RunView,
+  { machine, seq }: Pick<TraceRecord, 'machine' | 'seq'>,
+): TraceRecord | undefined {
+  return [
+    ...recordsOf(run, 'machine.crashed', machine),
+    ...recordsOf(run, 'process.exited', machine).filter(({ event }) => isEtcd(event.program)),
+  ]
+    .filter(between(seq))
+    .sort((a, b) => a.seq - b.seq)[0]
+}
+
+/** Returns true if the etcd process that caused an event was ended by a fault, and not by itself. */
+function wasKilled(run: RunView, record: TraceRecord): boolean {
+  const event = findEnd(run, record)?.event
+  return event !== undefined && (event.kind !== 'process.exited' || event.signal !== null)
+}
+
+/** Returns the requests of a machine that got no response, or one of a failing server. */
+function listLostRequests(run: RunView, machine: string | null) {
+  const responses = recordsOf(run, 'http.responded', machine)
+  const completed = new Set(
+    responses.flatMap(({ event }) => (event.status < 500 ? event.exchange : [])),
+  )
+  return recordsOf(run, 'http.requested', machine).filter(
+    ({ event }) => !completed.has(event.exchange),
+  )
+}
+
+/**
+ * A process registers, and is killed or loses a response before it has applied an entry. Discovery
+ * then rejects the machine, which has no WAL, as a duplicate. A machine beyond the cluster size is
+ * also rejected when it restarts, but the cluster does not wait for it.
+ *
+ * Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
+ */
+function findRejectedMembers(run: RunView): readonly string[] {
+  return machinesOf(recordsOf(run, 'discovery.failed')).filter((machine) => {
+    const failures = recordsOf(run, 'discovery.failed', machine)
+    const rejection = failures.find(({ event }) => event.reason === 'previously-registered')
+    if (rejection === undefined || failures.some(({ event }) => event.reason === 'cluster-full')) {
+      return false
+    }
+    if (recordsOf(run, 'raft.applied', machine).length > 0) return false
+    const lost = listLostRequests(run, machine)
+    const [registration] = recordsOf(run, 'discovery.registered', machine)
+    if (registration === undefined) {
+      return lost.some(({ seq, event }) => event.method !== 'GET' && seq < rejection.seq)
+    }
+    const endSeq = findEnd(run, registration)?.seq ?? rejection.seq
+    const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
+    // A failed DNS lookup has no `http.requested`.
+    const hasLostRequest = [...lost, ...recordsOf(run, 'http.failed', machine)].some(
+      between(registration.seq, endSeq),
+    )
+    return endSeq < rejection.seq && (wasKilled(run, registration) || (gaveUp && hasLostRequest))
+  })
+}
+
+/**
+ * A member creates its WAL, and its first entries never get there: it loses its unsynced writes
+ * before it has applied them, which follows their fsync, or it rejects `--auth-token`. It restarts
+ * without a member list, and no leader is elected afterwards.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode; measured on 3.4.23 and 3.5.30.
+ */
+function findMembersWithoutLog(run: RunView): readonly string[] {
+  const crashes = recordsOf(run, 'cluster.bootstrapped').flatMap(({ machine, seq }) => {
+    const crash = recordsOf(run, 'machine.crashed', machine).find(between(seq))
+    const losesEntries =
+      crash !== undefined &&
+      crash.event.disk !== 'kept' &&
+      !recordsOf(run, 'member.added', machine).some(between(seq, crash.seq)) &&
+      !recordsOf(run, 'raft.leader-changed', machine).some(between(seq))
+    return losesEntries ? [crash] : []
+  })
+  const failedStarts = recordsOf(run, 'etcd.failed').filter(
+    ({ event }) => event.error === INVALID_AUTH_OPTIONS,
+  )
+  const victims = [...crashes, ...failedStarts].filter(({ machine, seq }) => {
+    const view = run.members().find((member) => member.machine === machine)?.view
+    return (
+      view?.lastIndex === 0 &&
+      view.clusterId !== null &&
+      !recordsOf(run, 'raft.became-leader').some(
+        (election) => election.event.clusterId === view.clusterId && election.seq > seq,
+      )
+    )
+  })
+  return machinesOf(victims)
+}
+
+/**
+ * A joining member binds its peer port, asks every member for its version, and only then serves the
+ * port. The victims are the joiners whose requests form a cycle, and those that wait for them.
+ *
+ * Source: etcd v3.5.30, embed/etcd.go, StartEtcd; etcdserver/cluster_util.go, getVersion; measured.
+ */
+function findDeadlockedJoiners(run: RunView): readonly string[] {
+  const joiners = run
+    .members()
+    .flatMap(({ machine, view }) => (view.joinWait ? { machine, ...view.joinWait } : []))
+  const leadsToCycle = (request: number, seen: readonly number[]): boolean => {
+    if (seen.includes(request)) return true
+    const peer = joiners.find(({ unanswered }) => unanswered.includes(request))
+    return peer !== undefined && leadsToCycle(peer.request, [...seen, request])
+  }
+  return joiners.filter(({ request }) => leadsToCycle(request, [])).map(({ machine }) => machine)
+}
+
+/**
+ * A removal is committed, and the removed member stops. A fault has kept the commit index from
+ * another member, or that member has lost it when it was killed or lost power, since the WAL only
+ * buffers a new commit index. It therefore still counts the removed member. Restarting the removed
+ * member does not help if its log is longer: it refuses its vote, and as it knows of its removal, it
+ * never campaigns.
+ *
+ * Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of two.
+ */
+function findRemovedButNeeded(run: RunView): readonly string[] {
+  const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const removals = recordsOf(run, 'member.removed')
+  return removals.flatMap(({ machine, seq, event: { peerId, peerMachine } }) => {
+    const index = recordsOf(run, 'membership.applied', machine).find(between(seq))?.event.index ?? 0
+    const exit = findEnd(run, { machine: peerMachine, seq })
+    if (exit === undefined) return []
+    const restarted = members.find((member) => member.machine === peerMachine)?.view
+    const isUnaware = ({ machine: survivor, view }: (typeof members)[number]): boolean => {
+      const own = removals.find((one) => one.machine === survivor && one.event.peerId === peerId)
+      const hasFault =
+        own === undefined
+          ? listFaults(run).some(between(0, exit.seq))
+          : wasKilled(run, own) ||
+            recordsOf(run, 'machine.crashed', survivor).some(between(own.seq))
+      const getsNoVote =
+        restarted === undefined ||
+        (restarted.appliedIndex >= index && restarted.lastIndex > view.lastIndex)
+      return hasFault && view.commitIndex < index && getsNoVote
+    }
+    return members.some(isUnaware)
+      ? [peerMachine, ...findBlockedJoiners(run, peerId, exit.seq)]
+      : []
+  })
+}
+
+/** Returns the machines that cannot join because a peer still lists the removed member. */
+function findBlockedJoiners(run: RunView, removedId: string, exitSeq: number): readonly string[] {
+  const failures = recordsOf(run, 'etcd.failed').filter(
+    ({ seq, event: { error } }) =>
+      seq > exitSeq &&
+      error.includes(`&{ID:${removedId} `) &&
+      error.endsWith('member count is unequal'),
+  )
+  return machinesOf(failures).filter(
+    (machine) => recordsOf(run, 'raft.applied', machine).length === 0,
+  )
+}
+
+/** The peer may have been removed since it was asked. */
+function hasSilentPeer(run: RunView, machine: string): boolean {
+  const { activeFaults, membership } = run.world
+  const { members, removed } = membership.current
+  const peers = [...members, ...Object.keys(removed)]
+  return activeFaults.some(({ action }) => peers.some((peer) => disturbs(action, machine, peer)))
+}
+
+/**
+ * A joining member asks every member for its version, and one of them is frozen. If one loses power
+ * instead of answering, the wait lasts until TCP's keep-alive gives up, after about three minutes.
+ *
+ * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster; measured.
+ */
+function findJoinersWithSilentPeer(run: RunView): readonly string[] {
+  const hasLostPeer = (machine: string) =>
+    recordsOf(run, 'machine.crashed')
+      .filter(between(recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0))
+      .some((crash) => run.machine(crash.machine ?? '')?.power === 'off')
+  return run
+    .members()
+    .flatMap(({ machine, view }) =>
+      view.joinWait && (hasSilentPeer(run, machine) || hasLostPeer(machine)) ? machine : [],
+    )
+}
+
+/**
+ * A former leader shuts down while its version monitor waits for a peer that is frozen, or has
+ * been cut off since the connection was opened.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
+ */
+function findMembersStuckInShutdown(run: RunView): readonly string[] {
+  return run
+    .members()
+    .flatMap(({ machine, view }) =>
+      view.shutdown === 'awaits-version' && hasSilentPeer(run, machine) ? machine : [],
+    )
+}
+
+/**
+ * A candidate that was never removed asks a member that has not applied the candidate's join since
+ * it started. The candidate adopts the term of the reply, and passes it on to its peers.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
+ */
+function findMembersInRemovedTerm(run: RunView): readonly string[] {
+  const adoptions = recordsOf(run, 'raft.term-started').filter(
+    ({ event }) => event.term === REMOVED_TERM,
+  )
+  const [first] = adoptions
+  if (first === undefined) return []
+  const isEarlier = between(0, first.seq)
+  const isCandidate = ({ event }: { readonly event: { readonly peerName: string } }) =>
+    event.peerName === first.event.name
+  const knownPeers = recordsOf(run, 'member.added', first.machine).filter(isEarlier)
+  const hasUnawarePeer = knownPeers.some(({ event: { peerMachine } }) => {
+    const start = recordsOf(run, 'etcd.configured', peerMachine).findLast(isEarlier)
+    if (start === undefined || peerMachine === first.machine) return false
+    // The reply was made after the candidacy began, so what the peer learned later does not count.
+    const candidacy = recordsOf(run, 'raft.became-candidate', first.machine).findLast(isEarlier)
+    const joins = recordsOf(run, 'member.added', peerMachine).filter(isCandidate)
+    return !joins.some(between(start.seq, candidacy?.seq))
+  })
+  const wasRemoved = recordsOf(run, 'member.removed').filter(isEarlier).some(isCandidate)
+  return hasUnawarePeer && !wasRemoved && listFaults(run).some(isEarlier)
+    ? machinesOf(adoptions)
+    : []
+}
+
+/**
+ * A process registers for discovery, and later learns that its member has been removed. It hangs even
+ * if a later entry adds the member again.
+ *
+ * Source: etcd v0.4.9, server/peer_server.go, asyncRemove and Stop; recording active-size-changes.
+ */
+function findMembersHungAfterRemoval(run: RunView): readonly string[] {
+  const removals = recordsOf(run, 'member.removed')
+  return run.members().flatMap(({ machine, view }) => {
+    const wasRemoved = removals.some(({ event }) => event.peerMachine === machine)
+    if (view.role !== 'stopped' || !wasRemoved) return []
+    const start = recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0
+    return recordsOf(run, 'discovery.registered', machine).some(between(start)) ? machine : []
+  })
+}
+
+/**
+ * The machine that creates `_state` misses the response, or is killed before it becomes the leader.
+ * Every later attempt finds `_state`, so no machine ever leads.
+ *
+ * Source: etcd v0.4.9, discovery/discovery.go, Do.
+ */
+function findUsersOfSpentToken(run: RunView): readonly string[] {
+  const users = machinesOf(recordsOf(run, 'discovery.registered'))
+  const leaders = machinesOf(recordsOf(run, 'raft.became-leader'))
+  const [found] = recordsOf(run, 'discovery.state-found')
+  if (found === undefined || users.some((machine) => leaders.includes(machine))) return []
+  const [created] = recordsOf(run, 'discovery.state-created')
+  const hasLostResponse = (machine: string) =>
+    listLostRequests(run, machine).some(
+      ({ seq, event }) => seq < found.seq && event.path.includes('/_state'),
+    )
+  const isInterrupted = created ? wasKilled(run, created) : users.some(hasLostResponse)
+  return isInterrupted ? users : []
+}
+
+/**
+ * The cluster commits the join of a machine, which misses the response or loses its log in a power
+ * failure. The machine starts again without a log, and its later requests to join fail.
+ *
+ * Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
+ */
+function findMembersThatNeverJoined(run: RunView): readonly string[] {
+  const additions = recordsOf(run, 'member.added')
+  return [...new Set(additions.map(({ event }) => event.peerMachine))].filter((machine) => {
+    const addedSeq = additions.find(({ event }) => event.peerMachine === machine)?.seq ?? 0
+    const start = recordsOf(run, 'etcd.configured', machine).at(-1)
+    const joins = [
+      ...recordsOf(run, 'cluster.created', machine),
+      ...recordsOf(run, 'cluster.join-accepted', machine),
+    ]
+    if (start?.event.storedMemberId !== '' || joins.some(between(start.seq))) return false
+    const lastJoin = joins.toSorted((a, b) => a.seq - b.seq).at(-1)
+    if (lastJoin !== undefined) {
+      const hasApplied = recordsOf(run, 'raft.applied', machine).some(between(lastJoin.seq))
+      return !hasApplied && wasKilled(run, lastJoin)
+    }
+    return listLostRequests(run, machine).some(
+      ({ seq, event }) => seq < addedSeq && event.path.endsWith('/join'),
+    )
+  })
+}
+
+/**
+ * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
+ * it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
+ * if the leader compacts its log before a heartbeat has carried the next entries.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
+ */
+function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
+  const leader = recordsOf(run, 'raft.became-leader').at(-1)?.machine
+  const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
+  return run.members().flatMap(({ machine, view }) => {
+    const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
+    const needed = snapshots.find(({ event }) => event.index > view.lastIndex)
+    if (accepted === undefined || needed === undefined || view.role !== 'snapshotting') return []
+    // The member was already behind when the leader took that snapshot, so later faults do not count.
+    const hasCause =
+      hasFaultDuring(run, accepted.t, Math.max(accepted.t, needed.t)) ||
+      wasCompactedBeforeHeartbeat(run, leader, view.lastIndex + 1, accepted.t)
+    return hasCause ? [machine] : []
+  })
+}
+
+/**
+ * Returns true if the leader took a snapshot that includes an entry almost as soon as it could have
+ * sent that entry: within two heartbeat intervals, of which one allows for latency.
+ * @param since The time from which the follower could receive the entry.
+ */
+function wasCompactedBeforeHeartbeat(
+  run: RunView,
+  leader: string | null | undefined,
+  index: number,
+  since: SimTime,
+): boolean {
+  const includesEntry = ({ event }: { readonly event: { readonly index: number } }) =>
+    event.index >= index
+  const applied = recordsOf(run, 'raft.applied', leader).find(includesEntry)
+  const heartbeatUs = recordsOf(run, 'etcd.configured', leader).at(-1)?.event.heartbeatUs ?? 0
+  const deadline = Math.max(since, applied?.t ?? 0) + 2 * heartbeatUs
+  return recordsOf(run, 'raft.snapshot-taken', leader).some(
+    (snapshot) => includesEntry(snapshot) && snapshot.t >= since && snapshot.t <= deadline,
+  )
+}
+
+/**
+ * A member has a longer log than the member whose last entry is the newest. Raft would let it vote
+ * for that member, but goraft does not, and no other connected member can get a majority either.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest. Not compared with a run of
+ * real etcd.
+ */
+function findMembersWithBlockingLog(run: RunView): readonly string[] {
+  const members = listActiveMembers(run)
+  const views = members.map(({ view }) => view)
+  const { connectivity } = run.world
+  const canWin = ({ machine: candidate, view: own }: RunningMember): boolean => {
+    const votes = members.filter(
+      ({ machine, view }) => connectivity.isConnected(machine, candidate) && acceptsLog(view, own),
+    )
+    return own.lastIndex > 0 && isMajority(votes.length, own.members.length)
+  }
+  const [newest] = views.toSorted(
+    (a, b) => lastTermOf(b) - lastTermOf(a) || b.lastIndex - a.lastIndex,
+  )
+  if (newest === undefined || members.some(canWin)) return []
+  return members.flatMap(({ machine, view }) => (acceptsLog(view, newest) ? [] : machine))
+}
+
+const lastTermOf = ({ lastTerm = 0 }: MemberView): number => lastTerm
+
+/** Returns true if a correct voter finds the log up to date. Only goraft refuses a newer, shorter log. */
+export const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
+  (voter.getV3 !== undefined && lastTermOf(candidate) > lastTermOf(voter)) ||
+  REAL_GORAFT_RULES.mayGrantVote({
+    candidate: candidate.name,
+    candidateLastIndex: candidate.lastIndex,
+    candidateLastTerm: lastTermOf(candidate),
+    votedFor: '',
+    ownLastIndex: voter.lastIndex,
+    ownLastTerm: lastTermOf(voter),
+  })
+
+/**
+ * `--force-new-cluster` appends the removals of the other members to the WAL, without the commit
+ * index that covers them. A member that restarts before its first election has the old voters again.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode.
+ */
+function findUndoneForcedStarts(run: RunView): readonly string[] {
+  return listForcedStarts(run).flatMap(({ machine, seq }) => {
+    const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
+      recordsOf(run, kind, machine).some(between(seq))
+    const view = run.members().find((member) => member.machine === machine)?.view
+    const listed = view === undefined || view.isLearner ? [] : listRaftMembers(view)
+    const isUndone =
+      listed.length > 1 &&
+      hasHappenedSince('etcd.configured') &&
+      !hasHappenedSince('raft.became-leader')
+    // Without the bug, the absence of the old voters would not matter.
+    return isUndone ? listed.flatMap((entry) => run.world.membership.machineOf(entry) ?? []) : []
+  })
+}
+
+/**
+ * The last request before a machine becomes a standby fails, so it has no member list. Later syncs
+ * ask only the listed members.
+ *
+ * Source: etcd v0.4.9, server/standby_server.go, SyncCluster and monitorCluster. Not compared with a
+ * run of real etcd.
+ */
+function findStandbysWithoutCluster(run: RunView): readonly string[] {
+  return run.members().flatMap(({ machine, view }) => {
+    const [start] = recordsOf(run, 'standby.started', machine).filter(
+      ({ event }) => event.leaderUrl === '',
+    )
+    if (start === undefined || view.standby?.peerUrls.length !== 0) return []
+    return recordsOf(run, 'http.failed', machine).some(
+      ({ t }) => t <= start.t && t >= start.t - FAULT_SLACK_US,
+    )
+      ? machine
+      : []
+  })
+}

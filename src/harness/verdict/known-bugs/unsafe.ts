@@ -1,0 +1,319 @@
+// The known upstream bugs that violate an invariant, or make etcd panic or exit.
+
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import { profileOf } from '../../../etcd/server/profile.ts'
+import type { FailureFacts } from '../../engine/failure.ts'
+import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
+import { between, type KnownBugRule } from './rule.ts'
+
+export const UNSAFE_RULES: readonly KnownBugRule[] = [
+  {
+    name: 'txn-read-splits-members',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).appliesTxnReadsEverywhere,
+    explains: (run, failure) => isSplitBy('kv.reads-skipped', run, failure),
+  },
+  {
+    name: 'forced-start-splits-members',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).forcesFromConsistentIndex,
+    explains: (run, failure) => isSplitBy('kv.writes-unlogged', run, failure),
+  },
+  {
+    name: 'proxy-cannot-restart',
+    affects: (version) => capabilitiesOf(version).hasProxy,
+    explains: isRestartOfFallbackProxy,
+  },
+  {
+    name: 'forced-cluster-keeps-learner',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).forcesOutLearners,
+    explains: isLearnerLeftByForce,
+  },
+  {
+    name: 'snapshot-from-deposed-leader',
+    affects: (version) => version === '0.4',
+    explains: isDamageBySnapshot,
+    findVictims: findMembersDamagedBySnapshot,
+  },
+  {
+    name: 'snapshot-installed-again',
+    affects: (version) => version === '0.4',
+    explains: isRollbackAfterRejoin,
+  },
+  {
+    name: 'snapshot-drops-pending-write',
+    affects: (version) => version === '0.4',
+    explains: (run, failure) =>
+      isWriteDroppedBySnapshot(run, failure) || isSyncDroppedBySnapshot(run, failure),
+  },
+]
+
+/**
+ * A leader appends an entry, and accepts a snapshot before it has applied or truncated that entry.
+ *
+ * Source: etcd v0.4.9, goraft, log.go, compact, which unlike truncate notifies no waiting request.
+ * Not compared with a run of real etcd.
+ */
+function isWriteDroppedBySnapshot(run: RunView, { name, data }: FailureFacts): boolean {
+  const [machine] = data?.machines ?? []
+  if (name !== 'calls-answered' || machine === undefined) return false
+  const terms = recordsOf(run, 'raft.became-leader', machine).map(({ event }) => event.term)
+  return recordsOf(run, 'raft.snapshot-awaited', machine).some(({ seq }) => {
+    const entry = recordsOf(run, 'raft.appended', machine).findLast(between(0, seq))
+    if (entry === undefined || !terms.includes(entry.event.term)) return false
+    const isSince = between(entry.seq, seq)
+    const applied = recordsOf(run, 'raft.applied', machine).filter(isSince)
+    return (
+      !applied.some(({ event }) => event.index >= entry.event.index) &&
+      !recordsOf(run, 'raft.truncated', machine).some(isSince)
+    )
+  })
+}
+
+/**
+ * The same happens to a SYNC entry, which the trace omits: a leader steps down, and accepts a snapshot
+ * before it has applied or truncated anything. That process never proposes another SYNC.
+ */
+function isSyncDroppedBySnapshot(run: RunView, { name, data, at }: FailureFacts): boolean {
+  const [machine] = data?.machines ?? []
+  if (name !== 'ttl-expires' || machine === undefined) return false
+  const start = recordsOf(run, 'etcd.configured', machine).findLast(({ t }) => t <= at)
+  const progress = [
+    ...recordsOf(run, 'raft.applied', machine),
+    ...recordsOf(run, 'raft.truncated', machine),
+  ]
+  return recordsOf(run, 'raft.became-follower', machine).some(({ seq, event }) => {
+    if (event.previousRole !== 'leader' || seq < (start?.seq ?? 0)) return false
+    const snapshot = recordsOf(run, 'raft.snapshot-awaited', machine).find(between(seq))
+    return snapshot !== undefined && !progress.some(between(seq, snapshot.seq))
+  })
+}
+
+/**
+ * A machine finds its token full and becomes a proxy. Its next process rejects the data directory.
+ *
+ * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2 and identifyDataDirOrDie; measured.
+ */
+function isRestartOfFallbackProxy(run: RunView, { at, signature = '' }: FailureFacts): boolean {
+  const exit = recordsOf(run, 'etcd.failed').find(
+    ({ t, event }) => t === at && /both member and proxy directories/i.test(event.error),
+  )
+  if (exit === undefined || !/^(system|expectation) exit/.test(signature)) return false
+  const fallback = recordsOf(run, 'discovery.failed', exit.machine).find(
+    ({ event }) => event.reason === 'cluster-full',
+  )
+  return fallback !== undefined && fallback.seq < exit.seq
+}
+
+/**
+ * The member list has more members than expected, because a learner that was added before a
+ * snapshot has outlasted `--force-new-cluster`.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, getIDs; measured.
+ */
+function isLearnerLeftByForce(run: RunView, { expectation, at }: FailureFacts): boolean {
+  const forced = listForcedStarts(run).findLast(({ t }) => t <= at)
+  if (forced === undefined || !expectation?.assertions.every(({ kind }) => kind === 'members'))
+    return false
+  const snapshot = recordsOf(run, 'raft.snapshot-taken', forced.machine).findLast(
+    between(0, forced.seq),
+  )
+  const ended = [...recordsOf(run, 'member.removed'), ...recordsOf(run, 'member.promoted')]
+  return recordsOf(run, 'member.learner-added', forced.machine).some(
+    ({ seq, event }) =>
+      seq < (snapshot?.seq ?? 0) && !ended.some((other) => other.event.peerId === event.peerId),
+  )
+}
+
+/** The invariants that compare the keys and revisions of different members. */
+const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-matches-model']
+
+/**
+ * The stores first differ at the entry that an event of this kind names. Later comparisons between
+ * the members then fail too.
+ */
+function isSplitBy(
+  kind: 'kv.reads-skipped' | 'kv.writes-unlogged',
+  run: RunView,
+  { name, data, at }: FailureFacts,
+): boolean {
+  const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
+  // `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
+  const isComparison =
+    COMPARING_INVARIANTS.includes(name) &&
+    (name !== 'kv-matches-model' || data?.revision !== undefined)
+  return (
+    isComparison &&
+    recordsOf(run, kind).some(({ t, event }) => t <= at && event.index === split?.data?.index)
+  )
+}
+
+/**
+ * Returns the snapshots that a deposed leader sent to a member that had already reached their index.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest, and log.go, compact. Not compared
+ * with a run of real etcd.
+ */
+function listOutdatedSnapshots(run: RunView): readonly RecordOf<'raft.snapshot-sent'>[] {
+  const snapshots = recordsOf(run, 'raft.snapshot-sent')
+  return snapshots.filter(({ machine, seq, event: { peerMachine, index } }) => {
+    const elections = recordsOf(run, 'raft.became-leader').filter(between(0, seq))
+    const own = elections.findLast((election) => election.machine === machine)?.event
+    const isDeposed = elections.some(
+      ({ event }) => event.clusterId === own?.clusterId && event.term > own.term,
+    )
+    const received = [
+      ...snapshots.filter(({ event }) => event.peerMachine === peerMachine),
+      ...recordsOf(run, 'raft.applied', peerMachine),
+    ]
+    return isDeposed && received.some((record) => record.seq < seq && record.event.index >= index)
+  })
+}
+
+/** A deposed leader has committed entries from `index` on, where a later leader has its own. */
+interface LogFork {
+  readonly index: number
+  /** The term of the deposed leader. */
+  readonly term: number
+  /** The snapshot that made the commit possible. */
+  readonly snapshot: RecordOf<'raft.snapshot-sent'>
+}
+
+/**
+ * A member installs a snapshot, of a deposed leader or of its successor, and goes back to the term
+ * of that snapshot. It then acknowledges the deposed leader's entries, which that leader commits.
+ * A commit of nothing but SYNC entries is not recognized, since the trace omits those.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run
+ * of real etcd.
+ */
+function listLogForks(run: RunView): readonly LogFork[] {
+  return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
+    const { seq, event } = snapshot
+    const receiverTerm = findTerm(run, event.peerMachine, seq)
+    const deposed = recordsOf(run, 'raft.became-leader').filter(
+      (election) => election.seq < seq && election.event.term < receiverTerm,
+    )
+    return deposed.flatMap(({ machine, event: { clusterId, term } }) => {
+      const index = recordsOf(run, 'raft.appended').find(
+        (entry) => entry.event.clusterId === clusterId && entry.event.term > term,
+      )?.event.index
+      if (index === undefined) return []
+      const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
+      const isCommittedInOldTerm =
+        commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === term
+      return isCommittedInOldTerm ? [{ index, term, snapshot }] : []
+    })
+  })
+}
+
+/** Returns the last term that a member of etcd 0.4 adopted or campaigned in before an event. */
+function findTerm(run: RunView, machine: string | null, seq: number): number {
+  const changes = [
+    ...recordsOf(run, 'raft.term-started', machine),
+    ...recordsOf(run, 'raft.became-candidate', machine),
+    ...recordsOf(run, 'raft.became-follower', machine),
+  ].sort((a, b) => a.seq - b.seq)
+  return changes.findLast(between(0, seq))?.event.term ?? 0
+}
+
+/**
+ * Returns the members that have stayed on an outdated snapshot, or on a deposed leader's branch of
+ * the log. The latter reject the current leader's entries, since their own are committed.
+ */
+function findMembersDamagedBySnapshot(run: RunView): readonly string[] {
+  const rolledBack = listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
+    recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
+  )
+  const forks = listLogForks(run)
+  const forked = run.members().flatMap(({ machine }) => {
+    const last = recordsOf(run, 'raft.applied', machine).at(-1)?.event
+    const isForked = forks.some(({ index, term }) => last?.term === term && last.index >= index)
+    return isForked ? machine : []
+  })
+  return [...rolledBack, ...forked]
+}
+
+/** The invariants that a member violates when its log and store go back to an earlier index. */
+const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v2-watch-reliable']
+
+/** The invariants that compare the members at one log index. */
+const FORK_INVARIANTS = ['committed-entries-durable', 'state-machine-safety']
+
+/** The panic of a leader whose peer reports a commit index beyond its log. Captures that index. */
+const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
+
+/**
+ * Returns true if a deposed leader's snapshot caused the failure. An outdated snapshot makes its
+ * receiver panic or roll back. After a fork of the log, the members differ from that index on,
+ * clients see both branches, and a leader panics if the other branch is longer than its own.
+ */
+function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
+  const { kind, name, data, at, expectation, signature } = failure
+  const outdated = listOutdatedSnapshots(run)
+  const forks = listLogForks(run)
+  const hasReceived = (machine: string | null, by: number): boolean =>
+    outdated.some(({ t, event }) => event.peerMachine === machine && t <= by)
+  const isForkedAt = (index: number, by: number): boolean =>
+    forks.some((fork) => fork.index <= index && fork.snapshot.t <= by)
+  if (kind === 'invariant') {
+    const { machines = [], index = 0 } = data ?? {}
+    return (
+      (ROLLBACK_INVARIANTS.includes(name) && machines.some((one) => hasReceived(one, at))) ||
+      (FORK_INVARIANTS.includes(name) && isForkedAt(index, at))
+    )
+  }
+  if (expectation?.assertions.every((one) => one.kind === 'linearizable')) {
+    const response = recordsOf(run, 'client.responded').find(
+      ({ event }) => event.id === data?.requests?.[0],
+    )
+    return response !== undefined && forks.some(({ snapshot }) => snapshot.seq < response.seq)
+  }
+  const forbidsPanic = expectation?.assertions.every(
+    (one) =>
+      (one.kind === 'exit' && one.code === 2) ||
+      (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
+  )
+  if (forbidsPanic !== true && signature !== 'system exit 2') return false
+  const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
+  return (
+    panics.length > 0 &&
+    panics.every(({ machine, t, event: { error } }) =>
+      error.includes('slice bounds')
+        ? hasReceived(machine, t)
+        : isForkedAt(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t),
+    )
+  )
+}
+
+/**
+ * A leader offers its snapshot to a member that it has added again, and the member accepts it unless
+ * its log has that entry. If the log begins with that very snapshot, the store goes back but the
+ * commit index does not. If it begins later, the member panics.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
+ */
+function isRollbackAfterRejoin(run: RunView, failure: FailureFacts): boolean {
+  const { name, data, at, expectation } = failure
+  const snapshots = recordsOf(run, 'raft.snapshot-sent')
+  const readsStore =
+    expectation?.assertions.every(({ kind }) =>
+      ['store', 'members', 'linearizable'].includes(kind),
+    ) ?? [...ROLLBACK_INVARIANTS, 'state-machine-safety'].includes(name)
+  return snapshots.some(({ t, seq, event: { peerMachine, index } }) => {
+    const isReceiver = ({ event }: RecordOf<'raft.snapshot-sent' | 'member.removed'>) =>
+      event.peerMachine === peerMachine
+    const held = [
+      ...snapshots.filter(isReceiver),
+      ...recordsOf(run, 'raft.snapshot-taken', peerMachine),
+    ].find((earlier) => earlier.seq < seq && earlier.event.index >= index)
+    const hasRejoined =
+      held && recordsOf(run, 'member.removed').filter(isReceiver).some(between(held.seq, seq))
+    if (!hasRejoined || t > at) return false
+    if (readsStore) return data?.machines?.includes(peerMachine) ?? true
+    return recordsOf(run, 'etcd.failed', peerMachine).some(
+      (panic) => panic.t === at && panic.event.error.includes('slice bounds'),
+    )
+  })
+}

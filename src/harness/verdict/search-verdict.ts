@@ -1,0 +1,268 @@
+// The verdict on a run of a search. It is that of `etcdsim run`, with three more requirements: recovery,
+// a linearizable history, and no exit that the faults do not explain (exits.ts). Three rules say what counts:
+//
+// 1. What the user states must hold, whatever the user's own steps have done.
+// 2. A known upstream bug sets a run aside, for a lack of progress or for an invariant that its rule names.
+// 3. Recovery is not required of a machine that a step has left unable to work (waivers.ts), nor of
+//    the others if they lack a majority without it.
+
+import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { ms, type SimTime } from '../../base/time.ts'
+import { checkRunLinearizability } from '../engine/assertions/linearizable.ts'
+import { endSentence, type FailureFacts, type RunWarning } from '../engine/failure.ts'
+import { rewind } from '../engine/rewind.ts'
+import { listForcedStarts, recordsOf } from '../engine/run-view.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
+import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
+import { examineFaults } from './evidence/faults.ts'
+import { type Exemption, WAIVER_CAUSES } from './exemption.ts'
+import { findUnexplainedExit, toExitKey } from './exits.ts'
+import { explainMissingProgress, explainStuckCluster, hasVictims } from './known-bugs/explain.ts'
+import { awaitRecovery, recover } from './recovery.ts'
+import {
+  type Decision,
+  decideVerdict,
+  describeWarning,
+  toVerdict,
+  type VerdictOptions,
+} from './verdict.ts'
+import {
+  hasPermanentFault,
+  listUnhealthyWaivers,
+  listWaivers,
+  type Waiver,
+  waiveRecovery,
+} from './waivers.ts'
+
+export interface CaseDecision extends Decision {
+  /** The failures that only a search looks for. They are among `failures` too. */
+  readonly found: readonly SearchFailure[]
+  /** The checks that did not count. If one of them has failed, the verdict is `expected-failure`. */
+  readonly exemptions: readonly Exemption[]
+}
+
+/**
+ * Decides a run that has ended with the check of recovery. Does not change the simulation.
+ * @param baseline Undefined for a run as its author wrote it, which gets the verdict of `etcdsim run`.
+ */
+export function decideCase(
+  simulation: Simulation,
+  baseline: Baseline | undefined,
+  options: VerdictOptions = {},
+): CaseDecision {
+  if (baseline === undefined)
+    return { ...decideVerdict(simulation, options), found: [], exemptions: [] }
+  const { otherFailures = [], deferred = [], allowViolations = [] } = options
+  const { model } = baseline
+  const allowed = [...allowViolations, ...baseline.violated]
+  const found = [
+    ...checkExits(simulation, baseline),
+    ...(baseline.isLinearizable ? checkHistory(simulation, allowed) : []),
+    ...checkMembers(simulation, baseline),
+  ]
+  const mustBeHealthy = model === undefined || (model.isHealthy && followsModel(simulation, model))
+  const decision = decideVerdict(simulation, {
+    ...options,
+    otherFailures: [...otherFailures, ...found],
+    allowViolations: allowed,
+    deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
+  })
+  const { verdict } = decision
+  const isModelled = model !== undefined && !options.hasGeneratedFaults
+  const failures = isModelled ? explainPredictions(simulation, decision) : decision.failures
+
+  const isSetAside = ({ knownBug }: FailureFacts) =>
+    knownBug !== undefined && !simulation.options.failOnKnownBugs
+  const bug = failures.find(isSetAside)?.knownBug
+  const isStuck = failures.some((one) => one.isUnfinishedAudit && one.knownBug === undefined)
+  const waivers = isStuck
+    ? waiveRecovery(simulation, baseline)
+    : listUnauditedWaivers(simulation, baseline)
+  const isWaived = (failure: FailureFacts) =>
+    isStuck && failure.isUnfinishedAudit && waivers.length > 0
+  const hasFailed = failures.some((one) => !isSetAside(one) && !isWaived(one))
+  const causes = [...new Set(waivers.map(({ cause }) => cause))]
+  const exemptions: readonly Exemption[] =
+    bug === undefined || hasFailed
+      ? causes.map((cause) => ({ kind: 'waiver', cause }))
+      : [{ kind: 'set-aside', bug }]
+  const warnings = model ? [] : warnOfWaivers(waivers, baseline.waivers)
+  const result = {
+    ...decision,
+    failures,
+    found,
+    exemptions,
+    warnings: [...decision.warnings, ...warnings],
+  }
+
+  const isFatal = baseline.isStrict && bug === undefined
+  const fatal = warnings.slice(0, isFatal ? 1 : 0).map((warning) => ({
+    ...describeWarning(warning, simulation.now),
+    ...assertAtEnd(simulation, 'healthy: true', { kind: 'healthy', expected: true }),
+  }))
+  if (hasFailed || fatal.length > 0) {
+    const standing = [...fatal, ...failures.filter((one) => !isWaived(one))]
+    const failed = toVerdict(simulation.scenario, standing, simulation)
+    return { ...result, verdict: failed, failures: standing, found: [...found, ...fatal] }
+  }
+  if (verdict.kind !== 'failed') return result
+  const reasons = [...verdict.reasons, ...warnOfWaivers(waivers, []).map(({ message }) => message)]
+  return { ...result, verdict: { ...verdict, kind: 'expected-failure', reasons } }
+}
+
+/** A generated scenario ends at its first wrong prediction, and its model knows no bugs of etcd. */
+function explainPredictions(simulation: Simulation, { failures }: Decision) {
+  if (failures.length === 0) return failures
+  const machines = simulation.scenario.machines.map(({ name }) => name)
+  const knownBug =
+    failures.find((one) => one.knownBug)?.knownBug ?? explainMissingProgress(simulation, machines)
+  return failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
+}
+
+const isUnsafe = ({ kind, knownBug }: FailureFacts): boolean =>
+  (kind === 'invariant' || kind === 'system') && knownBug === undefined
+
+/** Returns the waivers of the machines that the audit has skipped. A generated scenario has its model instead. */
+function listUnauditedWaivers(simulation: Simulation, baseline: Baseline): readonly Waiver[] {
+  if (baseline.audit === null) return baseline.waivers
+  return baseline.model ? [] : listUnhealthyWaivers(simulation)
+}
+
+/** Returns a warning for each cause that has more waivers than in the run without faults. */
+function warnOfWaivers(waivers: readonly Waiver[], usual: readonly Waiver[]): RunWarning[] {
+  return [...new Set(waivers.map(({ cause }) => cause))].flatMap((cause) => {
+    const machines = waivers.flatMap((one) => (one.cause === cause ? one.machine : []))
+    if (machines.length <= usual.filter((one) => one.cause === cause).length) return []
+    const message = `Recovery was not required of ${formatNameList(machines)}, which ${WAIVER_CAUSES[cause]}.`
+    return { kind: 'waived-recovery', subject: cause, message, location: null }
+  })
+}
+
+/** Decides a run whose test body or command has ended. `recovered` has the events of its failures. */
+export function recoverAndDecide(
+  simulation: Simulation,
+  baseline: Baseline | undefined,
+  options: VerdictOptions,
+): CaseDecision & { readonly recovered: Simulation } {
+  if (baseline === undefined)
+    return { ...decideCase(simulation, baseline, options), recovered: simulation }
+  const recovered = recover(simulation, baseline)
+  const decision = decideCase(recovered, baseline, options)
+  // A fault that has touched something only after the clients had ended has not tested them.
+  const faults = examineFaults({ simulation, hasGeneratedFaults: true }).counts
+  return { ...decision, evidence: { ...decision.evidence, faults }, recovered }
+}
+
+/**
+ * Sets aside a run whose test body or command has failed to make progress, if a known upstream bug
+ * had occurred by then, leaves the cluster stuck after the time to recover, and nothing else is wrong.
+ */
+export function setClientsAside(
+  simulation: Simulation,
+  baseline: Baseline,
+): CaseDecision | undefined {
+  if (simulation.options.failOnKnownBugs || !hasVictims(simulation)) return undefined
+  const recovered = recover(simulation, baseline)
+  const bug = explainStuckCluster(recovered)
+  if (bug === undefined) return undefined
+  const decision = decideCase(recovered, baseline, {
+    hasGeneratedFaults: true,
+    deferred: ['eventually', 'sometimes'],
+  })
+  if (decision.failures.some(isUnsafe)) return undefined
+  return {
+    ...decision,
+    exemptions: [{ kind: 'set-aside', bug }],
+    verdict: { ...decision.verdict, kind: 'expected-failure', reasons: [describeKnownBug(bug)] },
+  }
+}
+
+/** A failure that only a search looks for, with the expectation that makes `run` find it too. */
+export type SearchFailure = FailureFacts & { readonly expectation: Expectation }
+
+/** Describes a search's failure as a failed expectation, by default one at the end of the run. */
+function assertAtEnd({ now }: Simulation, text: string, assertion: Assertion, window?: Timing) {
+  const timing = window ?? { kind: 'at', at: now }
+  const expectation = { timing, assertions: [assertion], text, location: null }
+  const signature = `expectation ${assertion.kind}`
+  return {
+    kind: 'expectation',
+    name: text,
+    signature,
+    at: now,
+    location: null,
+    expectation,
+  } as const
+}
+
+function checkExits(simulation: Simulation, baseline: Baseline): readonly SearchFailure[] {
+  const exit = findUnexplainedExit(simulation, baseline.exits)
+  if (exit === undefined) return []
+  const { machine, at, code, reason } = exit
+  const from = Math.max(0, at - ms(1) - (at % ms(1)))
+  const assertion = { kind: 'exit', on: machine, program: 'etcd', code } as const
+  const window = { kind: 'never', from, until: simulation.now } as const
+  const message = `etcd exited on ${machine} with an error that no fault explains: ${reason}`
+  return [
+    {
+      ...assertAtEnd(simulation, `never: { exit-code: ${code} }`, assertion, window),
+      signature: `expectation exit ${toExitKey(reason)}`,
+      message: endSentence(message),
+      at,
+    },
+  ]
+}
+
+/** A test that allows a violation, such as a split cluster, also allows the history that follows. */
+function checkHistory(
+  simulation: Simulation,
+  allowed: readonly string[],
+): readonly SearchFailure[] {
+  const isAllowed = simulation.violations().some(({ invariant }) => allowed.includes(invariant))
+  if (isAllowed) return []
+  const whole = checkRunLinearizability(simulation)
+  const end = whole.kind === 'violated' ? findDisasterRecovery(simulation) : Infinity
+  const history = end === Infinity ? whole : checkRunLinearizability(rewind(simulation, end))
+  if (history.kind !== 'violated') return []
+  const { message, data } = history
+  const assertion = { kind: 'linearizable', expected: true } as const
+  return [{ ...assertAtEnd(simulation, 'linearizable: true', assertion), message, data }]
+}
+
+/** Fails a generated scenario that works, and whose steps have gone as predicted, if it ends with other members. */
+function checkMembers(simulation: Simulation, { model }: Baseline): readonly SearchFailure[] {
+  const actual = simulation.world.membership.current.members
+  if (model?.members === undefined || actual.join() === model.members.join()) return []
+  const { members } = model
+  if (simulation.world.startedWorkloads.some(({ isFinished }) => !isFinished)) return []
+  const isExact = listLastingChanges(simulation).join() === model.changes.join()
+  if (!isExact || hasPermanentFault(simulation)) return []
+  // Each election restarts the delay after which etcd 0.4 removes a member. `active-size-restored` checks that.
+  if (listWaivers(simulation, actual).some(({ cause }) => cause === 'off')) return []
+  const fork = simulation.fork()
+  if (awaitRecovery(fork, () => fork.world.membership.current.members.join() === members.join()))
+    return []
+  const text = `[${members.join(', ')}]`
+  const assertion = { kind: 'members', machines: members, on: null } as const
+  const message = `the members are [${actual.join(', ')}] after the time to recover, although the same steps led to ${text} without faults.`
+  return [{ ...assertAtEnd(simulation, `members: ${text}`, assertion), message }]
+}
+
+/**
+ * Returns the time of the first disaster recovery, or infinity. It discards the writes that the
+ * snapshot file or the surviving member lacks, by design, so only the history before it is checked.
+ */
+function findDisasterRecovery(simulation: Simulation): SimTime {
+  const restores = recordsOf(simulation, 'etcdctl.started').filter(({ event }) =>
+    event.args.join(' ').includes('snapshot restore'),
+  )
+  return Math.min(...[...listForcedStarts(simulation), ...restores].map(({ t }) => t))
+}
+
+/** Returns true if the steps of a generated scenario have gone as predicted, whatever else has happened. */
+function followsModel(simulation: Simulation, { changes }: Model): boolean {
+  const actual = listLastingChanges(simulation)
+  return changes.every((change) => actual.includes(change))
+}

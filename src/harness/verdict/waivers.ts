@@ -1,0 +1,181 @@
+// The third rule of a search: it finds the machines that a step has left unable to recover. It reads
+// one run, and compares nothing.
+
+import { hasSucceeded } from '../../analysis/requests/outcome.ts'
+import { isMajority } from '../../base/majority.ts'
+import type { SimTime } from '../../base/time.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
+import { disturbs, isDisturbedForever } from '../../world/actions/active-faults.ts'
+import { addsMember, isMemberChange } from '../../world/actions/member-changes.ts'
+import { listActiveMembers, recordsOf } from '../engine/run-view.ts'
+import type { Simulation } from '../engine/simulation.ts'
+import type { WaiverCause } from './exemption.ts'
+import { AUDIT_US, type RecoveryCheck, runAudit } from './recovery.ts'
+
+/** A machine of which recovery is not required. */
+export interface Waiver {
+  readonly machine: string
+  readonly cause: WaiverCause
+}
+
+/** The etcdctl commands and HTTP paths that change a cluster's members or its data directories. */
+const RECONFIGURATION =
+  /^(member (add|remove|update|promote)|snapshot|downgrade)|\/(members?|admin)\b/
+
+/** Returns the text of a request that changes the members or their data, and whether it has succeeded. */
+export function readReconfiguration(simulation: Simulation, action: Action) {
+  if (action.kind !== 'etcdctl' && action.kind !== 'request') return undefined
+  const request = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
+  const outcome = RECONFIGURATION.test(request) && simulation.stepMonitor.outcomeOf(action.id)
+  return outcome ? { request, isDone: hasSucceeded(outcome) } : undefined
+}
+
+/** Lists the machines, among these, that a step has left unable to work by now. */
+export function listWaivers(simulation: Simulation, machines: readonly string[]): Waiver[] {
+  const { leader } = clusterStatus(listActiveMembers(simulation))
+  const peers = leader ? [leader.machine] : simulation.world.membership.current.voters
+  const isCutOff = (machine: string) =>
+    simulation.world.activeFaults.some(
+      ({ action }) =>
+        disturbs(action, machine, machine) ||
+        peers.some((peer) => disturbs(action, machine, peer) && !disturbs(action, peer, peer)),
+    )
+  // Only a step starts etcd where nothing has tried to yet, or on a machine without systemd.
+  const problems = simulation.healthProblems() ?? []
+  const awaitsStep = (name: string) =>
+    problems.some(
+      ({ machine, kind }) =>
+        machine === name &&
+        (kind === 'not-started' ||
+          (kind === 'not-running' && !simulation.machine(name)?.programs.includes('init'))),
+    )
+  return [...new Set(machines)].flatMap((machine) => {
+    if (simulation.machine(machine)?.power === 'off') return { machine, cause: 'off' }
+    if (isCutOff(machine)) return { machine, cause: 'cut-off' }
+    const cause = findLastingChange(simulation, machine, simulation.now)
+    return cause || awaitsStep(machine) ? { machine, cause: cause ?? 'off' } : []
+  })
+}
+
+const listUnhealthy = (simulation: Simulation): readonly string[] =>
+  simulation.healthProblems()?.map(({ machine }) => machine) ?? []
+
+/** Leaves out the machines of a generated fault that lasts for ever, because the user has asked for that. */
+export const listUnhealthyWaivers = (simulation: Simulation): readonly Waiver[] =>
+  listWaivers(simulation, listUnhealthy(simulation)).filter(
+    ({ machine, cause }) =>
+      !hasPermanentFault(simulation) ||
+      (cause !== 'cut-off' && !isDisturbedForever(simulation.world.activeFaults, machine, machine)),
+  )
+
+export const hasPermanentFault = (simulation: Simulation): boolean =>
+  simulation.world.activeFaults.some(({ action }) => action.lastsForever)
+
+/**
+ * Returns the waivers that account for an audit that has not finished: the other machines lack the
+ * leader or a majority, or pass an audit of their own. Empty if the failure stands.
+ */
+export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): readonly Waiver[] {
+  const { current, voterIds } = simulation.world.membership
+  const { members, voters } = current
+  const required = [...new Set([...check.serving, ...voters])]
+  const waivers = listWaivers(simulation, [...required, ...listUnhealthy(simulation)])
+  if (waivers.length === 0) return []
+  const causeOf = (name = '') => waivers.find(({ machine }) => machine === name)?.cause
+  const active = listActiveMembers(simulation)
+  const { leader } = clusterStatus(active)
+  const listed = active.flatMap(({ machine, view }) =>
+    causeOf(machine) || view.lastIndex === 0
+      ? []
+      : view.members.map((entry) => simulation.world.membership.machineOf(entry)),
+  )
+  // The others may count a machine whose join was cut off, or of whose removal they have not learned.
+  const counted = [...new Set([...required, ...Object.keys(current.removed)])].filter(
+    (name) => !members.includes(name) && (causeOf(name) === 'cut-off' || listed.includes(name)),
+  )
+  // They do not count one of whose addition they have not learned.
+  const working = voters.filter((name) => !causeOf(name))
+  const unknown = working.filter((name) => listed.length > 0 && !listed.includes(name))
+  const group = simulation.world.connectivity.findLargestGroup(
+    working.filter((name) => !unknown.includes(name)),
+  )
+  const size = (voterIds.length || voters.length) + counted.length - unknown.length
+  // Discovery needs every initial member, and not only a majority.
+  const isUnregistered = ({ machine }: Waiver) =>
+    recordsOf(simulation, 'discovery.registered', machine).length === 0
+  const isIncomplete =
+    current.clusterId === null && simulation.scenario.discovery && waivers.some(isUnregistered)
+  // Until it leads, the others wait for the machine that has bootstrapped a cluster of etcd 0.4.
+  const founder = listed.length > 0 ? undefined : recordsOf(simulation, 'cluster.created').at(-1)
+  if (
+    isIncomplete ||
+    causeOf((leader ?? founder)?.machine ?? '') ||
+    !isMajority(group.length, size)
+  )
+    return waivers
+  const to = required.filter(
+    (name) => !causeOf(name) && (voters.includes(name) || !members.includes(name)),
+  )
+  const { 'min-members': _, ...fields } = Object(check.audit?.audit)
+  const audit = { audit: { ...fields, to } }
+  return runAudit(simulation.fork(), audit, AUDIT_US, 'audit-of-others') ? waivers : []
+}
+
+/** Returns how the steps up to some time have changed a machine, if it has not worked as a member since. */
+export function findLastingChange(
+  simulation: Simulation,
+  machine: string,
+  at: SimTime,
+): WaiverCause | undefined {
+  const applied = recordsOf(simulation, 'action.applied').filter(({ t }) => t <= at)
+  const isReconfigured = applied.some(
+    ({ event: { action } }) =>
+      (isMemberChange(action) && !isFault(action)) || readReconfiguration(simulation, action),
+  )
+  const { members = [], clusterId } = simulation.world.membership.at(at) ?? {}
+  const isStandby = simulation
+    .members()
+    .some((one) => one.machine === machine && one.view.role === 'standby')
+  // The last member of etcd 0.4 can remove itself, and then no member is left to report the new list.
+  if (isReconfigured && (isStandby || !members.includes(machine))) return 'removed'
+  const workedAt = findLastJoin(simulation, machine, clusterId, at)
+  const causes = applied.flatMap(({ seq, event: { action } }) =>
+    seq > workedAt && 'machine' in action && action.machine === machine
+      ? (classifyChange(action) ?? [])
+      : [],
+  )
+  const hasFailedJoin = recordsOf(simulation, 'member-change.failed', machine).some(
+    ({ seq, t, event }) => addsMember(event.action) && seq > workedAt && t <= at,
+  )
+  return causes[0] ?? (hasFailedJoin ? 'removed' : undefined)
+}
+
+function classifyChange(action: Action): WaiverCause | undefined {
+  if (action.kind === 'wipe' || hasProperty(action, 'edits-disk')) return 'wiped'
+  if (action.kind === 'crash' && action.disk === 'wiped') return 'wiped'
+  const isChanged = action.kind === 'upgrade' || ('change' in action && action.change)
+  return isChanged ? 'readdressed' : undefined
+}
+
+/**
+ * Returns the `seq` of the event at which a machine last found a leader of the cluster, from which it
+ * then applied an entry. 0 if it never has.
+ */
+function findLastJoin(
+  simulation: Simulation,
+  machine: string,
+  clusterId: string | null | undefined,
+  at: SimTime,
+): number {
+  const applied = recordsOf(simulation, 'raft.applied', machine).filter(
+    ({ t, event }) => t <= at && event.clusterId === clusterId,
+  )
+  const starts = recordsOf(simulation, 'etcd.started', machine)
+  const found = recordsOf(simulation, 'raft.leader-changed', machine).findLast(({ seq }) => {
+    const end = starts.find((start) => start.seq > seq)?.seq ?? Infinity
+    return applied.some((one) => one.seq > seq && one.seq < end)
+  })
+  return found?.seq ?? 0
+}

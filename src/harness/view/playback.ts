@@ -1,0 +1,32 @@
+import {
+  createPlayback,
+  type Playback,
+  type PlaybackSource,
+} from '../../analysis/render/playback/playback.ts'
+import type { RaftHistory } from '../../world/raft-history.ts'
+import type { Run } from '../run/run.ts'
+
+/** User interactions that the scenario's narration does not cover. */
+export type UserChanges = Pick<
+  PlaybackSource,
+  'changedAt' | 'pauses' | 'frameStarts' | 'checkTimes'
+>
+
+/** Creates the playback of a run. With `raft`, it includes the Raft view. */
+export function createRunPlayback(
+  run: Pick<Run, 'scenario' | 'trace' | 'violations'> & { readonly raft?: RaftHistory | undefined },
+  changes: UserChanges,
+): Playback {
+  const { scenario, trace, violations, raft } = run
+  return createPlayback({
+    events: trace.unrepeated(),
+    machines: scenario.machines.map(({ name, privateIpv4, publicIpv4 }) => ({
+      name,
+      ip: privateIpv4 ?? publicIpv4 ?? '',
+    })),
+    narration: scenario.narration,
+    violations,
+    raft,
+    ...changes,
+  })
+}

@@ -1,0 +1,70 @@
+import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
+import { type JsonValue, serializeTraceLines, TRACE_SCHEMA } from '../../world/trace/ndjson.ts'
+import { compile } from '../engine/compile.ts'
+import type { Run } from '../run/run.ts'
+import type { SavedRun } from '../run/saved-run.ts'
+import { serializeScenario } from '../scenario/serialize/serialize.ts'
+
+/** Options for `serializeTrace`. */
+export interface TraceOptions {
+  /** The etcdsim version to record in the header. */
+  readonly version: string
+  /** Stored in the footer, for the playground to show beside the cluster. Default: none. */
+  readonly applicationLog?: readonly ApplicationLogRow[]
+}
+
+/**
+ * Serializes a run's trace as JSON Lines, in the format of `etcdsim run --trace`: a header, one
+ * line per event and a footer with the fingerprint. Yields lines without trailing newlines.
+ */
+export function serializeTrace(run: Run, options: TraceOptions): Generator<string> {
+  const { scenario, seed, bugs, fingerprint, end } = run
+  // The `scenario` of a saved run lacks its assertions, so write the `replay` that was read from
+  // its trace file.
+  const { replay, applicationLog } = isSaved(run)
+    ? run
+    : {
+        replay: serializeScenario({
+          ...scenario,
+          seed,
+          bugs: [...new Set([...scenario.bugs, ...bugs])],
+        }),
+        applicationLog: options.applicationLog ?? [],
+      }
+  const header = {
+    kind: 'etcdsim-trace',
+    schema: TRACE_SCHEMA,
+    version: options.version,
+    seed,
+    scenario: {
+      name: scenario.name,
+      file: scenario.file,
+      title: scenario.title,
+      source: scenario.source,
+      // The world config and narration are plain JSON data, but their interfaces are not assignable
+      // to JsonValue.
+      worldConfig: compile(scenario, { seed, bugs }) as unknown as JsonValue,
+      ...(bugs.length === 0 ? {} : { extraBugs: bugs }),
+      description: scenario.narration.description,
+      takeaway: scenario.narration.takeaway,
+      narration: scenario.narration.steps as unknown as JsonValue,
+      replay: { yaml: replay.yaml, files: Object.fromEntries(replay.files) },
+    },
+  } as const
+  const verdicts = [
+    ...run.checks.map(({ name, holds, checked }) => ({ name, holds, checked })),
+    ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
+  ]
+  const footer = {
+    fingerprint,
+    verdicts,
+    report: run.report() as unknown as JsonValue,
+    ...(applicationLog.length === 0
+      ? {}
+      : { applicationLog: applicationLog.map((row) => ({ ...row })) }),
+    end: { kind: end.kind, at: end.at },
+  }
+  return serializeTraceLines(header, run.trace, footer)
+}
+
+const isSaved = (run: Run): run is SavedRun => 'replay' in run

@@ -1,0 +1,677 @@
+// Turns a simulated run into the operations that repeat it on real hosts.
+//
+// The plan follows the run and not the scenario file, so roles, triggers, joins, user-data and
+// systemd's restarts are already resolved. What remains are starts of etcd, signals, changes of the
+// network and of disks, and requests. The plan also has probes of the members' state (probes.ts).
+
+import { formatProperty } from '../../analysis/invariants/property.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
+import {
+  getLifetime,
+  hasFailed,
+  type RequestOutcome,
+  updateOutcomes,
+} from '../../analysis/requests/outcome.ts'
+import { hostOf } from '../../base/address.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { isMajority } from '../../base/majority.ts'
+import { Random } from '../../base/random.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import { ms, type SimTime, seconds } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
+import { PHASE_STEPS, PHASE_STREAM } from '../../etcd/server/timer-phase.ts'
+import { listActiveMembers } from '../../harness/engine/run-view.ts'
+import { Simulation } from '../../harness/engine/simulation.ts'
+import { formatRequest } from '../../harness/report/requests.ts'
+import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
+import { deadlineOf } from '../../harness/scenario/timing.ts'
+import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
+import type { StartOptions } from '../../sim/host/process.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { isDisruptive, isRequestAction } from '../../world/actions/action-properties.ts'
+import { isByOperator } from '../../world/actions/member-changes.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import type { Process } from '../../world/processes/processes.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
+import { findActionLimit, findScenarioLimit } from './limits.ts'
+import { toNetworkRules } from './network-rules.ts'
+import {
+  listAssertionProbes,
+  listFinalProbes,
+  PROBE_LIMIT_US,
+  type ProbeTarget,
+  simulateProbes,
+} from './probes.ts'
+
+/** Events that are closer together than this can happen in either order on a real host. */
+const RESOLUTION_US = ms(100)
+/** Simulated and real elections can end this far apart. */
+const ELECTION_SPREAD_US = seconds(1)
+/** The assertions about responses and exits, all of which are compared. */
+const OUTCOME_ASSERTIONS: readonly string[] = ['response', 'command', 'exit']
+/** Matches the label of a request that adds or removes a member, with etcdctl or either HTTP API. */
+const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
+
+interface Lifetime {
+  /**
+   * Identifies the subject in a run with another seed. It includes the faults before the subject's
+   * end, because runs in which a role stood for different machines cannot be compared.
+   */
+  key: string
+  startedAt: SimTime
+  endedAt?: SimTime
+}
+
+/** A request of the simulated run. */
+export interface PlannedRequest extends Lifetime {
+  readonly kind: 'request'
+  readonly action: Extract<Action, { readonly kind: 'etcdctl' | 'request' }>
+  readonly host: number
+  /** The version of etcdctl. */
+  readonly version: EtcdVersion
+  /** The value of `$revision`. */
+  readonly revision: number
+  readonly label: string
+  readonly isByOperator: boolean
+  /** The simulated outcome at the end of the run. */
+  outcome: RequestOutcome
+  /** Why the outcome depends on finer timing than a real run keeps, if it does. */
+  race?: string | undefined
+}
+
+/** Returns true if etcd refused a change because the members had yet to connect or to catch up. */
+export const isEarlyAttempt = (request: PlannedRequest, output: string): boolean =>
+  request.isByOperator && /unhealthy cluster|in sync with leader/.test(output)
+
+/** An etcd process of the simulated run. */
+export interface PlannedProcess extends Lifetime {
+  readonly kind: 'process'
+  readonly host: number
+  readonly version: EtcdVersion
+  readonly options: StartOptions
+  readonly label: string
+  /** The exit code or the name of the fatal signal. Undefined if it still runs at the end. */
+  exit?: number | string
+  /** When it began to serve clients. */
+  readyAt?: SimTime
+  /** True if the machine's previous etcd was killed when the last entry that it had applied changed the members. */
+  readonly followsMemberChange: boolean
+  log: string
+  /** See `PlannedRequest.race`. */
+  race?: string | undefined
+}
+
+/** A request or process, whose simulated and real outcomes are compared. */
+export type Subject = PlannedRequest | PlannedProcess
+
+/** The simulated leader and the members that follow it, which are a majority. */
+export interface Leadership {
+  readonly leader: number
+  /** The client URLs of the leader and its followers, by host number. */
+  readonly members: ReadonlyMap<number, string>
+}
+
+/** Hosts are identified by their number in the simulated network. */
+export type Operation =
+  | { readonly kind: 'start'; readonly subject: Subject }
+  | { readonly kind: 'signal'; readonly subject: Subject; readonly signal: NodeJS.Signals }
+  | { readonly kind: 'signal-host'; readonly host: number; readonly signal: NodeJS.Signals }
+  | { readonly kind: 'network'; readonly rules: readonly string[] }
+  | { readonly kind: 'power-off'; readonly host: number }
+  | { readonly kind: 'wipe'; readonly host: number }
+  | { readonly kind: 'backup-disk'; readonly host: number }
+  | { readonly kind: 'restore-disk'; readonly host: number; readonly of: number }
+  | {
+      readonly kind: 'copy-dir' | 'move-dir'
+      readonly host: number
+      readonly from: string
+      readonly to: string
+    }
+  // The `await` operations block until the real run has caught up with the simulated one.
+  | { readonly kind: 'await-ready' | 'await-output' | 'await-end'; readonly subject: Subject }
+  | ({ readonly kind: 'await-leader' } & Leadership)
+  | { readonly kind: 'await-time' }
+
+export interface Plan {
+  readonly scenario: Scenario
+  readonly options: PlanOptions
+  readonly endsAt: SimTime
+  /** The parts of the scenario's `expect` that the real run does not examine. */
+  readonly skipped: readonly string[]
+  readonly hosts: readonly { readonly name: string; readonly addresses: readonly string[] }[]
+  /** The host of each DNS name and address. */
+  readonly names: ReadonlyMap<string, number>
+  readonly operations: readonly (Operation & { readonly at: SimTime })[]
+  /** In the order in which they ended in the simulated run. Those that did not end come last. */
+  readonly subjects: readonly Subject[]
+}
+
+/** Why a scenario cannot run on real etcd. */
+export interface CannotRun {
+  readonly reason: string
+}
+
+export interface PlanOptions {
+  readonly seed?: string | undefined
+  /** Bugs to inject into the simulated run, in addition to the scenario's. */
+  readonly bugs?: readonly string[] | undefined
+  /** The times from which the run continues with another seed. */
+  readonly reseeds?: readonly { readonly at: SimTime; readonly seed: string }[]
+  /** A separate seed for the phases of the members' periodic timers. */
+  readonly phaseSeed?: string
+}
+
+/** Simulates a scenario and returns the plan of its real run. It starts no real process. */
+export function createPlan(scenario: Scenario, options: PlanOptions = {}): Plan | CannotRun {
+  const reason = findStepLimit(scenario) ?? findScenarioLimit(scenario)
+  if (reason !== undefined) return { reason }
+  const { seed = scenario.seed, bugs = [] } = options
+  const simulation = Simulation.start(scenario, { seed, bugs })
+  if (options.phaseSeed !== undefined) pinPhases(simulation, new Random(options.phaseSeed))
+  return new Planner(simulation).run(options)
+}
+
+/** A machine draws a phase at each start of etcd and in each term that it leads. */
+const PINNED_PHASES = 100
+
+function pinPhases(simulation: Simulation, random: Random): void {
+  for (const { name } of simulation.scenario.machines) {
+    const phases = Array.from({ length: PINNED_PHASES }, () => random.between(0, PHASE_STEPS - 1))
+    simulation.stubRandom(`${PHASE_STREAM} ${name}`, phases)
+  }
+}
+
+function findStepLimit({ steps }: Scenario): string | undefined {
+  for (const [index, { at, actions }] of steps.entries()) {
+    for (const action of actions) {
+      const limit = findActionLimit(action)
+      if (limit === undefined) continue
+      return `step ${index + 1} at ${formatDuration(at)} (${formatAction(action)}): ${limit}`
+    }
+  }
+  return undefined
+}
+
+export const formatTime = (at: SimTime): string => `${(at / seconds(1)).toFixed(1)}s`
+
+const listFiniteRequests = (subjects: Iterable<Subject>): readonly PlannedRequest[] =>
+  [...subjects]
+    .filter((subject) => subject.kind === 'request')
+    .filter(({ action }) => getLifetime(action) === 'finite')
+
+/** A time at which the planner interrupts the simulation. */
+interface Stop {
+  readonly at: SimTime
+  readonly visit: () => void
+}
+
+class Planner {
+  private simulation: Simulation
+  private readonly operations: Plan['operations'][number][] = []
+  /** The operations of the event that the simulator is handling, until `flush`. */
+  private pending: Operation[] = []
+  /** The rules of the last `network` operation, joined for comparison. */
+  private lastRules = ''
+  private readonly outcomes = new Map<string, RequestOutcome>()
+  /** The subjects that have not ended, by request ID or process ID. */
+  private readonly running = new Map<string | number, Subject>()
+  private readonly ended: Subject[] = []
+  private readonly clientUrls = new Map<string, string>()
+  /** The request IDs of the final probes. */
+  private readonly probes = new Set<string>()
+  private readonly skipped = new Set<string>()
+  /** The faults so far, each with the leader at its time. */
+  private faults = ''
+  /** The requests that were sent just before a fault. */
+  private readonly interrupted = new Set<Subject>()
+  /** The requests on paused machines, whose clients have not started. */
+  private readonly deferred = new Set<Subject>()
+  /** For each host whose last applied entry changed the members, the index of that entry. */
+  private readonly memberChanges = new Map<number, number>()
+  /** The times at which a peer has been active for long enough to count as healthy. */
+  private readonly healthyAt: SimTime[] = []
+  /** Why all later outcomes count as races. Set at the first fault that needs exact timing. */
+  private race: string | undefined
+  private cannotRunReason: string | undefined
+  private mayHaveChangedNetwork = false
+
+  constructor(simulation: Simulation) {
+    this.simulation = this.observe(simulation)
+  }
+
+  private observe(simulation: Simulation): Simulation {
+    simulation.on('*', (record) => this.onRecord(record))
+    simulation.world.observeProcesses({
+      onStart: (process, machine, options) => this.onStart(process, machine, options),
+      onSignal: ({ id }, signal) => {
+        const subject = this.running.get(id)
+        if (subject !== undefined) this.pending.push({ kind: 'signal', subject, signal })
+      },
+    })
+    return simulation
+  }
+
+  run(options: PlanOptions): Plan | CannotRun {
+    const { scenario } = this.simulation
+    const deadlines = new Set(scenario.expect.map(({ timing }) => deadlineOf(timing)))
+    const stops = [...deadlines].flatMap((at) => this.planAssertionProbes(at))
+    for (const { at, seed } of options.reseeds ?? []) {
+      const visit = () => {
+        this.simulation = this.observe(this.simulation.fork({ seed }))
+      }
+      stops.push({ at, visit })
+    }
+    for (const { at, visit } of stops.sort((a, b) => a.at - b.at)) {
+      this.advance(Math.min(Math.max(at, 0), scenario.endsAt), () => false)
+      visit()
+    }
+    this.advance(scenario.endsAt, () => false)
+    this.probe()
+    if (this.cannotRunReason !== undefined) return { reason: this.cannotRunReason }
+    for (const subject of this.running.values()) {
+      subject.race ??= this.race
+      subject.key += this.faults
+    }
+    this.ended.sort((a, b) => (a.endedAt ?? 0) - (b.endedAt ?? 0))
+    // Join attempts that etcd rejected as too early are not subjects, so their operations are
+    // dropped.
+    const subjects = [...this.ended, ...this.running.values()]
+    const isPlanned = (operation: Operation) =>
+      !('subject' in operation) || subjects.includes(operation.subject)
+    const operations = this.operations.filter(isPlanned)
+    const { network, now: endsAt } = this.simulation.world
+    operations.push({ kind: 'await-time', at: endsAt })
+    operations.sort((a, b) => a.at - b.at)
+    const { hosts, names } = network
+    return {
+      scenario,
+      options,
+      endsAt,
+      skipped: [
+        ...this.skipped,
+        ...(this.simulation.scenario.properties ?? []).map(formatProperty),
+      ],
+      hosts,
+      names,
+      operations,
+      subjects,
+    }
+  }
+
+  private advance(by: SimTime, isDone: () => boolean): void {
+    const afterEvent = () => {
+      this.flush()
+      return isDone()
+    }
+    this.simulation.runUntil(afterEvent, { by })
+    this.flush()
+  }
+
+  /** Appends the pending operations to the plan, after any change that the event made to the network. */
+  private flush(): void {
+    if (!this.mayHaveChangedNetwork && this.pending.length === 0) return
+    const { network, now: at } = this.simulation.world
+    const rules = toNetworkRules(network)
+    const [first] = this.pending
+    // Change the network after `await-leader`, so that a fault hits the same leader as in the
+    // simulation.
+    const position = first?.kind === 'await-leader' ? 1 : 0
+    if (rules.join() !== this.lastRules)
+      this.pending.splice(position, 0, { kind: 'network', rules })
+    this.operations.push(...this.pending.map((operation) => ({ ...operation, at })))
+    this.lastRules = rules.join()
+    this.pending = []
+    this.mayHaveChangedNetwork = false
+  }
+
+  private listProbeTargets(): readonly ProbeTarget[] {
+    const hasV2Keys = [...this.outcomes.values()].some(
+      ({ action }) => action.kind === 'request' && action.url.includes('/v2/keys'),
+    )
+    return this.simulation.members().flatMap(({ machine }) => {
+      const url = this.clientUrls.get(machine)
+      const isPaused = this.simulation.machine(machine)?.paused === true
+      return url === undefined || isPaused ? [] : { machine, url, hasV2Keys }
+    })
+  }
+
+  /** Requests the member list, the keys and a linearizable read from every running member. */
+  private probe(): void {
+    for (const probe of this.listProbeTargets().flatMap(listFinalProbes)) {
+      this.probes.add(probe.id)
+      this.simulation.applyAction(probe)
+    }
+    const isDone = () => listFiniteRequests(this.running.values()).length === 0
+    if (!isDone()) this.advance(this.simulation.now + PROBE_LIMIT_US, isDone)
+  }
+
+  /**
+   * Returns the stops at which to probe the assertions with one deadline. The simulator is also
+   * probed shortly before and after it, because a state that is changing makes the probe a race.
+   */
+  private planAssertionProbes(at: SimTime): Stop[] {
+    const { expect, endsAt } = this.simulation.scenario
+    const due = expect.filter(({ timing }) => deadlineOf(timing) === at)
+    const sample = () => {
+      const targets = this.listProbeTargets()
+      const probes = due
+        .flatMap(({ assertions }) => assertions)
+        .flatMap((one) => listAssertionProbes(one, targets))
+      return simulateProbes(this.simulation, probes)
+    }
+    const samples: ReadonlyMap<string, RequestOutcome>[] = []
+    const requests: PlannedRequest[] = []
+    const atDeadline = () => {
+      const outcomes = sample()
+      for (const expectation of due) this.noteSkipped(expectation, outcomes)
+      if (at < endsAt) requests.push(...[...outcomes.values()].flatMap((one) => this.addProbe(one)))
+    }
+    // At the end of the run, the final probes read the same state.
+    if (at >= endsAt) return [{ at, visit: atDeadline }]
+    const nearby = () => {
+      samples.push(sample())
+      for (const request of requests) {
+        if (samples.some((one) => one.get(request.action.id)?.text !== request.outcome.text))
+          request.race ??= 'the simulated state changes within 1 s of the probe'
+      }
+    }
+    return [
+      { at: at - ELECTION_SPREAD_US, visit: nearby },
+      { at, visit: atDeadline },
+      { at: at + ELECTION_SPREAD_US, visit: nearby },
+    ]
+  }
+
+  private noteSkipped(
+    { assertions, timing }: Expectation,
+    outcomes: ReadonlyMap<string, RequestOutcome>,
+  ): void {
+    const at = formatTime(deadlineOf(timing))
+    for (const assertion of assertions) {
+      const { kind } = assertion
+      if (OUTCOME_ASSERTIONS.includes(kind)) continue
+      // A probe that fails says something about health, but nothing about keys or members.
+      const isShown = listAssertionProbes(assertion, this.listProbeTargets())
+        .flatMap(({ id }) => outcomes.get(id) ?? [])
+        .some((outcome) => kind === 'healthy' || !hasFailed(outcome))
+      if (!isShown) this.skipped.add(`${kind} at ${at}`)
+      else if (timing.kind !== 'at') this.skipped.add(`${kind} before ${at}`)
+    }
+  }
+
+  /** Adds a probe that was simulated in a fork to the plan. */
+  private addProbe(outcome: RequestOutcome): PlannedRequest[] {
+    const { action, sentAt, endedAt } = outcome
+    if (endedAt === null || (action.kind !== 'etcdctl' && action.kind !== 'request')) return []
+    const label = `${formatTime(sentAt)} ${action.id}`
+    const subject = {
+      ...this.toRequest(action, label, outcome),
+      key: label + this.faults,
+      endedAt,
+      race: this.race,
+    }
+    this.ended.push(subject)
+    this.operations.push(
+      { kind: 'start', subject, at: sentAt },
+      { kind: 'await-end', subject, at: endedAt },
+    )
+    return [subject]
+  }
+
+  private hostNumberOf(name: string | null): number {
+    return this.simulation.world.network.hosts.findIndex((host) => host.name === name)
+  }
+
+  private onStart({ id, program, etcdVersion }: Process, machine: string, options: unknown): void {
+    if (!isEtcd(program)) return
+    const label = `etcd on ${machine}, started at ${formatTime(this.simulation.now)}`
+    if (program !== 'etcd')
+      this.cannotRunReason ??= `${machine} runs ${program}, which is not supported`
+    const host = this.hostNumberOf(machine)
+    const start = { host, version: etcdVersion, options: options as StartOptions }
+    const earlier = [...this.ended, ...this.running.values()]
+      .filter((one) => one.kind === 'process')
+      .filter((one) => one.host === host)
+    const followsMemberChange = earlier.at(-1)?.exit === 'SIGKILL' && this.memberChanges.has(host)
+    const lifetime = { key: `etcd ${earlier.length} on ${machine}`, startedAt: this.simulation.now }
+    this.begin(id, { kind: 'process', label, log: '', followsMemberChange, ...start, ...lifetime })
+  }
+
+  private begin(id: string | number, subject: Subject): void {
+    this.running.set(id, subject)
+    const { name = '' } = this.simulation.world.network.hosts[subject.host] ?? {}
+    if (this.simulation.machine(name)?.paused) this.deferred.add(subject)
+    else this.pending.push({ kind: 'start', subject })
+  }
+
+  private end(id: string | number, exit: number | string): void {
+    const subject = this.running.get(id)
+    if (subject === undefined) return
+    this.running.delete(id)
+    subject.endedAt = this.simulation.now
+    subject.key += this.faults
+    if (subject.kind === 'process') subject.exit = exit
+    else if (isEarlyAttempt(subject, subject.outcome.text)) return
+    else if (this.interrupted.has(subject) && hasFailed(subject.outcome))
+      this.race ??= `a fault follows "${subject.label}" within 100 ms`
+    subject.race ??= this.race
+    this.ended.push(subject)
+    if (!this.deferred.delete(subject)) this.pending.push({ kind: 'await-end', subject })
+  }
+
+  private onRecord(record: TraceRecord): void {
+    const { event, machine, t } = record
+    const outcome = updateOutcomes(this.outcomes, record)
+    const request = outcome && this.running.get(outcome.action.id)
+    if (outcome !== undefined && request?.kind === 'request') {
+      // A real watch can miss an event that comes just as it starts.
+      const isAwaited =
+        getLifetime(outcome.action) !== 'listening' || t - outcome.sentAt >= RESOLUTION_US
+      if (isAwaited && outcome.firstOutputAt === t && request.outcome.firstOutputAt === null)
+        this.pending.push({ kind: 'await-output', subject: request })
+      request.outcome = outcome
+      if (outcome.endedAt !== null) this.end(outcome.action.id, 0)
+    }
+    this.mayHaveChangedNetwork ||= /^(action|fault|machine|process)\./.test(event.kind)
+    const host = this.hostNumberOf(machine)
+    switch (event.kind) {
+      case 'action.applied':
+        this.onAction(event.action)
+        return
+      case 'journal.line': {
+        if (event.text.includes('became active')) this.healthyAt.push(t + HEALTH_INTERVAL_US)
+        const process = event.source.startsWith('etcd') ? this.findProcess(host) : undefined
+        if (process !== undefined) process.log += `${event.text}\n`
+        return
+      }
+      case 'membership.applied':
+        this.memberChanges.set(host, event.index)
+        return
+      case 'raft.applied':
+        if (event.index !== this.memberChanges.get(host)) this.memberChanges.delete(host)
+        return
+      case 'process.exited':
+        this.end(event.process, event.code ?? event.signal ?? 0)
+        return
+      case 'server.listening':
+        this.onListening(machine ?? '', event.clientUrl)
+        return
+      case 'raft.became-leader':
+        if (!isDiscoveryHost(machine)) this.onElection()
+        return
+      case 'machine.crashed':
+      case 'machine.powered-off':
+        this.pending.push({ kind: 'power-off', host })
+        for (const [id, subject] of this.running) if (subject.host === host) this.end(id, 'SIGKILL')
+        if ('disk' in event && event.disk === 'wiped') this.pending.push({ kind: 'wipe', host })
+        return
+      case 'machine.wiped':
+        // `restore-disk` erases the disk itself.
+        if (this.pending.at(-1)?.kind !== 'restore-disk') this.pending.push({ kind: 'wipe', host })
+        return
+      case 'machine.paused':
+        this.pending.push({ kind: 'signal-host', host, signal: 'SIGSTOP' })
+        return
+      case 'machine.resumed':
+        this.pending.push({ kind: 'signal-host', host, signal: 'SIGCONT' })
+        for (const subject of this.deferred) {
+          if (subject.host !== host) continue
+          this.deferred.delete(subject)
+          subject.startedAt = t
+          this.pending.push({ kind: 'start', subject })
+        }
+    }
+  }
+
+  private onListening(machine: string, clientUrl: string): void {
+    this.clientUrls.set(machine, clientUrl)
+    const subject = this.findProcess(this.hostNumberOf(machine))
+    if (subject === undefined || subject.readyAt !== undefined) return
+    subject.readyAt = this.simulation.now
+    this.pending.push({ kind: 'await-ready', subject })
+  }
+
+  private findProcess(host: number): PlannedProcess | undefined {
+    return [...this.running.values()]
+      .filter((one) => one.kind === 'process')
+      .findLast((one) => one.host === host)
+  }
+
+  private onAction(action: Action): void {
+    if (action.kind === 'select' || action.kind === 'trigger') return
+    const leadership = this.pending.length === 0 ? this.findLeadership() : undefined
+    if (leadership !== undefined) this.pending.push({ kind: 'await-leader', ...leadership })
+    if (!isRequestAction(action) && isDisruptive(action)) {
+      this.faults += `; ${formatAction(action)} under ${leadership?.leader}`
+      this.onFault(action)
+    }
+    switch (action.kind) {
+      case 'etcdctl':
+      case 'request':
+        this.onRequest(action)
+        return
+      case 'disconnect': {
+        const subject = this.running.get(action.id)
+        if (subject !== undefined) this.pending.push({ kind: 'signal', subject, signal: 'SIGINT' })
+        return
+      }
+      case 'copy-dir':
+      case 'move-dir':
+      case 'backup-disk':
+        this.pending.push({ ...action, host: this.hostNumberOf(action.machine) })
+        return
+      case 'restore-disk':
+        this.pending.push({
+          ...action,
+          host: this.hostNumberOf(action.machine),
+          of: this.hostNumberOf(action.of),
+        })
+    }
+  }
+
+  /** Marks the outcomes that depend on the exact time of a fault as races. */
+  private onFault(action: Action): void {
+    const { scenario, now } = this.simulation
+    for (const request of listFiniteRequests(this.running.values())) {
+      if (now - request.outcome.sentAt >= RESOLUTION_US) continue
+      request.race ??= `"${formatAction(action)}" follows the request within 100 ms`
+      this.interrupted.add(request)
+    }
+    const isScheduled = scenario.steps.some(
+      ({ at, actions }) => at === now && actions.some(({ kind }) => kind === action.kind),
+    )
+    const hasQuickTrigger = scenario.steps
+      .flatMap(({ actions }) => actions)
+      .some(
+        (one) =>
+          one.kind === 'trigger' && one.action.kind === action.kind && one.afterUs < RESOLUTION_US,
+      )
+    if (hasQuickTrigger && !isScheduled)
+      this.race ??= `"${formatAction(action)}" follows an internal event within 100 ms`
+  }
+
+  /** Marks the requests that are in flight, or that have just failed, as races with an election. */
+  private onElection(): void {
+    for (const request of listFiniteRequests([...this.ended, ...this.running.values()])) {
+      const { endedAt } = request.outcome
+      const isRecent = endedAt !== null && this.simulation.now - endedAt < ELECTION_SPREAD_US
+      if (endedAt === null || (isRecent && hasFailed(request.outcome)))
+        request.race ??= 'the request races with an election'
+    }
+  }
+
+  private onRequest(action: PlannedRequest['action']): void {
+    const { simulation } = this
+    const { scenario, now } = simulation
+    const label = this.probes.has(action.id)
+      ? action.id
+      : `${formatTime(now)} ${formatRequest(simulation, action)}`
+    const isPublic = scenario.discovery?.service?.kind !== 'registry'
+    const target =
+      action.kind === 'request' ? simulation.world.network.names.get(hostOf(action.url)) : -1
+    if (isPublic && isDiscoveryHost(simulation.world.network.hosts[target ?? -1]?.name ?? null))
+      this.cannotRunReason ??= `${label}: the front end of the public discovery service is not run`
+    const outcome = assertDefined(this.outcomes.get(action.id), 'an applied request has an outcome')
+    const isOff = simulation.machine(action.from)?.power === 'off'
+    const racesWithHealth =
+      MEMBER_CHANGE.test(label) && this.healthyAt.some((at) => Math.abs(at - now) < RESOLUTION_US)
+    this.begin(action.id, {
+      race: racesWithHealth
+        ? 'a peer has been connected for the required 5 s within 100 ms of the request'
+        : undefined,
+      ...this.toRequest(action, label, outcome),
+      // Only the router drops the packets of a host that is off, so its own kernel would refuse them.
+      host: this.hostNumberOf(
+        isOff && target === this.hostNumberOf(action.from) ? 'operator' : action.from,
+      ),
+    })
+  }
+
+  private toRequest(
+    action: PlannedRequest['action'],
+    label: string,
+    outcome: RequestOutcome,
+  ): PlannedRequest {
+    const { simulation } = this
+    return {
+      kind: 'request',
+      key: `${action.id} ${formatAction(action)}`,
+      startedAt: simulation.now,
+      action,
+      host: this.hostNumberOf(action.from),
+      version: this.findClientVersion(action.from),
+      revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
+      label,
+      isByOperator: isByOperator(action),
+      outcome,
+    }
+  }
+
+  private findClientVersion(machine: string): EtcdVersion {
+    const { scenario } = this.simulation
+    const { effects } = this.simulation.world
+    const upgrade = effects.all
+      .map(({ action }) => action)
+      .findLast((action) => action.kind === 'upgrade' && action.machine === machine)
+    if (upgrade?.kind === 'upgrade') return upgrade.etcdVersion
+    return (
+      scenario.machines.find(({ name }) => name === machine)?.etcdVersion ?? scenario.etcdVersion
+    )
+  }
+
+  /** Returns undefined unless the leader is connected to a majority. */
+  private findLeadership(): Leadership | undefined {
+    const { simulation } = this
+    const { leader, following } = clusterStatus(listActiveMembers(simulation))
+    if (leader === undefined) return undefined
+    const { connectivity } = simulation.world
+    const connected = following.filter((one) => connectivity.canHear(leader.machine, one.machine))
+    if (!isMajority(connected.length, leader.view.members.length)) return undefined
+    const members = connected.map(
+      ({ machine }) => [this.hostNumberOf(machine), this.clientUrls.get(machine) ?? ''] as const,
+    )
+    return { leader: this.hostNumberOf(leader.machine), members: new Map(members) }
+  }
+}

@@ -1,0 +1,370 @@
+// The facts from which a reader finds the cause of a problem. Most inputs come from public reports.
+
+import { describe, expect, test } from 'vitest'
+import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
+import { serializeTrace } from '../../../src/harness/view/trace.ts'
+import { createReport, formatReport, Simulation } from '../../../src/index.ts'
+import { etcdsim, writeTempFile } from '../../frontends/cli/run-cli.ts'
+import { parse, printReport, run, simulateToEnd } from './runs.ts'
+
+const FRESH_TOKEN = 'abcdef0123456789abcdef0123456789'
+
+// kubeadm issue 1950
+const LOOPBACK_MEMBER = `
+etcd-version: "3.5"
+cluster: 1
+steps:
+  - { at: 6s, etcdctl: member update $m1 --peer-urls=http://localhost:2380 }
+  - { at: 10s, join: m2, allow-failure: true }
+expect:
+  - { at: 30s, healthy: true }
+duration: 30s
+`
+
+// etcd issue 14805
+const OLD_DIRECTORY = `
+etcd-version: "3.5"
+cluster: 2
+duration: 40s
+steps:
+  - { at: 10s, etcdctl: { run: member remove $m2, to: m1 } }
+  - { at: 16s, etcdctl: { run: member add m2 --peer-urls=http://10.10.10.2:2380, to: m1 } }
+`
+
+describe('the events', () => {
+  test('show a start with the data of a removed member, and the new ID in the list', () => {
+    const text = printReport(OLD_DIRECTORY)
+
+    expect(text).toContain('removes member d0415d (m2)')
+    expect(text).toContain('m2 starts etcd 3.5 with the data of member d0415d in m2.etcd')
+    expect(text).toMatch(
+      /\(not started\) (?!d0415d)\w+ http:\/\/10.10.10.2:2380 -> m2 etcd has exited/,
+    )
+    expect(text).toContain('the cluster has had no quorum since 16.00')
+  })
+
+  // etcd issue 14893
+  test('follow the causes of an election back to the campaigns of an isolated member', () => {
+    const text = printReport(`
+etcd-version: "3.4"
+cluster: 3
+steps: [{ at: 8s, isolate: follower, duration: 8s }]
+expect: [{ never: { event: { kind: raft.became-leader } }, since: 8s }]
+duration: 28s
+`)
+
+    expect(text).toMatch(
+      /m1 becomes candidate in term 3 to 7 \(5 times.*\n.*healed.*\n.*m2 steps down/,
+    )
+    expect(text).not.toContain('stream')
+  })
+
+  // dotnet-etcd pull request 321
+  test('show the grant and the expiry of a lease that the server has created', () => {
+    const lock = `url: "http://10.10.10.1:2379/v3/lock/lock", method: POST, body: '{"name": "am9i"}'`
+    const text = printReport(`
+etcd-version: "3.5"
+cluster: 1
+steps:
+  - { at: 5s, curl: { ${lock} }, as: first }
+  - { at: 10s, curl: { ${lock}, timeout: 70s }, as: second }
+expect: [{ never: { response: second, status: 200 } }]
+duration: 72s
+`)
+
+    expect(text).toMatch(
+      /5\.\d+s m1 grants lease (\w+) for 1m\n.*\n 65\.\d+s m1 lease \1 expires, with the key job\/\1/,
+    )
+  })
+
+  test('show that a new leader extends a lease', () => {
+    const text = printReport(`
+cluster: 3
+steps:
+  - { at: 10s, etcdctl: lease grant 10, as: lease }
+  - { at: 11s, etcdctl: put /job w --lease=$lease }
+  - { at: 16s, crash: leader }
+expect: [{ at: 22s, store: { /job: null }, on: leader }]
+duration: 40s
+`)
+
+    expect(text).toMatch(/extends lease \w+ to 11s from now, as the new leader, with the key \/job/)
+  })
+
+  test('name a write that was committed although its client gave up', () => {
+    const events = (disk: string) =>
+      printReport(`
+cluster: 1
+steps:
+  - { at: 5s, slow-disk: { machine: m1, by: ${disk} }, duration: 1s }
+  - { at: 5.5s, etcdctl: { run: put a 1, timeout: 1s }, allow-failure: true }
+duration: 12s
+`)
+
+    expect(events('3s')).toMatch(
+      /put a 1.* fails at 6.500s.*commits a write whose outcome is unknown to its client \(key a/s,
+    )
+    expect(events('100ms')).not.toContain('unknown')
+  })
+
+  test('fold a restart loop, and claim no count for the time that was fast-forwarded', () => {
+    const loop = (duration: string) =>
+      printReport(
+        `cluster: { size: 1, flags: [--nonsense] }\nallow-etcd-failure: true\nduration: ${duration}`,
+      )
+
+    expect(loop('35s')).toMatch(/exits with code 2 \(4 times, last at 31\.\d+s\): flag provided/)
+    expect(loop('2d')).toMatch(/exits with code 2 \(at least \d+ times\): flag provided/)
+  })
+
+  test('give the settings that change at a start, without passwords', () => {
+    const text = printReport(`
+cluster: 1
+steps:
+  - { at: 4s, etcdctl: "user add root:hunter2" }
+  - { at: 4.5s, etcdctl: { run: user passwd root --interactive=false, input: hunter2 } }
+  - { at: 5s, reboot: { machine: m1, flags: [--snapshot-count=7] } }
+  - { at: 9.9s, reboot: { machine: m1, flags: [--discovery-password=hunter2] } }
+  - { at: 9s, etcdctl: "get a --user root:hunter2" }
+duration: 10s
+`)
+
+    expect(text).toMatch(/starts etcd 3.6 with the data .*, now with --snapshot-count=7\n/)
+    expect(text).not.toContain('hunter2')
+  })
+
+  test('have the warning that etcd logs about a request that it refuses', () => {
+    const text = printReport(`cluster: 3
+steps: [{ at: 4s, stop: m3 }, { at: 5s, etcdctl: { run: member remove $m3, to: m1 }, allow-failure: true }]
+duration: 6s`)
+
+    expect(text).toContain('m1 logs: rejecting member remove request; local member has not been')
+  })
+
+  test('do not count a late machine as part of the boot', () => {
+    expect(printReport('cluster: { size: 3, boot-at: [0s, 0s, 20s] }\nduration: 25s')).toMatch(
+      / boot cluster .* on m1 and m2, .* m3 starts etcd/s,
+    )
+  })
+
+  test('quote the error that etcd 0.4 prints after its usage text', () => {
+    expect(
+      printReport('etcd-version: "0.4"\ncluster: { size: 1, flags: [-bindaddr=x] }\nduration: 3s'),
+    ).toMatch(/exits with code 1.*: flag provided but not defined: -bindaddr/)
+  })
+
+  test('keep the older rows of a topic for a verbose report', () => {
+    const puts = Array.from({ length: 9 }, (_, n) => `  - { at: ${n + 4}s, etcdctl: put k${n} 1 }`)
+    const text = `cluster: 1\nsteps:\n${puts.join('\n')}\nduration: 14s`
+
+    expect(printReport(text)).toContain('Events (3 more left out)')
+    expect(printReport(text)).not.toContain('put k0')
+    expect(printReport(text, { isVerbose: true })).toContain('put k0')
+  })
+})
+
+describe('the state', () => {
+  test('shows where each URL leads, and the settings of a machine that exits', () => {
+    const text = printReport(LOOPBACK_MEMBER)
+
+    expect(text).toContain('http://localhost:2380 -> the dialler itself on m1: pre-candidate')
+    expect(text).toMatch(/m2 .*--initial-cluster=\S*m1=http:\/\/localhost:2380/)
+    expect(text.split('\n').length).toBeLessThanOrEqual(30)
+  })
+
+  test('is that of the first failure, and not that of the end', () => {
+    const report = run(`
+cluster: 3
+steps: [{ at: 5s, partition: [[m1], [m2, m3]], duration: 3s }]
+expect: [{ at: 7s, healthy: true }, { at: 20s, healthy: false }]
+duration: 20s
+`).report()
+
+    expect(report.at).toBe(7e6)
+    expect(report.events.map(({ text }) => text).join()).not.toContain('healed')
+    expect(report.clusters[0]?.members[0]?.obstacles).toEqual([
+      'unreachable from m2 and m3: the network is partitioned',
+    ])
+  })
+
+  test('lists only the differences of a machine from its peer', () => {
+    expect(printReport(LOOPBACK_MEMBER)).toMatch(
+      /m2 like m1 apart from its host name and address, but --initial-cluster=\S+ --initial-cluster-state=existing\n.*#cannot-fetch/,
+    )
+  })
+
+  test('has one list for members that differ only in what it does not show', () => {
+    const text = printReport(
+      `
+cluster: { size: 3, flags: [--snapshot-count=5] }
+etcd-version: "3.5"
+limits: { catch-up-entries: 1 }
+steps:
+  - { at: 5s, crash: m3, duration: 5s }
+  - { at: 7s, workload: { for: 1s } }
+duration: 15s
+`,
+      { showsMembers: true },
+    )
+
+    expect(text).toContain('as m1 to m3 list it')
+  })
+
+  test('is not called healthy while a fault is active', () => {
+    const text = printReport(
+      'cluster: 3\nsteps: [{ at: 8s, slow-disk: { machine: follower, by: 1m } }]\nduration: 9s',
+    )
+
+    expect(text).toMatch(/the cluster is led by m\d, under these faults: .*disk/)
+  })
+
+  test('says when a lost quorum has returned', () => {
+    const crash = (end: string) =>
+      printReport(
+        `cluster: 3\nsteps: [{ at: 8s, crash: [m1, m2], duration: ${end} }]\nduration: 20s`,
+      )
+
+    expect(crash('2s')).toMatch(/quorum-lost on m1 to m3, first at 8.000s, over since 1\d\.\d+s:/)
+    expect(crash('1m')).toContain('quorum-lost on m1 to m3, first at 8.000s:')
+  })
+
+  test('does not say that a quorum has returned if another cluster has replaced it', () => {
+    const text = printReport(`cluster: 3
+steps:
+  - { at: 8s, etcdctl: { run: snapshot save a.db, from: m1 } }
+  - { at: 10s, crash: [m1, m2, m3] }
+  - { at: 11s, wipe: m1 }
+  - { at: 12s, etcdutl: { from: m1, run: "snapshot restore a.db --name=m1 --data-dir=m1.etcd --initial-cluster=m1=http://10.10.10.1:2380 --initial-advertise-peer-urls=http://10.10.10.1:2380" } }
+  - { at: 13s, boot: m1 }
+duration: 20s`)
+
+    expect(text).toMatch(/quorum-lost on m1 to m3, first at 10.000s:.*m1 becomes leader/s)
+  })
+
+  test('has the log and the store of each member at a violation, and is not called healthy', () => {
+    const text = printReport(`cluster: 3
+properties: [{ always: { on: leader, store: { a: null } } }]
+steps: [{ at: 8s, put: { key: a, value: "1" } }]
+duration: 9s`)
+
+    expect(text).toMatch(
+      /leader in term \d; log \d+, committed \d+, applied \d+; 1 key at revision 2/,
+    )
+    expect(text).toMatch(/the cluster is led by m\d\./)
+  })
+
+  test('has a quorum while a forced member takes over from live peers', () => {
+    const text = printReport(
+      'cluster: 3\nsteps: [{ at: 10s, reboot: { machine: m1, flags: [--force-new-cluster] } }]\nduration: 20s',
+    )
+
+    expect(text).toContain('permanently removed')
+    expect(text).not.toContain('quorum-lost')
+  })
+
+  test('is left out if the cluster is healthy', () => {
+    expect(printReport('cluster: 1\nduration: 4s').split('\n')).toEqual([
+      'At 4.000s, the cluster is healthy, and led by m1.',
+      'Events',
+      expect.stringMatching(/boot cluster \w+ runs etcd 3.6 on m1, led by m1$/),
+    ])
+  })
+
+  test('tells apart clusters, members and stores that have equal IDs', () => {
+    const bare = (n: number) => `{ name: m${n}, private-ipv4: 10.0.0.${n}, bare: true }`
+    const text = printReport(
+      `
+machines: [${bare(1)}, ${bare(2)}]
+steps:
+  - { at: 0s, start: { machine: m1, flags: [--name=a] } }
+  - { at: 0s, start: { machine: m2, flags: [--name=b] } }
+  - { at: 4s, etcdctl: { run: "put k 1 --endpoints=127.0.0.1:2379", from: m1 } }
+  - { at: 4s, etcdctl: { run: "put k 2 --endpoints=127.0.0.1:2379", from: m2 } }
+duration: 5s
+`,
+      { showsMembers: true },
+    )
+
+    expect(text).toMatch(/as m2 lists it\n b .* on m2: leader/)
+    expect(text).toContain('1 key at revision 2, with other contents than m1')
+    expect(text).not.toContain(' boot ')
+  })
+
+  test('lists members whose names are numbers with their URLs', () => {
+    const { clusters } = createReport(
+      simulateToEnd('cluster: { size: 3, bootstrap: dns }\netcd-version: "3.5"\nduration: 8s'),
+    )
+
+    expect(clusters).toHaveLength(1)
+    expect(clusters[0]?.members.map(({ leadsTo }) => leadsTo)).toEqual(['m1', 'm2', 'm3'])
+  })
+
+  test('has the registry of the token in use, and not that of an earlier one', () => {
+    const { registries } = createReport(
+      simulateToEnd(`
+etcd-version: "3.5"
+cluster: { size: 1, bootstrap: discovery }
+discovery: { tokens: [${FRESH_TOKEN}] }
+steps:
+  - { at: 5s, crash: { machine: m1, disk: wiped } }
+  - { at: 7s, boot: { machine: m1, flags: ["--discovery=https://discovery.etcd.io/${FRESH_TOKEN}"] } }
+duration: 12s
+`),
+    )
+
+    expect(registries).toEqual([
+      { token: FRESH_TOKEN, entries: ['size 1', 'http://10.10.10.1:2380 (-> m1)'] },
+    ])
+  })
+})
+
+describe('every entry point', () => {
+  test('quotes the error of a failed step in full only once', async () => {
+    const file = writeTempFile(
+      'a.yaml',
+      'cluster: 1\nsteps: [{ at: 4s, etcdctl: put a 1 --lease=1234 }]\nduration: 5s',
+    )
+    const { out, err } = await etcdsim('walk', file, '--explain', '--width', '300')
+
+    expect((out + err).match(/exited with code 1/g)).toHaveLength(1)
+  })
+
+  test('prints the same member list and link', async () => {
+    const file = writeTempFile('a.yaml', LOOPBACK_MEMBER)
+    for (const args of [
+      ['run'],
+      ['walk', '--explain', '--width', '300'],
+      ['inspect', 'state', '--width', '300'],
+    ]) {
+      const { out } = await etcdsim(...args, file)
+
+      expect(out).toContain('http://localhost:2380   -> the dialler itself')
+      expect(out).toContain(
+        'docs/troubleshooting/README.md#cannot-fetch-cluster-info-from-peer-urls',
+      )
+    }
+  })
+
+  test('a saved trace has the report, and rejects a damaged one', () => {
+    const original = run(LOOPBACK_MEMBER)
+    const text = [...serializeTrace(original, { version: '0' })].join('\n')
+
+    expect(parseSavedRun(text, 'a.ndjson').report()).toEqual(original.report())
+    expect(() => parseSavedRun(text.replace('"leadsTo"', '"to"'), 'a.ndjson')).toThrow(
+      'invalid "report.clusters.0.members.0.leadsTo"',
+    )
+  })
+
+  test('a simulation that has discarded the start of its trace still has a report', () => {
+    const simulation = Simulation.start(
+      parse(
+        'cluster: 3\nsteps: [{ at: 5s, workload: { for: 20s } }, { at: 24s, crash: m1 }]\nduration: 25s',
+      ),
+      { retainEvents: 100 },
+    )
+    simulation.runToEnd()
+
+    expect(simulation.trace.first).toBeGreaterThan(1)
+    expect(formatReport(createReport(simulation)).join('\n')).toMatch(/-> m1 +powered off/)
+  })
+})

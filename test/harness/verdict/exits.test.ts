@@ -1,0 +1,142 @@
+import { describe, expect, test } from 'vitest'
+import { listErrorExits } from '../../../src/harness/verdict/evidence/system.ts'
+import { findUnexplainedExit } from '../../../src/harness/verdict/exits.ts'
+import { Simulation } from '../../../src/index.ts'
+import { createSubject, parseText } from '../../search/subjects.ts'
+import { longTest } from '../../support/long-suite.ts'
+
+function finish(scenario: string, steps: readonly string[]): Simulation {
+  const simulation = Simulation.start(parseText(`${scenario}\nsteps: [${steps.join()}]`))
+  simulation.runToEnd()
+  return simulation
+}
+
+/** Returns the error of the first exit that none of the steps explains. There must be an exit. */
+function findReason(scenario: string, steps: readonly string[]): string | undefined {
+  const simulation = finish(scenario, steps)
+  expect(listErrorExits(simulation)).not.toEqual([])
+  return findUnexplainedExit(simulation, [])?.reason
+}
+
+describe('a surplus machine that finds the cluster full', () => {
+  const FULL = 'cluster: { size: 3, bootstrap: discovery, spares: 1 }\nduration: 26s'
+  const BOOT = '{ at: 20s, boot: m4 }'
+
+  longTest.each([
+    '{ at: 15s, pause: m2, duration: 10ms }',
+    '{ at: 15s, isolate: m2, duration: 10s }',
+    '{ at: 15s, delay: { from: m2, to: "*", by: 1ms }, duration: 10s }',
+    '{ at: 1s, delay: { from: "*", to: discovery, by: 1ms }, duration: 5s }',
+  ])('is not excused by %s', (fault) => {
+    expect(findReason(FULL, [fault, BOOT])).toContain('cluster is full')
+  })
+
+  test('is excused by a fault that has delayed its requests', () => {
+    const delay = '{ at: 20s, delay: { from: m4, to: "*", by: 50ms }, duration: 5s }'
+
+    expect(findReason(FULL, [BOOT, delay])).toBeUndefined()
+  })
+})
+
+describe('a machine that cannot reach its peers', () => {
+  const ONE = `cluster: 1
+machines: [{ name: m2, private-ipv4: 10.10.10.2, bare: true }]
+duration: 30s`
+  const join = (peer: string) =>
+    `{ at: 20s, start: { machine: m2, flags: [--name=m2, --initial-cluster-state=existing, "--initial-advertise-peer-urls=http://10.10.10.2:2380", "--initial-cluster=m1=${peer},m2=http://10.10.10.2:2380"] } }`
+  const [RIGHT, WRONG] = [join('http://10.10.10.1:2380'), join('http://10.10.10.1:9')]
+
+  test.each([
+    '{ at: 6s, crash: m1, duration: 1s }',
+    '{ at: 6s, pause: m1 }, { at: 7s, heal: true }',
+    '{ at: 19s, firewall: { to: m1, port: 7 }, duration: 5s }',
+  ])('is not excused by %s, which is over or touches nothing', (fault) => {
+    expect(findReason(ONE, [fault, WRONG])).toContain('cannot fetch cluster info')
+  })
+
+  test.each(['{ at: 19s, kill: m1 }', '{ at: 19s, isolate: m1, duration: 9s }'])(
+    'is excused by %s',
+    (fault) => expect(findReason(ONE, [fault, RIGHT])).toBeUndefined(),
+  )
+})
+
+longTest('a waiting machine may count a peer twice that a fault has made register again', () => {
+  const scenario = `etcd-version: "3.4"
+discovery: { service: public-2019 }
+cluster: { size: 3, bootstrap: discovery-v2, boot-at: [0s, 0s, 25s] }
+duration: 30s`
+  const simulation = finish(scenario, ['{ at: 8s, kill: m1 }'])
+
+  expect(listErrorExits(simulation)[0]?.reason).toContain('duplicated name')
+  expect(findUnexplainedExit(simulation, [])).toBeUndefined()
+})
+
+longTest('a lost disk excuses only the exit of its own machine', () => {
+  const THREE =
+    'cluster: 3\nmachines: [{ name: m4, private-ipv4: 10.10.10.4, bare: true }]\nduration: 20s'
+  const lost = '{ at: 8s, crash: { machine: m2, disk: wiped }, duration: 1s }'
+  const peers = [1, 2, 3].map((n) => `m${n}=http://10.10.10.${n}:2380`).join()
+  const copy = `{ at: 12s, start: { machine: m4, flags: [--name=m3, "--initial-advertise-peer-urls=http://10.10.10.3:2380", "--initial-cluster=${peers}"] } }`
+
+  expect(findReason(THREE, [lost])).toBeUndefined()
+  expect(findReason(THREE, [lost, copy])).toContain('has already been bootstrapped')
+})
+
+test('a proxy may give up on a silent discovery service', () => {
+  const surplus = `etcd-version: "3.5"
+cluster: { size: 1, bootstrap: discovery, spares: 1 }
+duration: 22s`
+  const silence = '{ at: 8s, when: { kind: discovery.failed }, discovery: silent, duration: 9s }'
+
+  expect(findReason(surplus, ['{ at: 8s, boot: m2 }', silence])).toBeUndefined()
+})
+
+longTest(
+  'a machine may keep failing to join a cluster that a fault has left without a leader',
+  () => {
+    const scenario =
+      'etcd-version: "0.4"\nseed: 42\ncluster: { size: 3, bootstrap: discovery }\nduration: 1m'
+    const crash =
+      '{ at: 1.9s, when: { kind: raft.appended, machine: m1 }, crash: m1, duration: 62ms }'
+
+    expect(findReason(scenario, [crash])).toBeUndefined()
+  },
+)
+
+longTest('a machine may fail to join a cluster that a known bug has left without a quorum', () => {
+  const text = `etcd-version: "0.4"
+allow-etcd-failure: true
+cluster: { size: 3, bootstrap: static, boot-at: 0s..4s }
+duration: 6s`
+  const when = { kind: 'http.responded', machine: ['m1', 'm2', 'm3'] }
+  const cut = (from: string) => ({ 'partition-oneway': { from, to: '*' } })
+
+  const { exemptions } = createSubject(text, {}, '682151').run(0, [
+    { at: '790ms', crash: 'leader', duration: '1.433s' },
+    { at: '1.8s', when, nth: 3, ...cut('event-machine'), duration: '923ms' },
+    { at: '2.011s', ...cut('leader'), duration: '209ms' },
+  ])
+
+  expect(exemptions).toEqual([{ kind: 'set-aside', bug: 'added-but-never-joined' }])
+})
+
+describe('a member whose SRV lookup fails', () => {
+  const ONE = 'cluster: { size: 1, bootstrap: dns }\nduration: 8s'
+
+  test.each(['silent', 'unknown-host', 'wrong-address'])(
+    'is excused by DNS that is %s',
+    (state) => {
+      expect(findReason(ONE, [`{ at: 0s, dns: { state: ${state} } }`])).toBeUndefined()
+    },
+  )
+
+  test('is not excused by a DNS fault that is over', () => {
+    const steps = [
+      '{ at: 0s, dns: { state: silent }, duration: 2s }',
+      '{ at: 15s, crash: { machine: m1, disk: wiped } }',
+      '{ at: 16s, boot: { machine: m1, flags: [--discovery-srv=other.test] } }',
+    ]
+
+    expect(findReason(ONE.replace('8s', '20s'), steps)).toContain('other.test: no such host')
+  })
+})

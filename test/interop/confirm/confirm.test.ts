@@ -1,0 +1,439 @@
+// The parts of `etcdsim confirm` that need no real etcd. test/real has the rest.
+
+import { describe, expect, test } from 'vitest'
+import { type Step, scenario } from '../../../src/index.ts'
+import { compare, differs, type Row } from '../../../src/interop/confirm/compare.ts'
+import { conclude, prepare } from '../../../src/interop/confirm/confirm.ts'
+import { findExitReason } from '../../../src/interop/confirm/exit-reason.ts'
+import { explainRun } from '../../../src/interop/confirm/other-seeds.ts'
+import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
+import type { RealRun } from '../../../src/interop/confirm/replay.ts'
+import { runCli } from '../../frontends/cli/run-cli.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
+
+type TimedStep = Step & { readonly at: string }
+
+const INSTALLED = [{ version: '3.5', release: '3.5.16', directory: '/opt/etcd' }] as const
+
+const prepareSteps = (...steps: TimedStep[]) =>
+  prepare(scenario({ 'etcd-version': '3.5', cluster: 3, steps, duration: '20s' }), INSTALLED)
+
+function planSteps(...steps: TimedStep[]) {
+  const prepared = prepareSteps(...steps)
+  if ('reason' in prepared) throw new Error(prepared.reason)
+  return prepared.plan
+}
+
+const EMPTY_RUN: RealRun = {
+  responses: new Map(),
+  measurements: [],
+  deposed: new Set(),
+  ids: new Map(),
+}
+
+/** Returns a real run in which the first request with `label` in its label printed a text. */
+function respond({ subjects }: Plan, label: string, text: string): RealRun {
+  const subject = subjects.find((one) => one.label.includes(label))
+  if (subject?.kind !== 'request') throw new Error(`There is no request "${label}".`)
+  const status = subject.outcome.exitCode ?? subject.outcome.status ?? 0
+  return { ...EMPTY_RUN, responses: new Map([[subject, { status, text }]]) }
+}
+
+describe('a scenario cannot run', () => {
+  test.for<[TimedStep, RegExp]>([
+    [
+      { at: '6s', crash: { machine: 'm1', disk: 'torn' } },
+      /^step 1 at 6s .*cannot be made to lose writes/,
+    ],
+    [{ at: '6s', etcdctl: 'lock name rm file' }, /^step 1 at 6s .*starts another program/],
+    [
+      { at: '6s', when: { kind: 'raft.became-leader' }, 'corrupt-disk': 'm1' },
+      /only in the simulator/,
+    ],
+    [{ at: '6s', upgrade: { machine: 'm1', to: '3.6' } }, /needs etcd 3.6 \(found: 3.5.16\)/],
+  ])('with the step %j', ([step, reason]) => {
+    expect(prepareSteps(step)).toEqual({ reason: expect.stringMatching(reason) })
+  })
+
+  test('with a file as the directory for its logs', async () => {
+    const { code, err } = await runCli(['confirm', 'new-cluster', '--logs', 'package.json'])
+
+    expect([code, err]).toEqual([2, expect.stringContaining('CLI_CANNOT_WRITE')])
+  })
+
+  test('and the command says so with exit code 2', async () => {
+    const { code, out } = await runCli(['confirm', 'new-cluster'])
+
+    expect(out).toBe('new-cluster: cannot run: etcd 0.4 is not supported.\n')
+    expect(code).toBe(2)
+  })
+})
+
+describe('a plan', () => {
+  test('names the real and the simulated patch release', () => {
+    expect(prepareSteps()).toMatchObject({ releases: 'etcd 3.5.16 (simulated: 3.5.30)' })
+  })
+
+  test('places the leader, and drops its packets before it kills it', () => {
+    const { operations } = planSteps({ at: '6s', crash: 'leader' })
+
+    const kinds = operations.filter(({ at }) => at === 6_000_000).map(({ kind }) => kind)
+    expect(kinds).toEqual(['await-leader', 'network', 'power-off', 'await-end'])
+  })
+
+  longTest('marks what follows a fault within a request as a race, and nothing before it', () => {
+    const { subjects } = planSteps(
+      { at: '5s', etcdctl: { run: 'put a 1', to: 'm1' } },
+      { at: '6s', etcdctl: { run: 'put a 2', to: 'm1', timeout: '1s' }, 'allow-failure': true },
+      { at: '6.001s', isolate: 'm1' },
+    )
+
+    expect(subjects[0]?.race).toBeUndefined()
+    expect(subjects.slice(1).filter(({ race }) => race === undefined)).toEqual([])
+  })
+})
+
+longTest('a member change is a race only when the peers have just been connected for 5 s', () => {
+  const add = (at: string): TimedStep => ({
+    at,
+    etcdctl: { run: 'member add x --learner --peer-urls=http://10.10.10.9:2380', to: 'm1' },
+    'allow-failure': true,
+  })
+
+  // The members connect between 3.0 and 3.1 s.
+  const { subjects } = planSteps(add('7s'), add('8.05s'), add('9s'))
+
+  const races = subjects.filter(({ label }) => label.includes('member add')).map(({ race }) => race)
+  expect(races).toEqual([undefined, expect.stringContaining('5 s'), undefined])
+})
+
+describe('the comparison ignores', () => {
+  const url = (path: string) => ({ curl: { url: `http://10.10.10.1:2379${path}` } })
+  const usage = 'NAME:\n\tget - Gets\n\nUSAGE:\n\tetcdctl get\n\nOPTIONS:\n  --a\n\n'
+  const lease = (keys: string) => `{"grantedTTL":"9","keys":[${keys}]}`
+
+  // Each row has a step, an output, an equivalent output and a different one.
+  test.for<[string, Step, string, string, string]>(
+    sampleCases([
+      ['a hash', url('/'), '{"hash":1,"a":1}', '{"hash":2,"a":1}', '{"hash":1,"a":2}'],
+      ['the time of a defragmentation', url('/'), '[a]. took 1s', '[a]. took 2s', '[b]. took 1s'],
+      [
+        'the repeated message of a gateway error',
+        url('/'),
+        '{"error":"a","code":3,"message":"a"}',
+        '{"code":3,"message":"a"}',
+        '{"code":3,"message":"b"}',
+      ],
+      [
+        'whether a connection was closed or reset',
+        { etcdctl: 'get a' },
+        'error reading from server: EOF',
+        'error reading from server: read tcp 10.0.0.1:1->10.0.0.2:2: read: connection reset by peer',
+        'transport is closing',
+      ],
+      [
+        'the lease in the key of a lock',
+        url('/'),
+        `{"key":"${btoa('job/694d77aa9e38260f')}"}`,
+        `{"key":"${btoa('job/4ff20de261521fce')}"}`,
+        `{"key":"${btoa('other/694d77aa9e38260f')}"}`,
+      ],
+      [
+        'the order of the keys of an election',
+        { etcdctl: 'get e --prefix' },
+        'e/694d77aa9e38260f\none\ne/7ff20de261521fce\ntwo\n',
+        'e/694d77aa9e38260f\ntwo\ne/7ff20de261521fce\none\n',
+        'e/694d77aa9e38260f\none\n',
+      ],
+      ['the number of renewals', { etcdctl: 'lease keep-alive 1' }, 'a\nb\n', 'a\na\nb\n', 'a\n'],
+      ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],
+      [
+        'the order of lease keys in JSON',
+        url('/'),
+        lease('"a","b"'),
+        lease('"b","a"'),
+        lease('"a"'),
+      ],
+      [
+        'the order of lease keys',
+        { etcdctl: 'get a' },
+        'attached keys([a b])',
+        'attached keys([b a])',
+        'attached keys([a])',
+      ],
+      [
+        'the usage',
+        { etcdctl: 'get a' },
+        'Error: a\n\nError: a',
+        `Error: a\n${usage}Error: a`,
+        `Error: a\n${usage}Error: b`,
+      ],
+    ]),
+  )('%s', ([, step, simulated, same, other]) => {
+    const plan = planSteps({ ...step, at: '6s' })
+    const normalFormOf = (text: string) => compare(plan, respond(plan, '6.0s', text))[0]?.real
+
+    expect(normalFormOf(same)).toBe(normalFormOf(simulated))
+    expect(normalFormOf(other)).not.toBe(normalFormOf(simulated))
+  })
+})
+
+test.for(
+  sampleCases([
+    ['1700000000001', '1700000000002'],
+    ['2024-01-01T10:00:00Z', '2024-01-01T11:00:00Z'],
+    ['694d77aa9e38260f', '694d77aa9e382610'],
+  ]),
+)('the value %s is not masked', ([old, current]) => {
+  const plan = planSteps(
+    { at: '6s', etcdctl: `put a ${old}` },
+    { at: '7s', etcdctl: `put a ${current}` },
+    { at: '8s', etcdctl: 'get a' },
+  )
+
+  const rows = [old, current].flatMap((value) =>
+    compare(plan, respond(plan, 'get a', `a\n${value}\n`)),
+  )
+
+  expect(rows.map(differs)).toEqual([true, false])
+})
+
+longTest('a row names the member that was asked, and says if there is no output', () => {
+  const plan = planSteps({ at: '6s', etcdctl: { run: 'get a', from: 'm1', to: 'm2' } })
+
+  expect(compare(plan, respond(plan, 'get a', ''))).toMatchObject([
+    { label: '6.0s etcdctl get a on m1 through m2', simulated: 'no output', real: 'no output' },
+  ])
+})
+
+longTest.for([
+  ['ready', 2, 0],
+  ['ready', 7, 1],
+  ['leader', 2, 0],
+  ['leader', 7, 1],
+  ['end', 7, 1],
+  ['end', 12, 0],
+] as const)('a real wait for "%s" of %i s gives %i differences', ([kind, took, count]) => {
+  const plan = planSteps({ at: '15s', kill: 'm1' })
+  const [subject] = plan.subjects
+  const about = kind === 'leader' || subject === undefined ? {} : { subject }
+  const measurements = [{ kind, ...about, at: 0, tookUs: took * 1e6, hasHappened: true }]
+
+  expect(compare(plan, { ...EMPTY_RUN, measurements }).filter(differs)).toHaveLength(count)
+})
+
+test.for([
+  ['{"level":"fatal","msg":"failed","error":"a"}\n{"level":"warn","error":"b"}', 'a'],
+  ['{"level":"warn","error":"a"}\n{"level":"warn","error":"b"}\n{"level":"warn","msg":"c"}', 'b'],
+  ['10:00:00 C | etcdmain: a\n10:00:00 I | rafthttp: b', 'a'],
+  ['panic: tocommit(12) is out of range\n\ngoroutine 1', 'panic: tocommit(N) is out of range'],
+  ['flag provided but not defined: -x\nUsage:', 'flag provided but not defined: -x'],
+])('the reason for an exit is found in %j', ([log = '', reason]) => {
+  expect(findExitReason(log)).toBe(reason)
+})
+
+test('an assertion is probed at its time, or named as skipped', () => {
+  const plan = createPlan(
+    scenario({
+      cluster: 1,
+      steps: [
+        { at: '6s', etcdctl: 'put a 1' },
+        { at: '10s', etcdctl: 'del a' },
+      ],
+      expect: [
+        { at: '8s', store: { a: '1' }, on: 'm1' },
+        { at: '9s', leader: 'm1' },
+      ],
+      duration: '12s',
+    }),
+  )
+  if ('reason' in plan) throw new Error(plan.reason)
+
+  expect(compare(plan, respond(plan, '8.0s key a on m1', 'a\n2'))).toMatchObject([
+    { simulated: 'a\n1', real: 'a\n2', caveat: undefined },
+  ])
+  expect(plan.skipped).toEqual(['leader at 9.0s'])
+})
+
+test('a snapshot is restored on a machine that is off, as in the simulation', () => {
+  const steps = [
+    { at: '4s', etcdctl: 'snapshot save a.db' },
+    { at: '5s', stop: 'm1' },
+    { at: '7s', etcdutl: { run: 'snapshot restore a.db --data-dir=new', from: 'm1' } },
+  ]
+  const plan = createPlan(scenario({ cluster: 1, steps, duration: '8s' }))
+  if ('reason' in plan) throw new Error(plan.reason)
+
+  expect(plan.subjects.map(({ label }) => label).join()).toContain('snapshot restore')
+})
+
+test('a property is named as skipped', () => {
+  const properties = [{ always: { leader: 'any' } }]
+
+  expect(createPlan(scenario({ cluster: 1, properties, duration: '6s' }))).toMatchObject({
+    skipped: ['{ always: { leader: any } }'],
+  })
+})
+
+longTest('another seed explains the outcomes of a race, and no other', () => {
+  const plan = planSteps(
+    { at: '6s', etcdctl: { run: 'put a 1', to: 'm1' } },
+    { at: '6s', etcdctl: { run: 'put a 2', to: 'm1' } },
+    { at: '7s', etcdctl: { run: 'get a', to: 'm1' } },
+  )
+
+  const rows = [1, 2, 3].flatMap((value) => explainRun(plan, respond(plan, 'get a', `a\n${value}`)))
+
+  expect(rows.map(differs)).toEqual([false, false, true])
+  expect(rows.filter(({ withOwnSeed }) => withOwnSeed !== undefined)).toHaveLength(1)
+})
+
+longTest('the phases of the timers vary without changing the leader', () => {
+  const steps = [
+    { at: '8s', select: { role: 'leader', as: 'head' } },
+    { at: '9s', pause: 'follower' },
+    { at: '10s', kill: { machine: 'head', signal: 'SIGTERM' } },
+  ]
+  const loaded = scenario({ 'etcd-version': '3.7', cluster: 3, steps, duration: '25s' })
+  const exits = [...'abcdefgh'].map((phaseSeed) => {
+    const plan = createPlan(loaded, { phaseSeed })
+    if ('reason' in plan) throw new Error(plan.reason)
+    return plan.subjects.find(({ kind, endedAt }) => kind === 'process' && endedAt !== undefined)
+  })
+
+  expect(new Set(exits.map((exit) => exit?.host)).size).toBe(1)
+  expect(new Set(exits.map((exit) => Math.round((exit?.endedAt ?? 0) / 1e6))).size).toBeGreaterThan(
+    1,
+  )
+})
+
+longTest.for<[string, TimedStep[], number[]]>([
+  ['never on a machine that stays paused', [{ at: '6s', pause: 'm3' }], []],
+  ['when its machine resumes', [{ at: '6s', pause: 'm3', duration: '3s' }], [9e6]],
+  [
+    'never if its paused machine crashes',
+    [
+      { at: '6s', pause: 'm3' },
+      { at: '8s', crash: 'm3' },
+    ],
+    [],
+  ],
+  ['at once on a machine that is off', [{ at: '6s', crash: 'm3' }], [7e6]],
+])('a real command starts %s, as the simulated one does', ([, faults, times]) => {
+  const put: TimedStep = { at: '7s', etcdctl: { run: 'put a 1', to: 'm3' }, 'allow-failure': true }
+  const { operations } = planSteps(...faults, put)
+
+  const own = operations.filter((one) => 'subject' in one && one.subject.label.includes('put a'))
+
+  expect(own.filter(({ kind }) => kind === 'start').map(({ at }) => at)).toEqual(times)
+  expect(own.filter(({ kind }) => kind === 'await-end')).toHaveLength(times.length)
+})
+
+longTest.for([
+  ['inconclusive', 'isolate'],
+  ['differs', 'crash'],
+] as const)(
+  'a timeout is "%s" if the step "%s" hit the last of five endpoints',
+  ([answer, fault]) => {
+    const steps = [
+      { at: '6s', [fault]: 'm5' },
+      { at: '10s', etcdctl: { run: 'put a 1', timeout: '1s' } },
+    ]
+    const plan = createPlan(scenario({ cluster: 5, steps, duration: '12s' }))
+    if ('reason' in plan) throw new Error(plan.reason)
+    const response = { status: 1, text: 'Error: context deadline exceeded' }
+    const puts = plan.subjects.filter(({ label }) => label.includes('put a'))
+    const run = { ...EMPTY_RUN, responses: new Map(puts.map((put) => [put, response])) }
+
+    expect(conclude([explainRun(plan, run)]).answer).toBe(answer)
+  },
+)
+
+longTest.for([
+  ['SIGKILL', [], true],
+  ['SIGTERM', [], false],
+  ['SIGKILL', [{ at: '7.5s', etcdctl: 'put a 1' }], false],
+] as const)(
+  'a plan knows if %s came right after a membership change',
+  ([signal, more, expected]) => {
+    const steps = [
+      { at: '7s', etcdctl: 'member add m2 --learner --peer-urls=http://10.10.10.2:2380' },
+      ...more,
+      { at: '8s', kill: { machine: 'm1', signal } },
+      { at: '9s', reboot: 'm1' },
+    ]
+    const plan = createPlan(scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '12s' }))
+    if ('reason' in plan) throw new Error(plan.reason)
+
+    expect(plan.subjects.findLast(({ kind }) => kind === 'process')).toMatchObject({
+      followsMemberChange: expected,
+    })
+  },
+)
+
+describe('the answer', () => {
+  const SAME: Row = {
+    label: 'put',
+    at: 0,
+    simulated: 'OK',
+    real: 'OK',
+    caveat: undefined,
+    values: { kind: 'end', simulated: 0, real: 0 },
+  }
+  const OTHER: Row = { ...SAME, real: 'timed out' }
+  const RACING: Row = { ...OTHER, caveat: 'the request races with an election' }
+
+  test.for<[string, string, Row[][]]>([
+    ['confirmed', 'every run agrees', [[SAME], [SAME]]],
+    [
+      'differs',
+      'a difference repeats',
+      [
+        [SAME, OTHER],
+        [SAME, OTHER],
+      ],
+    ],
+    ['intermittent', 'one run of two agrees', [[OTHER], [SAME]]],
+    ['differs', 'the only run differs', [[OTHER]]],
+    [
+      'intermittent',
+      'the runs differ in different rows',
+      [
+        [SAME, OTHER],
+        [{ ...OTHER, label: 'get' }, SAME],
+      ],
+    ],
+    [
+      'inconclusive',
+      'the first difference is a race',
+      [
+        [RACING, OTHER],
+        [RACING, OTHER],
+      ],
+    ],
+  ])('is %s if %s', ([answer, , runs]) => {
+    expect(conclude(runs).answer).toBe(answer)
+  })
+})
+
+test.for(
+  sampleCases([
+    ['inconclusive', 'crash', true],
+    ['inconclusive', 'isolate', true],
+    ['differs', 'crash', false],
+    ['differs', 'kill', true],
+  ] as const),
+)(
+  'a real member that does not exit gives "%s" after the %s of a peer (led only in the real run: %s)',
+  ([answer, fault, hasLed]) => {
+    const plan = planSteps(
+      { at: '9s', [fault]: 'm2' },
+      { at: '15s', kill: { machine: 'm3', signal: 'SIGTERM' } },
+    )
+    const subjects = plan.subjects.filter(({ label }) => label.startsWith('etcd on m3'))
+    const responses = new Map(subjects.map((one) => [one, { status: 'running', text: '' }]))
+    const run = { ...EMPTY_RUN, responses, deposed: new Set(hasLed ? subjects : []) }
+
+    expect(conclude([compare(plan, run)]).answer).toBe(answer)
+  },
+)
