@@ -237,7 +237,7 @@ const invariantsPage = (): string =>
   page(
     'Invariants and injected bugs',
     '## Invariants',
-    'Every run is checked against all of these, and a violation fails it. Those from `discovery-completes` on require [progress](verdict.md#liveness). [Guarantees](../internals/guarantees.md) relates them to what etcd documents. A test can [add its own](../guide/protocol.md#state-a-property).',
+    'Every run is checked against all of these, and a violation fails it. Those from `discovery-completes` on require [progress](verdict.md#liveness). [Guarantees](../internals/guarantees.md) relates them to what etcd documents. A test can [add its own](../tutorials/getting-started.md#check-properties-under-generated-faults).',
     table(
       ['Name', 'Property'],
       INVARIANTS.map(({ name, description }) => [code(name), escapeText(description)]),

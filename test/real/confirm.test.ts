@@ -89,6 +89,25 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
     },
   )
 
+  test('--exact-timeouts gives a request no more time than the scenario does', async () => {
+    // The injected bug answers a read that real etcd cannot answer.
+    const file = writeScenario({
+      bugs: ['local-leader-read'],
+      cluster: { size: 2, flags: ['--enable-v2'] },
+      steps: [
+        { at: '5s', put: { key: '/a', value: 'v', api: 'v2' } },
+        { at: '6s', pause: 'follower' },
+        { at: '6.1s', get: { key: '/a', api: 'v2', quorum: true, to: 'leader', timeout: '1s' } },
+      ],
+      duration: '8s',
+    })
+    const confirm = async (...options: string[]) =>
+      (await startCli('confirm', file, '--repeat=1', ...options).ended).out
+
+    expect(await confirm()).toContain('duration of 6.1s GET')
+    expect(await confirm('--exact-timeouts')).not.toContain('duration of 6.1s GET')
+  })
+
   test('a hostile scenario reads and writes nothing on the host', async () => {
     const outside = createFolder()
     const secret = join(outside, 'secret')

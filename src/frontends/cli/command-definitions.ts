@@ -43,19 +43,30 @@ export interface CommandContext {
 
 /** Adds all commands to the program, in the order that `--help` lists them. */
 export function defineCommands(context: CommandContext): void {
-  defineNew(context)
-  defineList(context)
-  defineRun(context)
-  defineFuzz(context)
-  defineWalk(context)
-  definePlayground(context)
-  defineInspect(context)
-  defineValidate(context)
-  defineServe(context)
-  defineExec(context)
-  defineConfirm(context)
-  defineMergeReports(context)
+  const groups = {
+    'Start here:': [defineNew, defineRun, defineWalk, defineList],
+    'Find and understand failures:': [defineFuzz, definePlayground, defineInspect, defineValidate],
+    'Connect real programs:': [defineServe, defineExec, defineConfirm],
+    'Other commands:': [defineMergeReports],
+  }
+  for (const [heading, commands] of Object.entries(groups)) {
+    context.program.commandsGroup(heading)
+    for (const define of commands) define(context)
+  }
+  context.program.helpCommand('help [command]', 'display help for command')
 }
+
+/** The headings of `--help`. The common options of a command have none of these, and come first. */
+const HEADINGS = {
+  faults: 'Faults:',
+  jobs: 'Many runs:',
+  reports: 'Reports and traces:',
+  checks: 'Checks and injected bugs:',
+  shrinking: 'Shrinking:',
+  style: 'Appearance:',
+  addresses: 'Addresses:',
+  tls: 'TLS:',
+} as const
 
 function defineRun({ program, terminal, setExitCode }: CommandContext): void {
   const command = program
@@ -63,8 +74,6 @@ function defineRun({ program, terminal, setExitCode }: CommandContext): void {
     .description('run scenarios and check their expectations')
     .showHelpAfterError(formatUsageHint(terminal, 'run', 'new-cluster'))
     .argument('[FILE|DIR...]', 'scenario files, directories or built-in scenario names')
-    .option('--builtin', 'run all built-in scenarios')
-    .option('--failed <FILE>', 'rerun the failures in a report written by --reporter json=FILE')
     .addOption(
       etcdVersionOption(
         terminal,
@@ -72,17 +81,19 @@ function defineRun({ program, terminal, setExitCode }: CommandContext): void {
       ).conflicts('update'),
     )
     .addOption(seedOption())
-  addJobOptions(command).option(
-    '--shrink',
-    'reduce a failing scenario to a minimal one that fails the same way',
-  )
-  addShrinkOptions(command)
+    .addOption(seedsOption())
     .option('--watch', 'run again when a scenario or its user-data changes')
     .option('--update', 'update expected values in the scenario file to match the actual results')
-    .action(async (files: string[], options) => {
-      const { runCommand } = await import('./run/command.ts')
-      setExitCode(await runCommand(files, options, terminal))
-    })
+    .optionsGroup(HEADINGS.shrinking)
+    .option('--shrink', 'reduce a failing scenario to a minimal one that fails the same way')
+  addShrinkOptions(command)
+    .optionsGroup(HEADINGS.jobs)
+    .option('--builtin', 'run all built-in scenarios')
+    .option('--failed <FILE>', 'rerun the failures in a report written by --reporter json=FILE')
+  addJobOptions(command).action(async (files: string[], options) => {
+    const { runCommand } = await import('./run/command.ts')
+    setExitCode(await runCommand(files, options, terminal))
+  })
 }
 
 /**
@@ -137,6 +148,14 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
 /** Adds the options of `SearchCommandOptions` that `run` lacks. */
 function addSearchOptions(command: Command, defaultRuns: string): Command {
   return command
+    .addOption(
+      new Option('--runs <N>', `number of runs (default: ${defaultRuns}, or until --max-time)`)
+        .argParser(parsePositiveInteger)
+        .conflicts('seeds'),
+    )
+    .addOption(seedOption('run only this seed; with --runs or --max-time, start at it'))
+    .addOption(seedsOption())
+    .optionsGroup(HEADINGS.faults)
     .option('--kind <KIND...>', `kinds of fault, named like their steps: ${FAULT_KINDS.join(', ')}`)
     .option('--exclude <KIND...>', 'kinds of fault to leave out')
     .option('--max-faults <N>', 'maximum number of faults in a run', parsePositiveInteger)
@@ -146,12 +165,6 @@ function addSearchOptions(command: Command, defaultRuns: string): Command {
     .option('--keep-quorum', 'keep a majority of the machines free of faults')
     .option('--permanent', 'in some runs, leave faults on a minority in place for ever')
     .option('--no-permanent', 'end every fault, also in a generated scenario')
-    .addOption(
-      new Option('--runs <N>', `number of runs (default: ${defaultRuns}, or until --max-time)`)
-        .argParser(parsePositiveInteger)
-        .conflicts('seeds'),
-    )
-    .addOption(seedOption('run only this seed; with --runs or --max-time, start at it'))
 }
 
 const seedsOption = (): Option =>
@@ -161,6 +174,7 @@ const seedsOption = (): Option =>
 
 function addShrinkOptions(command: Command): Command {
   return command
+    .optionsGroup(HEADINGS.shrinking)
     .addOption(
       new Option(
         '--shrink-time <TIME>',
@@ -194,13 +208,14 @@ const moduleOption = (): Option =>
 /** Adds the options that `run` and `fuzz` share. */
 function addJobOptions(command: Command): Command {
   command
-    .addOption(seedsOption())
+    .optionsGroup(HEADINGS.jobs)
     .option('--shard <I/N>', 'split the runs into N shards and run only shard I', parseShard)
     .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
     .option('--resume <FILE>', 'record finished runs in this file, and skip those already in it')
     .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
     .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .option('--check-determinism', 'run everything twice and report the first event that differs')
+    .optionsGroup(HEADINGS.reports)
     .addOption(reporterOption())
     .option(
       '--verbose',
@@ -210,13 +225,12 @@ function addJobOptions(command: Command): Command {
     .addOption(
       new Option('--trace-on <RUNS>', 'which runs --trace applies to').choices(['all', 'failed']),
     )
-    .addOption(bugOption())
-    .addOption(moduleOption())
-  return addVerdictOptions(command)
+  return addVerdictOptions(command).addOption(bugOption()).addOption(moduleOption())
 }
 
 function addVerdictOptions(command: Command): Command {
   return command
+    .optionsGroup(HEADINGS.checks)
     .option('--fail-on-known-bugs', 'fail a run that hits a known upstream bug')
     .option('--strict', 'fail a run that has a warning')
 }
@@ -270,18 +284,18 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
       'add the complete report, the steps that decide the problem, and notes on documented versus actual behaviour',
     )
     .option('--without <STEP>', 'leave out one step, numbered from 1 in order of time')
-  addStyleOptions(command)
     .addOption(seedOption())
     .addOption(bugOption())
     .addOption(moduleOption())
-    .action(async (file: string, options) => {
-      const { walkCommand } = await import('./walk/command.ts')
-      setExitCode(await walkCommand(file, options, terminal))
-    })
+  addStyleOptions(command).action(async (file: string, options) => {
+    const { walkCommand } = await import('./walk/command.ts')
+    setExitCode(await walkCommand(file, options, terminal))
+  })
 }
 
 function addStyleOptions(command: Command): Command {
   return command
+    .optionsGroup(HEADINGS.style)
     .option('--width <COLUMNS>', 'output width', parseWidth)
     .option('--ascii', 'use only ASCII characters')
     .addOption(
@@ -354,7 +368,9 @@ function addPointInTimeCommand(program: Command, name: string): Command {
     .argument('<FILE>')
     .option('--at <TIME>', 'virtual time to inspect (default: the end of the scenario)', parseTime)
     .option('--json', 'print JSON')
-  return addStyleOptions(command).addOption(seedOption()).addOption(bugOption())
+  return addStyleOptions(command.addOption(seedOption()).addOption(bugOption())).optionsGroup(
+    'Options:',
+  )
 }
 
 function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
@@ -428,6 +444,12 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
       'virtual time to start at (default: once the machines are up)',
       parseTime,
     )
+    .option('--json', 'print the endpoints as one line of JSON')
+    .option('--record <FILE>', 'save the session as a scenario on exit')
+    .option('--strict', 'fail a run that has a warning')
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .optionsGroup(HEADINGS.addresses)
     .option(
       '--port <PORT>',
       'port of the first machine, then 10 higher each; 0 for free ports (default: 2379)',
@@ -447,15 +469,11 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
       'give N clients their own endpoints, as the hosts client-1, client-2 and so on',
       parsePositiveInteger,
     )
+    .optionsGroup(HEADINGS.tls)
     .option('--cert-file <FILE>', 'serve TLS with this certificate')
     .option('--key-file <FILE>', 'private key of the certificate')
     .option('--auto-tls', 'serve TLS with a self-signed certificate')
     .option('--trusted-ca-file <FILE>', 'require client certificates that this CA has signed')
-    .option('--json', 'print the endpoints as one line of JSON')
-    .option('--record <FILE>', 'save the session as a scenario on exit')
-    .option('--strict', 'fail a run that has a warning')
-    .addOption(seedOption())
-    .addOption(bugOption())
     .action(async (file: string | undefined, options) => {
       const { serveCommand } = await import('./commands/serve.ts')
       setExitCode(await serveCommand(file, options, terminal))
@@ -479,20 +497,11 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
         `etcd version without a scenario (default: ${DEFAULT_ETCD_VERSION})`,
       ),
     )
-  addSearchOptions(command, '30')
-    .addOption(seedsOption())
-    .option('--jobs <N>', 'maximum number of runs at a time (default: 10)', parseJobs)
-    .option(
-      '--bail <N>',
-      'stop after N failures (default: 1, or no limit with --seeds)',
-      parsePositiveInteger,
-    )
     .option(
       '--timeout <TIME>',
       'fail a run after this much real time (default: fitted to the run without faults)',
       parsePositiveTime,
     )
-    .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .addOption(
       new Option(
         '--replay <FILE>',
@@ -504,6 +513,15 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
       ]),
     )
     .addOption(reporterOption())
+  addSearchOptions(command, '30')
+    .optionsGroup(HEADINGS.jobs)
+    .option('--jobs <N>', 'maximum number of runs at a time (default: 10)', parseJobs)
+    .option(
+      '--bail <N>',
+      'stop after N failures (default: 1, or no limit with --seeds)',
+      parsePositiveInteger,
+    )
+    .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
   addVerdictOptions(command)
   addShrinkOptions(command).action(async (args: string[], options) => {
     const { execCommand } = await import('./exec/command.ts')

@@ -30,7 +30,6 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
       'A deterministic etcd cluster simulator. Without a command, prints a walkthrough in which ' +
         'three machines boot, discover each other and bootstrap a cluster.',
     )
-    .helpCommand('help [command]', 'display help for command')
     // Commander's default usage terms are so long that they leave no room for the descriptions.
     .configureHelp({ subcommandTerm: formatCommandTerm })
     .exitOverride()

@@ -1,3 +1,10 @@
+// The engine: a scenario that is being simulated.
+//
+// `Simulation` connects a `SimulatedWorld` to the trace, the invariant checker and the monitors of
+// expectations, properties and steps. compile.ts derives the world's configuration from the scenario,
+// time-control.ts advances virtual time, and recording.ts turns external actions back into a scenario.
+// assertions/ evaluates single assertions against a `RunView`, and failure.ts describes those that fail.
+
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'

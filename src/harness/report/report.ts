@@ -3,8 +3,8 @@
 //
 // events.ts chooses the events, which rows.ts and requests.ts describe, subject.ts relates to the
 // failure and writes.ts to the requests that made them. clusters.ts and settings.ts describe the
-// state. diagnoses.ts evaluates the named conditions, and troubleshooting.ts links etcd's messages to
-// the documentation. format-report.ts and format-failures.ts produce the text.
+// state. engine/diagnoses/ evaluates the named conditions, and troubleshooting.ts links etcd's messages
+// to the documentation. format-report.ts produces the text.
 //
 // Two files compare runs: outcome.ts for the what-ifs of the playground, and experiment.ts for
 // `walk --explain`.

@@ -1,15 +1,9 @@
 // Runs a scenario and evaluates the result.
 //
 // `runScenario` returns a `Run`: the trace, invariant violations, expectation results, a report
-// and a `Verdict`. It is built on `Simulation` (simulation.ts), the interactive API, which connects
-// a `World` to the trace, the invariant checker, the `ExpectationMonitor` and the `StepMonitor`.
-// time-control.ts advances virtual time, and recording.ts turns external actions back into a
-// scenario. verdict.ts decides whether a run passed, with the rules in evidence/. failure.ts
-// describes why a run failed, known-bugs/ whether etcd is known to fail in that way, and totals.ts
-// how much the run checked.
-//
-// assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file. Two
-// folders build on the engine: report/ gives the facts of a run, and view/ renders it.
+// and a `Verdict`. It combines the three folders below it: engine/ simulates, verdict/ decides whether
+// the run passed, and report/ gives its facts. totals.ts counts how much the run checked, and
+// saved-run.ts rebuilds a `Run` from a trace file.
 
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { StateProperty } from '../../analysis/invariants/property.ts'

@@ -1,6 +1,6 @@
 /**
  * The conditions that a report names and that a `diagnosis` assertion can expect, each with its
- * definition. "The machine" is the one that suffers. run/report/diagnoses.ts has their predicates.
+ * definition. "The machine" is the one that suffers. engine/diagnoses/ has their predicates.
  */
 export const DIAGNOSES = {
   'already-registered':

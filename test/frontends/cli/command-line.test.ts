@@ -60,6 +60,16 @@ describe('without a command', () => {
     expect(out).toMatch(/^ 7 {2}/m)
   })
 
+  test.each([
+    ['run', '--seeds', 'Many runs:', '--shard'],
+    ['fuzz', '--runs', 'Faults:', '--keep-quorum'],
+    ['serve', '--speed', 'TLS:', '--auto-tls'],
+  ])('%s --help lists %s before the group "%s"', async (command, common, heading, other) => {
+    const { out } = await etcdsim(command, '--help')
+
+    expect(out).toMatch(new RegExp(`^Options:.*^  ${common} .*^${heading}.*^  ${other} `, 'ms'))
+  })
+
   test('--version prints the version and --help lists the commands', async () => {
     const version = await etcdsim('--version')
     const help = await etcdsim('--help')
@@ -76,26 +86,32 @@ describe('without a command', () => {
         --version                    print the version and exit
         -h, --help                   display help for command
 
-      Commands:
+      Start here:
         new <FILE>                   create a short scenario, or copy one with its
                                      user-data
-        list [TEXT]                  list the built-in scenarios and injected bugs
         run [FILE|DIR...]            run scenarios and check their expectations
-        fuzz [FILE]                  search for failures under generated faults, and
-                                     shrink them
         walk <FILE>                  narrate a scenario step by step, with a lane for
                                      each machine
+        list [TEXT]                  list the built-in scenarios and injected bugs
+
+      Find and understand failures:
+        fuzz [FILE]                  search for failures under generated faults, and
+                                     shrink them
         playground [FILE]            open a scenario, a trace or a sandbox in the
                                      browser
         inspect <VIEW> <FILE>        show the state, reachability, journal or trace of
                                      a run
         validate <FILE...>           check user-data and scenario files for errors
+
+      Connect real programs:
         serve [FILE]                 serve a simulated cluster to real clients on
                                      loopback addresses
         exec <COMMAND...>            search for faults under which a program in any
                                      language fails
         confirm <FILE...>            run scenarios on real etcd too, and compare the
                                      results (Linux only)
+
+      Other commands:
         merge-reports <DIR|FILE...>  merge the files written by --resume into one
                                      report
         help [command]               display help for command

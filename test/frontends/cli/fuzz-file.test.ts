@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
@@ -260,3 +260,21 @@ test.each([
     err: expect.stringContaining('End the list with two dashes'),
   })
 })
+
+longTest.each([
+  [`${three} --permanent`, true],
+  [three, false],
+  ['--generate operations', true],
+  ['--generate operations --no-permanent', false],
+])(
+  'case %#: only the options and the kind of scenario decide whether faults never end',
+  async (options, isPermanent) => {
+    const traces = mkdtempSync(join(folder, 'traces-'))
+
+    await run(`fuzz ${options} --runs 10 --trace ${traces} --trace-on all`)
+
+    const texts = readdirSync(traces).map((name) => readFileSync(join(traces, name), 'utf8'))
+    expect(texts).toHaveLength(10)
+    expect(texts.some((text) => text.includes('forever'))).toBe(isPermanent)
+  },
+)

@@ -1,5 +1,5 @@
 // Finds the steps that cannot affect anything in any run, and so would let any expectation pass.
-// Steps that merely happen to touch nothing are found after the run, in run/verdict/evidence/faults.ts.
+// Steps that merely happen to touch nothing are found after the run, in verdict/evidence/faults.ts.
 
 import { parseDuration } from '../../../base/text/duration.ts'
 import type { Action } from '../../../world/actions/action.ts'
