@@ -48,6 +48,11 @@ const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: 
   ['never', 'sometimes', 'Use "always" with the opposite state, or with `count: 0` for an event.'],
   ['eventually', 'since', 'Use "by" with a time, or move the item to "properties".'],
   ['sometimes', 'since', 'Use "by" with a time, or move the item to "properties".'],
+  [
+    'ok',
+    'response',
+    '"response" alone asserts success. For a failure, add "exit-code", "status" or "failure".',
+  ],
   ['from', 'since', 'Use "since" for the start of the window, or "on" for a machine.'],
 ]
 
