@@ -386,7 +386,7 @@ export class World {
       return withMessage(error, [
         `The application on ${names} did not finish within ${formatDuration(limitUs)}. Pending:`,
         ...listPendingCalls(unfinished),
-        'Give runApp a longer duration if it needs one, or use world.start() for code that never finishes.',
+        'A call can wait for ever on a dead connection, so give it a deadline. Otherwise give runApp a longer duration, or use world.start() for code that never finishes.',
       ])
     })
   }
@@ -407,6 +407,7 @@ export class World {
     app: App,
     options: ServiceOptions = {},
   ): Service<Exports> {
+    requireArgument('host', host, { ...STRING, expected: "a name, as in start('m1', app)" })
     validateOptions('start', options, SERVICE_OPTIONS)
     const { apps } = this.parts
     const role = { finishes: 'never', origin: new Error() } as const

@@ -13,10 +13,10 @@ import type { LinkFault } from '../../sim/network/link-faults.ts'
 import type { AppCallEvent } from '../app-call.ts'
 import type { EventPattern } from '../pattern.ts'
 
-// To add an action, declare it here, or in `network/link-faults.ts` if it is a link fault. The
-// compiler then requires its properties in `action-properties.ts`, a handler in
-// `actions/registry.ts` (except for link faults), what it must touch in `actions/effect-rules.ts`,
-// a description in `render/format-action.ts` and a scenario step in `scenario/steps/`.
+// To add an action, declare it here, or in `sim/network/link-faults.ts` if it is a link fault. The
+// compiler then requires its properties in `action-properties.ts`, a handler in `registry.ts` (except
+// for link faults), what it must touch in `effect-rules.ts`, a description in
+// `analysis/render/format-action.ts` and a scenario step in `harness/scenario/steps/`.
 
 /**
  * An external action on a world: a fault, a client request or an operator command. A host is a

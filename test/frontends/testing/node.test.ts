@@ -189,6 +189,14 @@ describe('no vacuous pass:', () => {
         'Invalid option "on" of runApp: "a". Pass an array',
         (world) => world.runApp(() => 0, untyped({ on: 'a' })),
       ],
+      [
+        "as in start('m1', app)",
+        (world) =>
+          world.start(
+            untyped(() => {}),
+            untyped({ on: 'a' }),
+          ),
+      ],
       ['"for" does not exist here', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
       ['"explode" is neither a step type', (world) => world.apply(untyped({ explode: 'a' }))],
       [

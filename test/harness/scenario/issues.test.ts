@@ -241,6 +241,7 @@ describe('the hint', () => {
 
   test.each([
     ['cluster: 3\nbootstrap: dns', 'Move it into "cluster"'],
+    ['cluster: 3\nexpect: [{ at: 1s, response: a, ok: false }]', 'For a failure, add "exit-code"'],
     ['size: 3', 'Move it into "cluster"'],
     ['cluster: { size: 3, etcd-version: "3.5" }', 'Move it out of "cluster"'],
     ['cluster: 3\nversion: "3.5"', 'Use "etcd-version".'],
