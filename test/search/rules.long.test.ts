@@ -187,3 +187,15 @@ test('a scenario that intends a violation can be searched', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('4 of 4 as expected')])
   expect(out).toMatch(/With \d+ expectations checked only without faults/)
 })
+
+test('recovery waits for a replacement that is still in progress when the body ends', async () => {
+  const faults = { kinds: ['replace-member'], max: 1 } as const
+
+  // etcd refuses the removal in the cluster's first five seconds, and the operator repeats it.
+  const { exemptions } = await check(3, { seed: 1, runs: 10, faults }, async (world) => {
+    await world.apply({ put: { key: '/a', value: '1' }, 'allow-failure': true })
+    await world.advance('3s')
+  })
+
+  expect(exemptions).toEqual([])
+})

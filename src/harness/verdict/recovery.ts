@@ -87,7 +87,9 @@ export function recover(simulation: Simulation, check: RecoveryCheck): Simulatio
     outlastFaults(fork)
   else schedule([{ heal: true, 'allow-failure': true }])
   schedule(listRestarts(fork.scenario, check))
-  if (runAudit(fork, check.audit)) awaitRecovery(fork, () => !fork.awaitsProgress)
+  // A replacement outlasts its fault, because the machine still has to join.
+  const isSettled = () => !fork.awaitsProgress && fork.world.replacements.length === 0
+  if (runAudit(fork, check.audit)) awaitRecovery(fork, isSettled)
   return fork
 }
 
