@@ -288,7 +288,9 @@ function errorsPage(): string {
   )
 }
 
-function optionRow({ flags, description, argChoices, defaultValue }: Option): Row {
+function optionRow(option: Option): Row {
+  const { flags, description, argChoices } = option
+  const defaultValue = option.defaultValueDescription ?? option.defaultValue
   if (description === '') throw new Error(`The option ${flags} has no description.`)
   const choices = argChoices === undefined ? '' : `: ${argChoices.map(code).join(', ')}`
   const fallback = defaultValue === undefined ? '' : ` (default: ${defaultValue})`

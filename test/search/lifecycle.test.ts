@@ -1,9 +1,17 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { minutes } from '../../src/base/time.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
-import { documentFromText, edit, set } from '../../src/search/document.ts'
+import {
+  append,
+  documentFromText,
+  type Edit,
+  edit,
+  remove,
+  set,
+} from '../../src/search/document.ts'
 import { toMicros } from '../../src/search/faults/space.ts'
 import { generateCases, runGeneratedBaseline } from '../../src/search/generated.ts'
 import {
@@ -145,6 +153,31 @@ longTest('a life fails if it ends with other members than the model predicts', (
 
   expect(run(['m1', 'm2', 'm3', 'm4']).failures).toEqual([])
   expect(run(['m1', 'm2', 'm3']).failures).toMatchObject([{ signature: 'expectation members' }])
+})
+
+longTest('a known bug explains a wrong prediction, but no other failure of a life', () => {
+  const file = 'scenarios/upstream/removed-before-commit-spread.yaml'
+  const stuck = documentFromText(readFileSync(file, 'utf8'), { file, read: () => undefined })
+  const decide = (...edits: readonly Edit[]) => {
+    const document = edit(stuck, [remove(['expected-failure']), remove(['expect']), ...edits])
+    return runGeneratedBaseline(document, {}).decision
+  }
+  const at = stuck.input.duration
+
+  const predicted = decide(set(['expect'], [{ at, store: { '/a': 'absent' }, on: 'm1' }]))
+  const other = decide(append('steps', [{ at: '1s', heal: true }]))
+
+  expect(predicted.verdict).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: ['removed-before-commit-spread'],
+  })
+  expect(other.verdict.kind).toBe('failed')
+})
+
+longTest('without a quorum, no member joins beside a learner that has missed a change', () => {
+  const { run } = generateCases({ etcdVersion: '3.4', kinds: ['lifecycle'] }, '7740116').run()
+
+  expect(run.failures).toEqual([])
 })
 
 // The defects that these scenarios have shown in the simulator.

@@ -69,9 +69,9 @@ export function decideCase(
     allowViolations: allowed,
     deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
   })
-  const { verdict } = decision
-  const isModelled = model !== undefined && !options.hasGeneratedFaults
-  const failures = isModelled ? explainPredictions(simulation, decision) : decision.failures
+  // A run with faults has no expectations.
+  const hasPredictions = model !== undefined && simulation.scenario.expect.length > 0
+  const { failures, verdict } = hasPredictions ? explainPredictions(simulation, decision) : decision
 
   const isSetAside = ({ knownBug }: FailureFacts) =>
     knownBug !== undefined && !simulation.options.failOnKnownBugs
@@ -113,12 +113,15 @@ export function decideCase(
 }
 
 /** A generated scenario ends at its first wrong prediction, and its model knows no bugs of etcd. */
-function explainPredictions(simulation: Simulation, { failures }: Decision) {
-  if (failures.length === 0) return failures
+function explainPredictions(simulation: Simulation, decision: Decision): Decision {
+  const { failures } = decision
+  if (failures.length === 0) return decision
   const machines = simulation.scenario.machines.map(({ name }) => name)
   const knownBug =
     failures.find((one) => one.knownBug)?.knownBug ?? explainMissingProgress(simulation, machines)
-  return failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
+  const explained = failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
+  const verdict = toVerdict(simulation.scenario, explained, simulation)
+  return { ...decision, failures: explained, verdict }
 }
 
 const isUnsafe = ({ kind, knownBug }: FailureFacts): boolean =>

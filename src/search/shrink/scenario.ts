@@ -134,43 +134,46 @@ export async function shrinkScenario(
   const failures = [target, ...first.failures.map(first.toKeyed)] as const
   const describe = ({ input }: ScenarioDocument) =>
     `${input.steps?.length ?? 0} of ${formatCount(original.input.steps?.length ?? 0, 'step')}`
-  const limit = (share: number): ShrinkLimits<Candidate> => ({
-    signal,
-    maxTimeUs: share * maxTimeUs,
-    onProgress: (smallest, attempts) =>
-      options.onProgress?.(`${describe(smallest)} after ${attempts} attempts`),
-  })
   const reseed = (candidate: Candidate) =>
     baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
   // With an injected bug, the run without it shows whether a candidate still means the same.
   const hasBugs = first.simulation.scenario.bugs.length + (extensions.bugs?.length ?? 0) > 0
   const canReduce = hasBugs || !hasModel || main.kind === 'invariant'
   const passes = [...(hasModel ? TRIMMING_PASSES : []), ...(canReduce ? REDUCING_PASSES : [])]
+  // Each stage ends when a share of the whole time is used up.
+  const stages = [
+    { passes: hasModel ? [omitTurns] : [], until: TURNS_SHARE },
+    { passes, ...(canReduce && { reseed }), until: 1 - TIDYING_SHARE },
+    { passes: canReduce ? TIDYING_PASSES : [], until: 1 },
+  ]
   const startedAt = Date.now()
-  const shortened = await shrink(
-    original,
-    failures,
-    { ...subject, passes: hasModel ? [omitTurns] : [] },
-    limit(TURNS_SHARE),
-  )
-  const usedShare = Math.min(TURNS_SHARE, (1000 * (Date.now() - startedAt)) / (maxTimeUs || 1))
-  const reduced = await shrink(
-    shortened.smallest,
-    failures,
-    { ...subject, passes, ...(canReduce && { reseed }) },
-    limit(1 - TIDYING_SHARE - usedShare),
-  )
-  const { smallest, attempts } = await shrink(
-    reduced.smallest,
-    failures,
-    { ...subject, passes: canReduce ? TIDYING_PASSES : [] },
-    limit(TIDYING_SHARE),
-  )
+  let result: Shrunk<Candidate> = { smallest: original, attempts: 0, isMinimal: true }
+  for (const { until, ...stage } of stages.filter((one) => one.passes.length > 0)) {
+    const { attempts, isMinimal } = result
+    const next = await shrink(
+      result.smallest,
+      failures,
+      { ...subject, ...stage },
+      {
+        signal,
+        maxTimeUs: until * maxTimeUs - 1000 * (Date.now() - startedAt),
+        onProgress: (smallest, more) =>
+          options.onProgress?.(
+            `${describe(smallest)} after ${formatCount(attempts + more, 'attempt')}`,
+          ),
+      },
+    )
+    result = {
+      ...next,
+      attempts: attempts + next.attempts,
+      isMinimal: isMinimal && (next.isMinimal || until === 1),
+    }
+  }
+  const { smallest, ...outcome } = result
   return {
     ...formatDocument(edit(smallest, [statements.get(smallest) ?? stateMainFailure(first)])),
     size: describe(smallest),
-    attempts: shortened.attempts + reduced.attempts + attempts,
-    isMinimal: shortened.isMinimal && reduced.isMinimal,
+    ...outcome,
   }
 }
 

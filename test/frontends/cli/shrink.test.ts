@@ -58,12 +58,12 @@ longTest('fuzz shrinks by itself, shows progress and stops at the time limit', a
 
   expect(stopped.err).toContain('time limit reached, may not be minimal')
   expect(code).toBe(1)
-  expect(err).toMatch(/fuzz:3\.4, seed \d+: \d+ of \d+ steps? after \d+ attempts/)
+  expect(err).toMatch(/fuzz:3\.4, seed \d+: \d+ of \d+ steps? after \d+ attempts?/)
 })
 
 test.each([
   ['searching', ['--runs', '100000'], /FAILED/],
-  ['shrinking', ['--seed', '1'], / after \d+ attempts/],
+  ['shrinking', ['--seed', '1'], / after \d+ attempts?/],
 ])('a search that is interrupted while %s saves its failure', async (name, args, cue) => {
   const [events, output] = [new EventEmitter(), outputFolder(name)]
   let printed = ''

@@ -123,14 +123,18 @@ const add = (isLearner: boolean): Command => ({
   },
 })
 
-/** A new member needs a leader to start, so it must find or complete a quorum. */
+/**
+ * A new member must find or complete a quorum. It exits if it reads the member list from a peer that
+ * has missed a change, so without a quorum it starts last, and a learner stays down.
+ */
 export const start: Command = {
   needsNoQuorum: true,
-  isAbout: ({ serving, voters }, { state, isLearner }) =>
-    state === 'down' ||
-    (state === 'unstarted' &&
-      serving.length > 0 &&
-      isMajority(serving.length + Number(!isLearner), voters.length)),
+  isAbout({ hasQuorum, serving, voters }, { state, isLearner }) {
+    if (state !== 'down' && state !== 'unstarted') return false
+    if (hasQuorum || isLearner) return hasQuorum
+    const isLast = voters.every((one) => one.state !== 'down') && serving.length > 0
+    return state === 'down' || (isLast && isMajority(serving.length + 1, voters.length))
+  },
   write(life, member) {
     const { machine, state, isLearner } = member
     const hadQuorum = life.hasQuorum
