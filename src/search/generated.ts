@@ -5,6 +5,7 @@ import type { Violation } from '../analysis/invariants/invariant.ts'
 import { isStateProperty } from '../analysis/invariants/property.ts'
 import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
+import { seconds } from '../base/time.ts'
 import { isHealthy } from '../harness/engine/assertions/state.ts'
 import { Simulation } from '../harness/engine/simulation.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
@@ -27,12 +28,16 @@ import {
   onlyBaseline,
 } from './scenario-cases.ts'
 
+const SERVICE_FORMS_US = seconds(5)
+
 /** Generates the scenario of a seed, and runs its baseline. @throws {SimError} FUZZ_KIND_UNAVAILABLE. */
 export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOptions = {}): Cases {
   const { faults = {}, strategy = 'random' } = options
   validateFaultOptions(faults)
   const { input, faultsFrom, members, underFaults } = generateScenario(fuzz, seed)
-  const after = formatDuration(Math.min(faultsFrom, readTimes(faults).withinUs)) as Duration
+  // A fault during the discovery service's own bootstrap could break the service for good.
+  const firstAt = Math.max(faultsFrom, input.discovery?.members === 3 ? SERVICE_FORMS_US : 0)
+  const after = formatDuration(Math.min(firstAt, readTimes(faults).withinUs)) as Duration
   const extensions = { ...options.extensions, strict: false }
   const hasProperties = extensions.properties?.some(isStateProperty) ?? false
   const document = edit(toDocument(fuzz, input), [

@@ -180,6 +180,18 @@ longTest('without a quorum, no member joins beside a learner that has missed a c
   expect(run.failures).toEqual([])
 })
 
+longTest.each<[string, EtcdVersion, string, string | undefined]>([
+  ['a stop that could wait for a lost peer', '3.4', '7400124', undefined],
+  ['a fault that could hit the bootstrap of the discovery service', '0.4', '7400076', undefined],
+  ['a key that a known bug keeps from expiring', '0.4', '7400258', 'snapshot-drops-pending-write'],
+  ['a member that panics at each restart', '0.4', '7400454', 'snapshot-installed-again'],
+])('%s raises no false alarm', (_, etcdVersion, seed, bug) => {
+  const { run, exemptions } = generateCases({ etcdVersion }, seed).run()
+
+  expect(run.verdict.kind).not.toBe('failed')
+  expect(exemptions).toEqual(bug === undefined ? [] : [{ kind: 'set-aside', bug }])
+})
+
 // The defects that these scenarios have shown in the simulator.
 
 longTest('a member joins after more exchanges than there are timer keys', () => {

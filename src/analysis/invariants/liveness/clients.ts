@@ -16,6 +16,7 @@ function listNextExpiries({ world, now, v3 }: Sample, { machine, view }: SteadyM
   const keys = (view.nextExpiry ? [view.nextExpiry] : []).map(({ path, expirationUs }) => ({
     key: `${path} ${expirationUs}`,
     due: `delete the key ${path}`,
+    data: { keys: [path] },
     leftUs: expirationUs - wallClockAt(clock, now, world.worldConfig.startUs),
   }))
   // These deadlines come from the model of the v3 API, and not from the member's own timers.
@@ -42,10 +43,9 @@ export const ttlExpires: LivenessInvariant = {
       const near = expiries.filter(({ leftUs }) => leftUs <= SOON_US)
       if (near.length === 0 || !sample.asWorkingLeader(member)) return []
       const because = 'its TTL has elapsed, and the leader is connected to a majority'
-      return near.map(({ key, due, leftUs }) => ({
+      return near.map(({ leftUs, ...expiry }) => ({
+        ...expiry,
         member,
-        key,
-        due,
         because,
         isAhead: leftUs > 0,
       }))

@@ -64,11 +64,16 @@ function findCause(run: RunView, failure: FailureFacts): string | undefined {
     .filter((machine) => !run.world.membership.current.members.includes(machine))
   if (at === run.now && absent?.length && asserts(({ kind }) => kind === 'members'))
     return explainMissingProgress(run, absent)
-  // A v3 history that is not linearizable has the cause of the violation that showed it.
+  // A history that is not linearizable has the cause of the violation that shows the same anomaly.
+  const isSame = (other: FailureFacts['data']) =>
+    data?.machines
+      ? other?.machines === data.machines
+      : other?.keys?.some((key) => data?.keys?.includes(key))
   const anomaly =
     asserts(({ kind }) => kind === 'linearizable') &&
-    run.violations().find((one) => data?.machines && one.data?.machines === data.machines)
-  if (anomaly) return explainFailure(run, describeViolation(anomaly)).knownBug
+    run.violations().find((one) => isSame(one.data))
+  const shared = anomaly && explainFailure(run, describeViolation(anomaly)).knownBug
+  if (shared) return shared
   return listRules(run).find(({ explains }) => explains?.(run, failure))?.name
 }
 

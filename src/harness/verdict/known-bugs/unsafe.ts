@@ -40,6 +40,7 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
     name: 'snapshot-installed-again',
     affects: (version) => version === '0.4',
     explains: isRollbackAfterRejoin,
+    findVictims: findMembersPanickingAfterRejoin,
   },
   {
     name: 'snapshot-drops-pending-write',
@@ -294,7 +295,10 @@ function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
  */
-function isRollbackAfterRejoin(run: RunView, failure: FailureFacts): boolean {
+function isRollbackAfterRejoin(
+  run: RunView,
+  failure: Pick<FailureFacts, 'name' | 'data' | 'at' | 'expectation'>,
+): boolean {
   const { name, data, at, expectation } = failure
   const snapshots = recordsOf(run, 'raft.snapshot-sent')
   const readsStore =
@@ -315,5 +319,14 @@ function isRollbackAfterRejoin(run: RunView, failure: FailureFacts): boolean {
     return recordsOf(run, 'etcd.failed', peerMachine).some(
       (panic) => panic.t === at && panic.event.error.includes('slice bounds'),
     )
+  })
+}
+
+/** Returns the machines whose etcd has last ended with that panic, which each restart repeats. */
+function findMembersPanickingAfterRejoin(run: RunView): readonly string[] {
+  return run.machines().flatMap(({ name }) => {
+    const panic = recordsOf(run, 'etcd.failed', name).at(-1)
+    if (panic === undefined || run.members().some(({ machine }) => machine === name)) return []
+    return isRollbackAfterRejoin(run, { name: 'exit', at: panic.t }) ? name : []
   })
 }

@@ -312,7 +312,11 @@ const restart: Command = {
       life.do({ discovery: 'refusing', duration: '15s' })
       for (const machine of machines) endRegistration(life, machine)
     } else for (const machine of machines) startRegistration(life, machine)
-    const fault = random.pick([{ stop: machines }, { crash: machines }])
+    const mayHang = !setup.stopsBesideLostPeer && running.length < life.members.length
+    const fault = random.pick([
+      mayHang ? { crash: machines } : { stop: machines },
+      { crash: machines },
+    ])
     life.do({ ...fault, duration: '2s' }, 2 + BOOT + 2 * ELECTION)
     if (setup.hasV3Api && setup.hasToken)
       life.expectNoneSince(start, { kind: 'discovery.peers-listed', machine: machines })

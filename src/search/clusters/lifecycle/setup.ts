@@ -72,6 +72,7 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
     // The model cannot predict the known bugs of the releases that lack these fixes.
     keepsLearnerOnUpdate: hasV3Api && profileOf({ etcdVersion: version }).keepsLearnerOnUpdate,
     forcesOutLearners: hasV3Api && profileOf({ etcdVersion: version }).forcesOutLearners,
+    stopsBesideLostPeer: !hasV3Api || profileOf({ etcdVersion: version }).limitsVersionRequests,
     previousVersion: previousVersionOf(version),
     size,
     flags,
