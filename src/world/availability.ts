@@ -10,7 +10,7 @@ import { isDiscoveryHost } from './host-roles.ts'
 import type { Membership } from './membership.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceEvent } from './trace-record.ts'
-import { listRunningMembers, type RunningMember } from './view.ts'
+import { listMembersOf, listRunningMembers, type RunningMember } from './view.ts'
 
 /** A period in which the cluster could not commit a write. */
 export interface Outage {
@@ -26,7 +26,7 @@ export interface Outage {
 
 /** The events, apart from actions and processes, after which the availability may have changed. */
 const CHANGE_KIND =
-  /^(fault\.|machine\.|member\.|standby\.|cluster\.|raft\.became-(leader|follower))/
+  /^(fault\.|machine\.|member\.|standby\.|cluster\.(?!join-failed)|raft\.became-(leader|follower))/
 
 export class Availability {
   /** The outages since the cluster first had a leader, oldest first. */
@@ -50,7 +50,10 @@ export class Availability {
   update(core: Core, membership: Membership): void {
     if (!this.mayHaveChanged || membership.current.clusterId === null) return
     this.mayHaveChanged = false
-    const lacks = findLack(core, membership)
+    // The listed machines usually suffice, and there may be a thousand others.
+    const lacks =
+      findLack(core, membership, listMembersOf(core, membership.current.voters)) &&
+      findLack(core, membership, listRunningMembers(core))
     this.hasHadLeader ||= lacks === undefined
     const last = this.outages.at(-1)
     const open = last?.until === null ? last : undefined
@@ -64,13 +67,17 @@ export class Availability {
   }
 }
 
-function findLack(core: Core, { current, voterIds }: Membership): Outage['lacks'] | undefined {
+function findLack(
+  core: Core,
+  { current, voterIds }: Membership,
+  members: readonly RunningMember[],
+): Outage['lacks'] | undefined {
   // A member of etcd 0.4 is a voter before it has received the log, which has the cluster ID.
   const isVoter = ({ view: { id, name, clusterId, role } }: RunningMember) =>
     voterIds.includes(id ?? name) &&
     role !== 'standby' &&
     (clusterId === null ? role !== 'discovering' : clusterId === current.clusterId)
-  const voters = listRunningMembers(core)
+  const voters = members
     .filter(isVoter)
     .filter(({ machine }) => !core.machineByName(machine).paused)
   const connectivity = new Connectivity(core)

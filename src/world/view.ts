@@ -152,15 +152,29 @@ export function listRunningMembers(
   core: Core,
   views?: ReadonlyMap<Process, MemberView>,
 ): readonly RunningMember[] {
+  const running = [...core.processes.values()].filter(({ status }) => status === 'running')
+  return listMembersAmong(core, running, views)
+}
+
+/** Like `listRunningMembers`, for some machines. */
+export function listMembersOf(core: Core, machines: readonly string[]): readonly RunningMember[] {
+  const numbers = new Set(machines.map((name) => core.machineByName(name).number))
+  const running: Process[] = []
+  for (const process of core.processes.values())
+    if (process.status === 'running' && numbers.has(process.machine)) running.push(process)
+  return listMembersAmong(core, running)
+}
+
+function listMembersAmong(
+  core: Core,
+  processes: readonly Process[],
+  views?: ReadonlyMap<Process, MemberView>,
+): readonly RunningMember[] {
   const members: RunningMember[] = []
-  for (const { config, number, name } of core.machines) {
-    if (config === null) continue
-    for (const process of core.processes.values()) {
-      if (process.machine !== number || process.status !== 'running') continue
-      const view = views?.get(process) ?? inspect(core, process)
-      if (view === undefined) continue
-      members.push({ machine: name, program: process.program, view })
-    }
+  for (const process of processes.toSorted((a, b) => a.machine - b.machine)) {
+    const { config, name } = core.machine(process.machine)
+    const view = config === null ? undefined : (views?.get(process) ?? inspect(core, process))
+    if (view !== undefined) members.push({ machine: name, program: process.program, view })
   }
   return members
 }
