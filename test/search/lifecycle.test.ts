@@ -22,7 +22,7 @@ import {
 } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
-import { listSeeds, runText } from './subjects.ts'
+import { listSeeds, nameExemptions, runText } from './subjects.ts'
 
 /** Returns the first life that mentions `text`. */
 function findLife(etcdVersion: EtcdVersion, text: string | RegExp) {
@@ -183,6 +183,7 @@ longTest('without a quorum, no member joins beside a learner that has missed a c
 longTest.each<[string, EtcdVersion, string, string | undefined]>([
   ['a stop that could wait for a lost peer', '3.4', '7400124', undefined],
   ['a fault that could hit the bootstrap of the discovery service', '0.4', '7400076', undefined],
+  ['a permanent pause that a power loss ends', '0.4', '8200114', undefined],
   ['a key that a known bug keeps from expiring', '0.4', '7400258', 'snapshot-drops-pending-write'],
   ['a member that panics at each restart', '0.4', '7400454', 'snapshot-installed-again'],
 ])('%s raises no false alarm', (_, etcdVersion, seed, bug) => {
@@ -190,6 +191,28 @@ longTest.each<[string, EtcdVersion, string, string | undefined]>([
 
   expect(run.verdict.kind).not.toBe('failed')
   expect(exemptions).toEqual(bug === undefined ? [] : [{ kind: 'set-aside', bug }])
+})
+
+longTest.each<[string, EtcdVersion, string, string]>([
+  ['a step that hangs for a known bug', '3.6', '63005094', 'removed-before-commit-spread'],
+  ['a leader that stops while two members are off', '3.6', '63007185', ''],
+  [
+    'a moved member that follows a leader but needs a snapshot',
+    '3.7',
+    '64009099',
+    'readdressed off removed',
+  ],
+])('in a lifecycle, %s raises no false alarm', (_, etcdVersion, seed, exemptions) => {
+  const result = generateCases({ etcdVersion, kinds: ['lifecycle'] }, seed).run()
+
+  expect(result.run.verdict.kind).not.toBe('failed')
+  expect(nameExemptions(result)).toBe(exemptions)
+})
+
+longTest('a machine that is cut off for ever from its only peer does not have to join', () => {
+  const { run } = generateCases({ etcdVersion: '0.4', kinds: ['bootstrap'] }, '7900352').run()
+
+  expect(run.failures).toEqual([])
 })
 
 // The defects that these scenarios have shown in the simulator.

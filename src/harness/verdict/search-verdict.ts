@@ -9,6 +9,7 @@
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { ms, type SimTime } from '../../base/time.ts'
+import { isFault } from '../../world/actions/action-properties.ts'
 import { checkRunLinearizability } from '../engine/assertions/linearizable.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
@@ -28,13 +29,7 @@ import {
   toVerdict,
   type VerdictOptions,
 } from './verdict.ts'
-import {
-  hasPermanentFault,
-  listUnhealthyWaivers,
-  listWaivers,
-  type Waiver,
-  waiveRecovery,
-} from './waivers.ts'
+import { listUnhealthyWaivers, listWaivers, type Waiver, waiveRecovery } from './waivers.ts'
 
 export interface CaseDecision extends Decision {
   /** The failures that only a search looks for. They are among `failures` too. */
@@ -117,8 +112,14 @@ function explainPredictions(simulation: Simulation, decision: Decision): Decisio
   const { failures } = decision
   if (failures.length === 0) return decision
   const machines = simulation.scenario.machines.map(({ name }) => name)
+  // A step without a response fails only at the end, when later steps may have removed the cause.
+  const sentAt = Math.min(
+    ...failures.map(({ name, at }) => simulation.stepMonitor.outcomeOf(name)?.sentAt ?? at),
+  )
   const knownBug =
-    failures.find((one) => one.knownBug)?.knownBug ?? explainMissingProgress(simulation, machines)
+    failures.find((one) => one.knownBug)?.knownBug ??
+    explainMissingProgress(simulation, machines) ??
+    explainMissingProgress(rewind(simulation, sentAt), machines)
   const explained = failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
   const verdict = toVerdict(simulation.scenario, explained, simulation)
   return { ...decision, failures: explained, verdict }
@@ -241,7 +242,10 @@ function checkMembers(simulation: Simulation, { model }: Baseline): readonly Sea
   const { members } = model
   if (simulation.world.startedWorkloads.some(({ isFinished }) => !isFinished)) return []
   const isExact = listLastingChanges(simulation).join() === model.changes.join()
-  if (!isExact || hasPermanentFault(simulation)) return []
+  // A power loss ends a permanent pause, but etcd 0.4 may have replaced the member by then.
+  const applied = recordsOf(simulation, 'action.applied')
+  if (!isExact || applied.some(({ event }) => isFault(event.action) && event.action.lastsForever))
+    return []
   // Each election restarts the delay after which etcd 0.4 removes a member. `active-size-restored` checks that.
   if (listWaivers(simulation, actual).some(({ cause }) => cause === 'off')) return []
   const fork = simulation.fork()

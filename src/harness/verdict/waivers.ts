@@ -2,6 +2,7 @@
 // one run, and compares nothing.
 
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
+import { portOf } from '../../base/address.ts'
 import { isMajority } from '../../base/majority.ts'
 import type { SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
@@ -35,12 +36,17 @@ export function readReconfiguration(simulation: Simulation, action: Action) {
 /** Lists the machines, among these, that a step has left unable to work by now. */
 export function listWaivers(simulation: Simulation, machines: readonly string[]): Waiver[] {
   const { leader } = clusterStatus(listActiveMembers(simulation))
-  const peers = leader ? [leader.machine] : simulation.world.membership.current.voters
+  const { members, voters } = simulation.world.membership.current
+  // A machine that has yet to join may know only one of the voters.
+  const listPeers = (machine: string) =>
+    leader && members.includes(machine) ? [leader.machine] : voters
   const isCutOff = (machine: string) =>
     simulation.world.activeFaults.some(
       ({ action }) =>
         disturbs(action, machine, machine) ||
-        peers.some((peer) => disturbs(action, machine, peer) && !disturbs(action, peer, peer)),
+        listPeers(machine).some(
+          (peer) => disturbs(action, machine, peer) && !disturbs(action, peer, peer),
+        ),
     )
   // Only a step starts etcd where nothing has tried to yet, or on a machine without systemd.
   const problems = simulation.healthProblems() ?? []
@@ -54,9 +60,25 @@ export function listWaivers(simulation: Simulation, machines: readonly string[])
   return [...new Set(machines)].flatMap((machine) => {
     if (simulation.machine(machine)?.power === 'off') return { machine, cause: 'off' }
     if (isCutOff(machine)) return { machine, cause: 'cut-off' }
+    if (hasLeftListedPort(simulation, machine)) return { machine, cause: 'readdressed' }
     const cause = findLastingChange(simulation, machine, simulation.now)
     return cause || awaitsStep(machine) ? { machine, cause: cause ?? 'off' } : []
   })
+}
+
+/**
+ * Returns true if a member no longer listens on the peer port at which it is listed. It can still follow
+ * a leader over the streams that it opens itself, but cannot receive a snapshot.
+ */
+function hasLeftListedPort(simulation: Simulation, machine: string): boolean {
+  const listed = listActiveMembers(simulation)
+    .find((member) => member.machine === machine)
+    ?.view.members.find((entry) => simulation.world.membership.machineOf(entry) === machine)
+  if (listed === undefined) return false
+  const wasListening = recordsOf(simulation, 'etcd.configured', machine).map(({ event }) =>
+    event.peerListen.map(portOf).includes(portOf(listed.peerUrl)),
+  )
+  return wasListening.includes(true) && wasListening.at(-1) === false
 }
 
 const listUnhealthy = (simulation: Simulation): readonly string[] =>
@@ -70,7 +92,7 @@ export const listUnhealthyWaivers = (simulation: Simulation): readonly Waiver[] 
       (cause !== 'cut-off' && !isDisturbedForever(simulation.world.activeFaults, machine, machine)),
   )
 
-export const hasPermanentFault = (simulation: Simulation): boolean =>
+const hasPermanentFault = (simulation: Simulation): boolean =>
   simulation.world.activeFaults.some(({ action }) => action.lastsForever)
 
 /**

@@ -438,7 +438,8 @@ const stopLeader: Command = {
     const start = life.now
     life.do({ stop: 'leader', duration: '3s' }, 0.5)
     life.expectSince(start, { event: { kind: 'raft.became-leader' } })
-    life.wait(2.5)
+    // Before it exits, it finishes asking each member for its version, and waits for those that are off.
+    life.wait(2.5 + 2 * (life.members.length - life.running.length))
     life.expectSince(start, { event: { kind: 'machine.powered-off' } })
     life.wait(BOOT + ELECTION)
   },
