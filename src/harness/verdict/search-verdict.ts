@@ -242,7 +242,7 @@ function checkMembers(simulation: Simulation, { model }: Baseline): readonly Sea
   const { members } = model
   if (simulation.world.startedWorkloads.some(({ isFinished }) => !isFinished)) return []
   const isExact = listLastingChanges(simulation).join() === model.changes.join()
-  // A power loss ends a permanent pause, but etcd 0.4 may have replaced the member by then.
+  // A permanent fault counts even if a reboot has ended it: etcd 0.4 may have replaced its member.
   const applied = recordsOf(simulation, 'action.applied')
   if (!isExact || applied.some(({ event }) => isFault(event.action) && event.action.lastsForever))
     return []

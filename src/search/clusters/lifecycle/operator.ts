@@ -438,7 +438,7 @@ const stopLeader: Command = {
     const start = life.now
     life.do({ stop: 'leader', duration: '3s' }, 0.5)
     life.expectSince(start, { event: { kind: 'raft.became-leader' } })
-    // Before it exits, it finishes asking each member for its version, and waits for those that are off.
+    // The leader exits only after its version requests, which take 2 s for each member that is off.
     life.wait(2.5 + 2 * (life.members.length - life.running.length))
     life.expectSince(start, { event: { kind: 'machine.powered-off' } })
     life.wait(BOOT + ELECTION)
