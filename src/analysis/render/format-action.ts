@@ -30,6 +30,13 @@ const SERVICE_STATES = {
   'unknown-host': 'has no DNS record',
 } as const
 
+const SLOWED = {
+  disk: 'disk latency',
+  wal: 'the latency of the WAL',
+  database: 'the latency of the database',
+  defrag: 'the duration of a defragmentation',
+} as const
+
 const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   'partition-oneway': {
     shows: 'note',
@@ -77,7 +84,8 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   },
   'slow-disk': {
     shows: 'note',
-    format: ({ machine, byUs }) => `disk latency on ${machine} increases by ${formatElapsed(byUs)}`,
+    format: ({ machine, byUs, file }) =>
+      `${SLOWED[file ?? 'disk']} on ${machine} increases by ${formatElapsed(byUs)}`,
   },
   'full-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is full` },
   pause: { shows: 'lane', format: formatCommand },

@@ -1,7 +1,15 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
+import type { Micros } from '../../base/time.ts'
 
 /** Sequence number of a write on one disk, starting at 1. */
 export type WriteId = number
+
+/**
+ * The files of etcd that a `slow-disk` fault tells apart: the write-ahead log, the backend database,
+ * and the copy of that database that a defragmentation writes.
+ */
+export const DISK_FILES = ['wal', 'database', 'defrag'] as const
+export type DiskFile = (typeof DISK_FILES)[number]
 
 /**
  * A machine's disk as seen by a program. Records and values are immutable and shared by reference.
@@ -32,6 +40,11 @@ export interface Disk {
    * Starts an fsync of all earlier writes. A `synced` input follows after the disk's fsync latency.
    */
   sync(): WriteId
+  /**
+   * Starts an fsync of a file that is written with `commit`. Returns the microseconds that the caller
+   * has to wait for it, which is 0 on a healthy disk.
+   */
+  beginFsync(file: Exclude<DiskFile, 'wal'>): Micros
   /** Returns the records of a log file in order; empty if the file does not exist. */
   records(file: string): readonly object[]
   /** Returns the content of a file written by `replace`; undefined if the file does not exist. */

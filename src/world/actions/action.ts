@@ -4,6 +4,7 @@ import type { KeyRequest } from '../../etcd/client/key-request.ts'
 import type { WorkloadConfig } from '../../etcd/workload/config.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
+import type { DiskFile } from '../../sim/host/disk.ts'
 import type { Expirable } from '../../sim/host/member-view.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { DnsFault } from '../../sim/network/dns-fault.ts'
@@ -98,8 +99,13 @@ export type Fault = (
    * ended, the machine joins again as with `join`, but without a timeout.
    */
   | { readonly kind: 'replace-member'; readonly machine: string }
-  /** Adds `byUs` to the latency of every fsync on a machine. */
-  | { readonly kind: 'slow-disk'; readonly machine: string; readonly byUs: Micros }
+  /** Adds `byUs` to the latency of every fsync of `file`. Default: the WAL and the database. */
+  | {
+      readonly kind: 'slow-disk'
+      readonly machine: string
+      readonly byUs: Micros
+      readonly file?: DiskFile
+    }
   /** Makes a machine's disk too full to create a file. Only simulated for etcd 3.x. */
   | { readonly kind: 'full-disk'; readonly machine: string }
   /** Freezes all processes of a machine. Has no effect if the machine is off. */

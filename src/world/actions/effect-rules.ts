@@ -38,6 +38,13 @@ const impossible = (reason: string): InitialEffect => now(0, reason)
 /** For an action that always takes effect, or whose failure is reported as an event. */
 const always = (): InitialEffect => now(1, '')
 
+const NOTHING_WRITTEN = {
+  disk: 'wrote nothing to its disk',
+  wal: 'wrote nothing to its WAL',
+  database: 'committed nothing to its database',
+  defrag: 'started no defragmentation',
+} as const
+
 const RULES: {
   readonly [K in Action['kind']]: (core: Core, action: Of<K>) => InitialEffect
 } = {
@@ -120,8 +127,8 @@ const RULES: {
   expire: (core, { target }) =>
     now(listExpiringProcesses(core, target).length, NOTHING_TO_EXPIRE[target.kind]),
 
-  'slow-disk': (core, { machine }) =>
-    later(`${machine} wrote nothing to its disk${whileActive(core, [machine])}`),
+  'slow-disk': (core, { machine, file }) =>
+    later(`${machine} ${NOTHING_WRITTEN[file ?? 'disk']}${whileActive(core, [machine])}`),
   'full-disk': (_, { machine }) =>
     later(
       `no etcd 3.x on ${machine} started or saved a snapshot while the disk was full, and other writes go to files that exist`,

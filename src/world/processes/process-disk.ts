@@ -1,6 +1,7 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
+import type { Micros } from '../../base/time.ts'
 import type { StoredDisk } from '../../machine/init/disk.ts'
-import type { Disk, WriteId } from '../../sim/host/disk.ts'
+import type { Disk, DiskFile, WriteId } from '../../sim/host/disk.ts'
 import { eventRank, WRITE_EVENT } from '../../sim/kernel/event-priority.ts'
 import type { Fault } from '../actions/action.ts'
 import type { Core } from '../core.ts'
@@ -10,7 +11,13 @@ import type { Process } from './processes.ts'
 /** A process, and the program whose files it accesses. */
 type DiskUser = Pick<Process, 'id' | 'program'>
 
-type DiskFault = Extract<Fault, { readonly kind: 'slow-disk' | 'full-disk' }>
+type DiskFaultKind = 'slow-disk' | 'full-disk'
+type DiskFault<K extends DiskFaultKind> = Extract<Fault, { readonly kind: K }> & {
+  readonly machine: string
+}
+
+const slowsFile = (fault: DiskFault<'slow-disk'>, file: DiskFile): boolean =>
+  fault.file === undefined ? file !== 'defrag' : fault.file === file
 
 /** A process's view of its machine's disk. */
 export class ProcessDisk implements Disk {
@@ -84,18 +91,25 @@ export class ProcessDisk implements Disk {
     const { from, to } = this.core.worldConfig.network.fsyncLatency
     if (this.syncStream < 0) this.syncStream = this.core.prng.stream(`sync ${this.machine.name}`)
     const latencyUs = this.core.prng.between(this.syncStream, from, to)
-    let at = this.core.now + latencyUs
-    if (this.core.faults.length > 0) for (const { byUs } of this.meetFaults('slow-disk')) at += byUs
+    const at = this.core.now + latencyUs + this.beginFsync('wal')
     this.core.queue.push(at, eventRank(WRITE_EVENT, this.process.id), upTo, null, this.core.cause)
     return upTo
   }
 
+  beginFsync(file: DiskFile): Micros {
+    if (this.core.faults.length === 0) return 0
+    const faults = this.meetFaults('slow-disk', (fault) => slowsFile(fault, file))
+    return faults.reduce((sumUs, { byUs }) => sumUs + byUs, 0)
+  }
+
   /** Returns this disk's active faults of one kind, and counts an operation for each. */
-  private meetFaults<K extends DiskFault['kind']>(
+  private meetFaults<K extends DiskFaultKind>(
     kind: K,
-  ): readonly Extract<DiskFault, { kind: K }>[] {
-    const isMet = (fault: Fault): fault is Extract<DiskFault, { kind: K }> =>
-      fault.kind === kind && 'machine' in fault && fault.machine === this.machine.name
+    applies: (fault: DiskFault<K>) => boolean = () => true,
+  ): readonly DiskFault<K>[] {
+    const isOfKind = (fault: Fault): fault is DiskFault<K> => fault.kind === kind
+    const isMet = (fault: Fault): fault is DiskFault<K> =>
+      isOfKind(fault) && fault.machine === this.machine.name && applies(fault)
     this.core.effects.countActive(isMet)
     return this.core.faults.map(({ action }) => action).filter(isMet)
   }

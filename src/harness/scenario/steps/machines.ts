@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { DISK_FILES } from '../../../sim/host/disk.ts'
 import type { Action, MachineChange } from '../../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../../world/app-call.ts'
 import { createIssue } from '../errors/issues.ts'
@@ -324,19 +325,32 @@ export const MACHINE_STEPS = {
   }),
   'slow-disk': defineFaultStep({
     schema: z
-      .strictObject({ machine: targetMachines, by: durationSchema.describe('The added latency.') })
-      .describe('Adds latency to every fsync on a machine.'),
-    resolve(step, { machine: names, by }) {
+      .strictObject({
+        machine: targetMachines,
+        by: durationSchema.describe('The added latency.'),
+        file: z
+          .enum(DISK_FILES)
+          .optional()
+          .describe(
+            'Slows only the `wal`, only the `database`, whose commits have two fsyncs each, or only the copy that a `defrag` writes, so that a defragmentation takes `by` longer. Only etcd 3.x has the last two. Default: the WAL and the database.',
+          ),
+      })
+      .describe(
+        'Adds latency to the fsyncs on a machine. An fsync that has begun keeps its whole delay when the fault ends.',
+      ),
+    resolve(step, { machine: names, by, file }) {
       const byUs = resolveDuration(step.context, [...step.path, 'by'], by)
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'slow-disk',
         machine,
         byUs,
+        ...(file === undefined ? {} : { file }),
       }))
     },
-    serialize: ({ machine, byUs }: ActionOfKind<'slow-disk'>) => ({
+    serialize: ({ machine, byUs, file }: ActionOfKind<'slow-disk'>) => ({
       machine,
       by: formatDuration(byUs),
+      ...(file === undefined ? {} : { file }),
     }),
   }),
   'full-disk': defineFaultStep(
