@@ -168,6 +168,7 @@ export class Lab {
         rewrite: unsupported,
         flush: unsupported,
         sync: unsupported,
+        beginFsync: unsupported,
         records: unsupported,
         value: unsupported,
         remove: unsupported,
