@@ -43,6 +43,9 @@ events:
   cluster.created: A member bootstrapped a cluster with a new ID.
   cluster.bootstrapped: A member of etcd 3.x bootstrapped a cluster together with the other initial members.
   membership.applied: A member applied a membership change.
+  membership.queued: A committed membership change waits in a member's apply queue, because its backend is busy.
+  backend.blocked: A `commit` of the database, a `defrag` or saving a `snapshot` has kept a member from applying entries for an election timeout.
+  backend.unblocked: A blocked member applies entries again. `lengthUs` includes the first election timeout.
   cluster.join-accepted: The cluster accepted a member's request to join.
   cluster.join-failed: A request to join through the peer `via` failed.
   cluster.id-learned: A member learned its cluster ID from the Raft log.

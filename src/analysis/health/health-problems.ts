@@ -20,6 +20,7 @@ export interface HealthProblem {
    * - `no-leader`, `lagging`: it follows no leader, or not the current one in its term.
    * - `starting`: it follows the leader, but does not serve clients yet.
    * - `cut-off`: the network drops its traffic to or from the leader.
+   * - `blocked`: its backend has waited for the disk for an election timeout, so it applies nothing.
    * - `alarm`: it refuses writes because of a NOSPACE or CORRUPT alarm.
    * - `separate-cluster`: it is in another cluster than the rest.
    * - `learner`: it has not been promoted.
@@ -33,6 +34,7 @@ export interface HealthProblem {
     | 'lagging'
     | 'starting'
     | 'cut-off'
+    | 'blocked'
     | 'alarm'
     | 'separate-cluster'
     | 'learner'
@@ -81,6 +83,7 @@ function classifyMember(
 ): HealthProblem['kind'] | undefined {
   const { view } = member
   if (view.role === 'proxy') return 'proxy'
+  if (view.isBlocked) return 'blocked'
   if (leader === undefined || view.leader === '') return 'no-leader'
   const isOtherLeader = view.role === 'leader' && member !== leader
   if (view.clusterId !== null && view.clusterId !== leader.view.clusterId) return 'separate-cluster'
@@ -110,6 +113,7 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   lagging: (names) => `etcd on ${names} does not follow the current leader`,
   starting: (names) => `etcd on ${names} does not serve clients yet`,
   'cut-off': (names) => `the network separates ${names} from the leader`,
+  blocked: (names) => `the backend of ${names} is blocked`,
   alarm: (names) => `an alarm blocks writes on ${names}`,
   'separate-cluster': (names) => `etcd on ${names} is outside the cluster of the rest`,
   learner: (names) => `the learner on ${names} does not vote or serve writes`,

@@ -33,6 +33,12 @@ export const KNOWN_BUGS = {
     'a new leader that is the only voter serves linearizable reads before it has committed an entry of its own term, although its commit index may be outdated',
   'transfer-before-change-applied':
     'the target of a leadership transfer campaigns although it has not applied a committed membership change, and so counts the votes of outdated voters',
+  'leader-commits-with-old-voters':
+    'a leader that lags in applying tells Raft that a queued membership change is applied, so it accepts another change or campaigns, and still counts its old voters',
+  'change-applied-after-snapshot':
+    'a member that lags in applying gives Raft an old membership change after Raft has restored a newer snapshot, and keeps the wrong voters (suspected in etcd issue 11510)',
+  'queued-revokes-outlive-leader':
+    'a leader revokes 16 expired leases at a time, and goes on with the others after it was deposed, although its successor has renewed them',
   'watch-misses-compacted-deletion':
     'a watcher does not receive a deletion at exactly the compacted revision (etcd issue 18089)',
   'progress-overtakes-events':

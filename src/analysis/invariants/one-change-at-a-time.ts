@@ -1,12 +1,16 @@
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
+import type { KnownBugName } from './known-bugs.ts'
 import { memberKey } from './running-members.ts'
 
 interface MemberLog {
   /** The term in which the member is the leader, or 0. */
   readonly ledTerm: number
-  /** The membership change that the member has appended but not applied yet. */
-  readonly pending?: { readonly index: number; readonly seq: number }
+  /**
+   * The membership change that the member has appended but not applied yet. `isQueued` once it is
+   * committed, and waits in the apply queue.
+   */
+  readonly pending?: { readonly index: number; readonly seq: number; readonly isQueued?: true }
 }
 
 interface State {
@@ -25,7 +29,8 @@ const CHANGES: ReadonlySet<string> = new Set([
 /**
  * The majorities of two configurations overlap only if they differ by one member. A leader that
  * accepts a second change before it has applied the first gives up that guarantee, so this is a
- * violation even if no data is lost in the run.
+ * violation even if no data is lost in the run. Real etcd does it if the first change is committed
+ * but still queued, and never while that change is uncommitted.
  *
  * Source: Raft thesis, section 4.1; etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
  */
@@ -38,6 +43,7 @@ export const oneChangeAtATime: BuiltInInvariant<State> = {
     'raft.became-follower',
     'raft.appended',
     'raft.applied',
+    'membership.queued',
     'raft.snapshot-restored',
     'cluster.bootstrapped',
   ],
@@ -60,6 +66,8 @@ function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violati
   else if (event.kind === 'raft.snapshot-restored') state.logs.set(member, { ledTerm })
   else if (event.kind === 'raft.applied' && pending !== undefined && event.index >= pending.index)
     state.logs.set(member, { ledTerm })
+  else if (event.kind === 'membership.queued' && event.index === pending?.index)
+    state.logs.set(member, { ledTerm, pending: { ...pending, isQueued: true } })
   if (event.kind !== 'raft.appended') return undefined
   // Appending an entry at or below the index of the pending change means that the log was
   // truncated, which discarded that change.
@@ -79,5 +87,6 @@ function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violati
     at: t,
     seq,
     causes: normalizeCauses(earlier.seq, seq),
+    ...(earlier.isQueued && { knownBug: 'leader-commits-with-old-voters' satisfies KnownBugName }),
   }
 }

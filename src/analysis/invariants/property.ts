@@ -14,12 +14,21 @@ import type { Invariant } from './invariant.ts'
 export interface MemberState
   extends Pick<
     MemberView,
-    'name' | 'role' | 'isLearner' | 'term' | 'clusterId' | 'members' | 'commitIndex'
+    | 'name'
+    | 'role'
+    | 'isLearner'
+    | 'term'
+    | 'clusterId'
+    | 'members'
+    | 'commitIndex'
+    | 'appliedIndex'
   > {
   /** The machine that the process runs on, such as "m1". */
   readonly machine: string
   /** The member ID in hexadecimal. Null for etcd 0.4, for a proxy, and until Raft has started. */
   readonly id: string | null
+  /** True once the member's backend has kept it from applying entries for an election timeout. */
+  readonly isBlocked: boolean
   /** The values of the v2 and v3 keys, of which v3 takes precedence. Reading this copies them all. */
   readonly keys: ReadonlyMap<string, string>
 }

@@ -35,6 +35,7 @@ const SLOWED = {
   wal: 'the latency of the WAL',
   database: 'the latency of the database',
   defrag: 'the duration of a defragmentation',
+  snapshot: 'the time to save a snapshot',
 } as const
 
 const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {

@@ -263,7 +263,7 @@ const VERSION_REFUSALS = {
 
 type ClusterEvent =
   | Of<'server' | 'cluster' | 'member' | 'membership' | 'standby' | 'proxy'>
-  | Of<'raft'>
+  | Of<'raft' | 'backend'>
 
 function formatClusterEvent(event: ClusterEvent): string {
   switch (event.kind) {
@@ -278,6 +278,12 @@ function formatClusterEvent(event: ClusterEvent): string {
       return `changes the cluster version from ${event.previousVersion} to ${event.clusterVersion}`
     case 'membership.applied':
       return `applies the membership change at index ${event.index}`
+    case 'membership.queued':
+      return `cannot apply the committed membership change at index ${event.index} yet`
+    case 'backend.blocked':
+      return `is blocked by ${BLOCKING_WORK[event.by]}, and applies nothing`
+    case 'backend.unblocked':
+      return `applies entries again after ${formatElapsed(event.lengthUs)}`
     case 'cluster.join-accepted':
       return `joins the cluster through ${event.via}`
     case 'cluster.join-failed':
@@ -345,6 +351,12 @@ function formatRaftEvent(event: Of<'raft'>): string {
       return unreachable(event)
   }
 }
+
+const BLOCKING_WORK = {
+  commit: 'a commit of its database',
+  defrag: 'a defragmentation',
+  snapshot: 'saving a snapshot',
+} as const
 
 const MEMBER_CHANGE_ENDS = {
   join: ['has joined the cluster', 'cannot join'],

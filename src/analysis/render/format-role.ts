@@ -11,3 +11,10 @@ export function formatRole({
   if (role === 'proxy' || role === 'standby') return `a ${role}`
   return role === 'discovering' || role === 'joining' ? role : `${role} in term ${formatTerm(term)}`
 }
+
+/** Describes a member whose backend is blocked, with the number of committed entries that wait. */
+export const formatBlockage = ({
+  commitIndex,
+  appliedIndex,
+}: Pick<MemberView, 'commitIndex' | 'appliedIndex'>): string =>
+  `backend blocked, ${commitIndex - appliedIndex} to apply`

@@ -17,6 +17,7 @@ type ServerErrorName =
   | 'not-leader'
   | 'bad-transferee'
   | 'transfer-timed-out'
+  | 'apply-timed-out'
   | 'too-many-requests'
   | 'election-no-leader'
   | 'election-not-leader'
@@ -76,6 +77,10 @@ const ERRORS: Readonly<Record<RpcErrorName, readonly [number, string, string?]>>
   'not-leader': [9, 'etcdserver: not leader'],
   'bad-transferee': [9, 'etcdserver: bad leader transferee'],
   'transfer-timed-out': [2, 'etcdserver: request timed out, leader transfer took too long'],
+  'apply-timed-out': [
+    14,
+    'etcdserver: request timed out, waiting for the applied index took too long',
+  ],
   'too-many-requests': [2, 'etcdserver: too many requests'],
   'election-no-leader': [2, 'election: no leader'],
   'election-not-leader': [2, 'election: not leader'],

@@ -31,7 +31,8 @@ export function hasReady(raft: Raft): boolean {
   )
 }
 
-function hasSoftStateChanged({ leader, role, reportedSoftState: reported }: Raft): boolean {
+/** Returns true if the next `Ready` has a new leader or role. */
+export function hasSoftStateChanged({ leader, role, reportedSoftState: reported }: Raft): boolean {
   return leader !== reported.leader || role !== reported.role
 }
 

@@ -27,6 +27,28 @@ export interface CheckedChange {
   readonly id: HexId
 }
 
+/** The leader's answer about a lease. `ttl` is in seconds, and -1 for an unknown lease. */
+export interface LeaseStatus {
+  readonly id: string
+  readonly ttl: number
+  readonly grantedTtl: number
+  readonly keys: readonly string[]
+}
+
+/** The voters in the configuration of a member's Raft. */
+export interface RaftVoters {
+  readonly ids: readonly HexId[]
+  /** The index before Raft's first entry. It is ahead of the applied index while a snapshot is queued. */
+  readonly snapshotIndex: number
+}
+
+/**
+ * When a revocation is proposed: directly after a `scan`, after the messages that have `overtaken` a
+ * scan during a pause, from the `queue` of a scan when another revocation has ended, or for an
+ * `expire` `step`.
+ */
+export type RevocationTrigger = 'scan' | 'overtaken' | 'queue' | 'step'
+
 type ApiEventDetails =
   /** The member started, or replaced its state with a snapshot from the leader. */
   | {
@@ -41,6 +63,7 @@ type ApiEventDetails =
       readonly clusterId: HexId
       /** The members that Raft has from the database, until the member has applied the log that far. */
       readonly raftMembers: StoredMembers | null
+      readonly raftVoters: RaftVoters
       /** The applied index; 0 for an empty state. */
       readonly index: number
       /** 32-bit hash of the state, which together with `index` identifies a snapshot. */
@@ -77,6 +100,8 @@ type ApiEventDetails =
        * The error with which the member rejected the request. Undefined if it executed the request.
        */
       readonly refusal: RpcErrorName | MemberChangeError | undefined
+      /** Set for a membership change and for a leader's empty entry. */
+      readonly raftVoters: RaftVoters | undefined
     }
   /** The member decided whether to propose a membership change, requested through any API. */
   | {
@@ -137,8 +162,22 @@ type ApiEventDetails =
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }
   /** The member scanned for expired leases, and proposes to revoke these. */
   | { readonly kind: 'lease.scanned'; readonly leases: readonly string[] }
-  /** The revokes of a scan reach Raft only now, after the messages that arrived during a pause. */
-  | { readonly kind: 'lease.scan-overtaken'; readonly leases: readonly string[] }
+  /** The member proposes to revoke an expired lease. `request` is the ID in the entry. */
+  | {
+      readonly kind: 'lease.revoking'
+      readonly lease: string
+      readonly request: string
+      readonly trigger: RevocationTrigger
+    }
+  /** The leader has looked up a lease, for its own client or for a peer. A renewal has only a `ttl`. */
+  | {
+      readonly kind: 'lease.answered'
+      readonly query: 'renew' | 'time-to-live'
+      readonly withKeys: boolean
+      readonly status: LeaseStatus
+    }
+  /** The apply loop has taken or released the lessor's lock, which the scan for expired leases needs. */
+  | { readonly kind: 'lease.locked'; readonly isLocked: boolean }
 
 interface Source {
   readonly member: HexId

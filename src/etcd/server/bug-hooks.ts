@@ -99,6 +99,11 @@ interface V3Rules {
 
 /** Hooks for membership changes. */
 interface MembershipRules {
+  /**
+   * Whether the Raft loop waits until a committed membership change has been applied, before it
+   * tells Raft to advance. False only on the leader.
+   */
+  awaitsMemberChange(isLeader: boolean): boolean
   /** Whether learners count towards the quorum. */
   readonly learnersVote: boolean
   /** Whether a member removal is applied to the Raft configuration, so that the quorum shrinks. */
@@ -135,6 +140,7 @@ export const REAL_MEMBER_RULES: MemberRules = {
   permissionsAfterSnapshot: (rebuilt) => rebuilt,
   savesLeases: true,
   keepsLatest: true,
+  awaitsMemberChange: (isLeader) => !isLeader,
   learnersVote: false,
   appliesRemovalToRaft: true,
   disconnectsRemoved: true,

@@ -63,10 +63,12 @@ function inspectServer(server: Server): MemberView {
     role: raft.role,
     isLearner: membership.members.get(server.id)?.isLearner === true,
     hasAlarm: backend.checks.guards.length > 0,
+    isBlocked: server.database.blockage?.isLong === true,
+    readIndex: server.reads.round?.index ?? undefined,
     isVoter: (id) => raft.members.voters.some((voter) => voter.id === toRaftId(id)),
     isTransferring: raft.transferTarget !== 0,
     shutdown:
-      server.leaving?.kind === 'lingering'
+      server.leaving?.kind === 'lingering' && server.monitor.inFlight !== null
         ? 'awaits-version'
         : server.leaving
           ? 'started'

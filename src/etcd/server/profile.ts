@@ -92,6 +92,8 @@ interface Replication {
 interface MembershipRules {
   /** Whether MemberPromote rejects an unknown member before proposing the change. */
   readonly checksPromotedMember: boolean
+  /** Whether MemberPromote first waits, for up to a second, until the member has applied its queue. */
+  readonly promotionAwaitsApply: boolean
   /** Whether a promotion that is forwarded to the leader carries the caller's auth token. */
   readonly forwardsPromotionToken: boolean
   /** Whether a learner is still listed as a learner after MemberUpdate (etcd PR 21736). */
@@ -232,6 +234,8 @@ interface ClientApi {
    * a member. Deleting a key does not count, since that adds a tombstone.
    */
   readonly commitsDeletionsAtOnce: boolean
+  /** Whether the quota check of a write waits for a defragmentation, so that nothing is proposed. */
+  readonly defragBlocksQuotaCheck: boolean
   /**
    * Whether all members check the reads of a transaction, or only the one that answers it (etcd
    * issue 18667).
@@ -262,6 +266,7 @@ const V3_4: ServerProfile = {
   proposesClusterRequests: false,
   canDowngrade: false,
   checksPromotedMember: false,
+  promotionAwaitsApply: false,
   forwardsPromotionToken: false,
   keepsLearnerOnUpdate: false,
   servesSnapshotAsLearner: false,
@@ -319,6 +324,7 @@ const V3_4: ServerProfile = {
   resumesWatchersAfterSnapshot: false,
   confirmsLeadershipForLeases: false,
   commitsDeletionsAtOnce: false,
+  defragBlocksQuotaCheck: false,
   appliesTxnReadsEverywhere: false,
 }
 
@@ -336,6 +342,7 @@ const V3_5: ServerProfile = {
   renewsReadIndexId: true,
   appliesClusterRequests: true,
   checksPromotedMember: true,
+  promotionAwaitsApply: true,
   forwardsPromotionToken: true,
   servesSnapshotAsLearner: true,
   forcesOutLearners: true,
@@ -370,6 +377,7 @@ const V3_5: ServerProfile = {
   resumesWatchersAfterSnapshot: true,
   confirmsLeadershipForLeases: true,
   commitsDeletionsAtOnce: true,
+  defragBlocksQuotaCheck: true,
 }
 
 const V3_6: ServerProfile = {
@@ -400,6 +408,7 @@ const V3_6: ServerProfile = {
   statusNeedsRoot: false,
   translatesMaintenanceErrors: true,
   countsNestedPuts: true,
+  defragBlocksQuotaCheck: false,
   validatesSortOptions: true,
   checksTxnInOrder: true,
   skipsRepeatedCompaction: true,

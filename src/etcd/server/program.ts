@@ -3,7 +3,7 @@
 //
 // A process (`EtcdServer` in `state.ts`) parses its configuration (`options/`) and boots (`boot/`). It
 // then runs either as a v2 proxy (`proxy/`) or as a member (`Server`, started by
-// `start-member.ts`). A member drives Raft and the WAL (`raft/`), exchanges messages with its peers
+// `start-member.ts`). A member drives Raft, the WAL and the apply loop (`raft/`), exchanges messages with its peers
 // (`transport/`), applies committed entries (`apply/`) and serves the v2 and v3 APIs (`api/`).
 //
 // There are no goroutines: all state is plain data, and this file dispatches each input (request,
@@ -18,10 +18,10 @@ import type { System } from '../../sim/host/system.ts'
 import { V2_DISCOVERY_TIMERS } from '../discovery/v2/client.ts'
 import { V3_DISCOVERY_TIMERS } from '../discovery/v3/client.ts'
 import { cancelV2Watches } from '../shared/v2-watch.ts'
+import { onReadDeadline, READ_DEADLINE_TIMER } from './api/health.ts'
 import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
-import { DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer } from './api/peer.ts'
 import { handlePromotionRelayInput, isPromotionRelayInput } from './api/promotion.ts'
-import { respondToCompleted, routeRequest } from './api/router.ts'
+import { respondToCompleted, routeRaftMessage, routeRequest } from './api/router.ts'
 import { COMPACTOR_TIMER, onCompactorTimer } from './api/v3/compactor.ts'
 import {
   CORRUPTION_TIMER,
@@ -47,6 +47,7 @@ import {
   SYNC_WATCHERS_TIMER,
   WATCH_PROGRESS_TIMER,
 } from './api/v3/watchable-store.ts'
+import { WAIT_TIMER } from './api/waits.ts'
 import { emitApiEvent } from './api-event.ts'
 import { SHUTDOWN_TIMER } from './apply/conf-change.ts'
 import { VERSION_MONITOR_TIMER } from './apply/membership.ts'
@@ -61,24 +62,26 @@ import type { EtcdServerRules } from './bug-hooks.ts'
 import { inspectEtcdServer } from './inspect.ts'
 import { inspectRaft } from './inspect-raft.ts'
 import { handleProxyInput, PROXY_TIMERS } from './proxy/proxy.ts'
+import { onSnapshotFileTimer, SNAPSHOT_FILE_TIMER } from './raft/apply-loop.ts'
+import {
+  commitDatabase,
+  DATABASE_COMMIT_TIMER,
+  DATABASE_STEP_TIMER,
+  onDatabaseStepTimer,
+} from './raft/database.ts'
 import { REQUEST_TIMEOUT_TIMER } from './raft/pending-requests.ts'
 import { abandonRequests, onReadTimeout, onRequestTimeout } from './raft/propose.ts'
 import {
   handleFsyncComplete,
-  handleRaftMessage,
   handleTransportReports,
   onRaftTick,
-  onSendSnapshotsTimer,
-  SEND_SNAPSHOTS_TIMER,
+  resumeLoops,
   TICK_TIMER,
 } from './raft/raft-node.ts'
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
-import {
-  closeDatabase,
-  commitDatabase,
-  DATABASE_COMMIT_TIMER,
-  snapshotCountOf,
-} from './raft/storage.ts'
+import { onSendSnapshotsTimer, SEND_SNAPSHOTS_TIMER } from './raft/send.ts'
+import { BLOCKAGE_TIMER, onBlockageTimer, trackBlockage } from './raft/slow-disk.ts'
+import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
 import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
 import { cloneEtcdServer } from './server.ts'
@@ -114,12 +117,28 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [WATCH_PROGRESS_TIMER, (server, system, key) => onWatchProgressTimer(server, key, system)],
   [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
-  [DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer],
+  [READ_DEADLINE_TIMER, onReadDeadline],
   [DATABASE_COMMIT_TIMER, commitDatabase],
-  [SEND_SNAPSHOTS_TIMER, onSendSnapshotsTimer],
+  [SEND_SNAPSHOTS_TIMER, thenResumeLoops(onSendSnapshotsTimer)],
+  [DATABASE_STEP_TIMER, thenResumeLoops(onDatabaseStepTimer)],
+  [SNAPSHOT_FILE_TIMER, thenResumeLoops(onSnapshotFileTimer)],
+  [WAIT_TIMER, respondToCompleted],
+  [BLOCKAGE_TIMER, onBlockageTimer],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void
+
+/**
+ * Extends a handler after which the apply loop may continue. Blocked reads go first, as with Go's
+ * RWMutex, so that a series of commits cannot starve them.
+ */
+function thenResumeLoops(onTimer: V3TimerHandler): V3TimerHandler {
+  return (server, system, key) => {
+    onTimer(server, system, key)
+    respondToCompleted(server, system)
+    resumeLoops(server, system)
+  }
+}
 
 /**
  * Creates the program that simulates etcd 3.x, as a member or a proxy. It is configured by the
@@ -200,7 +219,7 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
     case 'chunk': {
       const streamed = readStreamChunk(server.transport, input, system)
       if (streamed === undefined) handleResponse(server, input, system)
-      else if (streamed !== 'link-heartbeat') handleRaftMessage(server, streamed, system)
+      else if (streamed !== 'link-heartbeat') routeRaftMessage(server, streamed, system)
       break
     }
     case 'timer': {
@@ -238,7 +257,9 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
   }
   respondToCompleted(server, system)
   if (server.leaving !== null) continueShutdown(server, system)
-  if (!server.driver.isStopped) updateV2SyncTimer(server, system)
+  if (server.driver.isStopped) return
+  updateV2SyncTimer(server, system)
+  trackBlockage(server, system)
 }
 
 /**

@@ -16,6 +16,8 @@ import { toRaftId } from './ids.ts'
 import type { Config } from './options/config.ts'
 import { profileOf } from './profile.ts'
 import { cloneProxy } from './proxy/proxy.ts'
+import { createApplyLoop } from './raft/apply-loop.ts'
+import { createDatabaseState } from './raft/database.ts'
 import { createLeadership } from './raft/events.ts'
 import { cloneServerMetrics, createServerMetrics } from './raft/metrics.ts'
 import { clonePendingRequests, createPendingRequests } from './raft/pending-requests.ts'
@@ -64,11 +66,13 @@ export function createServer(
   const raftContext = new ServerRaftContext()
   raftContext.system = system
   const settings = { ...createRaftConfig(config, rules, toRaftId(id)), applied: index }
+  const raft = createRaft(settings, storage, raftContext, confState)
   return {
     config,
     rules,
     id,
-    raft: createRaft(settings, storage, raftContext, confState),
+    raft,
+    confState: raft.members.configuration,
     store: saved === null ? createStore('3.4') : recoverStore(saved),
     backend,
     membership,
@@ -87,6 +91,8 @@ export function createServer(
       ...createDriver(storage, raftContext, index),
       unlogged: readUnloggedWrites(config, system),
     },
+    applyLoop: createApplyLoop(index),
+    database: createDatabaseState(system.monotonic()),
     requests: createPendingRequests(`${id}-${system.wallClock()}-`),
     leadership: createLeadership(system.wallClock()),
     reads: createPendingReads(),
@@ -97,6 +103,7 @@ export function createServer(
     serving: {
       isReady: false,
       held: [],
+      waits: [],
       relays: new Map(),
       mergedLines: [],
       processStartUs: startedUs,
@@ -127,10 +134,8 @@ function createDriver(
     ticker: { startUs: nowUs, ...INITIAL_TICKER },
     isDriving: false,
     isStopped: false,
-    pendingSync: null,
+    stall: null,
     walBuffer: [],
-    batch: null,
-    batchDueUs: nowUs,
     snapshotIndex,
     heartbeats: new Map(),
     proposals: [],
@@ -177,7 +182,7 @@ function cloneBootStep(step: BootStep): BootStep {
 function cloneServer(server: Server): Server {
   const driver = cloneDriver(server.driver)
   const membership = cloneMembership(server.membership)
-  const { leadership, v2Sync, serving } = server
+  const { leadership, v2Sync, serving, applyLoop, database } = server
   return {
     ...server,
     raft: cloneRaft(server.raft, driver.storage, driver.raftContext),
@@ -187,6 +192,8 @@ function cloneServer(server: Server): Server {
     transport: cloneTransport(server.transport, createTransportView({ ...server, membership })),
     watches: new Map(server.watches),
     driver,
+    applyLoop: { ...applyLoop, queue: [...applyLoop.queue] },
+    database: { ...database, batch: database.batch && { ...database.batch } },
     requests: clonePendingRequests(server.requests),
     leadership: { ...leadership, statistics: { ...leadership.statistics } },
     reads: { ...server.reads },
@@ -194,7 +201,7 @@ function cloneServer(server: Server): Server {
     calls: cloneV3ApiState(server.calls),
     v2Sync: { ...v2Sync },
     monitor: { ...server.monitor },
-    serving: { ...serving, relays: new Map(serving.relays) },
+    serving: { ...serving, waits: [...serving.waits], relays: new Map(serving.relays) },
   }
 }
 
@@ -208,7 +215,6 @@ function cloneDriver(driver: RaftDriver): RaftDriver {
     raftContext,
     ticker: { ...ticker },
     walBuffer: [...walBuffer],
-    batch: driver.batch && { ...driver.batch },
     heartbeats: new Map(driver.heartbeats),
   }
 }

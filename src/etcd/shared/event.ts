@@ -134,6 +134,11 @@ type MemberEventDetails =
   /** etcd 3.x: this member has accepted a snapshot from the leader, and is about to persist it. */
   | { readonly kind: 'raft.snapshot-restored'; readonly index: number }
   | { readonly kind: 'raft.snapshot-taken'; readonly index: number }
+  /** etcd 3.x: this member's database or apply loop has waited for the disk for an election timeout. */
+  | { readonly kind: 'backend.blocked'; readonly by: 'commit' | 'defrag' | 'snapshot' }
+  | { readonly kind: 'backend.unblocked'; readonly lengthUs: number }
+  /** etcd 3.x: the membership change at `index` is committed, but waits in this member's apply queue. */
+  | { readonly kind: 'membership.queued'; readonly index: number }
   | { readonly kind: 'store.expired'; readonly key: string; readonly storeIndex: number }
   | {
       readonly kind: 'store.changed'

@@ -21,6 +21,8 @@ export interface InternalLimits {
   readonly watchersPerSync?: number
   /** Expired leases that the leader revokes in one scan. Default: 500. */
   readonly revokesPerScan?: number
+  /** Revocations of one scan that are proposed at a time. Default: 16. */
+  readonly pendingRevokes?: number
   /**
    * The size in bytes at which a watch response is split, if the watcher set `fragment`. Default: 2
    * MiB.

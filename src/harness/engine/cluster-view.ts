@@ -18,6 +18,8 @@ import { type RunView, recordsOf } from './run-view.ts'
 /** Compares every field of `MemberState` that can change, except for `keys`. */
 export const isSameMemberState = (a: MemberView, b: MemberView): boolean =>
   a.commitIndex === b.commitIndex &&
+  a.appliedIndex === b.appliedIndex &&
+  a.isBlocked === b.isBlocked &&
   a.role === b.role &&
   a.term === b.term &&
   a.id === b.id &&
@@ -82,6 +84,8 @@ class LazyMemberState implements MemberState {
   readonly term
   readonly clusterId
   readonly commitIndex
+  readonly appliedIndex
+  readonly isBlocked
   readonly #view: MemberView
   readonly #onUntrackedRead: () => void
 
@@ -95,6 +99,8 @@ class LazyMemberState implements MemberState {
     this.term = view.term
     this.clusterId = view.clusterId
     this.commitIndex = view.commitIndex
+    this.appliedIndex = view.appliedIndex
+    this.isBlocked = view.isBlocked === true
     this.#view = view
   }
 

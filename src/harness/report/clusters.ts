@@ -1,7 +1,7 @@
 // The state of a report: each distinct member list with the places to which its URLs really lead,
 // the machines that are in no list, and the registry of each discovery token in use.
 
-import { formatRole } from '../../analysis/render/format-role.ts'
+import { formatBlockage, formatRole } from '../../analysis/render/format-role.ts'
 import { formatUnreachableReason } from '../../analysis/render/reachability.ts'
 import { isIpAddress, isLocalAddress } from '../../base/address.ts'
 import { formatCount } from '../../base/text/format-count.ts'
@@ -230,11 +230,12 @@ function listBlockedRoutes(
 }
 
 function describeRole(run: Simulation, { machine, view }: RunningMember): string {
-  const { role, leader, hasAlarm } = view
+  const { role, leader, hasAlarm, isBlocked } = view
   return [
     formatRole(view),
     ...(role === 'follower' && leader === '' ? ['without a leader'] : []),
     ...(hasAlarm ? ['with an alarm'] : []),
+    ...(isBlocked ? [formatBlockage(view)] : []),
     ...(run.machine(machine)?.paused ? ['paused'] : []),
   ].join(', ')
 }

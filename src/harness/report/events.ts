@@ -75,6 +75,7 @@ const MAX_ROWS: Readonly<Record<Group, number>> = {
   exit: 4,
   membership: 6,
   leadership: 4,
+  backend: 4,
   expiry: 3,
   dial: 2,
   message: 2,

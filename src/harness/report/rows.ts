@@ -32,6 +32,7 @@ export type Topic =
   | 'exit'
   | 'membership'
   | 'leadership'
+  | 'backend'
   | 'expiry'
   | 'dial'
   | 'message'
@@ -75,6 +76,9 @@ const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
   'proxy.started': 'membership',
   'raft.became-leader': 'leadership',
   'raft.truncated': 'leadership',
+  'membership.queued': 'membership',
+  'backend.blocked': 'backend',
+  'backend.unblocked': 'backend',
   'lease.extended': 'expiry',
   'lease.expired': 'expiry',
   'store.expired': 'expiry',

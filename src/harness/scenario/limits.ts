@@ -15,6 +15,7 @@ export const limitsSchema = z
     ),
     'watchers-per-sync': limit('Watchers that catch up in one round. Default: 512.'),
     'revokes-per-scan': limit('Expired leases that the leader revokes in one scan. Default: 500.'),
+    'pending-revokes': limit('Revocations of one scan that are proposed at a time. Default: 16.'),
     'watch-fragment-bytes': limit(
       'Size from which a response is split, if the watcher allows it. Default: 2097152.',
     ),
@@ -33,6 +34,7 @@ const KEYS: readonly (readonly [keyof LimitsShape, keyof InternalLimits])[] = [
   ['watch-batch-revisions', 'watchBatchRevisions'],
   ['watchers-per-sync', 'watchersPerSync'],
   ['revokes-per-scan', 'revokesPerScan'],
+  ['pending-revokes', 'pendingRevokes'],
   ['watch-fragment-bytes', 'watchFragmentBytes'],
   ['lease-checkpoint-seconds', 'leaseCheckpointSeconds'],
 ]

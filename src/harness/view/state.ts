@@ -27,6 +27,7 @@ export function captureState(run: Simulation): StateView {
       name: view.name,
       role: view.role,
       isLearner: view.isLearner,
+      isBlocked: view.isBlocked === true,
       clusterId: view.clusterId,
       term: view.term,
       leader: view.leader === '' ? null : run.machineOf(view.leader),

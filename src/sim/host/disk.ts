@@ -6,9 +6,9 @@ export type WriteId = number
 
 /**
  * The files of etcd that a `slow-disk` fault tells apart: the write-ahead log, the backend database,
- * and the copy of that database that a defragmentation writes.
+ * the copy of that database that a defragmentation writes, and a snapshot that a member takes or receives.
  */
-export const DISK_FILES = ['wal', 'database', 'defrag'] as const
+export const DISK_FILES = ['wal', 'database', 'defrag', 'snapshot'] as const
 export type DiskFile = (typeof DISK_FILES)[number]
 
 /**
@@ -41,10 +41,10 @@ export interface Disk {
    */
   sync(): WriteId
   /**
-   * Starts an fsync of a file that is written with `commit`. Returns the microseconds that the caller
-   * has to wait for it, which is 0 on a healthy disk.
+   * Starts an fsync that the caller waits for with a timer of its own. Returns the microseconds that a
+   * slow disk adds to it, which are 0 on a healthy disk.
    */
-  beginFsync(file: Exclude<DiskFile, 'wal'>): Micros
+  beginFsync(file: DiskFile): Micros
   /** Returns the records of a log file in order; empty if the file does not exist. */
   records(file: string): readonly object[]
   /** Returns the content of a file written by `replace`; undefined if the file does not exist. */

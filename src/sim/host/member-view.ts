@@ -75,6 +75,17 @@ export interface MemberView {
   /** 3.x only: true while the member refuses writes because of an alarm. */
   readonly hasAlarm?: boolean
   /**
+   * 3.x only: true once a commit, a defragmentation or a snapshot has kept the member from applying
+   * entries for an election timeout. It may still lead, and `appliedIndex` falls behind `commitIndex`.
+   */
+  readonly isBlocked?: boolean
+  /**
+   * 3.x only: the index that the member's linearizable reads wait for, once the leader has given it.
+   *
+   * @internal
+   */
+  readonly readIndex?: number | undefined
+  /**
    * Set while a joining member waits for a peer without a timeout: the exchange ID of its request,
    * and those of the requests that it will answer only afterwards.
    *

@@ -42,7 +42,8 @@ const NOTHING_WRITTEN = {
   disk: 'wrote nothing to its disk',
   wal: 'wrote nothing to its WAL',
   database: 'committed nothing to its database',
-  defrag: 'started no defragmentation',
+  defrag: 'copied no database in a defragmentation',
+  snapshot: 'saved no snapshot',
 } as const
 
 const RULES: {

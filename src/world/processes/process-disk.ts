@@ -17,7 +17,7 @@ type DiskFault<K extends DiskFaultKind> = Extract<Fault, { readonly kind: K }> &
 }
 
 const slowsFile = (fault: DiskFault<'slow-disk'>, file: DiskFile): boolean =>
-  fault.file === undefined ? file !== 'defrag' : fault.file === file
+  fault.file === undefined ? file === 'wal' || file === 'database' : fault.file === file
 
 /** A process's view of its machine's disk. */
 export class ProcessDisk implements Disk {

@@ -413,6 +413,13 @@ const TABLE: FieldTable = {
     index: 'number',
     membersDigest: 'number',
   },
+  'membership.queued': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
+  'backend.blocked': {
+    needs: ['etcd-3'],
+    ...MEMBER,
+    by: ['text', allOf<Values<'backend.blocked', 'by'>>()('commit', 'defrag', 'snapshot')],
+  },
+  'backend.unblocked': { needs: ['etcd-3'], ...MEMBER, lengthUs: 'number' },
   'cluster.join-accepted': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, token: TOKEN },
   'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, reason: 'text' },
   'cluster.id-learned': { needs: [], ...MEMBER, clusterId: ID, token: TOKEN },

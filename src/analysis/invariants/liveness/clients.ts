@@ -69,7 +69,10 @@ export const callsAnswered: LivenessInvariant = {
       const member = sample.inRaft.find(({ machine, isServing }) => isServing && machine === host)
       if (member === undefined || connection.hasUnreadRequest) return []
       // A write on etcd 0.4 and a change of members have no timeout, and wait for a majority.
-      const hasTimeout = member.view.id !== undefined && !/Cluster|members/.test(request.path)
+      // So does a read, once it has an index that its member has yet to receive.
+      const { id: memberId, readIndex } = member.view
+      const isRead = readIndex !== undefined && /Range|Txn|Authenticate/.test(request.path)
+      const hasTimeout = memberId !== undefined && !isRead && !/Cluster|members/.test(request.path)
       if (!hasTimeout && !sample.hasWorkingLeader(member)) return []
       const due = `answer ${request.method} ${request.path}`
       return { member, key: id, due, because: 'its client is still waiting' }

@@ -1,6 +1,8 @@
+import { formatDuration } from '../../../base/text/duration.ts'
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
-import { type Micros, NEVER, seconds } from '../../../base/time.ts'
+import { type Micros, NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
+import type { InternalRaftRequest } from '../../../etcd/server/apply/v3/internal-raft-request.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
 import type { KnownBugName } from '../known-bugs.ts'
 import { findDifference } from './compare.ts'
@@ -61,6 +63,7 @@ export function startTimers(context: Context, entryTerm: number): void {
 /** Restarts a lease's timer after a grant or renewal, or removes the timer after a revocation. */
 export function resetTimer({ shadow, history, source }: Context, id: string): void {
   const lease = history.model.leases.get(id)
+  if (lease === undefined) shadow.scannedAt.delete(id)
   if (lease === undefined || shadow.timerTerm === 0) shadow.timers.delete(id)
   else shadow.timers.set(id, timerAt(source.clockUs + seconds(lease.ttlSeconds)))
 }
@@ -138,17 +141,50 @@ export function checkExpirations(context: Context, ids: readonly string[]): void
   for (const id of ids) checkExpiration(context, id)
 }
 
-/** Checks that a member that was deposed during a pause revokes no lease that has been renewed. */
-export function checkOvertakenScan(context: Context, ids: readonly string[]): void {
-  const { state, source, now } = context
-  if (source.leaderTerm !== 0) return
-  for (const id of ids) {
-    const renewal = state.renewals.get(id)
-    if (renewal === undefined || renewal.at + seconds(renewal.ttlSeconds) <= now) continue
-    const lease = formatLeaseId(id)
-    const problem = `a member that no longer leads proposed to revoke the renewed lease ${lease}`
-    context.report('lease-never-early', problem, { lease }, 'resumed-leader-revokes-lease')
-  }
+/** The known upstream bugs through which a member that no longer leads proposes a revocation. */
+const LATE_REVOCATIONS = {
+  overtaken: 'resumed-leader-revokes-lease',
+  queue: 'queued-revokes-outlive-leader',
+} as const
+
+/** Records a revocation that a member proposes for an expired lease. */
+export function trackRevocation(
+  context: Context,
+  { lease, request, trigger }: ApiEventOf<'lease.revoking'>,
+): void {
+  const { state, shadow } = context
+  if (trigger === 'step') return
+  const isExpired = shadow.timers.get(lease)?.expiredUs !== undefined
+  if (isExpired) expectEntry(context, lease, 'lease-revoke')
+  const lateBug = trigger === 'scan' || isExpired ? undefined : LATE_REVOCATIONS[trigger]
+  const knownBug = (trigger === 'scan' ? findStalledLeader(context) : undefined) ?? lateBug
+  const { expiries } = state
+  const scannedAt = shadow.scannedAt.get(lease) ?? context.now
+  expiries.set(request, { machine: shadow.machine, scannedAt, knownBug })
+  if (expiries.size > MAX_RETAINED) expiries.delete(expiries.keys().next().value ?? '')
+}
+
+/**
+ * Checks that the revocation of an expired lease does not end a lease that has been renewed since.
+ * Call it before the model executes the entry. The first member that applies the entry decides.
+ */
+export function checkRevocation(
+  context: Context,
+  { id: request, operation }: InternalRaftRequest,
+  refusal: string | undefined,
+): void {
+  const { state, history, now } = context
+  const expiry = operation.kind === 'lease-revoke' ? state.expiries.get(request) : undefined
+  if (expiry === undefined || operation.kind !== 'lease-revoke') return
+  state.expiries.delete(request)
+  const { id } = operation.request
+  const renewal = state.renewals.get(id)
+  if (refusal !== undefined || renewal === undefined || !history.model.leases.has(id)) return
+  const leftUs = renewal.at + seconds(renewal.ttlSeconds) - now
+  if (renewal.at <= expiry.scannedAt || leftUs <= 0) return
+  const lease = formatLeaseId(id)
+  const problem = `lease ${lease} ended ${formatDuration(leftUs)} early, because ${expiry.machine} had found it expired before it was renewed`
+  context.report('lease-never-early', problem, { lease }, expiry.knownBug)
 }
 
 /**
@@ -165,13 +201,13 @@ function checkExpiration(context: Context, id: string): void {
   const lease = formatLeaseId(id)
   state.checked['lease-never-early'] += 1
   const timer = shadow.timers.get(id)
+  shadow.scannedAt.set(id, context.now)
   if (timer === undefined) {
     const problem = `lease ${lease} expired, but only its leader may expire it`
     context.report('lease-never-early', problem, { lease }, findStalledLeader(context))
     return
   }
   shadow.timers.set(id, { ...timer, expiredUs: source.clockUs })
-  expectEntry(context, id, 'lease-revoke')
   const earlyUs = timer.earliestUs - source.clockUs
   if (earlyUs > 0)
     context.report('lease-never-early', `lease ${lease} expired ${earlyUs} us early`, { lease })
@@ -184,7 +220,8 @@ function checkExpiration(context: Context, id: string): void {
  */
 export function checkLeaseDeadlines(context: Context): void {
   const { shadow, source, now } = context
-  if (shadow.timers.size > MAX_TIMED_LEASES || now - shadow.resumedAt < SCAN_DEADLINE_US) return
+  const resumedAt = Math.max(shadow.resumedAt, shadow.scansResumedAt)
+  if (shadow.timers.size > MAX_TIMED_LEASES || now - resumedAt < SCAN_DEADLINE_US) return
   for (const [id, { earliestUs, latestUs, expiredUs, checkpointUs = NEVER }] of shadow.timers) {
     // No checkpoint is required for a lease that has already expired, as it may have while the
     // leader was paused.
@@ -273,49 +310,82 @@ export function checkLeaseResponse(context: Context, call: Call, response: Typed
   if (problem !== undefined) context.report('lease-matches-model', `a ${problem}`)
 }
 
-/** Whether the member answered as the leader, without forwarding the call. */
-const isLocal = ({ shadow, now }: Context, call: Call): boolean =>
-  shadow.timerTerm !== 0 && call.at === now
+type Answer = ApiEventOf<'lease.answered'>
 
-function checkKeepAlive(context: Context, call: Call, response: TypedMessage): string | undefined {
-  const { state, shadow, source } = context
-  const { id = '0', ttl = 0 } = responseOf('etcdserverpb.Lease/LeaseKeepAlive', response)
-  if (ttl === 0) {
-    const isAlive = source.clockUs < (shadow.timers.get(id)?.earliestUs ?? 0)
-    return isAlive && isLocal(context, call)
-      ? `LeaseKeepAlive did not find lease ${formatLeaseId(id)}`
-      : undefined
-  }
-  const renewal = state.renewals.get(id)
-  if (state.renewals.size >= MAX_RETAINED || state.hasUnknownMembers) return undefined
-  if (renewal === undefined || renewal.at < call.at) {
-    return `LeaseKeepAlive succeeded, but no leader renewed lease ${formatLeaseId(id)}`
-  }
-  const isExact = renewal.at === context.now
-  return isExact && ttl !== renewal.ttlSeconds
-    ? `LeaseKeepAlive returned the TTL ${ttl} instead of ${renewal.ttlSeconds}`
-    : undefined
+/**
+ * Checks a leader's answer against the model at that moment. The response to the client may follow
+ * much later, and from another member.
+ */
+export function checkLeaseAnswer(context: Context, answer: Answer): void {
+  const findProblem = answer.query === 'renew' ? findRenewalProblem : findTimeToLiveProblem
+  const problem = findProblem(context, answer)
+  if (problem !== undefined) context.report('lease-matches-model', `a ${problem}`)
 }
 
-function checkTimeToLive(context: Context, call: Call, message: TypedMessage): string | undefined {
+function findRenewalProblem({ history }: Context, { status }: Answer): string | undefined {
+  const expected = history.model.leases.get(status.id)?.ttlSeconds ?? 0
+  if (status.ttl === expected) return undefined
+  return status.ttl === 0
+    ? `LeaseKeepAlive did not find lease ${formatLeaseId(status.id)}`
+    : `LeaseKeepAlive returned the TTL ${status.ttl} instead of ${expected}`
+}
+
+function findTimeToLiveProblem(context: Context, answer: Answer): string | undefined {
   const { shadow, history, source } = context
-  const { id = '0', keys: withKeys } = requestOf(call, 'etcdserverpb.Lease/LeaseTimeToLive') ?? {}
-  const response = responseOf('etcdserverpb.Lease/LeaseTimeToLive', message)
-  const { ttl = 0, grantedTtl = 0, header } = response
-  if (!isLocal(context, call) || shadow.timers.size > MAX_TIMED_LEASES) {
-    return Number.isFinite(ttl) ? undefined : `LeaseTimeToLive of ${grantedTtl} s has no end`
-  }
-  const timer = shadow.timers.get(id)
+  const { status, withKeys } = answer
+  const { id, ttl, grantedTtl } = status
+  if (!Number.isFinite(ttl)) return `LeaseTimeToLive of ${grantedTtl} s has no end`
+  const lease = history.model.leases.get(id)
+  // A stalled leader has no timers once it is deposed, and etcd spreads out very many deadlines.
+  const timer = shadow.timers.size > MAX_TIMED_LEASES ? undefined : shadow.timers.get(id)
   const remaining = (us: Micros) => Math.max(0, Math.floor((us - source.clockUs) / seconds(1)))
-  const difference = findDifference('LeaseTimeToLiveResponse', response, {
-    header,
+  const [least, most] = timer ? [remaining(timer.earliestUs), remaining(timer.latestUs)] : [0, ttl]
+  const difference = findDifference('LeaseTimeToLiveResponse', status, {
     id,
     // The model allows a range of TTLs. Expect the one that is closest to the actual TTL.
-    ttl: timer
-      ? Math.min(Math.max(ttl, remaining(timer.earliestUs)), remaining(timer.latestUs))
-      : -1,
-    grantedTtl: history.model.leases.get(id)?.ttlSeconds,
+    ttl: lease === undefined ? -1 : Math.max(least, Math.min(ttl, most)),
+    grantedTtl: lease?.ttlSeconds,
     keys: withKeys ? attachedKeys(history.model, id).map(({ key }) => key) : [],
   })
   return difference && `LeaseTimeToLive returned ${difference}`
+}
+
+function answerKey(query: Answer['query'], status: Partial<Answer['status']>): string {
+  const { id = '0', ttl = 0, grantedTtl = 0, keys = [] } = status
+  return `${query} ${id} ${ttl} ${grantedTtl} ${keys.join()}`
+}
+
+export function recordLeaseAnswer({ state, now }: Context, { query, status }: Answer): void {
+  const { leaseAnswers } = state
+  const key = answerKey(query, status)
+  leaseAnswers.delete(key)
+  leaseAnswers.set(key, now)
+  if (leaseAnswers.size > MAX_RETAINED) leaseAnswers.delete(leaseAnswers.keys().next().value ?? '')
+}
+
+/** Returns true if a leader has given an answer since a request arrived, or may have. */
+function wasAnswered({ state: { leaseAnswers } }: Context, key: string, since: SimTime): boolean {
+  if ((leaseAnswers.get(key) ?? -1) >= since) return true
+  const [oldestAt = 0] = leaseAnswers.values()
+  return leaseAnswers.size === MAX_RETAINED && oldestAt >= since
+}
+
+function checkKeepAlive(context: Context, call: Call, response: TypedMessage): string | undefined {
+  const { id = '0', ttl = 0 } = responseOf('etcdserverpb.Lease/LeaseKeepAlive', response)
+  const [since = call.at, ...later] = call.arrivals
+  call.arrivals = later
+  if (wasAnswered(context, answerKey('renew', { id, ttl }), since)) return undefined
+  return `LeaseKeepAlive returned the TTL ${ttl} for lease ${formatLeaseId(id)}, which no leader has given since the request arrived`
+}
+
+function checkTimeToLive(context: Context, call: Call, message: TypedMessage): string | undefined {
+  const { id = '0' } = requestOf(call, 'etcdserverpb.Lease/LeaseTimeToLive') ?? {}
+  const {
+    ttl = 0,
+    grantedTtl = 0,
+    keys = [],
+  } = responseOf('etcdserverpb.Lease/LeaseTimeToLive', message)
+  const key = answerKey('time-to-live', { id, ttl, grantedTtl, keys })
+  if (wasAnswered(context, key, call.at)) return undefined
+  return `LeaseTimeToLive returned the TTL ${ttl} for lease ${formatLeaseId(id)}, which no leader has given since the request arrived`
 }

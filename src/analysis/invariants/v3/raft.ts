@@ -5,6 +5,7 @@
 // node. read-index.ts checks the rules of linearizable reads.
 
 import type { Message } from '../../../etcd/raft/message.ts'
+import type { KnownBugName } from '../known-bugs.ts'
 import {
   type ApiEventOf,
   type Context,
@@ -34,6 +35,9 @@ export function startRaftTrack(
     id,
     promised,
     voterSets: [],
+    queuedChange: undefined,
+    hasChangeOverSnapshot: false,
+    wrongVotersBug: undefined,
     hadSingleVoter: source.hasSingleVoter,
     term: raft.term,
     vote: raft.vote,
@@ -72,6 +76,42 @@ export function trackVoters(
         )
   raft.voterSets = [...raft.voterSets, voters]
 }
+
+/**
+ * Checks that Raft has the voters of the model. Call it after `trackVoters`. Raft is rightly ahead
+ * while a snapshot waits in the apply queue, and while a new cluster applies its initial members.
+ */
+export function checkVoters(
+  context: Context,
+  event: ApiEventOf<'api.applied' | 'api.state-loaded'>,
+): void {
+  const { state, shadow } = context
+  const { raft, settings } = shadow
+  const { index, raftVoters } = event
+  if (index >= (raft.queuedChange?.index ?? 0)) raft.queuedChange = undefined
+  const isApplied = event.kind === 'api.applied'
+  if (raftVoters === undefined || (isApplied && event.term === BOOTSTRAP_TERM)) return
+  if (index < raftVoters.snapshotIndex) {
+    raft.hasChangeOverSnapshot ||= isApplied && event.command.api === 'members'
+    return
+  }
+  state.checked['voters-match-log'] += 1
+  const expected = (raft.voterSets.at(-1) ?? []).map((id) => BigInt(id).toString(16)).sort()
+  const actual = raftVoters.ids.toSorted()
+  // A member's snapshots pass its voters on, to its peers and to its next process.
+  const isInherited = !isApplied && state.clustersWithWrongVoters.has(settings.clusterId)
+  const isKnown = raft.hasChangeOverSnapshot || raft.wrongVotersBug !== undefined || isInherited
+  const isWrong = actual.join() !== expected.join()
+  raft.hasChangeOverSnapshot = false
+  raft.wrongVotersBug = isWrong && isKnown ? 'change-applied-after-snapshot' : undefined
+  if (!isWrong) return
+  if (isKnown) state.clustersWithWrongVoters.add(settings.clusterId)
+  const problem = `Raft has the voters [${actual.join(' ')}], although the log up to index ${index} implies [${expected.join(' ')}]`
+  context.report('voters-match-log', problem, { index }, raft.wrongVotersBug)
+}
+
+/** The term of the entries that add the initial members. The first leader has a later one. */
+const BOOTSTRAP_TERM = 1
 
 const toDecimalId = (hexId: string): string => BigInt(`0x${hexId || 0}`).toString()
 
@@ -200,10 +240,12 @@ const TRANSFER_CONTEXT = 'CampaignTransfer'
 function checkCandidate(context: Context, { term, context: reason }: Message): void {
   const { state, shadow } = context
   const { raft, settings } = shadow
-  const report = (problem: string) => context.report('raft-quorum', problem, { term })
+  const report = (problem: string, knownBug?: KnownBugName) =>
+    context.report('raft-quorum', problem, { term }, knownBug)
   if (shadow.history !== undefined && !raft.voterSets.some((voters) => voters.includes(raft.id)))
     report(
       `${isLearner(context) ? 'a learner' : 'a member that is not a voter'} stood for election`,
+      raft.wrongVotersBug,
     )
   if (reason !== TRANSFER_CONTEXT) return
   if (supportIn(state, settings.clusterId, term - 1).get(raft.id)?.isTransferTarget) return
@@ -310,20 +352,25 @@ function checkProgress(
  * Source: etcd-io/raft, doc.go, "Implementation notes".
  */
 function checkCampaign(context: Context, { ready }: ApiEventOf<'raft.ready'>): void {
+  const { shadow, source, profile } = context
+  const { raft } = shadow
+  const { queuedChange } = raft
+  const change = ready.committedEntries.findLast((entry) => entry.change !== undefined)
+  if (change !== undefined && shadow.history !== undefined)
+    raft.queuedChange = { index: change.index, isFromLeadership: source.leaderTerm !== 0 }
   // A candidate commits nothing, so these entries were committed before the campaign.
-  if (ready.softState?.role !== 'candidate') return
-  const change = ready.committedEntries.find((entry) => entry.change !== undefined)
+  const index = (change ?? queuedChange)?.index
   const request = ready.messages.findLast(({ kind }) => kind === 'vote')
-  if (change === undefined || request === undefined) return
-  const { index } = change
-  const isKnown =
-    request.context === TRANSFER_CONTEXT && context.profile.raft.campaignChecks === 'lax'
+  if (ready.softState?.role !== 'candidate' || index === undefined || request === undefined) return
+  const isTransfer = request.context === TRANSFER_CONTEXT && profile.raft.campaignChecks === 'lax'
+  const wasLeader = change === undefined && queuedChange?.isFromLeadership
+  const knownBug = wasLeader ? 'leader-commits-with-old-voters' : undefined
   const problem = `etcd stood for election before it had applied the membership change at index ${index}`
   context.report(
     'raft-quorum',
     problem,
     { index },
-    isKnown ? 'transfer-before-change-applied' : undefined,
+    isTransfer ? 'transfer-before-change-applied' : knownBug,
   )
 }
 
@@ -379,12 +426,12 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   const { raft, settings } = shadow
   const term = source.leaderTerm
   const { entries, hardState } = event.ready
-  const report = (problem: string) =>
-    context.report('raft-quorum', `the leader of term ${term} ${problem}`, { term })
+  const report = (problem: string, knownBug?: KnownBugName) =>
+    context.report('raft-quorum', `the leader of term ${term} ${problem}`, { term }, knownBug)
   if (raft.leaderTerm !== term) {
     raft.termStart = entries.find((entry) => entry.term === term)?.index ?? 0
     if (!hasQuorum(context, ({ votedFor }) => votedFor === settings.raft.id)) {
-      report('was elected without the votes of a majority')
+      report('was elected without the votes of a majority', raft.wrongVotersBug)
     }
     state.checked['raft-quorum'] += 1
     return
@@ -396,7 +443,7 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
     state.checked['raft-quorum'] += 1
     if (commit < raft.termStart) report(`committed index ${commit}, which is of an earlier term`)
     else if (!hasQuorum(context, ({ acknowledged }) => acknowledged >= commit)) {
-      report(`committed index ${commit}, which no majority has acknowledged`)
+      report(`committed index ${commit}, which no majority has acknowledged`, raft.wrongVotersBug)
     }
   }
   // A heartbeat has no log consistency check, so it may carry a commit index only to a follower

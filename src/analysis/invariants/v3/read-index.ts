@@ -1,7 +1,7 @@
 // Checks the ReadIndex protocol, which makes reads linearizable without a log entry.
 //
 // A client sees a stale value only if an election, a write and a read follow in the right order, so
-// the fuzzer finds a violation of the protocol's rules much sooner. Real etcd violates them in three
+// the fuzzer finds a violation of the protocol's rules much sooner. Real etcd violates them in several
 // ways, which `findCause` recognizes.
 //
 // Source: Raft thesis, section 6.4.
@@ -129,13 +129,14 @@ function findCause(
   repeated: readonly string[],
 ): KnownBugName | undefined {
   const { shadow, history, profile } = context
-  const { id, voterSets, hadSingleVoter } = shadow.raft
+  const { id, voterSets, hadSingleVoter, wrongVotersBug } = shadow.raft
   const soleVoter = hadSingleVoter
     ? voterSets.findLast(({ length }) => length === 1)?.[0]
     : undefined
   if (rule === 'early' && soleVoter === id && !profile.raft.countsSelfImmediately)
     return 'read-before-first-commit'
   if (rule !== 'unconfirmed') return undefined
+  if (wrongVotersBug !== undefined) return wrongVotersBug
   if (soleVoter !== undefined && history.model.members.get(id) === null)
     return 'read-from-removed-leader'
   // In etcd issue 20418, a retry is queued behind newer reads, and the heartbeat responses to its

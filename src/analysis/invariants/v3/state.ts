@@ -15,6 +15,7 @@ import type { KnownBugName } from '../known-bugs.ts'
 export type V3InvariantName =
   | 'raft-quorum'
   | 'raft-promises-kept'
+  | 'voters-match-log'
   | 'kv-matches-model'
   | 'revisions-increase'
   | 'watch-reliable'
@@ -73,6 +74,8 @@ export interface Call {
   /** The number of ReadIndex requests that the member had made when the call arrived. */
   readonly readsBefore: number
   entry: CallEntry | undefined
+  /** For LeaseKeepAlive: when each request arrived that has no response yet, oldest first. */
+  arrivals: readonly SimTime[]
   /** For Authenticate: every state of the users and roles since the call arrived. */
   auths: readonly AuthModel[]
   /** For Observe: the mod revision of the leader key that was sent last. */
@@ -143,6 +146,14 @@ export interface LeaseTimer {
   readonly owed?: OwedEntry | undefined
 }
 
+/** A revocation that a member has proposed because it found the lease expired. */
+export interface ProposedExpiry {
+  readonly machine: string
+  readonly scannedAt: SimTime
+  /** The known upstream bug that explains it, should a later leader have renewed the lease. */
+  readonly knownBug: KnownBugName | undefined
+}
+
 /** A model together with the facts about its past that the checks need. */
 export interface History {
   readonly model: V3Model
@@ -203,6 +214,12 @@ export interface RaftTrack {
   promised: { readonly term: number; readonly vote: number; readonly index: number }
   /** The voter IDs of each configuration that has been in effect since the last `Ready`. */
   voterSets: readonly (readonly string[])[]
+  /** The last committed membership change that a `Ready` has had, while the member has not applied it. */
+  queuedChange: { readonly index: number; readonly isFromLeadership: boolean } | undefined
+  /** True if the member has applied a membership change after Raft had restored a later snapshot. */
+  hasChangeOverSnapshot: boolean
+  /** The known upstream bug through which Raft has other voters than the log implies, while it has. */
+  wrongVotersBug: KnownBugName | undefined
   /** Whether Raft itself, and not only the model, has had a single voter since the last `Ready`. */
   hadSingleVoter: boolean
   term: number
@@ -254,6 +271,10 @@ export interface Shadow {
    * some revocations.
    */
   fullScanUs: Micros
+  /** By lease ID: when the member last found the lease expired. It outlasts the leadership. */
+  readonly scannedAt: Map<string, SimTime>
+  /** The time from which the scans have not been locked out by the apply loop. Infinite while they are. */
+  scansResumedAt: SimTime
   /** False if no call in `calls` is `due`, which lets `checkHandOver` return early. */
   isWaiterDue: boolean
   /**
@@ -320,6 +341,12 @@ export interface V3State {
   readonly puts: Map<string, number>
   /** By lease ID: the last renewal by a leader. */
   readonly renewals: Map<string, { readonly at: SimTime; readonly ttlSeconds: number }>
+  /** By their content: when a leader last gave each of the latest answers about a lease, oldest first. */
+  readonly leaseAnswers: Map<string, SimTime>
+  /** By the request ID of their entries: the latest revocations that no member has applied. */
+  readonly expiries: Map<string, ProposedExpiry>
+  /** The IDs of the clusters in which a snapshot can carry the wrong voters of a known upstream bug. */
+  readonly clustersWithWrongVoters: Set<string>
   readonly tokens: Map<string, { readonly user: string; readonly index: number }>
   readonly checked: Record<V3InvariantName, number>
   /** Violations already reported, as `invariant machine knownBug`. */
@@ -355,6 +382,7 @@ export const cloneV3State = (state: V3State): V3State => ({
     calls: shadow.calls.clone(shallowCopy),
     streams: mapValues(shadow.streams, (watchers) => mapValues(watchers, shallowCopy)),
     timers: new Map(shadow.timers),
+    scannedAt: new Map(shadow.scannedAt),
   })),
   snapshots: new Map(state.snapshots),
   support: mapValues(state.support, (given) => new Map(given)),
@@ -368,6 +396,9 @@ export const cloneV3State = (state: V3State): V3State => ({
   lastPutIndexes: new Map(state.lastPutIndexes),
   puts: new Map(state.puts),
   renewals: new Map(state.renewals),
+  leaseAnswers: new Map(state.leaseAnswers),
+  expiries: new Map(state.expiries),
+  clustersWithWrongVoters: new Set(state.clustersWithWrongVoters),
   tokens: new Map(state.tokens),
   checked: { ...state.checked },
   reported: new Set(state.reported),

@@ -13,7 +13,7 @@
 // the outcome of many requests. watch.ts, lease.ts, lock.ts, auth.ts and membership.ts check the
 // other services, and raft.ts checks the rules of Raft that need the model's member list.
 
-import { ms, seconds } from '../../../base/time.ts'
+import { ms, NEVER, seconds } from '../../../base/time.ts'
 import { METHODS } from '../../../etcd/api/methods.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
@@ -52,16 +52,19 @@ import {
   allowSkippedRenewals,
   checkCheckpoint,
   checkExpirations,
+  checkLeaseAnswer,
   checkLeaseDeadlines,
   checkLeaseResponse,
-  checkOvertakenScan,
   checkOwedEntries,
   checkRenewal,
+  checkRevocation,
   planCheckpoint,
+  recordLeaseAnswer,
   resetTimer,
   settleOwedEntries,
   startTimers,
   trackLeadership,
+  trackRevocation,
 } from './lease.ts'
 import { checkHandOver, checkLockOutcome, keyOfCall, markDueCalls } from './lock.ts'
 import {
@@ -74,6 +77,7 @@ import {
   checkMessages,
   checkReady,
   checkRestart,
+  checkVoters,
   NO_PROMISES,
   startRaftTrack,
   trackVoters,
@@ -115,6 +119,11 @@ const INVARIANTS: Readonly<Record<V3InvariantName, Required<Omit<InvariantInfo, 
     description:
       'A member votes once per term, for an up-to-date log, and remembers what it acknowledged.',
     unit: 'votes and restarts',
+  },
+  'voters-match-log': {
+    label: 'Raft has the wrong voters',
+    description: "A member's Raft has exactly the voters that its applied log implies.",
+    unit: 'configurations',
   },
   'kv-matches-model': {
     label: 'a wrong KV response',
@@ -196,7 +205,9 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.running',
     'lease.renewed',
     'lease.scanned',
-    'lease.scan-overtaken',
+    'lease.revoking',
+    'lease.answered',
+    'lease.locked',
     'lease.checkpointed',
     'raft.ready',
     'raft.messages-sent',
@@ -225,6 +236,9 @@ export const v3Api: InvariantGroup<V3State> = {
     lastPutIndexes: new Map(),
     puts: new Map(),
     renewals: new Map(),
+    leaseAnswers: new Map(),
+    expiries: new Map(),
+    clustersWithWrongVoters: new Set(),
     tokens: new Map(),
     checked: Object.fromEntries(
       Object.keys(INVARIANTS).map((name) => [name, 0]),
@@ -326,8 +340,10 @@ function onApiEvent(
   } else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
   else if (event.kind === 'raft.read-requested') trackReadRequest(context, event)
   else if (event.kind === 'raft.confirmation-received') trackConfirmation(context, event)
+  else if (event.kind === 'lease.answered') recordLeaseAnswer(context, event)
+  else if (event.kind === 'lease.locked') shadow.scansResumedAt = event.isLocked ? NEVER : now
   else if (event.kind === 'api.state-loaded') {
-    restore(context, loadHistory(state, key, event), event.index)
+    restore(context, loadHistory(state, key, event), event)
     if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)
   } else if (event.kind === 'api.state-saved') {
     saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
@@ -372,7 +388,8 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
   else if (event.kind === 'lease.scanned') checkExpirations(context, event.leases)
-  else if (event.kind === 'lease.scan-overtaken') checkOvertakenScan(context, event.leases)
+  else if (event.kind === 'lease.revoking') trackRevocation(context, event)
+  else if (event.kind === 'lease.answered') checkLeaseAnswer(context, event)
   else if (call !== undefined && event.kind === 'api.paused') call.isPaused = event.isPaused
   else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
   else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
@@ -397,6 +414,8 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     streams: new Map(),
     timers: new Map(),
     isWaiterDue: false,
+    scannedAt: new Map(),
+    scansResumedAt: 0,
   }
   const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
   return { machine, settings, history: undefined, raft, isPaused: false, ...open, ...times }
@@ -438,7 +457,11 @@ function loadHistory(
   return cloneHistory(saved.history)
 }
 
-function restore(context: Context, history: History | undefined, index: number): void {
+function restore(
+  context: Context,
+  history: History | undefined,
+  loaded: ApiEventOf<'api.state-loaded'>,
+): void {
   const { shadow } = context
   if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv)
   // Calls that arrived while the member had no model cannot be checked against the new model.
@@ -449,7 +472,8 @@ function restore(context: Context, history: History | undefined, index: number):
   shadow.activeAt = context.now
   if (history === undefined) return
   trackLogins({ ...context, history })
-  trackVoters({ shadow, history }, index)
+  trackVoters({ shadow, history }, loaded.index)
+  if (loaded.index > 0) checkVoters(context, loaded)
 }
 
 function receive(
@@ -461,6 +485,7 @@ function receive(
   const { state, shadow, history, now } = context
   if (open !== undefined) {
     open.request = request
+    if (method === 'etcdserverpb.Lease/LeaseKeepAlive') open.arrivals = [...open.arrivals, now]
     open.isForbidden = isForbidden(context, open)
     return
   }
@@ -478,6 +503,7 @@ function receive(
     globalFloor: state.globalFloor,
     readsBefore: shadow.raft.lastRead.number,
     entry: undefined,
+    arrivals: [now],
     auths: method === 'etcdserverpb.Auth/Authenticate' ? [history.model.auth] : [],
     observed: 0,
     due: undefined,
@@ -507,9 +533,11 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
     checkPermission(context, user, command.logged.operation, refusal)
     checkAlarms(context, command.logged.operation, refusal)
     settleOwedEntries(context, command.logged.operation, refusal)
+    checkRevocation(context, command.logged, refusal)
     if (refusal === undefined) expected = applyRequest(context, command.logged.operation, index)
     else expected = { error: 'permission-denied' }
   }
+  checkVoters(context, event)
   if (call === undefined) return
   const after = key === undefined ? undefined : getKey(kv, key)
   call.entry = { operation, expected, index, before, after }

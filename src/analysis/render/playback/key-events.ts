@@ -17,6 +17,7 @@ import { describeEtcdctlCall, formatEtcdctlExit } from '../format-etcdctl.ts'
 import {
   formatConnectionFailure,
   formatDiscoveryFailure,
+  formatEvent,
   formatExitStatus,
 } from '../format-event.ts'
 import {
@@ -212,6 +213,9 @@ function describeMemberEvent(
       return `${machine} bootstraps a cluster.`
     case 'cluster.join-accepted':
       return `${machine} joins the cluster.`
+    case 'backend.blocked':
+    case 'backend.unblocked':
+      return `${machine} ${formatEvent(event)}.`
     case 'standby.started':
       return `${machine} becomes a standby because the cluster is full.`
     case 'client.responded':

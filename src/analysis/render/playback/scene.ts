@@ -43,6 +43,8 @@ export interface Scene {
 /** The status of a machine that runs only clients. */
 const CLIENT = 'client'
 const LEARNER = 'learner'
+/** Follows the status of a member whose backend is blocked. */
+const BLOCKED = ', blocked'
 const OFF: Participant = { state: 'off', status: 'off', term: null }
 /** A message is hidden once the scene changes more than this long after it. */
 const STALE_US = 100_000
@@ -79,7 +81,7 @@ export class SceneBuilder {
     const actor = machine === null ? undefined : before.actors[machine]
     const message = this.messages.next(recorded, actor?.state === 'follower')
     const updated =
-      actor && machine !== null ? this.updateParticipant(machine, actor, recorded) : actor
+      actor && machine !== null ? this.updateWithBlockage(machine, actor, recorded) : actor
     const registry = this.registryTracker.next(before.registry, recorded)
     const partitions = updatePartitions(before.partitions, recorded.event)
     const isSame =
@@ -96,6 +98,21 @@ export class SceneBuilder {
         ? before.actors
         : { ...before.actors, [machine]: updated }
     return { t, actors, registry, partitions, message: message ?? kept }
+  }
+
+  /** Updates a participant, and keeps the mark of a blocked backend on a member whose role changes. */
+  private updateWithBlockage(machine: string, current: Participant, record: TraceRecord) {
+    const { kind } = record.event
+    const wasBlocked = current.status.endsWith(BLOCKED)
+    const plain = wasBlocked ? { ...current, status: current.status.replace(BLOCKED, '') } : current
+    const next = this.updateParticipant(
+      machine,
+      kind === 'machine.paused' ? current : plain,
+      record,
+    )
+    const isBlocked = kind === 'backend.blocked' || (wasBlocked && kind !== 'backend.unblocked')
+    const isMarked = isBlocked && next.term !== null
+    return reuseIfEqual(current, isMarked ? { ...next, status: next.status + BLOCKED } : next)
   }
 
   private updateParticipant(

@@ -3,7 +3,7 @@
 // Source: etcd v3.4.23, etcdserver/api/etcdhttp/metrics.go; v3.5.30, etcdhttp/health.go.
 
 import { seconds } from '../../../base/time.ts'
-import type { System } from '../../../sim/host/system.ts'
+import { type System, timerKeyOf } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import { ENUMS } from '../../api/schema.ts'
 import { parseForm } from '../../shared/form.ts'
@@ -12,8 +12,15 @@ import { formatAlarm } from '../apply/v3/alarms.ts'
 import { ALARM_TYPE } from '../apply/v3/backend.ts'
 import { logEvent } from '../logger.ts'
 import { profileOf } from '../profile.ts'
-import type { RequestContext, RequestOutcome } from '../raft/pending-requests.ts'
-import { awaitLinearizableRead, proposeV2Request } from '../raft/propose.ts'
+import type { PendingRequest, RequestContext, RequestOutcome } from '../raft/pending-requests.ts'
+import {
+  awaitLinearizableRead,
+  DEADLINE_EXCEEDED,
+  proposeV2Request,
+  requestTimeoutUs,
+  startLocalRead,
+} from '../raft/propose.ts'
+import { cancelClientReads, listPendingReads } from '../raft/read-index.ts'
 import { type ApiResponse, sendResponse, textError, textResponse } from './responses.ts'
 import type { ApiMember, CompletionHandlers, RoutedRequest } from './state.ts'
 
@@ -55,8 +62,31 @@ export function handleHealth(server: ApiMember, routed: RoutedRequest, system: S
   } else if (usesQuorumGet(server)) {
     const request = createV2LogRequest({ method: 'QGET', path: '' })
     proposeV2Request(server, request, { ...pending, timeoutUs: QUORUM_GET_TIMEOUT_US }, system)
-  } else if (isLocal) sendHealth(exchange, '', system)
-  else awaitLinearizableRead(server, pending, system)
+  } else if (isLocal) startLocalRead(server, pending)
+  else awaitReadWithDeadline(server, pending, system)
+}
+
+/** Timer for the deadline of an HTTP request that waits for a ReadIndex, keyed by its exchange. */
+export const READ_DEADLINE_TIMER = 'read-deadline'
+
+/** Starts a linearizable read that fails unless its index is applied within the request timeout. */
+export function awaitReadWithDeadline(
+  server: ApiMember,
+  pending: PendingRequest,
+  system: System,
+): void {
+  system.setTimer(READ_DEADLINE_TIMER, timerKeyOf(pending.exchange), requestTimeoutUs(server))
+  awaitLinearizableRead(server, pending, system)
+}
+
+export function onReadDeadline(server: ApiMember, _: System, key: number): void {
+  const exchange = listPendingReads(server).find(
+    (read) => timerKeyOf(read.exchange) === key,
+  )?.exchange
+  if (exchange === undefined) return
+  const outcome = { kind: 'timed-out', cause: DEADLINE_EXCEEDED } as const
+  for (const waiting of cancelClientReads(server, exchange))
+    server.requests.completed.push({ waiting, outcome })
 }
 
 /**
@@ -106,9 +136,9 @@ export function handleProbe(
   const form = parseForm(query)
   const checks = all.filter((name) => form.get('exclude')?.includes(name) !== true)
   const context = { kind: 'probe', checks, isVerbose: form.has('verbose') } as const
-  if (checks.includes('linearizable_read')) {
-    awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
-  } else respond(exchange, probeResponse(server, context, undefined), system)
+  const pending = { exchange, context, startedUs: system.monotonic() }
+  if (checks.includes('linearizable_read')) awaitLinearizableRead(server, pending, system)
+  else startLocalRead(server, pending)
 }
 
 /** Departure: etcd lists the checks in random order. */
@@ -137,6 +167,7 @@ function probeResponse(
 /** Responds when the quorum read of a health check completes or times out. */
 export const HEALTH_COMPLETIONS: CompletionHandlers<'health' | 'probe'> = {
   health: (server, { exchange }, outcome, system) => {
+    system.clearTimer(READ_DEADLINE_TIMER, timerKeyOf(exchange))
     const error = readError(outcome)
     const [read, prefix] = usesQuorumGet(server) ? ['QGET', 'QGET'] : ['Range', 'RANGE']
     if (error !== undefined) {

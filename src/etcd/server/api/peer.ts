@@ -1,11 +1,9 @@
 import { type System, timerKeyOf } from '../../../sim/host/system.ts'
 import { type ExchangeId, getHeader, type HttpRequest } from '../../../sim/network/http.ts'
 import { profileOf } from '../profile.ts'
-import { awaitLinearizableRead, requestTimeoutUs } from '../raft/propose.ts'
-import { cancelClientReads, listPendingReads } from '../raft/read-index.ts'
 import { DOWNGRADE_ENABLED_PATH } from '../transport/member-query.ts'
 import { clusterIdHeader, renderPeerMembersJson, versionResponse } from './cluster.ts'
-import { readError } from './health.ts'
+import { awaitReadWithDeadline, READ_DEADLINE_TIMER, readError } from './health.ts'
 import { handlePromotion, PROMOTION_PREFIX } from './promotion.ts'
 import { parseRequestTarget } from './request-target.ts'
 import {
@@ -65,9 +63,6 @@ function localResponse(server: ApiMember, method: string, path: string): ApiResp
   return withHeaders(jsonResponse(`${renderPeerMembersJson(server)}\n`), [clusterIdHeader(server)])
 }
 
-/** Timer for the deadline of a request to `/downgrade/enabled`, keyed by its exchange. */
-export const DOWNGRADE_STATUS_TIMER = 'downgrade-status'
-
 /**
  * Handles `/downgrade/enabled`, which is a linearizable read.
  * Source: etcd v3.5.30, etcdserver/server.go, downgradeEnabledHandler.
@@ -84,23 +79,12 @@ function handleDowngradeStatus(
   }
   const { exchange } = recipient
   const context = { kind: 'downgrade-status' } as const
-  system.setTimer(DOWNGRADE_STATUS_TIMER, timerKeyOf(exchange), requestTimeoutUs(server))
-  awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
-}
-
-export function onDowngradeStatusTimer(server: ApiMember, _: System, key: number): void {
-  const exchange = listPendingReads(server).find(
-    (read) => timerKeyOf(read.exchange) === key,
-  )?.exchange
-  if (exchange === undefined) return
-  const outcome = { kind: 'timed-out', cause: 'context deadline exceeded' } as const
-  for (const waiting of cancelClientReads(server, exchange))
-    server.requests.completed.push({ waiting, outcome })
+  awaitReadWithDeadline(server, { exchange, context, startedUs: system.monotonic() }, system)
 }
 
 export const PEER_COMPLETIONS: CompletionHandlers<'downgrade-status'> = {
   'downgrade-status': (server, { exchange }, outcome, system) => {
-    system.clearTimer(DOWNGRADE_STATUS_TIMER, timerKeyOf(exchange))
+    system.clearTimer(READ_DEADLINE_TIMER, timerKeyOf(exchange))
     const error = readError(outcome)
     const body = String(server.membership.downgradeTarget !== null)
     const response: ApiResponse =

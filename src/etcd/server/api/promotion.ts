@@ -1,7 +1,7 @@
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Headers } from '../../../sim/network/http.ts'
-import { internalErrorMessage } from '../../api/errors.ts'
+import { internalErrorMessage, type RpcErrorName } from '../../api/errors.ts'
 import { findMember } from '../../raft/tracker.ts'
 import { toMemberId } from '../apply/membership.ts'
 import { formatDecimalId, type HexId, parseDecimalId, toRaftId } from '../ids.ts'
@@ -23,9 +23,16 @@ import {
   sendResponse,
   textError,
 } from './responses.ts'
-import type { ApiMember, CompletionHandlers, PromotionRelay, ServingState } from './state.ts'
+import type {
+  ApiMember,
+  CompletionHandlers,
+  PeerPromotion,
+  PromotionRelay,
+  ServingState,
+} from './state.ts'
 import { emitChangeChecked, validatePromotionQuorum } from './strict-reconfig-check.ts'
 import { checkAdminToken } from './v3/propose.ts'
+import { awaitApplyLoop } from './waits.ts'
 
 const PACKAGE = 'etcdserver/api/etcdhttp'
 
@@ -84,10 +91,34 @@ export function handlePromotion(
   }
   const token = profileOf(system).forwardsPromotionToken ? given : ''
   const denial = checkAdminToken(server, token, system)
-  const error =
-    denial === undefined
-      ? validatePromotion(server, id, system)
-      : { cause: internalErrorMessage(denial) }
+  const request = { recipient, id, token }
+  if (denial !== undefined) {
+    failPeerPromotion(server, request, denial, system)
+    return
+  }
+  const isBehind =
+    profileOf(system).promotionAwaitsApply &&
+    awaitApplyLoop(server, recipient.exchange, { kind: 'promote-for-peer', request }, system)
+  if (!isBehind) promoteForPeer(server, request, system)
+}
+
+export function failPeerPromotion(
+  server: ApiMember,
+  { recipient, id }: PeerPromotion,
+  error: RpcErrorName,
+  system: System,
+): void {
+  const response = logAndBuildError(server, id, { cause: internalErrorMessage(error) }, system)
+  sendWithClusterId(server, recipient, response, system)
+}
+
+/** Proposes a peer's promotion, forwards it to the leader, or refuses it. */
+export function promoteForPeer(
+  server: ApiMember,
+  { recipient, id, token }: PeerPromotion,
+  system: System,
+): void {
+  const error = validatePromotion(server, id, system)
   const leader = server.membership.members.get(toMemberId(server.membership, server.raft.leader))
   if (error === 'not-leader' && leader !== undefined) {
     const { exchange } = recipient

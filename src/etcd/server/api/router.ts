@@ -4,7 +4,7 @@
 // (peer.ts) or the Raft transport. The v2 API is in v2-keys.ts, v2-members.ts and v2-auth.ts, and
 // the v3 API is in v3/. Handlers never block: a request that needs consensus is proposed with a
 // continuation, and `respondToCompleted` sends the response once the entry is applied or the
-// request times out.
+// request times out. A request that needs a lock (required-locks.ts) waits in waits.ts.
 //
 // `ApiMember` (state.ts) is the member state that handlers work on. responses.ts, form.ts and
 // request-target.ts reproduce the parts of Go's net/http that clients can observe.
@@ -12,33 +12,52 @@
 // Upstream: etcd v3.4.23, embed/serve.go and etcdserver/api.
 
 import { formatGoDuration } from '../../../base/go/duration.ts'
+import { unreachable } from '../../../base/unreachable.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import { internalErrorMessage } from '../../api/errors.ts'
+import type { Message } from '../../raft/message.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { encodeMemberAttributes, memberAttributesPath } from '../apply/membership.ts'
 import { logEvent, logLine } from '../logger.ts'
 import type { ListenAddress } from '../options/config.ts'
 import { formatBoundAddress } from '../options/urls.ts'
 import { profileOf } from '../profile.ts'
+import { isLocked } from '../raft/locks.ts'
 import type {
   RequestContext,
   RequestContextKind,
   RequestOutcome,
 } from '../raft/pending-requests.ts'
-import { proposeClusterRequest, requestTimeoutUs, startPendingReads } from '../raft/propose.ts'
-import { handleTransportReports } from '../raft/raft-node.ts'
+import {
+  proposeClusterRequest,
+  requestTimeoutUs,
+  startLocalRead,
+  startPendingReads,
+} from '../raft/propose.ts'
+import { handleRaftMessage, handleTransportReports } from '../raft/raft-node.ts'
 import { serveRaftRequest } from '../transport/handlers.ts'
 import { handleClientRequest, handleMetricsRequest } from './client.ts'
 import { HEALTH_COMPLETIONS } from './health.ts'
 import { handlePeerRequest, PEER_COMPLETIONS } from './peer.ts'
-import { PROMOTION_COMPLETIONS } from './promotion.ts'
-import type { ApiMember, CompletionHandlers, IncomingRequest } from './state.ts'
+import { failPeerPromotion, PROMOTION_COMPLETIONS, promoteForPeer } from './promotion.ts'
+import { findLockOfRequest, readsDatabase } from './required-locks.ts'
+import type { ApiMember, CompletionHandlers, IncomingRequest, WaitingTask } from './state.ts'
 import { readAuthFlag, V2_AUTH_COMPLETIONS } from './v2-auth.ts'
 import { KEYS_COMPLETIONS } from './v2-keys.ts'
 import { MEMBERS_COMPLETIONS } from './v2-members.ts'
 import { runContinuation } from './v3/continuations.ts'
-import { isGrpcRequest, runPostApply } from './v3/serve.ts'
+import { defragmentWhenUnlocked } from './v3/defragment.ts'
+import {
+  answerLeaseQuery,
+  attemptForward,
+  failLeaseQuery,
+  renewNextLease,
+  sendTimeToLive,
+} from './v3/forward-to-leader.ts'
+import { failCall } from './v3/reply.ts'
+import { dispatch, isGrpcRequest, runPostApply } from './v3/serve.ts'
+import { addWait, awaitLock, isSatisfied, takeEndedWait } from './waits.ts'
 
 /**
  * Maximum request line length in bytes, excluding CRLF, that the client port's protocol multiplexer
@@ -51,8 +70,49 @@ const VERSION = ' HTTP/1.1'
 const isTooLong = ({ method, path }: HttpRequest): boolean =>
   method.length + 1 + path.length + VERSION.length > MAX_REQUEST_LINE_BYTES
 
-/** Routes a request by port. Client requests are queued until the member is ready to serve them. */
-export function routeRequest(server: ApiMember, incoming: IncomingRequest, system: System): void {
+/**
+ * Routes a request, once the locks that it needs are free. A snapshot from the leader is saved before
+ * Raft sees its message.
+ *
+ * @param isSaved - True if the request has already waited for that.
+ */
+export function routeRequest(
+  server: ApiMember,
+  incoming: IncomingRequest,
+  system: System,
+  isSaved = false,
+): void {
+  const { exchange, request } = incoming
+  const lock = findLockOfRequest(server, request.path)
+  if (lock !== undefined) {
+    awaitLock(server, lock, exchange, { kind: 'route', incoming, isSaved })
+    return
+  }
+  const mustSave = !isSaved && request.path === '/raft/snapshot'
+  const delayUs = mustSave ? system.disk.beginFsync('snapshot') : 0
+  if (delayUs === 0) routeByPort(server, incoming, system)
+  else {
+    const task = { kind: 'route', incoming, isSaved: true } as const
+    const dueUs = system.monotonic() + delayUs
+    addWait(server, { exchange, until: { kind: 'deadline' }, dueUs, task }, system)
+  }
+}
+
+/** Source: etcd v3.4.23, api/rafthttp/peer.go, recvBufSize. */
+const MAX_WAITING_MESSAGES = 4096
+
+/**
+ * Passes a message from a peer's stream to Raft. Its sender is first looked up in the member list, and
+ * while that is locked, messages wait in a queue that drops them once it is full.
+ */
+export function routeRaftMessage(server: ApiMember, message: Message, system: System): void {
+  if (!isLocked(server, 'member-list')) handleRaftMessage(server, message, system)
+  else if (server.serving.waits.length < MAX_WAITING_MESSAGES)
+    awaitLock(server, 'member-list', 0, { kind: 'step', message })
+}
+
+/** Client requests are queued until the member is ready to serve them. */
+function routeByPort(server: ApiMember, incoming: IncomingRequest, system: System): void {
   const { config, serving, transport } = server
   const { exchange, port, request } = incoming
   const hasPort = (address: ListenAddress): boolean => address.port === port
@@ -103,14 +163,64 @@ const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
   },
 }
 
-/** Responds to all requests that have been applied or have timed out, then notifies watchers. */
+/**
+ * Responds to all requests that have been applied or have timed out, notifies watchers, and resumes
+ * the work whose wait has ended.
+ */
 export function respondToCompleted(server: ApiMember, system: System): void {
   const { requests, driver } = server
   do {
     drainCompleted(server, system)
     if (!driver.isStopped) runPostApply(server, system)
     // Locks and elections may have issued follow-up requests that completed immediately.
-  } while (requests.completed.length > 0 && !driver.isStopped)
+  } while (!driver.isStopped && (requests.completed.length > 0 || resumeNextWait(server, system)))
+}
+
+/** Runs the task of the oldest wait that has ended. Returns false if there is none. */
+function resumeNextWait(server: ApiMember, system: System): boolean {
+  const wait = takeEndedWait(server, system)
+  if (wait !== undefined) runTask(server, wait.task, !isSatisfied(server, wait), system)
+  return wait !== undefined
+}
+
+function runTask(server: ApiMember, task: WaitingTask, isTimedOut: boolean, system: System): void {
+  switch (task.kind) {
+    case 'route':
+      routeRequest(server, task.incoming, system, task.isSaved)
+      return
+    case 'step':
+      handleRaftMessage(server, task.message, system)
+      return
+    case 'dispatch':
+      dispatch(server, task.call, task.message, system)
+      return
+    case 'read':
+      startLocalRead(server, task.pending)
+      return
+    case 'defragment':
+      defragmentWhenUnlocked(server, task.call, system)
+      return
+    case 'renew-next':
+      renewNextLease(server, task.exchange, system)
+      return
+    case 'lease-query':
+      if (isTimedOut) failLeaseQuery(server, task.query, system)
+      else answerLeaseQuery(server, task.query, system)
+      return
+    case 'send-time-to-live':
+      sendTimeToLive(server, task.call, task.lease, system)
+      return
+    case 'promote':
+      if (isTimedOut) failCall(server, task.forwarded.call, 'apply-timed-out', system)
+      else attemptForward(server, task.forwarded, system)
+      return
+    case 'promote-for-peer':
+      if (isTimedOut) failPeerPromotion(server, task.request, 'apply-timed-out', system)
+      else promoteForPeer(server, task.request, system)
+      return
+    default:
+      unreachable(task)
+  }
 }
 
 function drainCompleted(server: ApiMember, system: System): void {
@@ -121,7 +231,11 @@ function drainCompleted(server: ApiMember, system: System): void {
     const { completed } = requests
     requests.completed = []
     for (const { waiting, outcome } of completed) {
-      runCompletionHandler(server, waiting, outcome, system)
+      const isBlocked =
+        outcome.kind === 'readable' &&
+        readsDatabase(waiting.context) &&
+        awaitLock(server, 'database', waiting.exchange, { kind: 'read', pending: waiting })
+      if (!isBlocked) runCompletionHandler(server, waiting, outcome, system)
     }
     startPendingReads(server, system)
   }

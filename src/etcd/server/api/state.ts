@@ -1,15 +1,19 @@
 import type { Micros } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
+import type { Message as RaftMessage } from '../../raft/message.ts'
+import type { LeaseStatus } from '../api-event.ts'
 import type { HexId } from '../ids.ts'
+import type { V3Call } from '../raft/continuation.ts'
 import type {
+  PendingRequest,
   RequestContext,
   RequestContextKind,
   RequestOutcome,
 } from '../raft/pending-requests.ts'
-import type { RaftMember } from '../raft/state.ts'
+import type { Lock, RaftMember } from '../raft/state.ts'
 import type { ResponseRecipient } from './responses.ts'
-import type { V3ApiState } from './v3/state.ts'
+import type { ForwardedRequest, LeaseQuery, V3ApiState } from './v3/state.ts'
 
 /** The member state that API handlers work on. */
 export interface ApiMember extends RaftMember {
@@ -24,12 +28,55 @@ export interface ServingState {
   isReady: boolean
   /** Client requests that arrived before the member was ready. */
   held: readonly IncomingRequest[]
+  /** The work that is blocked, oldest first. See waits.ts. */
+  waits: Wait[]
   /** Promotions forwarded to the leader, keyed by the exchange with the leader. */
   readonly relays: Map<ExchangeId, PromotionRelay>
   /** Recently logged errors, whose repeats are merged. */
   mergedLines: readonly RateLimitedLogLine[]
   /** Monotonic time at which the process started. */
   readonly processStartUs: Micros
+}
+
+/** Work that continues once a condition holds or a deadline has passed. */
+export interface Wait {
+  /** The request whose end cancels the wait, or 0 if nothing does. */
+  readonly exchange: ExchangeId
+  readonly until:
+    | { readonly kind: 'unlocked'; readonly lock: Lock }
+    | { readonly kind: 'applied'; readonly index: number }
+    /** The lease is gone, or this member no longer counts its time. */
+    | { readonly kind: 'revoked'; readonly lease: string }
+    | { readonly kind: 'deadline' }
+  /** Deadline on the monotonic clock, or `NEVER`. */
+  readonly dueUs: Micros
+  readonly task: WaitingTask
+}
+
+/** What a member does at the end of a wait. */
+export type WaitingTask =
+  /** Routes a request. `isSaved` is set once the snapshot that it carries is on disk. */
+  | { readonly kind: 'route'; readonly incoming: IncomingRequest; readonly isSaved: boolean }
+  /** Passes a message from a peer's stream to Raft. */
+  | { readonly kind: 'step'; readonly message: RaftMessage }
+  /** Passes a request message to its v3 handler. */
+  | { readonly kind: 'dispatch'; readonly call: V3Call; readonly message: object }
+  /** Serves a read whose `readable` outcome has come while the database was locked. */
+  | { readonly kind: 'read'; readonly pending: PendingRequest }
+  | { readonly kind: 'defragment'; readonly call: V3Call }
+  | { readonly kind: 'renew-next'; readonly exchange: ExchangeId }
+  | { readonly kind: 'lease-query'; readonly query: LeaseQuery }
+  | { readonly kind: 'send-time-to-live'; readonly call: V3Call; readonly lease: LeaseStatus }
+  | { readonly kind: 'promote'; readonly forwarded: ForwardedRequest }
+  | { readonly kind: 'promote-for-peer'; readonly request: PeerPromotion }
+
+/** A request to `/members/promote` on the peer port. */
+export interface PeerPromotion {
+  readonly recipient: ResponseRecipient
+  /** The learner's member ID. */
+  readonly id: HexId
+  /** The caller's auth token, or an empty string. */
+  readonly token: string
 }
 
 /** A request as it arrives on a port, before routing. */

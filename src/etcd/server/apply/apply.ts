@@ -91,7 +91,7 @@ export function validateV2Keys(config: Config, { nodes }: SnapshotState): string
  */
 export function applySnapshot(
   replica: Replica,
-  { index, term, data }: Snapshot,
+  { index, term, data, confState }: Snapshot,
   system: System,
 ): void {
   const saved = decodeSnapshotState(data)
@@ -111,6 +111,7 @@ export function applySnapshot(
   recoverBackend(backend, saved.v3, rules.member)
   backend.users.granted = rules.member.permissionsAfterSnapshot(backend.users.granted, granted)
   replica.applied = { index, term }
+  replica.confState = confState
   recordDowngradeTarget(replica, system)
   if (exitIfDowngraded(replica, system)) return
   recordClusterVersion(replica, system)

@@ -93,7 +93,8 @@ export function applyMemberChange(
   const isInRaft =
     profileOf(system).readsVotersFromDatabase &&
     replica.applied.index <= (replica.storedMembers?.index ?? 0)
-  if (!isInRaft) applyConfChange(replica.raft, appliesToRaft ? change : toNoop(change))
+  if (!isInRaft)
+    replica.confState = applyConfChange(replica.raft, appliesToRaft ? change : toNoop(change))
   updateMembership(replica, memberChange, system)
   const { name } = replica.config
   const { clusterId, members } = replica.membership

@@ -3,6 +3,7 @@ import type { EtcdVersion } from '../../../base/version.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { RpcErrorName } from '../../api/errors.ts'
 import type { RpcResult } from '../../api/typed-message.ts'
+import type { ConfState } from '../../raft/conf-change.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { StoreResult } from '../../v2store/event.ts'
 import type { Store } from '../../v2store/store.ts'
@@ -21,6 +22,11 @@ export interface Replica {
   readonly rules: EtcdServerRules
   readonly id: HexId
   raft: Raft
+  /**
+   * The configuration for this member's snapshots: Raft's own when the last membership change was
+   * applied, or that of a later snapshot from the leader. Upstream: `etcdProgress.confState`.
+   */
+  confState: ConfState
   /** The v2 store. */
   store: Store
   /** The v3 backend. */
@@ -57,8 +63,8 @@ export type ShutdownState =
   /** A peer reported that this member has been removed, so it stops immediately. */
   | { readonly kind: 'removed-by-peer'; readonly isLogged: boolean }
   /**
-   * The member has stopped Raft, and waits for its version monitor to finish a round. `signal` is
-   * null if it stops because it was removed.
+   * The member has stopped Raft, and waits for its version monitor to finish a round, and for its
+   * backend to close. `signal` is null if it stops because it was removed.
    */
   | { readonly kind: 'lingering'; readonly signal: 'SIGTERM' | 'SIGINT' | null }
   /** The process crashed while applying an entry. */

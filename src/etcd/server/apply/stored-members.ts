@@ -30,13 +30,14 @@ export function useStoredMembers(
 }
 
 /** Applies entries to the members that the log has produced so far, which the v2 store mirrors. */
-export function withReplayedMembers(replica: Replica, apply: () => void): void {
+export function withReplayedMembers<T>(replica: Replica, apply: () => T): T {
   const { membership, storedMembers } = replica
-  if (storedMembers !== null) recoverMembers(membership, saveStore(replica.store).nodes)
-  apply()
-  if (storedMembers === null) return
+  if (storedMembers === null) return apply()
+  recoverMembers(membership, saveStore(replica.store).nodes)
+  const result = apply()
   if (replica.applied.index < storedMembers.index) useStoredMembers(membership, storedMembers)
   else replica.storedMembers = null
+  return result
 }
 
 /** Returns the members that the log has produced so far. */

@@ -8,10 +8,12 @@ import { SHUTDOWN_TIMER } from '../apply/conf-change.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logInterrupt, logLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
+import { commitAndStop, commitDatabase } from '../raft/database.ts'
 import { logTransferFinished } from '../raft/events.ts'
+import { isBackendBusy } from '../raft/locks.ts'
 import { requestTimeoutUs } from '../raft/propose.ts'
 import { runRaftAction } from '../raft/raft-node.ts'
-import { commitDatabase, flushWal } from '../raft/storage.ts'
+import { flushWal } from '../raft/storage.ts'
 import type { Server } from '../state.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
 import { exitAsRemoved, logServerClosed } from './exit.ts'
@@ -26,13 +28,13 @@ const SHUTDOWN_DELAY_US = ms(5)
 
 /**
  * Starts the shutdown after a peer has reported that this member was removed from the cluster, or
- * resumes a shutdown that has waited for clients or for the version monitor.
+ * resumes a shutdown that has waited for clients, the version monitor or the backend.
  */
 export function continueShutdown(server: Server, system: System): void {
   const { leaving } = server
   if (leaving?.kind === 'draining' && !system.drainPort(leaving.port))
     drainClients(server, leaving.signal, portsAfter(server, leaving.port), system)
-  if (leaving?.kind === 'lingering' && server.monitor.inFlight === null) {
+  if (leaving?.kind === 'lingering' && !linger(server, leaving.signal, system)) {
     if (leaving.signal !== null) {
       stopAndExit(server, leaving.signal, system)
       return
@@ -193,15 +195,19 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
 }
 
 /**
- * Stops Raft and returns true if the exit has to wait for the version monitor. On a former leader,
- * the monitor may be waiting for the `/version` response of an unresponsive peer, a request that has
- * no timeout before 3.6. Meanwhile a removed member serves serializable reads, and requests that
- * need Raft time out. After a signal, only the peer port stays open.
+ * Stops Raft and returns true if the exit has to wait. The server empties its apply queue, waits for
+ * the version monitor, and then commits the database for the last time.
+ *
+ * On a former leader, the monitor may be waiting for the `/version` response of an unresponsive peer,
+ * a request that has no timeout before 3.6. Meanwhile a removed member serves serializable reads, and
+ * requests that need Raft time out. After a signal, only the peer port stays open.
  *
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured on 3.4 to 3.7.
  */
-function waitForMonitor(server: Server, signal: 'SIGTERM' | 'SIGINT' | null): boolean {
-  if (server.monitor.inFlight === null) return false
+function linger(server: Server, signal: 'SIGTERM' | 'SIGINT' | null, system: System): boolean {
+  const isBusy = () => server.monitor.inFlight !== null || isBackendBusy(server)
+  if (!isBusy() && !server.database.isClosed) commitAndStop(server, system)
+  if (!isBusy()) return false
   server.leaving = { kind: 'lingering', signal }
   return true
 }
@@ -217,7 +223,7 @@ export function onShutdownTimer(server: Server, system: System): void {
   }
   if (leaving.kind !== 'transferring') {
     if (leaving.kind === 'removed') reportRemoval(server, system)
-    if (waitForMonitor(server, null)) return
+    if (linger(server, null, system)) return
     if (rejectPendingRequests(server, system) && leaving.kind === 'removed') {
       server.leaving = { kind: 'removed-by-peer', isLogged: true }
       system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
@@ -240,7 +246,7 @@ export function onShutdownTimer(server: Server, system: System): void {
 }
 
 function stopAndExit(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
-  if (waitForMonitor(server, signal)) return
+  if (linger(server, signal, system)) return
   stopServer(server, system)
   logServerClosed(server.config, system)
   system.exitBySignal(signal)

@@ -2,28 +2,27 @@ import { hashCombine } from '../../../base/hash.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { Entry } from '../../raft/log/entry.ts'
+import { firstIndex } from '../../raft/log/log.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
-import { emitApiEvent } from '../api-event.ts'
+import { emitApiEvent, type RaftVoters } from '../api-event.ts'
 import { applyCommand } from '../apply/apply.ts'
 import { applyingProfile } from '../apply/cluster-version.ts'
 import { decodeEntry, type EntryCommand } from '../apply/entry.ts'
+import { toMemberId } from '../apply/membership.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
 import { promoteLeases } from '../apply/v3/leases.ts'
 import { skipNeedlessReads } from '../apply/v3/skipped-reads.ts'
 import { profileOf } from '../profile.ts'
-import { addToBatch, commitBatchIfDue } from './database-batch.ts'
-import { completeRequest, isAwaited } from './pending-requests.ts'
-import { logSlowApply } from './slow-disk.ts'
+import { addToBatch, commitBatchIfDue } from './database.ts'
+import { findRequest } from './pending-requests.ts'
 import type { RaftMember } from './state.ts'
-import { commitDatabase, commitMembers } from './storage.ts'
+import { commitMembers } from './storage.ts'
 
-/** Applies a committed entry and completes the local request that is waiting for it, if any. */
-export function applyEntry(server: RaftMember, entry: Entry, system: System): void {
+/** Applies a committed entry. The database must not be locked if the entry needs it. */
+export function applyEntry(server: RaftMember, entry: Entry, system: System): ApplyResult {
   const { index, term } = entry
-  // After a restart, the log may still hold entries that the snapshot already covers.
-  if (index <= server.applied.index) return
   for (const unlogged of server.driver.unlogged)
     if (unlogged.index === index) applyUnloggedWrites(server, unlogged.writes, system)
   const { name } = server.config
@@ -35,29 +34,24 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
     promoteLeases(server, system)
   }
   const { replayEndIndex } = backend
+  const pending = findRequest(server.requests, id)
   const command =
     decoded.api === 'v3'
       ? {
           ...decoded,
-          logged: skipNeedlessReads(server, decoded.logged, isAwaited(server.requests, id), system),
+          logged: skipNeedlessReads(server, decoded.logged, pending !== undefined, system),
         }
       : decoded
-  if (command.api === 'v3') addToBatch(server, command.logged.operation, system)
+  addToBatch(server, command, system)
   const applied = applyCommand(server, command, system)
-  const exchange = completeRequest(server.requests, id, applied, system)?.exchange ?? 0
-  if (command.api !== 'v2') emitApplied(server, command, applied, exchange, system)
+  if (command.api !== 'v2') emitApplied(server, command, applied, pending?.exchange ?? 0, system)
   if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)
   }
-  if (command.api === 'v3') commitBatchIfDue(server, command.logged.operation, applied, system)
   if (command.api === 'members' || command.api === 'cluster') commitMembers(server, system)
-  if (command.api === 'members') {
-    const isRemoval = command.memberChange.kind === 'remove' && applied.kind !== 'rejected'
-    if (isRemoval && profileOf(system).commitsDeletionsAtOnce) commitDatabase(server, system)
-  }
-  if (command.api === 'v3') logSlowApply(server, command.logged, applied, system)
+  commitBatchIfDue(server, command, applied, system)
   // A member that crashed partway through the entry has not applied it.
-  if (server.leaving?.kind === 'broken') return
+  if (server.leaving?.kind === 'broken') return applied
   const emit = isSync ? emitTransientEvent : emitEvent
   const store = digestState(server)
   emit(system, {
@@ -70,6 +64,7 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
     digest,
     store,
   })
+  return applied
 }
 
 function applyUnloggedWrites(server: RaftMember, writes: readonly Entry[], system: System): void {
@@ -87,12 +82,19 @@ function emitApplied(
   system: System,
 ): void {
   const { index, term } = server.applied
-  const details = { index, term, command, exchange, refusal: refusalOf(result) }
+  const mayChangeVoters = command.api === 'members' || command.api === 'none'
+  const raftVoters = mayChangeVoters ? describeRaftVoters(server) : undefined
+  const details = { index, term, command, exchange, refusal: refusalOf(result), raftVoters }
   emitApiEvent(
     server,
     { kind: 'api.applied', profile: applyingProfile(server), ...details },
     system,
   )
+}
+
+function describeRaftVoters({ raft, membership }: RaftMember): RaftVoters {
+  const ids = raft.members.voters.map(({ id }) => toMemberId(membership, id))
+  return { ids, snapshotIndex: firstIndex(raft.log) - 1 }
 }
 
 function refusalOf(applied: ApplyResult) {
@@ -118,6 +120,7 @@ export function emitStateLoaded(
     raft: { id, term, vote, lastIndex: server.driver.storage.lastIndex },
     clusterId,
     raftMembers: profileOf(system).readsVotersFromDatabase ? server.storedMembers : null,
+    raftVoters: describeRaftVoters(server),
     profile: profileOf(system),
     electionTicks,
     tickUs,

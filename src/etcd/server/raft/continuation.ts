@@ -78,8 +78,10 @@ interface Continuations {
   readonly 'finish-downgrade': { readonly call: V3Call }
   /** Crashes the member that received the request. */
   readonly panic: unknown
-  /** Revocation of an expired lease. */
-  readonly 'revoke-expired-lease': { readonly id: string }
+  /** `sinceUs` is the monotonic time at which the defragmentation took the locks. */
+  readonly 'finish-defragment': { readonly call: V3Call; readonly sinceUs: Micros }
+  /** Revocation of an expired lease. The next one of the same `scan` follows it. */
+  readonly 'revoke-expired-lease': { readonly id: string; readonly scan: number }
   /** Compares the KV hashes that the leader collected from its peers. */
   readonly 'compare-hashes': unknown
   /** Auto-compaction, proposed by the leader. */

@@ -13,7 +13,7 @@ import type { HexId } from '../ids.ts'
 import { logEvent, logRaftLine } from '../logger.ts'
 import { formatRaftEvent } from './log-line.ts'
 import { failReadsOnLeaderChange } from './read-index.ts'
-import type { Leadership, RaftMember } from './state.ts'
+import type { ApplyBatch, Leadership, RaftMember } from './state.ts'
 
 /** Logs and emits the Raft trace events that have accumulated since the last call. */
 export function flushRaftEvents(server: RaftMember, system: System): void {
@@ -148,6 +148,16 @@ export function emitAppendedEntries(
       command,
       digest,
     })
+  }
+}
+
+/** Emits `membership.queued` for each change of a batch that the apply loop could not apply at once. */
+export function emitQueuedChanges(server: RaftMember, batch: ApplyBatch, system: System): void {
+  const { config, id: memberId, applied } = server
+  if (applied.index >= batch.lastIndex) return
+  for (const { index, change } of batch.entries) {
+    if (change === undefined || index <= applied.index) continue
+    emitEvent(system, { kind: 'membership.queued', name: config.name, memberId, index })
   }
 }
 

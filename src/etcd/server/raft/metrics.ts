@@ -10,9 +10,6 @@ export interface ServerMetrics {
    */
   readonly syncs: number[]
   syncUs: Micros
-  lastSyncUs: Micros
-  /** Monotonic time range of the next or most recent backend commit. */
-  database: { readonly fromUs: Micros; readonly untilUs: Micros }
 }
 
 /**
@@ -24,14 +21,7 @@ export const FSYNC_BUCKETS_MS = Array.from({ length: 14 }, (_, power) => 2 ** po
 
 export function createServerMetrics(): ServerMetrics {
   const syncs = [...FSYNC_BUCKETS_MS.map(() => 0), 0]
-  return {
-    leaderChanges: 0,
-    failedProposals: 0,
-    syncs,
-    syncUs: 0,
-    lastSyncUs: 0,
-    database: { fromUs: 0, untilUs: 0 },
-  }
+  return { leaderChanges: 0, failedProposals: 0, syncs, syncUs: 0 }
 }
 
 export function cloneServerMetrics(metrics: ServerMetrics): ServerMetrics {
@@ -44,5 +34,4 @@ export function recordFsync(metrics: ServerMetrics, durationUs: Micros): void {
     bucket += 1
   metrics.syncs[bucket] = (metrics.syncs[bucket] ?? 0) + 1
   metrics.syncUs += durationUs
-  metrics.lastSyncUs = durationUs
 }

@@ -51,7 +51,7 @@ export interface PendingRequest {
 export type RequestOutcome =
   | ApplyResult
   | { readonly kind: 'timed-out'; readonly cause: string }
-  /** The ReadIndex has been applied, so a linearizable read can be served. */
+  /** A read can be served: it is serializable, or its ReadIndex has been applied. */
   | { readonly kind: 'readable' }
   /** The leader changed during a ReadIndex, so the client must retry. */
   | { readonly kind: 'leader-changed' }
@@ -70,9 +70,12 @@ export interface PendingRequests {
   readonly prefix: string
 }
 
+/** Returns the ID that the next request will get. */
+export const peekRequestId = ({ prefix, next }: PendingRequests): string => `${prefix}${next}`
+
 /** Allocates a request ID that is unique in the cluster. */
 export function nextRequestId(requests: PendingRequests): string {
-  const id = `${requests.prefix}${requests.next}`
+  const id = peekRequestId(requests)
   requests.next += 1
   return id
 }
@@ -87,8 +90,9 @@ export function parseRequestNumber({ prefix }: PendingRequests, id: string): num
   return number
 }
 
-export const isAwaited = (requests: PendingRequests, id: string): boolean =>
-  requests.waiting.get(parseRequestNumber(requests, id)) !== undefined
+/** Returns the request that waits for the entry with this request ID, if there is one. */
+export const findRequest = (requests: PendingRequests, id: string): PendingRequest | undefined =>
+  requests.waiting.get(parseRequestNumber(requests, id))
 
 export function createPendingRequests(prefix: string): PendingRequests {
   return { waiting: new InFlightMap(), deadlines: [], completed: [], next: 1, prefix }
@@ -104,7 +108,7 @@ export function clonePendingRequests(requests: PendingRequests): PendingRequests
 }
 
 /**
- * Completes and returns the pending request for an applied entry, if this member proposed the
+ * Completes the pending request for an applied entry, if this member proposed the
  * entry. The response is sent after the Raft loop has finished.
  */
 export function completeRequest(
@@ -112,16 +116,15 @@ export function completeRequest(
   id: string,
   outcome: ApplyResult,
   system: System,
-): PendingRequest | undefined {
+): void {
   const number = parseRequestNumber(requests, id)
   const waiting = requests.waiting.get(number)
-  if (waiting === undefined) return undefined
+  if (waiting === undefined) return
   requests.waiting.delete(number)
   const index = requests.deadlines.findIndex((deadline) => deadline.id === id)
   if (index >= 0) requests.deadlines.splice(index, 1)
   if (index === 0) armRequestTimeout(requests, system)
   requests.completed.push({ waiting, outcome })
-  return waiting
 }
 
 /** Timer for the earliest request deadline. */

@@ -88,6 +88,11 @@ export function proposeClusterRequest(
   proposeV2Request(server, createV2LogRequest({ method: 'PUT', ...key }), pending, system)
 }
 
+/** Lets a serializable read go ahead. Like any read, it may still wait for the database. */
+export function startLocalRead({ requests }: RaftMember, pending: PendingRequest): void {
+  requests.completed.push({ waiting: pending, outcome: { kind: 'readable' } })
+}
+
 /** Queues a linearizable read until this member has applied everything that is committed now. */
 export function awaitLinearizableRead(
   server: RaftMember,
@@ -95,7 +100,7 @@ export function awaitLinearizableRead(
   system: System,
 ): void {
   if (!server.rules.member.usesReadIndex) {
-    server.requests.completed.push({ waiting: pending, outcome: { kind: 'readable' } })
+    startLocalRead(server, pending)
     return
   }
   server.reads.waiting = [...server.reads.waiting, pending]

@@ -1,20 +1,19 @@
 // Connects the Raft library (`src/etcd/raft`) to a member's clock, WAL, transport and state machine.
 // Upstream: etcdserver/raft.go and raft/node.go.
 //
-// `driveRaft` is the `Ready` loop: it sends messages, persists entries (`storage.ts`) and applies
-// committed ones (`apply-entry.ts`). The loop pauses while an fsync is in progress and resumes in
-// `handleFsyncComplete`. Ticks are delivered lazily: the timer is set only for the next tick on
-// which Raft would act, and elapsed ticks are caught up before each input.
+// `driveRaft` is the `Ready` loop: it sends messages (`send.ts`), persists entries (`storage.ts`) and
+// queues committed ones for the apply loop (`apply-loop.ts`). It stalls during an fsync of the WAL,
+// and in a few cases while the apply loop is blocked, and continues in `resumeLoops`. Raft itself
+// still consumes messages meanwhile. Ticks are delivered lazily: the timer is set only for the next
+// tick on which Raft would act, and elapsed ticks are caught up before each input.
 //
 // Requests enter through `propose.ts` or `read-index.ts` and wait in `pending-requests.ts`.
 // `v2-sync.ts` and `version-monitor.ts` are periodic tasks of the leader. `events.ts` and
 // `log-line.ts` turn Raft's events into trace events and log lines. `RaftMember` in `state.ts` is
 // the state that these files share.
 
-import { ms } from '../../../base/time.ts'
 import type { WriteId } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
 import type { Message } from '../../raft/message.ts'
 import {
   proposeConfChange,
@@ -26,40 +25,31 @@ import {
   ticksUntilDue,
 } from '../../raft/node.ts'
 import { type PanicReason, RaftPanic } from '../../raft/panic.ts'
-import { advance, hasReady, ready } from '../../raft/raw-node.ts'
+import { advance, hasReady, hasSoftStateChanged, ready } from '../../raft/raw-node.ts'
 import type { Ready } from '../../raft/ready.ts'
-import { emitEvent, emitTransientEvent, printFatalError } from '../../shared/emit.ts'
+import { printFatalError } from '../../shared/emit.ts'
 import { emitApiEvent } from '../api-event.ts'
-import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
+import { recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
-import { describePeer } from '../apply/membership.ts'
-import { withReplayedMembers } from '../apply/stored-members.ts'
 import { logRaftLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
-import { sendToPeers } from '../transport/send.ts'
 import type { TransportReport } from '../transport/state.ts'
-import { applyEntry, emitStateLoaded, emitStateSaved } from './apply-entry.ts'
+import { enqueueBatch, runApplyLoop } from './apply-loop.ts'
 import {
   emitAppendedEntries,
-  emitMessagesSent,
+  emitQueuedChanges,
   emitReady,
   flushRaftEvents,
   handleSoftState,
   recordAppendReceived,
-  recordAppendSent,
-  recordHeartbeatSent,
 } from './events.ts'
+import { isLocked } from './locks.ts'
 import { formatRaftPanic } from './log-line.ts'
-import { completeAppliedReads, handleReadStates } from './read-index.ts'
+import { handleReadStates } from './read-index.ts'
+import { sendRaftMessages } from './send.ts'
 import { recordWalSync } from './slow-disk.ts'
-import type { Proposal, RaftMember } from './state.ts'
-import {
-  captureSnapshot,
-  commitDatabase,
-  commitMembers,
-  persistReady,
-  snapshotIfDue,
-} from './storage.ts'
+import type { ApplyBatch, Proposal, RaftMember, UnfinishedReady } from './state.ts'
+import { persistReady } from './storage.ts'
 
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
@@ -78,16 +68,16 @@ export function onRaftTick(server: RaftMember, system: System): void {
 }
 
 /**
- * Delivers the ticks that have elapsed since the last input. No ticks are delivered during an
- * fsync, because upstream ticks and saves in the same loop. A process that was paused beyond Raft's
+ * Delivers the ticks that have elapsed since the last input. No ticks are delivered during a
+ * stall, because upstream ticks in the `Ready` loop. A process that was paused beyond Raft's
  * next timeout gets only one tick, because a Go ticker drops the rest.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, start.
  */
 function catchUpTicks(server: RaftMember, system: System): void {
   const { raft, config } = server
-  const { ticker, pendingSync } = server.driver
-  if (pendingSync !== null) return
+  const { ticker, stall } = server.driver
+  if (stall !== null) return
   const now = Math.floor((system.monotonic() - ticker.startUs) / config.tickUs)
   const elapsed = now - ticker.done
   if (elapsed <= 0) return
@@ -118,9 +108,9 @@ export function advanceTicks(server: RaftMember, count: number, system: System):
 
 function armTicker(server: RaftMember, system: System): void {
   const { raft, config } = server
-  const { ticker, pendingSync } = server.driver
-  // The timer is set again when the fsync completes.
-  if (pendingSync !== null) return
+  const { ticker, stall } = server.driver
+  // The timer is set again when the loop resumes.
+  if (stall !== null) return
   const dueTick = ticker.done + ticksUntilDue(raft)
   if (dueTick === ticker.armedTick) return
   ticker.armedTick = dueTick
@@ -238,7 +228,7 @@ function proposeToRaft({ raft, rules }: RaftMember, proposal: Proposal): void {
 }
 
 /**
- * Processes `Ready`s until there are none left or an fsync is in progress. Not reentrant: work
+ * Processes `Ready`s until there are none left or the loop has to wait. Not reentrant: work
  * requested while an entry is being applied is picked up by the running loop.
  */
 export function driveRaft(server: RaftMember, system: System): void {
@@ -254,7 +244,8 @@ function runReadyLoop(server: RaftMember, system: System): void {
   do {
     flushRaftEvents(server, system)
     flushProposals(server)
-    if (server.driver.pendingSync !== null || !hasReady(server.raft)) break
+    if (server.driver.stall !== null || !hasReady(server.raft)) break
+    if (server.applyLoop.heldLock !== null && stallForLock(server, system)) break
     const rd = ready(server.raft)
     if (hasOnlyMessages(rd)) {
       // Fast path for the common case: a `Ready` that has only messages to send.
@@ -291,43 +282,50 @@ function hasOnlyMessages(rd: Ready): boolean {
 }
 
 /**
- * Handles one `Ready`: applies the committed entries while the new ones are being persisted. A
+ * Stops the loop and returns true if the next `Ready` needs a lock that the apply loop holds. Each
+ * message is checked against the member list, and any role but the leader's demotes the lessor.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, processMessages; server.go, updateLeadership.
+ */
+function stallForLock(server: RaftMember, system: System): boolean {
+  if (!needsHeldLock(server)) return false
+  server.driver.stall = { sinceUs: system.monotonic(), ready: null }
+  return true
+}
+
+const needsHeldLock = (server: RaftMember): boolean =>
+  isLocked(server, 'member-list') ||
+  (isLocked(server, 'lessor') && server.raft.role !== 'leader' && hasSoftStateChanged(server.raft))
+
+/**
+ * Handles one `Ready`: queues the committed entries while the new ones are being persisted. A
  * leader sends its messages immediately, a follower only after the fsync. Entries that are
- * committed by this same write, as in a single-member cluster, are applied after the fsync.
+ * committed by this same write, as in a single-member cluster, are queued after the fsync.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, start and shouldWaitWALSync.
  */
 function handleReady(server: RaftMember, rd: Ready, system: System): void {
   emitReady(server, rd, system)
   handleSoftState(server, rd, system)
-  if (rd.snapshot !== undefined && rd.snapshot.index > server.applied.index) {
-    commitDatabase(server, system)
-    applySnapshot(server, rd.snapshot, system)
-    if (server.leaving?.kind === 'broken') {
-      server.driver.isStopped = true
-      return
-    }
-    const { index } = rd.snapshot
-    server.driver.snapshotIndex = index
-    commitMembers(server, system)
-    emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
-    emitStateLoaded(server, 'snapshot', system)
-  }
   const { member } = server.rules
   const mustSyncFirst = !member.appliesBeforeSync && commitsUnstableEntries(rd)
   const sendsImmediately = member.sendsBeforeSync(server.raft.role === 'leader') && !mustSyncFirst
   if (sendsImmediately) sendRaftMessages(server, rd.messages, system)
   const upTo = persistReady(server, rd, system)
   emitAppendedEntries(server, rd.entries, system)
-  handleReadStates(server, rd.readStates)
-  const isWaiting = upTo !== null && mustSyncFirst
-  if (!isWaiting) applyEntries(server, rd.committedEntries, system)
+  handleReadStates(server, rd.readStates, system)
+  const batch = toBatch(rd)
+  const isQueued = upTo === null || !mustSyncFirst
   const messages = sendsImmediately ? [] : rd.messages
-  const committed = isWaiting ? rd.committedEntries : NO_ENTRIES
-  if (upTo === null) {
-    sendRaftMessages(server, messages, system)
-    finishReady(server, system)
-  } else server.driver.pendingSync = { upTo, sinceUs: system.monotonic(), committed, messages }
+  const ready = { upTo, isSynced: false, batch, isQueued, messages }
+  server.driver.stall = { sinceUs: system.monotonic(), ready }
+  if (isQueued) queueBatch(server, batch, system)
+  finishReady(server, ready, system)
+}
+
+function toBatch({ snapshot, committedEntries: entries }: Ready): ApplyBatch | null {
+  const lastIndex = entries.at(-1)?.index ?? snapshot?.index
+  return lastIndex === undefined ? null : { kind: 'batch', snapshot, entries, lastIndex }
 }
 
 /** Returns true if the `Ready` commits entries that are not in the WAL yet. */
@@ -338,134 +336,82 @@ function commitsUnstableEntries({ entries, committedEntries }: Ready): boolean {
   return last.term > first.term || (last.term === first.term && last.index >= first.index)
 }
 
-function applyEntries(server: RaftMember, entries: readonly Entry[], system: System): void {
-  if (entries.length > 0) withReplayedMembers(server, () => applyInOrder(server, entries, system))
-  if (!server.driver.isStopped) completeAppliedReads(server, system)
+function queueBatch(server: RaftMember, batch: ApplyBatch | null, system: System): void {
+  if (batch !== null) enqueueBatch(server, batch)
+  applyQueued(server, system)
+  if (batch !== null && !server.driver.isStopped) emitQueuedChanges(server, batch, system)
 }
 
-function applyInOrder(server: RaftMember, entries: readonly Entry[], system: System): void {
-  for (const entry of entries) {
-    if (server.driver.isStopped) return
-    try {
-      applyEntry(server, entry, system)
-    } catch (error) {
-      handleRaftPanic(server, error, system)
-    }
-    if (server.leaving?.kind === 'broken') {
-      server.driver.isStopped = true
-      server.driver.raftContext.events = []
-    }
+function applyQueued(server: RaftMember, system: System): void {
+  try {
+    runApplyLoop(server, system)
+  } catch (error) {
+    handleRaftPanic(server, error, system)
   }
 }
 
-/** Resumes the `Ready` loop once all writes up to `upTo` are durable. */
+/** Sends the remaining messages of a `Ready` and advances Raft. Returns false if it has to wait. */
+function finishReady(server: RaftMember, ready: UnfinishedReady, system: System): boolean {
+  const { upTo, isSynced, batch, messages } = ready
+  const isWaiting =
+    upTo !== null ||
+    (batch !== null && awaitsApplyLoop(server, batch)) ||
+    (messages.length > 0 && isLocked(server, 'member-list'))
+  if (isWaiting || server.driver.isStopped) return false
+  server.driver.stall = null
+  sendRaftMessages(server, messages, system, isSynced)
+  advance(server.raft)
+  if (batch !== null) applyQueued(server, system)
+  return true
+}
+
+/**
+ * Returns true while the Raft loop waits for the apply loop to reach a snapshot, or to apply a
+ * membership change. Otherwise Raft is told that the entries are applied, although they are only queued.
+ */
+function awaitsApplyLoop({ applyLoop, leadership, rules }: RaftMember, batch: ApplyBatch): boolean {
+  if (applyLoop.finishedIndex >= batch.lastIndex) return false
+  if (batch.snapshot !== undefined && applyLoop.queue[0] !== batch) return true
+  const hasChange = batch.entries.some(({ change }) => change !== undefined)
+  return hasChange && rules.member.awaitsMemberChange(leadership.isLeader)
+}
+
+/** Records that all writes up to `upTo` are durable, and resumes the loop if it waits for them. */
 export function handleFsyncComplete(server: RaftMember, upTo: WriteId, system: System): void {
+  const { driver } = server
+  const { stall } = driver
+  if (!stall?.ready || stall.ready.upTo === null || upTo < stall.ready.upTo || driver.isStopped)
+    return
+  recordWalSync(server, system.monotonic() - stall.sinceUs, system)
+  const { ready } = stall
+  driver.stall = { ...stall, ready: { ...ready, upTo: null, isSynced: true, isQueued: true } }
+  resumeLoops(server, system, ready.isQueued ? null : ready.batch)
+}
+
+/**
+ * Lets the apply loop and the Raft loop continue, after the disk has finished an operation.
+ *
+ * @param batch - Entries that could not be queued before.
+ */
+export function resumeLoops(
+  server: RaftMember,
+  system: System,
+  batch: ApplyBatch | null = null,
+): void {
   const { driver, config } = server
-  const { pendingSync, ticker } = driver
-  if (pendingSync === null || upTo < pendingSync.upTo || driver.isStopped) return
-  recordWalSync(server, system.monotonic() - pendingSync.sinceUs, system)
-  driver.raftContext.system = system
+  if (driver.isStopped) return
+  prepareRaft(server, system)
   // Defer any Raft work that applying an entry triggers.
   driver.isDriving = true
-  applyEntries(server, pendingSync.committed, system)
-  driver.pendingSync = null
+  queueBatch(server, batch, system)
+  const { stall, ticker } = driver
+  const isResumed = stall?.ready ? finishReady(server, stall.ready, system) : !needsHeldLock(server)
   driver.isDriving = false
-  if (driver.isStopped) return
-  sendRaftMessages(server, pendingSync.messages, system, true)
-  finishReady(server, system)
-  // Of the ticks that elapsed during the fsync, keep only one.
-  const now = Math.floor((system.monotonic() - ticker.startUs) / config.tickUs)
-  ticker.done = Math.max(ticker.done, now - 1)
+  if (stall !== null && isResumed) {
+    if (stall.ready === null) driver.stall = null
+    // Of the ticks that elapsed during the stall, keep only one.
+    const now = Math.floor((system.monotonic() - ticker.startUs) / config.tickUs)
+    ticker.done = Math.max(ticker.done, now - 1)
+  }
   driveRaft(server, system)
-}
-
-function finishReady(server: RaftMember, system: System): void {
-  advance(server.raft)
-  const { snapshotIndex: before } = server.driver
-  snapshotIfDue(server, system)
-  if (server.driver.snapshotIndex !== before) emitStateSaved(server, false, system)
-}
-
-function sendRaftMessages(
-  server: RaftMember,
-  messages: readonly Message[],
-  system: System,
-  isAfterSync = false,
-): void {
-  let hasSnapshot = false
-  for (const { kind, to } of messages) {
-    if (kind === 'app') recordAppendSent(server, system)
-    else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
-    else if (kind === 'snap') hasSnapshot = true
-  }
-  emitMessagesSent(server, messages, system, isAfterSync)
-  deliverToTransport(
-    server,
-    hasSnapshot ? queueSnapshots(server, messages, system) : messages,
-    system,
-  )
-}
-
-function deliverToTransport(
-  server: RaftMember,
-  messages: readonly Message[],
-  system: System,
-): void {
-  for (const report of sendToPeers(server.transport, messages, system)) {
-    if (report.kind === 'unreachable') reportUnreachable(server.raft, report.peer)
-    if (report.kind === 'snapshot-sent') reportSnapshot(server.raft, report.peer, report.result)
-  }
-}
-
-/** Timer for the moment at which the leader takes the snapshots that Raft wants to send. */
-export const SEND_SNAPSHOTS_TIMER = 'send-snapshots'
-
-/**
- * etcd takes a snapshot for a peer in its apply loop, which may apply further entries first. If one
- * of them is the attributes that a joining member has published, that member never applies the entry
- * itself, and serves clients only after its retry.
- *
- * Source: etcd v3.6.14, etcdserver/server.go, applyAll. Measured on 3.6 and 3.7: 15 of 22 joins were delayed in that way.
- */
-const MAX_SNAPSHOT_DELAY_US = ms(5)
-
-/** Keeps each MsgSnap for `onSendSnapshotsTimer`, and returns the other messages. */
-function queueSnapshots(
-  { driver }: RaftMember,
-  messages: readonly Message[],
-  system: System,
-): readonly Message[] {
-  const delayUs = system.randomInt('snapshot-delay', 0, MAX_SNAPSHOT_DELAY_US)
-  if (driver.snapshots.length === 0) system.setTimer(SEND_SNAPSHOTS_TIMER, 0, delayUs)
-  driver.snapshots = [...driver.snapshots, ...messages.filter(({ kind }) => kind === 'snap')]
-  return messages.filter(({ kind }) => kind !== 'snap')
-}
-
-export function onSendSnapshotsTimer(server: RaftMember, system: System): void {
-  const { snapshots } = server.driver
-  server.driver.snapshots = []
-  if (server.raft.role !== 'leader' || isRaftStopped(server)) return
-  const messages = snapshots.map((message) => withCurrentSnapshot(server, message, system))
-  runRaftAction(server, () => deliverToTransport(server, messages, system), system)
-}
-
-/**
- * Replaces the stored snapshot in a MsgSnap with a snapshot of the current state. A member that was
- * added after the stored snapshot was taken would reject that snapshot, whose configuration does
- * not include the member.
- *
- * Source: etcd v3.4.23, etcdserver/snapshot_merge.go, createMergedSnapshotMessage.
- */
-function withCurrentSnapshot(server: RaftMember, message: Message, system: System): Message {
-  commitDatabase(server, system)
-  const snapshot = captureSnapshot(server)
-  emitStateSaved(server, true, system)
-  emitEvent(system, {
-    kind: 'raft.snapshot-sent',
-    name: server.config.name,
-    memberId: server.id,
-    ...describePeer(server.membership, message.to, system),
-    index: snapshot.index,
-  })
-  return { ...message, snapshot }
 }

@@ -28,7 +28,7 @@ interface ReadingMember {
   readonly raft: Raft
   readonly reads: PendingReads
   readonly requests: PendingRequests
-  readonly applied: { readonly index: number }
+  readonly applyLoop: { readonly finishedIndex: number }
 }
 
 /** A member's pending linearizable reads. */
@@ -79,23 +79,31 @@ export function startReadIndexRound(
   runAction(() => readIndex(server.raft, token))
 }
 
-/** Records the index that the leader returned for the current round. */
-export function handleReadStates({ reads }: ReadingMember, states: readonly ReadState[]): void {
+/**
+ * Records the index that the leader returned for the current round. From then on the round waits for
+ * the apply loop, without a timeout and across changes of the leader.
+ */
+export function handleReadStates(
+  { reads }: ReadingMember,
+  states: readonly ReadState[],
+  system: System,
+): void {
   for (const { token, index } of states) {
     const { round } = reads
-    if (round?.tokens.includes(token)) reads.round = { ...round, index }
+    if (round?.index !== null || !round.tokens.includes(token)) continue
+    reads.round = { ...round, index }
+    system.clearTimer(READ_INDEX_TIMER, 0)
   }
 }
 
-/** Completes the current round if its index has been applied. Returns true if it did. */
+/** Completes the current round if its index has been applied. */
 export function completeAppliedReads(
-  { reads, requests, applied }: ReadingMember,
+  { reads, requests, applyLoop }: ReadingMember,
   system: System,
-): boolean {
+): void {
   const { round } = reads
-  if (round === null || round.index === null || applied.index < round.index) return false
+  if (round === null || round.index === null || applyLoop.finishedIndex < round.index) return
   endRound(reads, requests.completed, { kind: 'readable' }, system)
-  return true
 }
 
 function endRound(
@@ -111,7 +119,7 @@ function endRound(
 
 /** Fails the current round after a leader change, so that its clients retry. */
 export function failReadsOnLeaderChange({ reads, requests }: ReadingMember, system: System): void {
-  if (reads.round === null) return
+  if (reads.round?.index !== null) return
   endRound(reads, requests.completed, { kind: 'leader-changed' }, system)
 }
 

@@ -4,10 +4,12 @@ import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../api/errors.ts'
 import { sizeOfMessage } from '../../api/size.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import type { EntryCommand } from '../apply/entry.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
-import type { InternalRaftRequest } from '../apply/v3/internal-raft-request.ts'
 import { formatRaftRequest } from '../apply/v3/request-stringer.ts'
 import { logEvent } from '../logger.ts'
+import { isBackendBusy } from './locks.ts'
 import { recordFsync } from './metrics.ts'
 import type { RaftMember } from './state.ts'
 
@@ -32,42 +34,29 @@ export function recordWalSync({ metrics }: RaftMember, durationUs: Micros, syste
   })
 }
 
-/** Source: etcd v3.4.23, mvcc/backend/backend.go, defaultBatchInterval; embed/config.go, DefaultWarningApplyDuration. */
-const BATCH_INTERVAL_US = ms(100)
-const SLOW_APPLY_US = ms(100)
+/** Source: etcd v3.4.23, embed/config.go, DefaultWarningApplyDuration. */
+export const SLOW_APPLY_US = ms(100)
 
 /**
- * Logs the "took too long" warning for a request that a backend commit would have blocked. The
- * backend commits every 100 ms and blocks applies meanwhile. A commit is assumed to take as long as
- * the last WAL fsync, and to queue behind the one in progress.
+ * Warns of a v3 request that has waited long for the database. The time that it spent in the queue
+ * behind other entries does not count.
  *
- * Departure: the delay appears only in the log. The response is not actually delayed.
- * Source: etcd v3.4.23, mvcc/backend/batch_tx.go, commit; etcdserver/util.go,
- * warnOfExpensiveRequest.
+ * Source: etcd v3.4.23, etcdserver/util.go, warnOfExpensiveRequest.
  */
-export function logSlowApply(
-  { metrics, backend, applied: { index } }: RaftMember,
-  logged: InternalRaftRequest,
+export function warnIfSlowApply(
+  command: EntryCommand,
   applied: ApplyResult,
+  tookUs: Micros,
   system: System,
 ): void {
-  const { lastSyncUs, database } = metrics
-  if (lastSyncUs <= SLOW_APPLY_US || index <= backend.replayEndIndex) return
-  const now = system.monotonic()
-  if (now >= database.untilUs) {
-    const fromUs = now + BATCH_INTERVAL_US
-    metrics.database = { fromUs, untilUs: fromUs + 2 * lastSyncUs }
-    return
-  }
-  const durationUs = database.untilUs - now
-  if (now < database.fromUs || durationUs <= SLOW_APPLY_US || applied.kind !== 'v3') return
+  if (tookUs <= SLOW_APPLY_US || command.api !== 'v3' || applied.kind !== 'v3') return
   const { result } = applied
   const outcome =
     'error' in result
       ? `error:${internalErrorMessage(result.error)}`
       : `size:${sizeOfMessage(result.name, result.fields)}`
   logSlowRequest(
-    { prefix: '', request: formatRaftRequest(logged), response: outcome, tookUs: durationUs },
+    { prefix: '', request: formatRaftRequest(command.logged), response: outcome, tookUs },
     system,
   )
 }
@@ -101,4 +90,34 @@ export function logSlowRequest(
     },
     capnslog: [['W', 'etcdserver', `${message} took too long (${took}) to execute`]],
   })
+}
+
+/** Timer for the moment at which the backend has been busy for an election timeout. */
+export const BLOCKAGE_TIMER = 'backend-blocked'
+
+/**
+ * Follows how long the backend has been busy without a break. Call it after each input. etcd itself
+ * does not notice that it is blocked, so this only emits events.
+ */
+export function trackBlockage(server: RaftMember, system: System): void {
+  const { database, config, id: memberId } = server
+  const { blockage } = database
+  if (isBackendBusy(server) === (blockage !== null)) return
+  if (blockage === null) {
+    database.blockage = { sinceUs: system.monotonic(), isLong: false }
+    system.setTimer(BLOCKAGE_TIMER, 0, config.electionTicks * config.tickUs)
+    return
+  }
+  database.blockage = null
+  system.clearTimer(BLOCKAGE_TIMER, 0)
+  if (!blockage.isLong) return
+  const lengthUs = system.monotonic() - blockage.sinceUs
+  emitEvent(system, { kind: 'backend.unblocked', name: config.name, memberId, lengthUs })
+}
+
+export function onBlockageTimer({ database, config, id }: RaftMember, system: System): void {
+  if (database.blockage === null) return
+  database.blockage = { ...database.blockage, isLong: true }
+  const by = database.operation?.kind ?? 'snapshot'
+  emitEvent(system, { kind: 'backend.blocked', name: config.name, memberId: id, by })
 }

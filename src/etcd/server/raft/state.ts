@@ -1,20 +1,22 @@
 import type { Micros } from '../../../base/time.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { MemoryStorage } from '../../raft/log/memory-storage.ts'
-import type { Message } from '../../raft/message.ts'
+import type { Message, Snapshot } from '../../raft/message.ts'
 import type { HardState } from '../../raft/ready.ts'
 import type { MemberChange } from '../apply/membership.ts'
-import type { Replica } from '../apply/state-machine.ts'
+import type { ApplyResult, Replica } from '../apply/state-machine.ts'
 import type { Savepoint } from '../apply/v3/backend.ts'
 import type { HexId } from '../ids.ts'
 import type { ServerMetrics } from './metrics.ts'
-import type { PendingRequests } from './pending-requests.ts'
+import type { PendingRequest, PendingRequests } from './pending-requests.ts'
 import type { PendingReads } from './read-index.ts'
 import type { ServerRaftContext } from './settings.ts'
 
 /** The member state needed to drive Raft and propose requests. */
 export interface RaftMember extends Replica {
   readonly driver: RaftDriver
+  readonly applyLoop: ApplyLoop
+  readonly database: Database
   readonly requests: PendingRequests
   readonly leadership: Leadership
   readonly reads: PendingReads
@@ -30,21 +32,17 @@ export interface RaftDriver {
   isDriving: boolean
   /** True once the member has stopped processing `Ready`s. */
   isStopped: boolean
-  /** The `Ready` whose fsync is in progress, or null if the next one can be processed. */
-  pendingSync: PendingSync | null
+  /** Null if the loop can process the next `Ready`. */
+  stall: Stall | null
   /** WAL records that are buffered in the process and not yet written. */
   walBuffer: WalRecord[]
-  /** Null if the backend database has committed every applied request. */
-  batch: DatabaseBatch | null
-  /** Monotonic time of the periodic commit that was scheduled last, or else of the start. */
-  batchDueUs: Micros
   /** Index of the most recent snapshot. */
   snapshotIndex: number
   /** Monotonic time of the last heartbeat to each peer. See `recordHeartbeatSent`. */
   readonly heartbeats: Map<number, Micros>
   /** Proposals that are queued until a leader is known. */
   proposals: readonly Proposal[]
-  /** The MsgSnap messages whose snapshots have yet to be taken. */
+  /** The MsgSnap messages that the apply loop has not seen yet. */
   snapshots: readonly Message[]
   readonly unlogged: readonly UnloggedWrites[]
 }
@@ -60,9 +58,70 @@ export interface UnloggedWrites {
   readonly writes: readonly Entry[]
 }
 
+/** The state of the apply loop. */
+export interface ApplyLoop {
+  /** The first task is in progress. */
+  readonly queue: (ApplyBatch | { readonly kind: 'send-snapshot'; readonly message: Message })[]
+  /** The last index that has been queued. Upstream: `committedIndex`. */
+  queuedIndex: number
+  /** The last index whose entry has been applied, including any commit that it forces. */
+  finishedIndex: number
+  /** Monotonic time since which the current entry waits for the database, or null if it does not. */
+  blockedSinceUs: Micros | null
+  /** The lock that the current entry holds while it waits. */
+  heldLock: 'lessor' | 'member-list' | null
+  /** The result of the current entry, while the commit that it has forced is in progress. */
+  uncommitted: ApplyResult | null
+  /** The progress of the member's own snapshot, on a slow disk. */
+  snapshotFile: 'none' | 'writing' | 'written'
+}
+
+/** The work that one `Ready` has for the apply loop. */
+export interface ApplyBatch {
+  readonly kind: 'batch'
+  readonly snapshot: Snapshot | undefined
+  readonly entries: readonly Entry[]
+  readonly lastIndex: number
+}
+
+/**
+ * - `database`: the write lock and the read lock of the backend, which a commit and a
+ *   defragmentation hold together. Upstream: `batchTx` and `readTx`.
+ * - `quota`: the server's reference to the backend, through which the quota check of a write reads
+ *   the size. Upstream: `bemu`.
+ * - `lessor`, `member-list`: the mutexes of the leases and of the cluster's members.
+ */
+export type Lock = 'database' | 'quota' | 'lessor' | 'member-list'
+
+/** The transactions of the backend database. Its content is `Replica.backend`. */
+export interface Database {
+  /** Null if the database has committed every applied v3 request. */
+  batch: DatabaseBatch | null
+  /** True if a member or the cluster version has been written since the last commit. */
+  hasNewMetadata: boolean
+  /** Monotonic time of the periodic commit that was scheduled last, or else of the start. */
+  batchDueUs: Micros
+  /** The operation that holds the locks while it waits for the disk. */
+  operation: DatabaseOperation | null
+  /** True once a shutdown has started the last commit. */
+  isClosed: boolean
+  /** Set while the backend is busy without a break. `isLong` after an election timeout. */
+  blockage: { readonly sinceUs: Micros; readonly isLong: boolean } | null
+}
+
+export interface DatabaseOperation {
+  readonly kind: 'commit' | 'defrag'
+  /** The steps that follow the current one. `copy` is the work of a defragmentation. */
+  readonly steps: readonly ('fsync' | 'copy')[]
+  /** The Defragment call. */
+  readonly request?: PendingRequest
+}
+
 /** The v3 requests that have been applied since the last commit of the backend database. */
 interface DatabaseBatch {
   before: Savepoint
+  /** The backend's digest before the first request. Requests that change nothing need no fsync. */
+  readonly digest: number
   lastIndex: number
   requests: number
 }
@@ -77,13 +136,23 @@ export interface Ticker {
   armedTick: number
 }
 
-/** The work that remains for a `Ready` once its fsync completes. */
-export interface PendingSync {
-  readonly upTo: number
-  /** Start of the fsync, on the monotonic clock. */
+/** A wait of the `Ready` loop, during which it neither sends messages nor ticks. */
+interface Stall {
+  /** Start of the wait, on the monotonic clock. */
   readonly sinceUs: Micros
-  /** Entries that this same write commits. They are applied once it is durable. */
-  readonly committed: readonly Entry[]
+  /** Null if the loop waits for a lock before it takes the next `Ready`. */
+  readonly ready: UnfinishedReady | null
+}
+
+/** The work that remains for a `Ready`. */
+export interface UnfinishedReady {
+  /** The write that must be durable first, or null if there is none. */
+  readonly upTo: number | null
+  /** True once the loop has waited for an fsync. */
+  readonly isSynced: boolean
+  readonly batch: ApplyBatch | null
+  /** False while the batch has entries that this same write commits. */
+  readonly isQueued: boolean
   /** A follower's messages, which may be sent only once the write is durable. */
   readonly messages: readonly Message[]
 }

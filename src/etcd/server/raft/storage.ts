@@ -145,23 +145,15 @@ const EMPTY_DATABASE: DatabaseFile = { compacted: -1, consistentIndex: 0, isRest
 const readDatabase = (config: Config, disk: Disk): DatabaseFile =>
   (disk.value(databaseFile(config)) as DatabaseFile | undefined) ?? EMPTY_DATABASE
 
-/** Timer for the next periodic commit of the backend database. It is set only during a batch. */
-export const DATABASE_COMMIT_TIMER = 'database-commit'
-
-/** Commits the open batch of the backend database, if there is one. See database-batch.ts. */
-export function commitDatabase({ config, backend, driver }: RaftMember, system: System): void {
-  const { batch } = driver
-  if (batch === null) return
-  driver.batch = null
-  system.clearTimer(DATABASE_COMMIT_TIMER, 0)
+/** Records in the database file that it has the v3 requests up to an index. See database.ts. */
+export function storeBatch(
+  { config, backend }: RaftMember,
+  consistentIndex: number,
+  system: System,
+): void {
   const { compacted } = backend.keys
   const { content: _, ...stored } = readDatabase(config, system.disk)
-  const file: DatabaseFile = {
-    ...stored,
-    compacted,
-    consistentIndex: batch.lastIndex,
-    isRestored: false,
-  }
+  const file: DatabaseFile = { ...stored, compacted, consistentIndex, isRestored: false }
   system.disk.commit(databaseFile(config), file)
 }
 
@@ -172,7 +164,7 @@ export function commitDatabase({ config, backend, driver }: RaftMember, system: 
 export function closeDatabase(server: RaftMember, disk: Disk): void {
   const stored = readDatabase(server.config, disk)
   if (server.applied.index < stored.consistentIndex) return
-  const content = saveDatabase(server, server.driver.batch?.before)
+  const content = saveDatabase(server, server.database.batch?.before)
   const file: DatabaseFile = { ...stored, content }
   disk.commit(databaseFile(server.config), file)
 }
@@ -358,23 +350,19 @@ export function snapshotCountOf(config: Config): number {
   return config.snapshotCount || defaultSnapshotCount(config.etcdVersion)
 }
 
+/** Returns true if more than `--snapshot-count` entries were applied since the last snapshot. */
+export const isSnapshotDue = ({ applied, driver, config, needsSnapshot }: RaftMember): boolean =>
+  needsSnapshot || applied.index - driver.snapshotIndex > snapshotCountOf(config)
+
 /**
- * Takes a snapshot and compacts the log if more than `--snapshot-count` entries were applied since
- * the last one.
+ * Saves a snapshot and compacts the log. Returns false if the disk is full, or if the Raft loop has
+ * saved a later snapshot from the leader.
  *
  * Source: etcd v3.4.23, etcdserver/server.go, triggerSnapshot and snapshot.
  */
-export function snapshotIfDue(server: RaftMember, system: System): void {
-  const { applied, config, driver, raft } = server
+export function takeSnapshot(server: RaftMember, system: System): boolean {
+  const { applied, config, driver, confState } = server
   const { snapshotIndex, storage } = driver
-  // Take no snapshot while one from the leader is pending, because Raft's configuration is then
-  // ahead of the applied state.
-  if (raft.log.pendingSnapshot !== undefined) return
-  const count = applied.index - snapshotIndex
-  if (count <= snapshotCountOf(config) && !server.needsSnapshot) {
-    compactLogIfDue(server, system)
-    return
-  }
   server.needsSnapshot = false
   const text = `start to snapshot (applied: ${applied.index}, lastsnap: ${snapshotIndex})`
   logLine(system, 'I', 'etcdserver', text)
@@ -384,12 +372,11 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     logLine(system, 'C', 'etcdserver', `save snapshot error: write ${file}: ${NO_SPACE}`)
     driver.isStopped = true
     system.exit(1)
-    return
+    return false
   }
-  commitDatabase(server, system)
   const data = encodeState(server)
-  const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, data)
-  if (typeof snapshot === 'string') return
+  const snapshot = storage.createSnapshot(applied.index, confState, data)
+  if (typeof snapshot === 'string') return false
   driver.snapshotIndex = applied.index
   logEvent(system, {
     level: 'info',
@@ -409,6 +396,7 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     memberId: server.id,
     index: applied.index,
   })
+  return true
 }
 
 /**
@@ -432,20 +420,19 @@ function encodeState({ store, backend, rules }: RaftMember): string {
  *
  * Source: etcd v3.6.14, etcdserver/server.go, snapshotIfNeededAndCompactRaftLog.
  */
-function compactLogIfDue(server: RaftMember, system: System): void {
-  const { applied, driver, raft } = server
+export function compactLogIfDue(server: RaftMember, system: System): void {
+  const { applied, driver, confState } = server
   const { storage } = driver
   const compactTo = findCompactionIndex(server)
   const backlog = storage.firstIndex === 1 ? applied.index - 1 : compactTo - storage.firstIndex
   if (backlog < profileOf(system).logCompactionEntries) return
-  const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, '')
+  const snapshot = storage.createSnapshot(applied.index, confState, '')
   if (typeof snapshot !== 'string') storage.compact(compactTo)
 }
 
 /** Returns a snapshot of the state that has been applied so far. */
 export function captureSnapshot(server: RaftMember): Snapshot {
-  const confState = server.raft.members.configuration
-  return { ...server.applied, confState, data: encodeState(server) }
+  return { ...server.applied, confState: server.confState, data: encodeState(server) }
 }
 
 /**

@@ -332,7 +332,7 @@ export const MACHINE_STEPS = {
           .enum(DISK_FILES)
           .optional()
           .describe(
-            'Slows only the `wal`, only the `database`, whose commits have two fsyncs each, or only the copy that a `defrag` writes, so that a defragmentation takes `by` longer. Only etcd 3.x has the last two. Default: the WAL and the database.',
+            'Slows only one kind of file. A commit of the `database` has two fsyncs. With `defrag`, a defragmentation takes `by` longer, and with `snapshot`, so does saving a snapshot that the member takes or receives. etcd 0.4 has only the `wal`. Default: the WAL and the database.',
           ),
       })
       .describe(

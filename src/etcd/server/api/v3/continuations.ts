@@ -9,11 +9,11 @@ import { authenticate } from './auth.ts'
 import { sendMemberList } from './cluster.ts'
 import { finishAutoCompaction } from './compactor.ts'
 import { finishPeriodicCheck } from './corruption.ts'
+import { finishDefragment } from './defragment.ts'
 import { checkDowngrade, sendDowngradeResponse } from './downgrade.ts'
 import { observeElection, proposeLeaderUpdate } from './election.ts'
-import { sendKeepAliveResponse } from './forward-to-leader.ts'
 import { rangeLocally, readTxnLocally, sendRpcResult } from './kv.ts'
-import { logRevokeFailure } from './lease-expiry.ts'
+import { finishRevocation } from './lease-expiry.ts'
 import {
   awaitCandidateTurn,
   checkCandidateTurn,
@@ -42,7 +42,7 @@ function toRpcStatus(outcome: RequestOutcome): RpcStatus | undefined {
   return { code: cause.startsWith('etcdserver: ') ? 14 : 2, text: cause }
 }
 
-/** Serves a linearizable read after its ReadIndex completes, and logs it if it was slow. */
+/** Serves a read, after any ReadIndex has completed, and logs it if it was slow. */
 function serveRead(
   server: ApiMember,
   task: Continuation<'range'> | Continuation<'read-transaction'>,
@@ -131,18 +131,9 @@ const CONTINUATIONS: { readonly [K in ContinuationKind]: ContinuationHandler<K> 
         : typedMessage('MemberAddResponse', { header: {}, member: toMemberMessage(added), members })
     sendRpcResponse(server, call, response, system)
   },
-  'revoke-expired-lease': (server, { id }, outcome, system) => {
-    server.calls.revoking.delete(id)
-    const failure = toRpcStatus(outcome)
-    if (failure !== undefined) logRevokeFailure(id, failure.text, system)
-    const { revision } = server.backend.keys
-    // Keep-alives that arrived after the lease expired now get TTL 0.
-    for (const [exchange, { renewals }] of server.calls.streams) {
-      if (failure === undefined && renewals[0] === id) {
-        sendKeepAliveResponse(server, exchange, { id, ttl: 0, revision }, system)
-      }
-    }
-  },
+  'finish-defragment': (server, task, _, system) => finishDefragment(server, task, system),
+  'revoke-expired-lease': (server, task, outcome, system) =>
+    finishRevocation(server, task, toRpcStatus(outcome)?.text, system),
   'compare-hashes': (server, _, outcome, system) =>
     finishPeriodicCheck(server, toRpcStatus(outcome) === undefined, system),
   compact: (server, { revision }, outcome, system) =>

@@ -1,8 +1,8 @@
 import type { Micros } from '../../../../base/time.ts'
 import { type System, timerKeyOf } from '../../../../sim/host/system.ts'
 import type { V3Call } from '../../raft/continuation.ts'
-import { cancelClientReads } from '../../raft/read-index.ts'
 import type { ApiMember } from '../state.ts'
+import { cancelReads } from '../waits.ts'
 import { failCall } from './reply.ts'
 import { warnIfSlowRead } from './slow-read.ts'
 
@@ -30,7 +30,7 @@ export function onCallDeadline(server: ApiMember, system: System, key: number): 
   if (call === undefined) return
   const code = call.protocol === 'rpc' ? 2 : 4
   const text = 'context deadline exceeded'
-  for (const { context } of cancelClientReads(server, call.exchange)) {
+  for (const { context } of cancelReads(server, call.exchange, system)) {
     const task = context.kind === 'v3' ? context.task : undefined
     if (task?.kind === 'range' || task?.kind === 'read-transaction')
       warnIfSlowRead(task, text, system)

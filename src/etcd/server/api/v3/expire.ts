@@ -6,7 +6,7 @@ import type { Expirable } from '../../../../sim/host/member-view.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Backend } from '../../apply/v3/backend.ts'
 import type { ApiMember } from '../state.ts'
-import { emitLeaseExpired, proposeRevoke } from './lease-expiry.ts'
+import { emitLeaseExpired, startRevocations } from './lease-expiry.ts'
 import { proposeInternal } from './propose.ts'
 
 /** Returns true if `expire` would have an effect. */
@@ -31,7 +31,7 @@ export function expire(server: ApiMember, target: Expirable, system: System): vo
     const id = findLease(backend, target.prefix, target.nth)
     if (id === undefined) return
     emitLeaseExpired(server, id, system)
-    proposeRevoke(server, id, system)
+    startRevocations(server, [id], 'step', system)
   }
 }
 

@@ -1,19 +1,23 @@
+import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { type ExchangeId, type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
+import { emitApiEvent, type LeaseStatus } from '../../api-event.ts'
 import { toMemberId } from '../../apply/membership.ts'
 import { formatDecimalId } from '../../ids.ts'
 import { profileOf } from '../../profile.ts'
+import type { V3Call } from '../../raft/continuation.ts'
 import { requestTimeoutUs } from '../../raft/propose.ts'
 import { sendPeerRequest } from '../../transport/request.ts'
 import { promotionHeaders } from '../promotion.ts'
-import { jsonResponse, sendResponse, textError } from '../responses.ts'
+import { type ApiResponse, jsonResponse, sendResponse, textError } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
+import { addWait, awaitApplyLoop, awaitLock, isWaiting } from '../waits.ts'
 import { leaseTimeToLive, renewLeaseLocally } from './lease-expiry.ts'
 import { relayPromotionResponse, tryPromoteLocally } from './promotion.ts'
 import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
-import type { ForwardedRequest } from './state.ts'
+import type { ForwardedRequest, LeaseQuery } from './state.ts'
 import { updateStream } from './stream.ts'
 
 /** Timer that retries the forwarded requests that are waiting for a leader. */
@@ -38,16 +42,33 @@ export function forwardToLeader(
   const deadlineUs = system.monotonic() + requestTimeoutUs(server)
   const { revision } = server.backend.keys
   const initial = { urls: [], urlIndex: 0, status: 0, body: '' }
-  attemptForward(server, { ...request, revision, deadlineUs, ...initial }, system)
+  const forwarded = { ...request, revision, deadlineUs, ...initial }
+  const isBehind =
+    request.kind === 'promote' &&
+    profileOf(system).promotionAwaitsApply &&
+    awaitApplyLoop(server, request.call.exchange, { kind: 'promote', forwarded }, system)
+  if (!isBehind) attemptForward(server, forwarded, system)
 }
 
-function attemptForward(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
-  const { membership, raft, calls, config } = server
-  if (forwarded.kind === 'renew' && isDeposedDuringStall(server, system)) {
+export function attemptForward(
+  server: ApiMember,
+  forwarded: ForwardedRequest,
+  system: System,
+): void {
+  const { call, kind, id, withKeys } = forwarded
+  if (kind === 'promote') {
+    if (!tryPromoteLocally(server, call, id, system)) sendOrAwaitLeader(server, forwarded, system)
+  } else if (kind === 'renew' && isDeposedDuringStall(server, system)) {
     scheduleRetry(server, { ...forwarded, isCheckingLeadership: true }, system)
-    return
-  }
-  if (tryLocally(server, forwarded, system)) return
+  } else if (server.leadership.isLeader) {
+    const { exchange } = call
+    startLeaseQuery(server, { kind, id, withKeys, exchange, local: forwarded }, system)
+  } else sendOrAwaitLeader(server, forwarded, system)
+}
+
+/** Sends a request to the leader, or keeps it until another member leads or this one can answer. */
+function sendOrAwaitLeader(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
+  const { membership, raft, calls, config } = server
   const leader = membership.members.get(toMemberId(membership, raft.leader))
   if (leader !== undefined && leader.id !== server.id) {
     sendToLeader(server, { ...forwarded, urls: leader.peerUrls, urlIndex: 0 }, system)
@@ -64,10 +85,11 @@ function attemptForward(server: ApiMember, forwarded: ForwardedRequest, system: 
 /** A member counts as active for this many heartbeat intervals after its last tick. */
 const ACTIVE_TICKS = 3
 const NOT_PRIMARY = 'not a primary lessor'
+const APPLY_TIMED_OUT = 'waiting for node to catch up its applied index has timed out'
 
 /**
- * Returns true if the server takes itself for the leader only because its Raft loop is waiting for
- * the disk. It checks its leadership before a renewal, which waits for the disk too, and then fails.
+ * Returns true if the server takes itself for the leader only because its Raft loop is stalled.
+ * It checks its leadership before a renewal, which waits for that loop too, and then fails.
  *
  * Source: etcd v3.5.30, etcdserver/server.go, ensureLeadership; measured on 3.5 to 3.7.
  */
@@ -75,36 +97,81 @@ function isDeposedDuringStall(
   { leadership, raft, driver, config }: ApiMember,
   system: System,
 ): boolean {
-  if (!leadership.isLeader || raft.role === 'leader' || driver.pendingSync === null) return false
-  const stallUs = system.monotonic() - driver.pendingSync.sinceUs
+  if (!leadership.isLeader || raft.role === 'leader' || driver.stall === null) return false
+  const stallUs = system.monotonic() - driver.stall.sinceUs
   return profileOf(system).confirmsLeadershipForLeases && stallUs > ACTIVE_TICKS * config.tickUs
 }
 
-/** Handles the request if this member is the leader. Returns whether it did. */
-function tryLocally(server: ApiMember, forwarded: ForwardedRequest, system: System): boolean {
-  const { call, kind, id, withKeys, revision } = forwarded
-  if (kind === 'promote') return tryPromoteLocally(server, call, id, system)
-  if (!server.backend.leases.isPrimary) return false
-  if (kind === 'renew') {
-    const ttl = renewLeaseLocally(server, id, system)
-    // For an expired lease, the response is deferred until the lease is revoked.
-    if (ttl !== undefined)
-      sendKeepAliveResponse(server, call.exchange, { id, ttl, revision }, system)
-  } else sendTimeToLive(server, forwarded, leaseTimeToLive(server, id, withKeys, system), system)
-  return true
+/**
+ * Answers a lease query, once this member has applied the entries that it knows to be committed.
+ * Source: etcd v3.4.23, etcdserver/v3_server.go, LeaseRenew; lease/leasehttp/http.go, ServeHTTP.
+ */
+function startLeaseQuery(server: ApiMember, query: LeaseQuery, system: System): void {
+  if (!awaitApplyLoop(server, query.exchange, { kind: 'lease-query', query }, system))
+    answerLeaseQuery(server, query, system)
 }
 
-function sendTimeToLive(
+/** Handles the end of the second for which a query may wait for the apply loop. */
+export function failLeaseQuery(server: ApiMember, query: LeaseQuery, system: System): void {
+  const { local } = query
+  if (local === undefined) respondToPeer(query, textError(408, APPLY_TIMED_OUT), system)
+  else if (local.isRetry) scheduleRetry(server, local, system)
+  else failCall(server, local.call, 'apply-timed-out', system)
+}
+
+export function answerLeaseQuery(server: ApiMember, query: LeaseQuery, system: System): void {
+  const { kind, id, withKeys, exchange, local } = query
+  const { leases } = server.backend
+  const task = { kind: 'lease-query', query } as const
+  if (awaitLock(server, 'lessor', exchange, task)) return
+  if (!leases.isPrimary) {
+    if (local === undefined) respondToPeer(query, textError(400, NOT_PRIMARY), system)
+    else sendOrAwaitLeader(server, local, system)
+    return
+  }
+  // An expired lease cannot be renewed, but it survives if the leader changes before its revocation.
+  if (kind === 'renew' && (leases.byId.get(id)?.expiryUs ?? NEVER) <= system.monotonic()) {
+    addWait(server, { exchange, until: { kind: 'revoked', lease: id }, dueUs: NEVER, task }, system)
+    return
+  }
+  const status =
+    kind === 'renew'
+      ? { id, ttl: renewLeaseLocally(server, id, system), grantedTtl: 0, keys: [] }
+      : leaseTimeToLive(server, id, withKeys, system)
+  emitApiEvent(server, { kind: 'lease.answered', query: kind, withKeys, status }, system)
+  if (local === undefined) respondToPeer(query, jsonResponse(JSON.stringify(status)), system)
+  else sendLeaseStatus(server, local, status, system)
+}
+
+function respondToPeer({ exchange }: LeaseQuery, response: ApiResponse, system: System): void {
+  sendResponse(system, { exchange, port: 'peer', isHead: false }, response)
+}
+
+function sendLeaseStatus(
   server: ApiMember,
-  { call, id }: ForwardedRequest,
-  result: ReturnType<typeof leaseTimeToLive>,
+  { call, kind, revision }: ForwardedRequest,
+  status: LeaseStatus,
   system: System,
 ): void {
+  if (kind === 'renew')
+    sendKeepAliveResponse(server, call.exchange, { ...status, revision }, system)
+  else sendTimeToLive(server, call, status, system)
+}
+
+/** Sends the leader's answer. Its header needs the revision, so it waits for the database. */
+export function sendTimeToLive(
+  server: ApiMember,
+  call: V3Call,
+  lease: LeaseStatus,
+  system: System,
+): void {
+  const task = { kind: 'send-time-to-live', call, lease } as const
+  if (awaitLock(server, 'database', call.exchange, task)) return
   const header = { revision: server.backend.keys.revision }
   sendRpcResponse(
     server,
     call,
-    typedMessage('LeaseTimeToLiveResponse', { header, id, ...result }),
+    typedMessage('LeaseTimeToLiveResponse', { header, ...lease }),
     system,
   )
 }
@@ -118,7 +185,7 @@ export function onForwardRetryTimer(server: ApiMember, system: System): void {
     const hasTime = forwarded.deadlineUs > system.monotonic()
     if (forwarded.isCheckingLeadership && !(hasTime && isDeposedDuringStall(server, system)))
       failCall(server, forwarded.call, { code: 2, text: NOT_PRIMARY }, system)
-    else if (hasTime) attemptForward(server, forwarded, system)
+    else if (hasTime) attemptForward(server, { ...forwarded, isRetry: true }, system)
     else
       failCall(server, forwarded.call, server.raft.leader === 0 ? 'no-leader' : 'timed-out', system)
   }
@@ -182,31 +249,32 @@ function relayResponse(
   { status, body }: Extract<ProgramInput, { kind: 'response' }>,
   system: System,
 ): boolean {
-  const { call, kind, id, revision } = forwarded
   const text = typeof body === 'string' ? body : ''
-  if (kind === 'promote') return relayPromotionResponse(server, forwarded, { status, text }, system)
+  if (forwarded.kind === 'promote')
+    return relayPromotionResponse(server, forwarded, { status, text }, system)
   if (status !== 200) return false
-  const result = JSON.parse(text)
-  if (kind === 'time-to-live') sendTimeToLive(server, forwarded, result, system)
-  else sendKeepAliveResponse(server, call.exchange, { id, ttl: result.ttl, revision }, system)
+  sendLeaseStatus(server, forwarded, JSON.parse(text), system)
   return true
 }
 
 /**
  * Starts the next queued renewal of a keep-alive stream. Renewals are processed one at a time, in
- * order.
+ * order. Each begins by reading the revision for its response header.
  */
 export function renewNextLease(server: ApiMember, exchange: number, system: System): void {
   const stream = server.calls.streams.get(exchange)
   if (stream === undefined) return
   const [id] = stream.renewals
-  if (id !== undefined) {
+  if (id === undefined) {
+    if (stream.isHalfClosed && !isWaiting(server, exchange))
+      closeRpcStream(server, stream.call, system)
+  } else if (!awaitLock(server, 'database', exchange, { kind: 'renew-next', exchange })) {
     forwardToLeader(server, { call: stream.call, kind: 'renew', id, withKeys: false }, system)
-  } else if (stream.isHalfClosed) closeRpcStream(server, stream.call, system)
+  }
 }
 
 /** Sends a keep-alive response and starts the next renewal. `ttl` is 0 for an unknown lease. */
-export function sendKeepAliveResponse(
+function sendKeepAliveResponse(
   server: ApiMember,
   exchange: number,
   { id, ttl, revision }: { readonly id: string; readonly ttl: number; readonly revision: number },
@@ -230,21 +298,8 @@ export function handlePeerLeaseRequest(
   { path, body }: Pick<HttpRequest, 'path' | 'body'>,
   system: System,
 ): void {
-  const recipient = { exchange, port: 'peer', isHead: false } as const
   const message = peerMessageOf(body) ?? {}
   const { id = '0', withKeys = false } = message as { id?: string; withKeys?: boolean }
-  if (!server.backend.leases.isPrimary) {
-    sendResponse(system, recipient, textError(400, NOT_PRIMARY))
-  } else if (path === LEASE_TTL_PATH) {
-    sendResponse(
-      system,
-      recipient,
-      jsonResponse(JSON.stringify(leaseTimeToLive(server, id, withKeys, system))),
-    )
-  } else {
-    // Departure: upstream waits until an expired lease is revoked; here it is reported as gone
-    // immediately.
-    const ttl = renewLeaseLocally(server, id, system) ?? 0
-    sendResponse(system, recipient, jsonResponse(JSON.stringify({ ttl })))
-  }
+  const kind = path === LEASE_TTL_PATH ? 'time-to-live' : 'renew'
+  startLeaseQuery(server, { kind, id, withKeys, exchange }, system)
 }

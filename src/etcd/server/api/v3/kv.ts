@@ -22,6 +22,7 @@ import {
   rejectOverQuota,
   resolveAuthInfo,
   startLinearizableRead,
+  startSerializableRead,
 } from './propose.ts'
 import { failCall, sendRpcResponse } from './reply.ts'
 
@@ -116,16 +117,10 @@ function handleTxn(
   else if (!isReadOnly(request)) {
     const logged = server.rules.member.txnToPropose(request, server.backend.keys)
     proposeForCall(server, { call, operation: { kind: 'txn', request: logged } }, system)
-  } else if (isSerializable(request)) {
-    sendRpcResult(server, call, readTxnLocally(server, call, request, system), system)
   } else {
+    const start = isSerializable(request) ? startSerializableRead : startLinearizableRead
     const sinceUs = system.monotonic()
-    startLinearizableRead(
-      server,
-      call,
-      { kind: 'read-transaction', call, request, sinceUs },
-      system,
-    )
+    start(server, call, { kind: 'read-transaction', call, request, sinceUs }, system)
   }
 }
 
@@ -134,11 +129,9 @@ export const KV_HANDLERS: RpcHandlers<'etcdserverpb.KV/'> = {
   'etcdserverpb.KV/Range': (server, call, request, system) => {
     const error = validateRange(request, system)
     if (error !== undefined) failCall(server, call, error, system)
-    else if (request.serializable) {
-      sendRpcResult(server, call, rangeLocally(server, call, request, system), system)
-    } else {
-      const sinceUs = system.monotonic()
-      startLinearizableRead(server, call, { kind: 'range', call, request, sinceUs }, system)
+    else {
+      const start = request.serializable ? startSerializableRead : startLinearizableRead
+      start(server, call, { kind: 'range', call, request, sinceUs: system.monotonic() }, system)
     }
   },
   'etcdserverpb.KV/Put': (server, call, request, system) => {

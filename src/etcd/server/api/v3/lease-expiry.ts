@@ -2,6 +2,7 @@ import { formatLeaseId } from '../../../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { type Micros, ms, NEVER, seconds } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
+import { internalErrorMessage } from '../../../api/errors.ts'
 import type { Message } from '../../../api/schema.ts'
 import { ANONYMOUS } from '../../../auth/permission.ts'
 import { ROOT } from '../../../auth/store.ts'
@@ -13,12 +14,15 @@ import {
   takeDueCheckpoint,
 } from '../../../lease/lessor.ts'
 import { emitEvent } from '../../../shared/emit.ts'
-import { emitApiEvent } from '../../api-event.ts'
+import { emitApiEvent, type LeaseStatus, type RevocationTrigger } from '../../api-event.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
+import type { Continuation } from '../../raft/continuation.ts'
+import { isLocked } from '../../raft/locks.ts'
+import { peekRequestId } from '../../raft/pending-requests.ts'
 import { proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
-import { proposeInternal } from './propose.ts'
+import { isOverloaded, proposeInternal } from './propose.ts'
 import { timeToNextPeriod } from './stream.ts'
 
 /** Timer for the leader's next scan for expired leases. */
@@ -28,23 +32,20 @@ export const LEASE_EXPIRY_TIMER = 'lease-expiry'
 const SCAN_INTERVAL_US = ms(500)
 const REVOKE_RETRY_US = seconds(3)
 const MAX_REVOKES_PER_SCAN = 500
+/** Source: etcd v3.4.23, etcdserver/server.go, maxPendingRevokes. */
+const MAX_PENDING_REVOKES = 16
 
 /** The key of the `LEASE_EXPIRY_TIMER` for `overtakenRevokes`. Scans have key 0. */
 const OVERTAKEN_KEY = 1
 
 /**
- * Renews a lease on the primary lessor and returns its TTL in seconds. Returns 0 for an unknown
- * lease, and undefined for an expired one, whose response must wait until it is revoked.
+ * Renews a lease on the primary lessor and returns its TTL in seconds, or 0 for an unknown lease. The
+ * lease must not have expired.
  * Source: etcd v3.4.23, lease/lessor.go, Renew.
  */
-export function renewLeaseLocally(
-  server: ApiMember,
-  id: string,
-  system: System,
-): number | undefined {
+export function renewLeaseLocally(server: ApiMember, id: string, system: System): number {
   const lease = server.backend.leases.byId.get(id)
   if (lease === undefined) return 0
-  if (lease.expiryUs <= system.monotonic()) return undefined
   const { expiryUs: beforeUs } = lease
   renewLease(lease, system.monotonic())
   // A renewal discards the extension that a new leader gave the lease, so the lease may now expire
@@ -62,11 +63,11 @@ export function leaseTimeToLive(
   id: string,
   withKeys: boolean,
   system: System,
-): { readonly ttl: number; readonly grantedTtl: number; readonly keys: readonly string[] } {
+): LeaseStatus {
   const lease = backend.leases.byId.get(id)
-  if (lease === undefined) return { ttl: -1, grantedTtl: 0, keys: [] }
+  if (lease === undefined) return { id, ttl: -1, grantedTtl: 0, keys: [] }
   const ttl = remainingTtlSeconds(lease, system.monotonic())
-  return { ttl, grantedTtl: lease.ttlSeconds, keys: withKeys ? [...lease.keys].sort() : [] }
+  return { id, ttl, grantedTtl: lease.ttlSeconds, keys: withKeys ? [...lease.keys].sort() : [] }
 }
 
 /**
@@ -76,12 +77,10 @@ export function leaseTimeToLive(
 export function syncLessorWithLeadership(server: ApiMember, system: System): void {
   const { backend, leadership, raft, applied, calls, driver } = server
   const { leases } = backend
-  // While the Raft loop waits for an fsync, the server does not learn that Raft has entered a later
+  // While the Raft loop is stalled, the server does not learn that Raft has entered a later
   // term, so its lessor stays primary.
   const isUnaware =
-    leases.isPrimary &&
-    driver.pendingSync !== null &&
-    !profileOf(system).confirmsLeadershipForLeases
+    leases.isPrimary && driver.stall !== null && !profileOf(system).confirmsLeadershipForLeases
   const isCounting = leadership.isLeader && (applied.term === raft.term || isUnaware)
   if (!isCounting) {
     calls.revoking.clear()
@@ -100,6 +99,8 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
 function scheduleScan({ backend, serving, calls }: ApiMember, system: System): void {
   const now = system.monotonic()
   backend.leases.isTimerStale = false
+  for (const id of calls.revoking.keys())
+    if (!backend.leases.byId.has(id)) calls.revoking.delete(id)
   let soonestUs = Number.POSITIVE_INFINITY
   for (const { id, expiryUs, nextCheckpointUs } of backend.leases.byId.values()) {
     const proposedUs = calls.revoking.get(id)
@@ -118,7 +119,7 @@ function scheduleScan({ backend, serving, calls }: ApiMember, system: System): v
 
 export function onLeaseExpiryTimer(server: ApiMember, system: System, key: number): void {
   if (key === OVERTAKEN_KEY) proposeOvertakenRevokes(server, system)
-  else scanLeases(server, (id) => proposeRevoke(server, id, system), system)
+  else startRevocations(server, scanLeases(server, system), 'scan', system)
 }
 
 /** Measured with SIGSTOP: 22 of 230 rounds, with losses on each of 3.4 to 3.7. */
@@ -138,25 +139,26 @@ export function raceOverdueScan(server: ApiMember, system: System): void {
   if (calls.scanDueUs === NEVER || system.monotonic() - calls.scanDueUs <= config.tickUs) return
   calls.scanDueUs = NEVER
   if (system.randomInt('revoke-race', 1, 100) > OVERTAKEN_PERCENT) return
-  const expired: string[] = []
-  scanLeases(server, (id) => expired.push(id), system)
-  calls.overtakenRevokes = expired
+  calls.overtakenRevokes = scanLeases(server, system)
   // The inputs that the pause has deferred are all handled at the current instant.
   system.setTimer(LEASE_EXPIRY_TIMER, OVERTAKEN_KEY, 1)
 }
 
 function proposeOvertakenRevokes(server: ApiMember, system: System): void {
-  const leases = mayRevoke(server) ? server.calls.overtakenRevokes : []
+  const leases = server.calls.overtakenRevokes
   server.calls.overtakenRevokes = []
-  emitApiEvent(server, { kind: 'lease.scan-overtaken', leases }, system)
-  for (const id of leases) proposeRevoke(server, id, system)
+  startRevocations(server, leases, 'overtaken', system)
 }
 
-/** Calls `revoke` for each expired lease, without waiting for earlier revokes to be applied. */
-function scanLeases(server: ApiMember, revoke: (id: string) => void, system: System): void {
+/** Returns the expired leases that are due to be revoked, and schedules the next scan. */
+function scanLeases(server: ApiMember, system: System): readonly string[] {
   const { backend, calls, config } = server
   const { leases } = backend
-  if (!leases.isPrimary) return
+  if (!leases.isPrimary) return []
+  if (isLocked(server, 'lessor')) {
+    scheduleScan(server, system)
+    return []
+  }
   const now: Micros = system.monotonic()
   const due = leasesByExpiry(leases).filter(({ id, expiryUs }) => {
     const proposedUs = calls.revoking.get(id)
@@ -169,24 +171,75 @@ function scanLeases(server: ApiMember, revoke: (id: string) => void, system: Sys
   for (const id of expired) {
     if (!calls.revoking.has(id)) emitLeaseExpired(server, id, system)
     calls.revoking.set(id, now)
-    revoke(id)
   }
   if (config.v3.checkpoints !== 'none') checkpointDueLeases(server, now, system)
   scheduleScan(server, system)
+  return expired
 }
 
-const mayRevoke = ({ rules, raft }: ApiMember): boolean =>
-  rules.member.revokesExpiredLease(raft.role === 'leader')
+/**
+ * Proposes the first 16 revocations of a scan. Each of the others starts when one has ended, which
+ * takes the request timeout if it is not applied. They start even if the member no longer leads.
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, run; v3.7.1, revokeExpiredLeases.
+ */
+export function startRevocations(
+  server: ApiMember,
+  ids: readonly string[],
+  trigger: RevocationTrigger,
+  system: System,
+): void {
+  if (ids.length === 0) return
+  const { calls, rules } = server
+  const scan = calls.nextScan
+  calls.nextScan += 1
+  calls.revocations.set(scan, ids)
+  const slots = Math.min(ids.length, rules.limits.pendingRevokes ?? MAX_PENDING_REVOKES)
+  for (let slot = 0; slot < slots; slot += 1) revokeNext(server, scan, trigger, system)
+}
 
-/** Proposes to revoke a lease as root, because keys of any user may be attached to it. */
-export function proposeRevoke(server: ApiMember, id: string, system: System): void {
-  if (!mayRevoke(server)) return
-  const { users } = server.backend
-  const operation = { kind: 'lease-revoke', request: { id } } as const
-  const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id } } as const
+/** Proposes the next revocation of a scan as root, because keys of any user may be attached to the lease. */
+function revokeNext(
+  server: ApiMember,
+  scan: number,
+  trigger: RevocationTrigger,
+  system: System,
+): void {
+  const { calls, backend, rules, raft, requests } = server
+  const [id, ...others] = calls.revocations.get(scan) ?? []
+  const mayRevoke = rules.member.revokesExpiredLease(raft.role === 'leader')
+  if (others.length > 0 && mayRevoke) calls.revocations.set(scan, others)
+  else calls.revocations.delete(scan)
+  if (id === undefined || !mayRevoke) return
+  const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id, scan } } as const
   const pending = { exchange: 0, context, startedUs: system.monotonic() }
+  if (isOverloaded(server)) {
+    const cause = internalErrorMessage('too-many-requests')
+    requests.completed.push({ waiting: pending, outcome: { kind: 'timed-out', cause } })
+    return
+  }
+  const { users } = backend
+  const operation = { kind: 'lease-revoke', request: { id } } as const
   const authInfo = users.isEnabled ? { user: ROOT, revision: users.revision } : ANONYMOUS
+  const request = peekRequestId(requests)
+  emitApiEvent(server, { kind: 'lease.revoking', lease: id, request, trigger }, system)
   proposeV3Request(server, { authInfo, operation }, pending, system)
+}
+
+/**
+ * Logs a failed revocation, and starts the next one. Source: etcdserver/server.go, run.
+ *
+ * @param error - Undefined if this member has applied the entry.
+ */
+export function finishRevocation(
+  server: ApiMember,
+  { id, scan }: Continuation<'revoke-expired-lease'>,
+  error: string | undefined,
+  system: System,
+): void {
+  if (error !== undefined)
+    logLine(system, 'W', 'etcdserver', `failed to revoke ${formatLeaseId(id)} ("${error}")`)
+  revokeNext(server, scan, 'queue', system)
 }
 
 export function emitLeaseExpired(server: ApiMember, id: string, system: System): void {
@@ -228,10 +281,4 @@ function proposeCheckpoints(
 ): void {
   const operation = { kind: 'lease-checkpoint', request: { checkpoints } } as const
   proposeInternal(server, operation, system)
-}
-
-/** Logs a failure to revoke an expired lease. Source: etcdserver/server.go, run. */
-export function logRevokeFailure(id: string, reason: string, system: System): void {
-  const hex = formatLeaseId(id)
-  logLine(system, 'W', 'etcdserver', `failed to revoke ${hex} ("${reason}")`)
 }

@@ -16,10 +16,12 @@ import { formatDecimalId, parseDecimalId, toRaftId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
+import { commitDatabase } from '../../raft/database.ts'
 import { logTransferFinished } from '../../raft/events.ts'
 import { runRaftAction } from '../../raft/raft-node.ts'
-import { commitDatabase } from '../../raft/storage.ts'
 import type { ApiMember } from '../state.ts'
+import { awaitLock } from '../waits.ts'
+import { startDefragment } from './defragment.ts'
 import { startDowngradeCall } from './downgrade.ts'
 import type { RpcHandlers } from './handler.ts'
 import { checkAdminToken, proposeForCall } from './propose.ts'
@@ -48,6 +50,12 @@ function rejectNonAdmin(server: ApiMember, call: V3Call, system: System): boolea
   return true
 }
 
+/** Commits the database. If that takes time, returns true, and the call is handled again afterwards. */
+function awaitCommit(server: ApiMember, call: V3Call, message: object, system: System): boolean {
+  commitDatabase(server, system)
+  return awaitLock(server, 'database', call.exchange, { kind: 'dispatch', call, message })
+}
+
 const MAX_ALARM_ACTION = 2
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go. */
@@ -62,16 +70,10 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
   },
   'etcdserverpb.Maintenance/Defragment': (server, call, _, system) => {
     if (rejectNonAdmin(server, call, system)) return
-    const { backend } = server
-    logLine(system, 'N', RPC, 'starting to defragment the storage backend...')
-    commitDatabase(server, system)
-    backend.size = { used: backend.size.used, file: backend.size.used }
-    logLine(system, 'N', RPC, 'finished defragmenting the storage backend')
-    sendRpcResponse(server, call, typedMessage('HeaderResponse', {}), system)
+    startDefragment(server, call, system)
   },
-  'etcdserverpb.Maintenance/Hash': (server, call, _, system) => {
-    if (rejectNonAdmin(server, call, system)) return
-    commitDatabase(server, system)
+  'etcdserverpb.Maintenance/Hash': (server, call, request, system) => {
+    if (rejectNonAdmin(server, call, system) || awaitCommit(server, call, request, system)) return
     const header = { revision: server.backend.keys.revision }
     const hash = digestBackend(server.backend) >>> 0 || 1
     sendRpcResponse(server, call, typedMessage('HashResponse', { header, hash }), system)
@@ -97,9 +99,8 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
       )
     }
   },
-  'etcdserverpb.Maintenance/Snapshot': (server, call, _, system) => {
-    if (rejectNonAdmin(server, call, system)) return
-    commitDatabase(server, system)
+  'etcdserverpb.Maintenance/Snapshot': (server, call, request, system) => {
+    if (rejectNonAdmin(server, call, system) || awaitCommit(server, call, request, system)) return
     if (call.wantsPlainSnapshot !== true) sendSnapshot(server, call, system)
     else {
       const blob = encodeUtf8(JSON.stringify(saveDatabase(server)))

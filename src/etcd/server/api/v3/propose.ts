@@ -10,7 +10,7 @@ import { formatDecimalId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
 import type { Continuation, V3Call } from '../../raft/continuation.ts'
-import { awaitLinearizableRead, proposeV3Request } from '../../raft/propose.ts'
+import { awaitLinearizableRead, proposeV3Request, startLocalRead } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 import { failCall } from './reply.ts'
 
@@ -49,6 +49,10 @@ export function checkAdminToken(
 /** Maximum number of committed but unapplied entries. Source: maxGapBetweenApplyAndCommitIndex. */
 const MAX_APPLY_BACKLOG = 5000
 
+/** Returns true if the member refuses to propose, because it is too far behind in applying. */
+export const isOverloaded = ({ applyLoop }: ApiMember): boolean =>
+  applyLoop.queuedIndex > applyLoop.finishedIndex + MAX_APPLY_BACKLOG
+
 /**
  * Proposes a v3 operation. The continuation runs when this member applies the entry or the request
  * times out.
@@ -59,8 +63,8 @@ export function proposeForCall(
   { call, operation, task = { kind: 'respond', call } }: CallProposal,
   system: System,
 ): void {
-  const { raft, applied, config } = server
-  if (raft.log.committed > applied.index + MAX_APPLY_BACKLOG) {
+  const { config } = server
+  if (isOverloaded(server)) {
     failCall(server, call, 'too-many-requests', system)
     return
   }
@@ -140,4 +144,14 @@ export function startLinearizableRead(
   const { exchange } = call
   const context = { kind: 'v3', task } as const
   awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
+}
+
+/** Starts a read of the local state. The continuation runs once the database is not locked. */
+export function startSerializableRead(
+  server: ApiMember,
+  { exchange }: V3Call,
+  task: Continuation,
+  system: System,
+): void {
+  startLocalRead(server, { exchange, context: { kind: 'v3', task }, startedUs: system.monotonic() })
 }

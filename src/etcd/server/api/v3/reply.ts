@@ -19,6 +19,7 @@ import type { V3Call } from '../../raft/continuation.ts'
 import { DEADLINE_EXCEEDED } from '../../raft/propose.ts'
 import { CORS_HEADERS, jsonResponse, sendResponse, startChunkedResponse } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
+import { cancelWaits } from '../waits.ts'
 import { gatewayOf } from './gateway.ts'
 import { removeWatcher } from './remove-watcher.ts'
 
@@ -138,7 +139,7 @@ export function failCall(
   emitApiEvent(server, { kind: 'api.failed', exchange, error }, system)
   const failure = toClientStatus(call, error, system)
   server.calls.withDeadline.delete(timerKeyOf(exchange))
-  server.calls.awaitingToken.delete(exchange)
+  cancelWaits(server, exchange, system)
   if (protocol === 'rpc' || isStream(call)) failStream(server, call, failure, system)
   else {
     const { hasTrailer, httpStatus, errorBody } = gatewayOf(system)
@@ -210,6 +211,6 @@ export function releaseCall(server: ApiMember, exchange: number, system: System)
   }
   calls.headersSent.delete(exchange)
   calls.streams.delete(exchange)
-  calls.awaitingToken.delete(exchange)
+  cancelWaits(server, exchange, system)
   calls.withDeadline.delete(timerKeyOf(exchange))
 }

@@ -11,6 +11,7 @@
 //
 // Upstream: etcd v3.4.23, etcdserver/api/v3rpc and etcdserver/v3_server.go.
 
+import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import {
@@ -32,9 +33,10 @@ import { emitApiEvent } from '../../api-event.ts'
 import { PLAIN_SNAPSHOT_HEADER } from '../../apply/v3/snapshot-db.ts'
 import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
-import { cancelClientReads } from '../../raft/read-index.ts'
+import { findLockOfCall } from '../required-locks.ts'
 import { type ResponseRecipient, sendResponse } from '../responses.ts'
 import type { ApiMember, RoutedRequest } from '../state.ts'
+import { addWait, cancelReads } from '../waits.ts'
 import { checkAccess } from './access.ts'
 import { AUTH_HANDLERS } from './auth.ts'
 import { CLUSTER_HANDLERS } from './cluster.ts'
@@ -216,27 +218,34 @@ function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJso
 const CHECKS_TOKEN = /\.(KV|Watch)\/|\/Lease(Grant|Revoke)$/
 
 /**
- * Returns true if a call has to wait until this member has applied the entry that its token names.
+ * Returns the index that this member must have applied before it validates the token of a request.
  * Source: etcd v3.4.23, auth/simple_token.go, isValidSimpleToken.
  */
-function isTokenAhead({ applied, backend }: ApiMember, { token }: V3Call, system: System): boolean {
-  if (token === '' || (!backend.users.isEnabled && profileOf(system).hasStrictAuth)) return false
-  const index = Number(/^[^.]*\.(\d+)$/.exec(token)?.[1])
-  return index - profileOf(system).tokenIndexLag > applied.index
+function findTokenIndex({ backend, config }: ApiMember, call: V3Call, message: object): number {
+  const { token, method } = call
+  const { hasStrictAuth, tokenIndexLag } = profileOf(config)
+  if (token === '' || (!backend.users.isEnabled && hasStrictAuth)) return 0
+  // A linearizable read looks up its token only after the member has caught up.
+  if (!CHECKS_TOKEN.test(method) || isLinearizableRead(call, message)) return 0
+  return Number(/^[^.]*\.(\d+)$/.exec(token)?.[1] ?? 0) - tokenIndexLag
 }
 
-/** The casts are safe: the message was decoded with the request type of `call.method`. */
-function dispatch(server: ApiMember, call: V3Call, message: object, system: System): void {
+/**
+ * Passes a request message to its handler, once the member has applied the entry that its token
+ * names and the locks that it needs are free.
+ *
+ * The casts are safe: the message was decoded with the request type of `call.method`.
+ */
+export function dispatch(server: ApiMember, call: V3Call, message: object, system: System): void {
   const { exchange, method, token } = call
-  // A linearizable read looks up its token only after the member has caught up.
-  if (
-    isTokenAhead(server, call, system) &&
-    CHECKS_TOKEN.test(method) &&
-    !isLinearizableRead(call, message)
-  ) {
-    const { awaitingToken } = server.calls
-    const earlier = awaitingToken.get(exchange)?.messages ?? []
-    awaitingToken.set(exchange, { call, messages: [...earlier, message] })
+  const lock = findLockOfCall(server, method, message)
+  const index = findTokenIndex(server, call, message)
+  if (lock !== undefined || index > server.applyLoop.finishedIndex) {
+    const until = lock
+      ? ({ kind: 'unlocked', lock } as const)
+      : ({ kind: 'applied', index } as const)
+    const task = { kind: 'dispatch', call, message } as const
+    addWait(server, { exchange, until, dueUs: NEVER, task }, system)
     return
   }
   emitApiEvent(server, { kind: 'api.received', exchange, method, token, request: message }, system)
@@ -306,8 +315,8 @@ export function handleStreamInput(
 }
 
 /**
- * Runs after each input: notifies watchers of applied changes, resumes the calls that waited for
- * their token, and calls `syncLessorWithLeadership`.
+ * Runs after each input: notifies watchers of applied changes, and calls
+ * `syncLessorWithLeadership`.
  */
 export function runPostApply(server: ApiMember, system: System): void {
   const { backend } = server
@@ -321,11 +330,6 @@ export function runPostApply(server: ApiMember, system: System): void {
     backend.pendingChanges = []
     notifyWatchers(server, pendingChanges, system)
     notifyLocksAndElections(server, pendingChanges, system)
-  }
-  for (const [exchange, { call, messages }] of server.calls.awaitingToken) {
-    if (isTokenAhead(server, call, system)) continue
-    server.calls.awaitingToken.delete(exchange)
-    for (const message of messages) dispatch(server, call, message, system)
   }
   const { leases } = backend
   if (leases.isPrimary || leases.byId.size > 0 || server.leadership.isLeader) {
@@ -341,9 +345,10 @@ export function cancelClientCalls(server: ApiMember, exchange: number, system: S
   calls.observers.delete(exchange)
   calls.awaitingLeader = calls.awaitingLeader.filter(({ call }) => call.exchange !== exchange)
   calls.transfers = calls.transfers.filter(({ call }) => call.exchange !== exchange)
+  const reads = cancelReads(server, exchange, system)
   releaseCall(server, exchange, system)
   if (queued !== undefined) withdrawCandidate(server, queued.candidate, system)
-  for (const { context } of cancelClientReads(server, exchange)) {
+  for (const { context } of reads) {
     const task = context.kind === 'v3' ? context.task : undefined
     if (task?.kind === 'await-turn') withdrawCandidate(server, task.candidate, system)
     if (task?.kind === 'range' || task?.kind === 'read-transaction') {

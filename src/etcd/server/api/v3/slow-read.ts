@@ -1,17 +1,14 @@
-import { ms } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
 import { sizeOfMessage } from '../../../api/size.ts'
 import type { RpcResult, TypedMessage } from '../../../api/typed-message.ts'
 import { formatProtoText, formatTxnRequest } from '../../apply/v3/request-stringer.ts'
 import type { Continuation } from '../../raft/continuation.ts'
-import { logSlowRequest } from '../../raft/slow-disk.ts'
-
-/** Source: etcd v3.4.23, embed/config.go, DefaultWarningApplyDuration. */
-const SLOW_READ_US = ms(100)
+import { logSlowRequest, SLOW_APPLY_US } from '../../raft/slow-disk.ts'
 
 /**
- * Logs a warning if a read was slow. The duration includes the wait for the ReadIndex.
+ * Logs a warning if a read was slow. The duration includes the waits for the ReadIndex and
+ * for the database.
  * @param result The read's result, or an error message.
  * Source: etcd v3.4.23, etcdserver/util.go, warnOfExpensiveReadOnlyRangeRequest; recorded.
  */
@@ -21,7 +18,7 @@ export function warnIfSlowRead(
   system: System,
 ): void {
   const tookUs = system.monotonic() - task.sinceUs
-  if (tookUs <= SLOW_READ_US) return
+  if (tookUs <= SLOW_APPLY_US) return
   const request =
     task.kind === 'range'
       ? formatProtoText('RangeRequest', task.request)

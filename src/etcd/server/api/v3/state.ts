@@ -62,11 +62,24 @@ export interface ForwardedRequest {
   readonly deadlineUs: Micros
   /** True for a renewal that waits on a deposed leader. See `isDeposedDuringStall`. */
   readonly isCheckingLeadership?: boolean
+  /** True once an attempt has failed. */
+  readonly isRetry?: boolean
   /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
   readonly urlIndex: number
   readonly status: number
   readonly body: string
+}
+
+/** A renewal or a request for the TTL, on the member that is taken for the leader. */
+export interface LeaseQuery {
+  readonly kind: 'renew' | 'time-to-live'
+  readonly id: string
+  readonly withKeys: boolean
+  /** The exchange with the client, or with the peer that has forwarded the request. */
+  readonly exchange: ExchangeId
+  /** The call of this member's own client. Absent for a peer. */
+  readonly local?: ForwardedRequest
 }
 
 /** An election Observe stream. `key` is the leader's key, or empty while there is no leader. */
@@ -132,13 +145,11 @@ export interface V3ApiState {
   readonly forwarded: Map<ExchangeId, ForwardedRequest>
   /** Forwarded requests waiting for a leader. */
   awaitingLeader: readonly ForwardedRequest[]
-  /** Requests whose token names an entry that this member has not applied yet. */
-  readonly awaitingToken: Map<
-    ExchangeId,
-    { readonly call: V3Call; readonly messages: readonly object[] }
-  >
-  /** Expired leases with a pending revoke, and the monotonic time of each proposal. */
+  /** Expired leases that have not been revoked yet, and the monotonic time of their last scan. */
   readonly revoking: Map<string, Micros>
+  /** By the number of a scan: its expired leases that wait until an earlier revocation has ended. */
+  readonly revocations: Map<number, readonly string[]>
+  nextScan: number
   /** Monotonic time of the next scan for expired leases, or Infinity. */
   scanDueUs: Micros
   /** Expired leases whose revokes have not reached Raft yet. See `raceOverdueScan`. */
@@ -177,7 +188,8 @@ export function createV3ApiState(nowUs: Micros): V3ApiState {
     observers: new Map(),
     forwarded: new Map(),
     awaitingLeader: [],
-    awaitingToken: new Map(),
+    revocations: new Map(),
+    nextScan: 1,
     revoking: new Map(),
     scanDueUs: Number.POSITIVE_INFINITY,
     overtakenRevokes: [],
@@ -202,7 +214,7 @@ export function cloneV3ApiState(calls: V3ApiState): V3ApiState {
     queued: new Map(calls.queued),
     observers: new Map(calls.observers),
     forwarded: new Map(calls.forwarded),
-    awaitingToken: new Map(calls.awaitingToken),
+    revocations: new Map(calls.revocations),
     revoking: new Map(calls.revoking),
     compactor: { ...calls.compactor },
   }
