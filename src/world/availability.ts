@@ -1,7 +1,6 @@
 // Follows whether the cluster has a quorum and a leader. Both are read from the machines and the
 // network, and not from the members' opinion of them.
 
-import { isMajority } from '../base/majority.ts'
 import type { SimTime } from '../base/time.ts'
 import { hasProperty } from './actions/action-properties.ts'
 import { Connectivity } from './connectivity.ts'
@@ -11,11 +10,12 @@ import type { Membership } from './membership.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceEvent } from './trace-record.ts'
 import { listMembersOf, listRunningMembers, type RunningMember } from './view.ts'
+import { clusterVoters, formMajority } from './voters.ts'
 
 /** A period in which the cluster could not commit a write. */
 export interface Outage {
   /**
-   * `quorum`: no majority of the voters is running and connected. `leader`: there is such a
+   * `quorum`: no majority of the cluster's voters is running and connected. `leader`: there is such a
    * majority, but none of its members leads.
    */
   readonly lacks: 'quorum' | 'leader'
@@ -69,23 +69,23 @@ export class Availability {
 
 function findLack(
   core: Core,
-  { current, voterIds }: Membership,
+  { current }: Membership,
   members: readonly RunningMember[],
 ): Outage['lacks'] | undefined {
   // A member of etcd 0.4 is a voter before it has received the log, which has the cluster ID.
-  const isVoter = ({ view: { id, name, clusterId, role } }: RunningMember) =>
-    voterIds.includes(id ?? name) &&
+  const isInCluster = ({ view: { clusterId, role } }: RunningMember) =>
     role !== 'standby' &&
     (clusterId === null ? role !== 'discovering' : clusterId === current.clusterId)
-  const voters = members
-    .filter(isVoter)
+  const voters = clusterVoters(current)
+  const active = members
+    .filter((member) => voters.includes(member.view) && isInCluster(member))
     .filter(({ machine }) => !core.machineByName(machine).paused)
   const connectivity = new Connectivity(core)
   const hearsMajority = ({ machine }: RunningMember) =>
-    isMajority(
-      voters.filter((other) => connectivity.canHear(machine, other.machine)).length,
-      voterIds.length,
+    formMajority(
+      active.filter((other) => connectivity.canHear(machine, other.machine)),
+      voters,
     )
-  if (voters.some((voter) => voter.view.role === 'leader' && hearsMajority(voter))) return undefined
-  return voters.some(hearsMajority) ? 'leader' : 'quorum'
+  if (active.some((voter) => voter.view.role === 'leader' && hearsMajority(voter))) return undefined
+  return active.some(hearsMajority) ? 'leader' : 'quorum'
 }

@@ -21,7 +21,10 @@ export interface Configuration {
   readonly clusterId: string | null
   /** Includes learners, and members that are down or have not started yet. */
   readonly members: readonly string[]
+  /** To count a majority, use `clusterVoters` in voters.ts. */
   readonly voters: readonly string[]
+  /** The voters' IDs, also of those without a machine. Names on etcd 0.4, and before the first commit. */
+  readonly voterIds: readonly string[]
   /** The machines that were removed and not added again, each with the cluster that it has left. */
   readonly removed: Readonly<Record<string, string | null>>
 }
@@ -45,12 +48,13 @@ const CHANGES: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
   'raft.leader-changed',
 ])
 
+const takesEntriesFrom = (view: MemberView, leader: MemberView): boolean =>
+  view.clusterId === leader.clusterId && view.term === leader.term && view.leader === leader.name
+
 export class Membership {
   current: Configuration
   /** Every configuration so far, oldest first. */
   history: readonly Configuration[]
-  /** The IDs of the voters in `current`, also of those without a machine. On etcd 0.4, their names. */
-  voterIds: readonly string[] = []
   private readonly machines: readonly MachineConfig[]
   /** The applied index of the member that `current` was read from. A member behind it is outdated. */
   private appliedIndex = 0
@@ -62,7 +66,14 @@ export class Membership {
   constructor(machines: readonly MachineConfig[], from?: Membership) {
     const members = listInitialMachines(machines)
     this.machines = machines
-    this.current = { since: 0, clusterId: null, members, voters: members, removed: {} }
+    this.current = {
+      since: 0,
+      clusterId: null,
+      members,
+      voters: members,
+      voterIds: members,
+      removed: {},
+    }
     this.history = [this.current]
     Object.assign(this, from)
     this.names = new Map(from?.names)
@@ -89,7 +100,13 @@ export class Membership {
     for (const { machine, view } of running) this.names.set(view.name, machine)
     const isSameCluster = ({ view }: { view: MemberView }) =>
       view.clusterId === (this.current.clusterId ?? view.clusterId)
-    const source = clusterStatus(running).leader ?? findNewestMember(running.filter(isSameCluster))
+    const { leader } = clusterStatus(running)
+    // A leader can lag in applying, so its followers may know of changes that it has committed.
+    const source = findNewestMember(
+      leader === undefined
+        ? running.filter(isSameCluster)
+        : [leader, ...running.filter(({ view }) => takesEntriesFrom(view, leader.view))],
+    )
     if (source === undefined) return
     const { machine, view } = source
     // Raft never elects a leader that lacks a committed entry. A new leader with a shorter log must
@@ -109,12 +126,12 @@ export class Membership {
     const members = toMachines(list)
     const votingEntries = list.filter((entry) => !detailsOf?.(entry)?.isLearner)
     const voters = toMachines(votingEntries)
-    this.voterIds = votingEntries.map((entry) => detailsOf?.(entry)?.id ?? entry.name)
+    const voterIds = votingEntries.map((entry) => detailsOf?.(entry)?.id ?? entry.name)
     const removed = { ...current.removed }
     if (clusterId === current.clusterId)
       for (const name of current.members) removed[name] = clusterId
     for (const name of members) delete removed[name]
-    const next = { ...current, clusterId, members, voters, removed }
+    const next = { ...current, clusterId, members, voters, voterIds, removed }
     this.appliedIndex = appliedIndex
     if (isSameJson(next, current)) return
     this.current = { ...next, since: now }

@@ -52,6 +52,7 @@ function inspectServer(server: Server): MemberView {
   const { raft, store, backend, driver, membership, config, applied } = server
   const leaderId = toMemberId(membership, raft.leader)
   const members = sortedMembers(membership.members.values())
+  const listed = members.map(toListedMember)
   const isRaftBehind = server.storedMembers !== null && !profileOf(config).readsVotersFromDatabase
   const replayed = isRaftBehind ? listReplayedMembers(server) : undefined
   const { stored } = server
@@ -65,7 +66,11 @@ function inspectServer(server: Server): MemberView {
     hasAlarm: backend.checks.guards.length > 0,
     isBlocked: server.database.blockage?.isLong === true,
     readIndex: server.reads.round?.index ?? undefined,
-    isVoter: (id) => raft.members.voters.some((voter) => voter.id === toRaftId(id)),
+    raftConfiguration: {
+      count: raft.members.voters.length,
+      has: (id) => raft.members.voters.some((voter) => voter.id === toRaftId(id)),
+      listed: replayed?.map(toListedMember) ?? listed,
+    },
     isTransferring: raft.transferTarget !== 0,
     shutdown:
       server.leaving?.kind === 'lingering' && server.monitor.inFlight !== null
@@ -79,8 +84,7 @@ function inspectServer(server: Server): MemberView {
     term: raft.term,
     leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
     clusterId: membership.clusterId,
-    members: members.map(toListedMember),
-    raftMembers: replayed?.map(toListedMember),
+    members: listed,
     detailsOf: ({ peerUrl }) =>
       [...members, ...(replayed ?? [])].find(({ peerUrls }) => peerUrls[0] === peerUrl),
     commitIndex: raft.log.committed,

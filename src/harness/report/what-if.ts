@@ -2,11 +2,11 @@
 // its requests. The playground and `walk --without` show the same sentences.
 
 import { hostOf } from '../../base/address.ts'
-import { isMajority } from '../../base/majority.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { ms, type SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { rewind } from '../engine/rewind.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -85,22 +85,23 @@ function findObstacle(run: Simulation, at: SimTime, machine: string): string | u
   const running = then.members().map((one) => one.machine)
   if (then.machine(machine)?.power === 'off') return `${machine} had no power`
   if (machine !== '' && !running.includes(machine)) return `${machine} was not a running member`
-  const { voters, clusterId } = then.world.membership.current
-  if (clusterId === null) return 'the cluster had not formed'
+  const { current } = then.world.membership
+  if (current.clusterId === null) return 'the cluster had not formed'
+  const voters = clusterVoters(current)
+  const runningVoters = current.voters.filter((one) => running.includes(one))
   const outage = run.world.availability.outages.find(
     ({ from, until }) => from <= at && at < (until ?? Infinity),
   )
   if (outage?.lacks === 'quorum') {
-    const { length } = connectivity.findLargestGroup(voters.filter((one) => running.includes(one)))
-    const count = isMajority(length, voters.length) ? 'no majority' : `only ${length}`
-    return `${count} of the ${voters.length} members could work together`
+    const group = connectivity.findLargestGroup(runningVoters)
+    const count = holdMajority(group, voters) ? 'no majority' : `only ${group.length}`
+    return `${count} of the ${voters.count} members could work together`
   }
-  const isCut = (one: string) => running.includes(one) && !connectivity.canHear(machine, one)
-  if (voters.includes(machine) && voters.some(isCut)) {
+  const isCut = (one: string) => !connectivity.canHear(machine, one)
+  if (runningVoters.includes(machine) && runningVoters.some(isCut)) {
     const { leader } = clusterStatus(then.members())
-    const reached = voters.filter((one) => running.includes(one) && !isCut(one))
-    if (!isMajority(reached.length, voters.length))
-      return `${machine} was cut off from the majority`
+    const reached = runningVoters.filter((one) => !isCut(one))
+    if (!holdMajority(reached, voters)) return `${machine} was cut off from the majority`
     if (leader && isCut(leader.machine)) return `${machine} was cut off from the leader`
   }
   return outage && 'the cluster had no leader'

@@ -3,13 +3,14 @@
 
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import { portOf } from '../../base/address.ts'
-import { isMajority } from '../../base/majority.ts'
 import type { SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { compareLogs } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
 import { disturbs, isDisturbedForever } from '../../world/actions/active-faults.ts'
 import { addsMember, isMemberChange } from '../../world/actions/member-changes.ts'
+import { clusterVoters, holdMajority, raftVoters } from '../../world/voters.ts'
 import { listActiveMembers, recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { WaiverCause } from './exemption.ts'
@@ -37,9 +38,12 @@ export function readReconfiguration(simulation: Simulation, action: Action) {
 export function listWaivers(simulation: Simulation, machines: readonly string[]): Waiver[] {
   const { leader } = clusterStatus(listActiveMembers(simulation))
   const { members, voters } = simulation.world.membership.current
-  // A machine that has yet to join may know only one of the voters.
-  const listPeers = (machine: string) =>
-    leader && members.includes(machine) ? [leader.machine] : voters
+  // The leader needs its clients, and a member its leader. A machine that has yet to join may know
+  // only one of the voters.
+  const listPeers = (machine: string) => {
+    if (machine === leader?.machine) return ['operator']
+    return leader && members.includes(machine) ? [leader.machine] : voters
+  }
   const isCutOff = (machine: string) =>
     simulation.world.activeFaults.some(
       ({ action }) =>
@@ -100,7 +104,7 @@ const hasPermanentFault = (simulation: Simulation): boolean =>
  * leader or a majority, or pass an audit of their own. Empty if the failure stands.
  */
 export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): readonly Waiver[] {
-  const { current, voterIds } = simulation.world.membership
+  const { current } = simulation.world.membership
   const { members, voters } = current
   const required = [...new Set([...check.serving, ...voters])]
   const waivers = listWaivers(simulation, [...required, ...listUnhealthy(simulation)])
@@ -108,34 +112,16 @@ export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): rea
   const causeOf = (name = '') => waivers.find(({ machine }) => machine === name)?.cause
   const active = listActiveMembers(simulation)
   const { leader } = clusterStatus(active)
-  const listed = active.flatMap(({ machine, view }) =>
-    causeOf(machine) || view.lastIndex === 0
-      ? []
-      : view.members.map((entry) => simulation.world.membership.machineOf(entry)),
-  )
-  // The others may count a machine whose join was cut off, or of whose removal they have not learned.
-  const counted = [...new Set([...required, ...Object.keys(current.removed)])].filter(
-    (name) => !members.includes(name) && (causeOf(name) === 'cut-off' || listed.includes(name)),
-  )
-  // They do not count one of whose addition they have not learned.
   const working = voters.filter((name) => !causeOf(name))
-  const unknown = working.filter((name) => listed.length > 0 && !listed.includes(name))
-  const group = simulation.world.connectivity.findLargestGroup(
-    working.filter((name) => !unknown.includes(name)),
-  )
-  const size = (voterIds.length || voters.length) + counted.length - unknown.length
+  const hasLog = active.some(({ machine, view }) => !causeOf(machine) && view.lastIndex > 0)
   // Discovery needs every initial member, and not only a majority.
   const isUnregistered = ({ machine }: Waiver) =>
     recordsOf(simulation, 'discovery.registered', machine).length === 0
   const isIncomplete =
     current.clusterId === null && simulation.scenario.discovery && waivers.some(isUnregistered)
   // Until it leads, the others wait for the machine that has bootstrapped a cluster of etcd 0.4.
-  const founder = listed.length > 0 ? undefined : recordsOf(simulation, 'cluster.created').at(-1)
-  if (
-    isIncomplete ||
-    causeOf((leader ?? founder)?.machine ?? '') ||
-    !isMajority(group.length, size)
-  )
+  const founder = hasLog ? undefined : recordsOf(simulation, 'cluster.created').at(-1)
+  if (isIncomplete || causeOf((leader ?? founder)?.machine ?? '') || !canElect(simulation, working))
     return waivers
   const to = required.filter(
     (name) => !causeOf(name) && (voters.includes(name) || !members.includes(name)),
@@ -143,6 +129,23 @@ export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): rea
   const { 'min-members': _, ...fields } = Object(check.audit?.audit)
   const audit = { audit: { ...fields, to } }
   return runAudit(simulation.fork(), audit, AUDIT_US, 'audit-of-others') ? waivers : []
+}
+
+/**
+ * Returns true if Raft promises a leader to these machines. They need a majority of the cluster's
+ * voters. Only a member with the newest log is sure of their votes, and it counts its own Raft voters.
+ */
+function canElect(simulation: Simulation, machines: readonly string[]): boolean {
+  const { connectivity, membership } = simulation.world
+  const group = connectivity.findLargestGroup(machines)
+  if (!holdMajority(group, clusterVoters(membership.current))) return false
+  const views = listActiveMembers(simulation).flatMap(({ machine, view }) =>
+    group.includes(machine) && view.lastIndex > 0 ? view : [],
+  )
+  const newest = views.filter((view) => views.every((other) => compareLogs(view, other) >= 0))
+  return (
+    newest.length === 0 || newest.some((view) => holdMajority(group, raftVoters(view, membership)))
+  )
 }
 
 /** Returns how the steps up to some time have changed a machine, if it has not worked as a member since. */

@@ -14,7 +14,6 @@ import {
 } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
-import { isMajority } from '../../base/majority.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
@@ -35,6 +34,7 @@ import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { Process } from '../../world/processes/processes.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
+import { formMajority, raftVoters } from '../../world/voters.ts'
 import { findActionLimit, findScenarioLimit } from './limits.ts'
 import { toNetworkRules } from './network-rules.ts'
 import {
@@ -661,14 +661,14 @@ class Planner {
     )
   }
 
-  /** Returns undefined unless the leader is connected to a majority. */
+  /** Returns undefined unless the leader hears a majority of its Raft voters, and so goes on leading. */
   private findLeadership(): Leadership | undefined {
     const { simulation } = this
     const { leader, following } = clusterStatus(listActiveMembers(simulation))
     if (leader === undefined) return undefined
-    const { connectivity } = simulation.world
+    const { connectivity, membership } = simulation.world
     const connected = following.filter((one) => connectivity.canHear(leader.machine, one.machine))
-    if (!isMajority(connected.length, leader.view.members.length)) return undefined
+    if (!formMajority(connected, raftVoters(leader.view, membership))) return undefined
     const members = connected.map(
       ({ machine }) => [this.hostNumberOf(machine), this.clientUrls.get(machine) ?? ''] as const,
     )

@@ -40,7 +40,8 @@ export interface ClusterProfile {
   /** The machines on which etcd has run. */
   readonly machines: readonly string[]
   /** The cluster's members over time. */
-  readonly configurations: readonly (Period & Pick<Configuration, 'members' | 'voters'>)[]
+  readonly configurations: readonly (Period &
+    Pick<Configuration, 'members' | 'voters' | 'voterIds'>)[]
   /** When each machine is not part of the cluster: before it boots to join, and after its removal. */
   readonly absences: readonly MachinePeriod[]
   /** When the baseline's own steps keep a member from voting. */

@@ -4,6 +4,7 @@ import { isMajority } from '../../base/majority.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
+import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import type { Choice, FaultSpec } from '../faults/catalogue.ts'
 import type { Period } from '../faults/cluster-profile.ts'
 import {
@@ -61,18 +62,19 @@ function leavesMajority(
   during: Period,
 ): boolean {
   const overlaps = (a: Period, b: Period) => a.from <= b.until && b.from <= a.until
-  const { configurations = [{ ...during, voters: machines }], outages = [] } = cluster ?? {}
+  const { configurations = [{ ...during, voters: machines, voterIds: machines }], outages = [] } =
+    cluster ?? {}
   // A role or an alias may stand for another machine each time that it is used.
   const unknown = targets.filter((host) => !machines.includes(host)).length
   return configurations
     .filter((one) => overlaps(one, during))
-    .every(({ voters, ...period }) => {
+    .every((period) => {
+      if (period.voters.length === 0) return isMajority(ASSUMED_SIZE - unknown, ASSUMED_SIZE)
       const down = outages.filter((one) => overlaps(one, during) && overlaps(one, period))
-      const lost = voters.filter(
-        (name) => targets.includes(name) || down.some(({ machine }) => machine === name),
+      const left = period.voters.filter(
+        (name) => !targets.includes(name) && !down.some(({ machine }) => machine === name),
       )
-      const size = voters.length || ASSUMED_SIZE
-      return isMajority(size - unknown - lost.length, size)
+      return holdMajority(left.slice(unknown), clusterVoters(period))
     })
 }
 

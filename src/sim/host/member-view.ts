@@ -93,18 +93,18 @@ export interface MemberView {
    */
   readonly joinWait?: { readonly request: number; readonly unanswered: readonly number[] }
   /**
-   * 3.x only: returns true if the member with this ID has a vote in Raft's configuration. Because of the
-   * known bug `update-unlists-learner`, the member list can differ.
+   * 3.x only: the voters of the member's Raft, which can differ from those on its member list. Read
+   * them with `raftVoters` in world/voters.ts.
    *
    * @internal
    */
-  readonly isVoter?: (id: string) => boolean
-  /**
-   * 3.6 only: the members in Raft's configuration, while the member list is newer after a restart.
-   *
-   * @internal
-   */
-  readonly raftMembers?: readonly ListedMember[] | undefined
+  readonly raftConfiguration?: {
+    readonly count: number
+    /** Returns true if the member with this ID has a vote. */
+    readonly has: (id: string) => boolean
+    /** The member list that Raft has reached. After a restart of etcd 3.6, `members` can be newer. */
+    readonly listed: readonly ListedMember[]
+  }
   /**
    * 3.x only: true while the member transfers its leadership.
    *
@@ -243,6 +243,6 @@ export const NO_MEMBER: MemberView = {
   keys: () => ({ count: 0, v3: null, digest: 0 }),
 }
 
-/** Returns the members by which a member's Raft counts its majorities, with the learners. */
-export const listRaftMembers = (view: MemberView): readonly ListedMember[] =>
-  view.raftMembers ?? view.members
+/** Orders members as an election does. Positive if the log of `a` is the newer one. */
+export const compareLogs = (a: MemberView, b: MemberView): number =>
+  (a.lastTerm ?? 0) - (b.lastTerm ?? 0) || a.lastIndex - b.lastIndex

@@ -270,7 +270,7 @@ export class MemberChanges {
     const entry = leader && findEntry(machine, leader)
     const id = entry && leader?.view.detailsOf?.(entry)?.id
     // Raft's configuration decides, because the member list can show a learner as a voter.
-    if (id !== undefined && leader?.view.isVoter?.(id)) this.end(task)
+    if (id !== undefined && leader?.view.raftConfiguration?.has(id)) this.end(task)
     else if (this.failIfLate(task)) return
     else if (leader === undefined) task.reason = NO_LEADER
     else if (entry === undefined) task.reason = `${machine.name} is not a member`

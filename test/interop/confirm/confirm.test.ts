@@ -70,6 +70,16 @@ describe('a scenario cannot run', () => {
 })
 
 describe('a plan', () => {
+  test('waits for a leader that has a majority of the voters, but not of all members', () => {
+    const { operations } = planSteps(
+      { at: '10s', etcdctl: 'member add m4 --learner --peer-urls=http://10.10.10.4:2380' },
+      { at: '11s', crash: 'follower' },
+      { at: '12s', etcdctl: { run: 'put /a 1', to: 'leader' } },
+    )
+
+    expect(operations).toContainEqual(expect.objectContaining({ kind: 'await-leader', at: 12e6 }))
+  })
+
   test('names the real and the simulated patch release', () => {
     expect(prepareSteps()).toMatchObject({ releases: 'etcd 3.5.16 (simulated: 3.5.30)' })
   })

@@ -3,8 +3,9 @@
 // Source: Raft thesis, 3.4, 3.5, 3.9, 3.10 and 6.2.
 
 import { formatNameList } from '../../../base/text/name-list.ts'
+import { formMajority } from '../../../world/voters.ts'
 import type { LivenessInvariant } from './obligation.ts'
-import { hasMajority, type Sample, type SteadyMember } from './sample.ts'
+import type { Sample, SteadyMember } from './sample.ts'
 
 /** A slow leader counts, because it keeps its followers from electing another one. */
 const hasLeader = (sample: Sample, member: SteadyMember): boolean =>
@@ -49,7 +50,7 @@ export const leaderStepsDown: LivenessInvariant = {
       const heard = sample.running.filter((other) =>
         sample.connectivity.canHear(member.machine, other.machine),
       )
-      if (hasMajority(heard, view)) return []
+      if (formMajority(heard, sample.votersOf(member))) return []
       return { member, key: view.term, due: 'step down', because: 'it reaches no majority' }
     }),
 }

@@ -1,20 +1,16 @@
 // The world at one moment, as the liveness invariants see it. Their preconditions are read from
 // power, faults, links and clocks, and never from a member's opinion of its peers.
 
-import { isMajority } from '../../../base/majority.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { TokenView } from '../../../etcd/discovery/service/token-view.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
-import {
-  type ListedMember,
-  listRaftMembers,
-  type MemberView,
-} from '../../../sim/host/member-view.ts'
+import type { ListedMember, MemberView } from '../../../sim/host/member-view.ts'
 import { resolveHost } from '../../../sim/network/dns.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import type { Connectivity } from '../../../world/connectivity.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { RunningMember } from '../../../world/view.ts'
+import { formMajority, raftVoters, type Voters } from '../../../world/voters.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
 import type { V3State } from '../v3/state.ts'
 import type { MachineRecord, RunHistory } from './history.ts'
@@ -30,7 +26,7 @@ export interface SampledRun {
 /** An etcd process that has run since the previous sample, on a machine that no fault disturbs. */
 export interface SteadyMember extends RunningMember, MachineRecord {}
 
-/** A leader that is connected to a majority of its voters, none of which has a higher term. */
+/** A leader that is connected to a majority of its Raft voters, none of which has a higher term. */
 export interface WorkingLeader extends SteadyMember {
   /** The other members that it is connected to. */
   readonly peers: readonly SteadyMember[]
@@ -103,12 +99,17 @@ export class Sample {
     )
   }
 
+  /** Progress is up to each member's Raft, so the invariants count its voters and not the cluster's. */
+  votersOf({ view }: RunningMember): Voters {
+    return raftVoters(view, this.world.membership)
+  }
+
   /** This takes longer than to check an outcome, so call it only if the outcome is missing. */
   asWorkingLeader(leader: SteadyMember): WorkingLeader | undefined {
     if (this.workingLeaders.has(leader)) return this.workingLeaders.get(leader)
     const peers = this.inRaft.filter((one) => one !== leader && this.isConnected(leader, one))
     const supporters = peers.filter(({ view }) => view.term <= leader.view.term)
-    const working = hasMajority([leader, ...supporters], leader.view)
+    const working = formMajority([leader, ...supporters], this.votersOf(leader))
       ? { ...leader, peers }
       : undefined
     this.workingLeaders.set(leader, working)
@@ -123,18 +124,18 @@ export class Sample {
     })
   }
 
-  /** Returns a majority of voters that have the same member list and are all connected, if there is one. */
+  /** Returns a majority of members that have the same Raft voters and are all connected, if there is one. */
   findMajority(candidates: readonly SteadyMember[]): readonly SteadyMember[] | undefined {
     for (const [index, first] of candidates.entries()) {
-      if (!hasMajority(candidates.slice(index), first.view)) continue
-      const voters = listVoters(first.view).join()
+      const voters = this.votersOf(first)
+      if (!formMajority(candidates.slice(index), voters)) continue
       const group: SteadyMember[] = []
       for (const next of candidates.slice(index)) {
         const fits =
-          listVoters(next.view).join() === voters &&
+          areSame(this.votersOf(next), voters) &&
           group.every((member) => this.isConnected(member, next))
         if (fits) group.push(next)
-        if (hasMajority(group, first.view)) return group
+        if (formMajority(group, voters)) return group
       }
     }
     return undefined
@@ -148,14 +149,5 @@ const idOf = (entry: ListedMember, list: MemberView): string =>
 export const findEntryOf = (member: MemberView, list: MemberView): ListedMember | undefined =>
   list.members.find((entry) => idOf(entry, list) === (member.id ?? member.name))
 
-const listVoters = (list: MemberView): readonly string[] =>
-  listRaftMembers(list)
-    .map((entry) => idOf(entry, list))
-    .filter((id) => list.isVoter?.(id) ?? true)
-
-/** Returns true if the members include a majority of the voters in the member list of `list`. */
-export function hasMajority(members: readonly RunningMember[], list: MemberView): boolean {
-  const voters = listVoters(list)
-  const present = voters.filter((id) => members.some(({ view }) => (view.id ?? view.name) === id))
-  return isMajority(present.length, voters.length)
-}
+const areSame = (a: Voters, b: Voters): boolean =>
+  a.count === b.count && a.listMachines().toSorted().join() === b.listMachines().toSorted().join()

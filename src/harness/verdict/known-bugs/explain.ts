@@ -5,12 +5,9 @@
 import { isMajority } from '../../../base/majority.ts'
 import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
-import {
-  type ListedMember,
-  listRaftMembers,
-  type MemberView,
-} from '../../../sim/host/member-view.ts'
+import type { ListedMember } from '../../../sim/host/member-view.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
+import { formMajority, holdMajority, raftVoters, type Voters } from '../../../world/voters.ts'
 import { describeViolation, endSentence, type FailureFacts } from '../../engine/failure.ts'
 import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
@@ -117,39 +114,30 @@ function isStuckBecauseOf(
   const victims = bugs.flatMap((bug) => bug.victims)
   const { machines, discovery } = run.scenario
   const members = listActiveMembers(run)
-  const machineOf = (entry: ListedMember) => run.world.membership.machineOf(entry) ?? entry.name
+  const { connectivity, membership } = run.world
+  const machineOf = (entry: ListedMember) => membership.machineOf(entry) ?? entry.name
   const { leader, following, notFollowing } = clusterStatus(members)
   const isVictim = (machine: string) => victims.includes(machine)
-  const { connectivity } = run.world
   const isAbsent = (machine: string) =>
     // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
     (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
     run.machine(machine)?.power !== 'on' ||
     isDisturbedForever(run.world.activeFaults, machine, leader?.machine ?? 'operator') ||
     recordsOf(run, 'etcd.configured', machine).length === 0
-  const isVoter = (machine: string) =>
-    !members.some((member) => member.machine === machine && member.view.isLearner)
-  // A learner that has not received the log does not know that it is one.
-  const votersOf = (view: MemberView): readonly string[] =>
-    listRaftMembers(view)
-      .filter((entry) => view.detailsOf?.(entry)?.isLearner !== true)
-      .map(machineOf)
-      .filter(isVoter)
-  const lacksQuorum = (view: MemberView): boolean => {
-    const voters = votersOf(view)
-    const others = voters.filter((machine) => !isVictim(machine) && !isAbsent(machine))
-    const { length } = connectivity.findLargestGroup(others)
-    const withVictims = length + voters.filter(isVictim).length
+  const lacksQuorum = (voters: Voters): boolean => {
+    const others = voters.listMachines().filter((one) => !isVictim(one) && !isAbsent(one))
+    const group = connectivity.findLargestGroup(others)
     // If the others are not connected among themselves, the outage has another cause too.
-    const isOnlyCause = length === others.length && isMajority(withVictims, voters.length)
-    return isOnlyCause && !isMajority(length, voters.length)
+    const isOnlyCause =
+      group.length === others.length && holdMajority([...group, ...victims], voters)
+    return isOnlyCause && !holdMajority(group, voters)
   }
-  // Member lists can differ, and one candidate with a majority of its own list is enough.
+  // The members' Raft voters can differ, and one candidate with a majority of its own is enough.
   const canWin = ({ machine: candidate, view: own }: (typeof members)[number]): boolean => {
-    const voters = votersOf(own)
+    const voters = raftVoters(own, membership)
     const votes = notFollowing.filter(
       ({ machine, view }) =>
-        voters.includes(machine) &&
+        voters.includes(view) &&
         connectivity.isConnected(machine, candidate) &&
         // A member that waits for a snapshot votes, but does not campaign.
         (view.role === 'snapshotting' ? machine !== candidate : !isVictim(machine)) &&
@@ -157,19 +145,21 @@ function isStuckBecauseOf(
         acceptsLog(view, own),
     )
     const campaigns = own.lastIndex > 0 && votes.some(({ machine }) => machine === candidate)
-    return campaigns && isMajority(votes.length, voters.length)
+    return campaigns && formMajority(votes, voters)
   }
   if (leader === undefined) {
     if (members.some(canWin)) return false
-    const views = members.map(({ view }) => view).filter((view) => view.members.length > 0)
-    if (views.length > 0) return views.some(lacksQuorum)
+    const known = members
+      .map(({ view }) => raftVoters(view, membership))
+      .filter(({ count }) => count > 0)
+    if (known.length > 0) return known.some(lacksQuorum)
     const started = machines.filter(
       ({ name }) => recordsOf(run, 'etcd.configured', name).length > 0,
     )
     const size = discovery?.size ?? started.length
     return !isMajority(size - new Set(victims).size, size)
   }
-  if (lacksQuorum(leader.view)) return true
+  if (lacksQuorum(raftVoters(leader.view, membership))) return true
   const working = following
     .filter(({ view }) => view.shutdown === undefined)
     .filter(({ view }) => view.appliedIndex >= leader.view.commitIndex - MAX_LAG)

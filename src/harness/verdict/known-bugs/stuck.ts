@@ -1,20 +1,20 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
 // to which the whole chain of events has happened.
 
-import { isMajority } from '../../../base/majority.ts'
 import { REMOVED_TERM } from '../../../base/term.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
-import { listRaftMembers, type MemberView } from '../../../sim/host/member-view.ts'
+import { compareLogs, type MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
 import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { RunningMember } from '../../../world/view.ts'
+import { formMajority, raftVoters } from '../../../world/voters.ts'
 import {
   listActiveMembers,
   listForcedStarts,
@@ -462,16 +462,14 @@ function wasCompactedBeforeHeartbeat(
 function findMembersWithBlockingLog(run: RunView): readonly string[] {
   const members = listActiveMembers(run)
   const views = members.map(({ view }) => view)
-  const { connectivity } = run.world
+  const { connectivity, membership } = run.world
   const canWin = ({ machine: candidate, view: own }: RunningMember): boolean => {
     const votes = members.filter(
       ({ machine, view }) => connectivity.isConnected(machine, candidate) && acceptsLog(view, own),
     )
-    return own.lastIndex > 0 && isMajority(votes.length, own.members.length)
+    return own.lastIndex > 0 && formMajority(votes, raftVoters(own, membership))
   }
-  const [newest] = views.toSorted(
-    (a, b) => lastTermOf(b) - lastTermOf(a) || b.lastIndex - a.lastIndex,
-  )
+  const [newest] = views.toSorted((a, b) => compareLogs(b, a))
   if (newest === undefined || members.some(canWin)) return []
   return members.flatMap(({ machine, view }) => (acceptsLog(view, newest) ? [] : machine))
 }
@@ -501,13 +499,14 @@ function findUndoneForcedStarts(run: RunView): readonly string[] {
     const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
       recordsOf(run, kind, machine).some(between(seq))
     const view = run.members().find((member) => member.machine === machine)?.view
-    const listed = view === undefined || view.isLearner ? [] : listRaftMembers(view)
+    if (view === undefined || view.isLearner) return []
+    const voters = raftVoters(view, run.world.membership)
     const isUndone =
-      listed.length > 1 &&
+      voters.count > 1 &&
       hasHappenedSince('etcd.configured') &&
       !hasHappenedSince('raft.became-leader')
     // Without the bug, the absence of the old voters would not matter.
-    return isUndone ? listed.flatMap((entry) => run.world.membership.machineOf(entry) ?? []) : []
+    return isUndone ? voters.listMachines() : []
   })
 }
 

@@ -1,0 +1,66 @@
+// The two meanings of "the voters". Neither includes a learner.
+//
+// The cluster's voters are those of its newest committed configuration. They decide what the cluster
+// can promise: whether it has a quorum, and how many machines it may lose.
+//
+// A member's Raft voters are those whose votes and acknowledgements its Raft counts. They decide what
+// that member does: whether it can win an election, commit an entry or go on leading. Raft learns of a
+// change only when the member applies it, so even a leader can have outdated voters for long.
+
+import { isMajority } from '../base/majority.ts'
+import type { MemberView } from '../sim/host/member-view.ts'
+import type { Configuration, Membership } from './membership.ts'
+import type { RunningMember } from './view.ts'
+
+export interface Voters {
+  /** Includes the voters that are down, have never started or have no machine. */
+  readonly count: number
+  /** Returns true if a running member has a vote. Another member on a voter's machine has none. */
+  readonly includes: (member: MemberView) => boolean
+  /** Returns the voters' machines, whether or not etcd runs on them. */
+  readonly listMachines: () => readonly string[]
+}
+
+export const clusterVoters = ({
+  voters,
+  voterIds,
+}: Pick<Configuration, 'voters' | 'voterIds'>): Voters => ({
+  count: voterIds.length,
+  includes: ({ id, name }) => voterIds.includes(id ?? name),
+  listMachines: () => voters,
+})
+
+/**
+ * A member that has yet to receive the log has no voters. One whose Raft has restored a snapshot knows
+ * the machines of new voters only once it has also applied that snapshot.
+ */
+export function raftVoters(view: MemberView, membership: Membership): Voters {
+  const { members, detailsOf } = view
+  // Every member of etcd 0.4 votes, and is identified by its name.
+  const { count, has, listed } = view.raftConfiguration ?? {
+    count: members.length,
+    has: (id: string) => members.some(({ name }) => name === id),
+    listed: members,
+  }
+  return {
+    count,
+    includes: ({ id, name }) => has(id ?? name),
+    listMachines: () =>
+      listed
+        .filter((entry) => has(detailsOf?.(entry)?.id ?? entry.name))
+        .flatMap((entry) => membership.machineOf(entry) ?? []),
+  }
+}
+
+/** Returns true if these running members include a majority of the voters. */
+export function formMajority(members: readonly RunningMember[], voters: Voters): boolean {
+  const present = members.filter(({ view }) => voters.includes(view))
+  // Machines with copies of one data directory share a vote.
+  return isMajority(new Set(present.map(({ view }) => view.id ?? view.name)).size, voters.count)
+}
+
+/** Returns true if these machines hold a majority of the voters, whether or not etcd runs on them. */
+export function holdMajority(machines: readonly string[], voters: Voters): boolean {
+  const own = new Set(voters.listMachines())
+  return isMajority([...own].filter((machine) => machines.includes(machine)).length, voters.count)
+}
