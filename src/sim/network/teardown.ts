@@ -92,7 +92,10 @@ function outboundConnections({ connections, exchanges, pools }: Network, process
  * timeout, or through a reset once the host is back up.
  */
 export function dropHostConnections(network: Network, env: NetworkEnv, host: number): void {
-  for (const connection of network.connections.all()) {
+  const own = network.connections.matching(
+    ({ clientHost, serverHost }) => clientHost === host || serverHost === host,
+  )
+  for (const connection of own) {
     if (connection.clientHost === host && connection.clientOpen) {
       env.disarmTimeout(connection.client, connection.id)
       connection.clientOpen = false
@@ -100,8 +103,11 @@ export function dropHostConnections(network: Network, env: NetworkEnv, host: num
     }
     if (connection.serverHost === host) connection.serverOpen = false
     // An idle connection has no traffic that would ever notify the other end, so it is removed now.
-    const isUnused = !connection.serverOpen || connection.exchange === 0
-    if (!connection.clientOpen && isUnused) removeConnection(network, connection)
+    // One on which the server still responds is not idle, even if the client has given up: the
+    // server has yet to receive the FIN, or a reset in reply to its next write.
+    const isIdle = connection.exchange === 0 && connection.serving === 0
+    if (!connection.clientOpen && (isIdle || !connection.serverOpen))
+      removeConnection(network, connection)
   }
 }
 

@@ -141,3 +141,22 @@ longTest('a paused member stays active from 3.5 on, because its kernel answers t
   expect(inactiveOn('3.4')).toBeLessThanOrEqual(5)
   expect(inactiveOn('3.5')).toBeUndefined()
 })
+
+// Source: `etcdsim confirm` with 3.4.23, 3.5.30, 3.6.14 and 3.7.1.
+describeLong('a member that cannot dial out', () => {
+  test.each(['3.4', '3.5', '3.6', '3.7'] as const)(
+    'follows the leader again after a clean restart on %s',
+    (version) => {
+      const steps: Steps = [
+        { at: '11s', firewall: { from: 'm3', port: 2380, action: 'reject' } },
+        { at: '12s', reboot: 'm3' },
+        { at: '24s', etcdctl: { run: 'put /a 1', to: 'm3' } },
+      ]
+
+      const run = runScenario(withLeaderM1(version, steps, '30s'))
+
+      expect(run.failures).toEqual([])
+      expect(secondsUntil(run, 'm1', 'became inactive')).toBeLessThan(2)
+    },
+  )
+})
