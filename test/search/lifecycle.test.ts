@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs'
-import { expect, test } from 'vitest'
-import { minutes } from '../../src/base/time.ts'
+import { expect, test, vi } from 'vitest'
+import { minutes, seconds } from '../../src/base/time.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
+import { Life, type Member } from '../../src/search/clusters/lifecycle/life.ts'
 import {
   append,
   documentFromText,
@@ -22,7 +23,7 @@ import {
 } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
-import { listSeeds, nameExemptions, runText } from './subjects.ts'
+import { listSeeds, runText } from './subjects.ts'
 
 /** Returns the first life that mentions `text`. */
 function findLife(etcdVersion: EtcdVersion, text: string | RegExp) {
@@ -174,45 +175,83 @@ longTest('a known bug explains a wrong prediction, but no other failure of a lif
   expect(other.verdict.kind).toBe('failed')
 })
 
-longTest('without a quorum, no member joins beside a learner that has missed a change', () => {
-  const { run } = generateCases({ etcdVersion: '3.4', kinds: ['lifecycle'] }, '7740116').run()
+/** Returns the steps and predictions of each command in many lives, with the members before and after it. */
+function listCommands(etcdVersion: EtcdVersion) {
+  const observe = (life: Life) => ({
+    life,
+    members: life.members.map((member) => ({ ...member })),
+    hasQuorum: life.hasQuorum,
+    stepCount: life.steps.length,
+    expectationCount: life.expectations.length,
+  })
+  const states: ReturnType<typeof observe>[] = []
+  const { settle } = Life.prototype
+  const spy = vi.spyOn(Life.prototype, 'settle').mockImplementation(function (this: Life, writes) {
+    settle.call(this, writes)
+    states.push(observe(this))
+  })
+  for (const seed of listSeeds(500)) generateScenario({ etcdVersion, kinds: ['lifecycle'] }, seed)
+  spy.mockRestore()
+  return states.flatMap((after, index) => {
+    const [before, { life }] = [states[index - 1], after]
+    if (before?.life !== life) return []
+    const steps = life.steps.slice(before.stepCount, after.stepCount)
+    const expectations = life.expectations.slice(before.expectationCount, after.expectationCount)
+    return { before, after, steps, expectations }
+  })
+}
 
-  expect(run.failures).toEqual([])
+const countOff = (members: readonly Member[]) =>
+  members.filter(({ state }) => state !== 'running').length
+
+longTest('without a quorum, no learner starts, and a new member starts last', () => {
+  const starts = listCommands('3.4').flatMap(({ before, after }) =>
+    before.members.flatMap(({ machine, isLearner, state }) => {
+      const isRunning = after.members.some((one) => one.machine === machine && !countOff([one]))
+      const isLast = before.members.every((one) => one.isLearner || one.state !== 'down')
+      const hasStarted = !before.hasQuorum && state !== 'running' && isRunning
+      return hasStarted ? { isLearner, isNew: state === 'unstarted', isLast } : []
+    }),
+  )
+
+  expect(starts.filter(({ isNew }) => isNew)).not.toEqual([])
+  expect(starts.filter((one) => one.isLearner || (one.isNew && !one.isLast))).toEqual([])
 })
 
-longTest.each<[string, EtcdVersion, string, string | undefined]>([
-  ['a stop that could wait for a lost peer', '3.4', '7400124', undefined],
-  ['a fault that could hit the bootstrap of the discovery service', '0.4', '7400076', undefined],
-  ['a permanent pause that a power loss ends', '0.4', '8200114', undefined],
-  ['a key that a known bug keeps from expiring', '0.4', '7400258', 'snapshot-drops-pending-write'],
-  ['a member that panics at each restart', '0.4', '7400454', 'snapshot-installed-again'],
-])('%s raises no false alarm', (_, etcdVersion, seed, bug) => {
-  const { run, exemptions } = generateCases({ etcdVersion }, seed).run()
+longTest.each<[EtcdVersion, boolean]>([
+  ['3.4', false],
+  ['3.6', true],
+])('on etcd %s, a restart may wait for a shutdown while a member is off: %s', (version, may) => {
+  const steps = listCommands(version).flatMap(({ before, steps }) =>
+    countOff(before.members) > 0 ? steps : [],
+  )
 
-  expect(run.verdict.kind).not.toBe('failed')
-  expect(exemptions).toEqual(bug === undefined ? [] : [{ kind: 'set-aside', bug }])
+  expect(steps.some(({ stop, duration }) => Array.isArray(stop) && duration)).toBe(may)
 })
 
-longTest.each<[string, EtcdVersion, string, string]>([
-  ['a step that hangs for a known bug', '3.6', '63005094', 'removed-before-commit-spread'],
-  ['a leader that stops while two members are off', '3.6', '63007185', ''],
-  [
-    'a moved member that follows a leader but needs a snapshot',
-    '3.7',
-    '64009099',
-    'readdressed off removed',
-  ],
-])('in a lifecycle, %s raises no false alarm', (_, etcdVersion, seed, exemptions) => {
-  const result = generateCases({ etcdVersion, kinds: ['lifecycle'] }, seed).run()
+longTest('a leader that is stopped gets 2 s more to exit for each member that is off', () => {
+  const waits = listCommands('3.6').flatMap(({ before, expectations }) =>
+    expectations
+      .filter(({ event }) => Object(event).kind === 'machine.powered-off')
+      .map(({ since, by }) => ({
+        off: countOff(before.members),
+        us: toMicros(by) - toMicros(since),
+      })),
+  )
 
-  expect(result.run.verdict.kind).not.toBe('failed')
-  expect(nameExemptions(result)).toBe(exemptions)
+  expect(waits.filter(({ off }) => off > 0)).not.toEqual([])
+  expect(waits.filter(({ off, us }) => us <= seconds(2 + 2 * off))).toEqual([])
 })
 
-longTest('a machine that is cut off for ever from its only peer does not have to join', () => {
-  const { run } = generateCases({ etcdVersion: '0.4', kinds: ['bootstrap'] }, '7900352').run()
+longTest('no fault starts while a discovery service of three members bootstraps', () => {
+  const fuzz = { etcdVersion: '0.4', kinds: ['bootstrap'] } as const
+  const starts = listSeeds(200)
+    .filter((seed) => generateScenario(fuzz, seed).input.discovery?.members === 3)
+    .flatMap((seed) => generateCases(fuzz, seed).run().faults)
+    .map(({ at }) => toMicros(at))
 
-  expect(run.failures).toEqual([])
+  expect(starts.length).toBeGreaterThan(20)
+  expect(Math.min(...starts)).toBeGreaterThanOrEqual(seconds(5))
 })
 
 // The defects that these scenarios have shown in the simulator.

@@ -1,0 +1,46 @@
+// Runs that a search must not report. Each file in test/fixtures/false-alarms/ is decided as if the
+// generator had written it, and as if the search had drawn its steps whose name begins with `fault`.
+
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import type { Step } from '../../src/harness/scenario/schema.ts'
+import { documentFromText, edit, set } from '../../src/search/document.ts'
+import { runGeneratedBaseline } from '../../src/search/generated.ts'
+import { type CaseResult, FaultCases, onlyBaseline } from '../../src/search/scenario-cases.ts'
+import { nameExemptions } from './subjects.ts'
+
+const isFault = ({ as }: Step) => as?.startsWith('fault') ?? false
+
+/** @param members Those that the model of a lifecycle predicts for the end. */
+function runCase(name: string, members?: readonly string[]): CaseResult {
+  const file = `test/fixtures/false-alarms/${name}.yaml`
+  const whole = documentFromText(readFileSync(file, 'utf8'), { file, read: () => undefined })
+  const { steps = [] } = whole.input
+  const [own, faults] = [steps.filter((step) => !isFault(step)), steps.filter(isFault)]
+  const first = runGeneratedBaseline(edit(whole, [set(['steps'], own)]), {}, members)
+  if (faults.length === 0) return onlyBaseline(first).run()
+  expect(first.decision.failures).toEqual([])
+  return new FaultCases(first, '1', {}).run(0, faults)
+}
+
+test.each([
+  ['step-hangs-for-known-bug', 'removed-before-commit-spread'],
+  ['moved-member-needs-snapshot', 'readdressed'],
+  ['overdue-key-in-history', 'snapshot-drops-pending-write'],
+  ['panic-at-each-restart', 'snapshot-installed-again'],
+])('%s is attributed to %s', (name, exemptions) => {
+  const result = runCase(name)
+
+  expect(result.run.verdict.kind).toBe('expected-failure')
+  expect(nameExemptions(result)).toBe(exemptions)
+})
+
+test('the predicted members are not required after a permanent fault, even if it has ended', () => {
+  const { run } = runCase('permanent-pause-ended', ['m1', 'm2', 'm3'])
+
+  expect(run.failures).toEqual([])
+})
+
+test('a machine that is cut off for ever from its only peer does not have to join', () => {
+  expect(runCase('joiner-cut-off-from-only-peer').run.failures).toEqual([])
+})
