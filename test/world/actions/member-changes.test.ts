@@ -197,3 +197,20 @@ duration: 20s`)
 
   expect(failures).toEqual([])
 })
+
+test('etcd 0.4 accepts a join that outlives its machine, and remove-member removes that member too', () => {
+  const failures = listFailures(`
+etcd-version: "0.4"
+cluster: { size: 3, boot-at: [0s, 2s, 4s] }
+steps:
+  - { at: 10s, crash: { machine: m3, disk: wiped } }
+  - { at: 11s, boot: { machine: m3, flags: [-name=reinstalled] } }
+  - { at: 11s, when: { kind: http.requested, machine: m3, path: /join }, crash: m3 }
+  - { at: 11s, when: { kind: http.requested, machine: m3, path: /join }, remove-member: m3 }
+expect:
+  - { by: 20s, event: { kind: member.added, peerName: reinstalled } }
+  - { at: 20s, members: [m1, m2] }
+duration: 20s`)
+
+  expect(failures).toEqual([])
+})

@@ -69,9 +69,16 @@ const isDispensable = (life: Life, member: Member): boolean =>
   life.canSpare(member) &&
   life.serving.some((name) => name !== member.machine && !life.joinedBySnapshot.has(name))
 
-function powerOff(life: Life, machine: string): void {
-  life.do({ crash: machine })
-  endRegistration(life, machine)
+/** The seconds in which the cluster carries out or refuses a request that is on its way. */
+const IN_FLIGHT = 1
+
+/** A machine asks to join by itself and at any time, and its last request outlives it. */
+function powerOff(life: Life, ...machines: readonly string[]): void {
+  for (const machine of machines) {
+    life.do({ crash: machine })
+    endRegistration(life, machine)
+  }
+  life.wait(IN_FLIGHT)
 }
 
 const configure = (life: Life, settings: object): void =>
@@ -142,7 +149,7 @@ const stop: Command = {
   write(life, member) {
     powerOff(life, member.machine)
     member.state = 'down'
-    life.wait(2)
+    life.wait(1)
   },
 }
 
@@ -234,7 +241,7 @@ const useStaleToken: Command = {
     life.isWhole && life.setup.hasToken && [...life.registeredUntil.values()].includes(Infinity),
   write(life) {
     const machine = life.newMachine()
-    for (const member of life.running) powerOff(life, member)
+    powerOff(life, ...life.running)
     const isExpired = life.random.chance(50)
     life.wait(isExpired ? REGISTRATION_TTL + HOUR : life.random.pick([1, 5 * DAY]))
     expectRegistrations(life)
@@ -292,7 +299,7 @@ const reinstall: Command = {
     const { now: start } = life
     const { machine } = member
     powerOff(life, machine)
-    life.do({ wipe: machine }, 2)
+    life.do({ wipe: machine }, 1)
     life.removeMember(member)
     const flags = life.flagsOf(machine, '-name=reinstalled', peersFlag(life))
     life.do({ boot: { machine, etcd: { flags } } }, 40)
