@@ -271,12 +271,15 @@ export class FaultCases implements Cases {
     if (end !== undefined) return this.runWith(faults, end)
     simulation.runToEnd()
     const decision = decideCase(simulation, baseline)
-    // Whether the faults that never end leave a majority depends on how the scenario's steps have gone.
-    const isWaived = decision.exemptions.some(({ kind }) => kind === 'waiver')
+    // The faults that never end were drawn for a minority of the baseline's voters. This run may have
+    // other voters, or none: a bootstrap can need one particular machine.
+    const hasOtherVoters =
+      simulation.world.membership.current.clusterId === null ||
+      decision.exemptions.some(({ kind }) => kind === 'waiver')
     const lacksOnlyProgress =
       decision.failures.length > 0 &&
       decision.failures.every((one) => one.isUnfinishedAudit || one.isEventual || one.knownBug)
-    if (isWaived && lacksOnlyProgress && faults.some(lastsForever)) {
+    if (hasOtherVoters && lacksOnlyProgress && faults.some(lastsForever)) {
       const limit = (step: Step) => (lastsForever(step) ? { ...step, duration: '20s' } : step)
       return this.runWith(faults.map(limit), cutAt)
     }

@@ -44,3 +44,17 @@ test('the predicted members are not required after a permanent fault, even if it
 test('a machine that is cut off for ever from its only peer does not have to join', () => {
   expect(runCase('joiner-cut-off-from-only-peer').run.failures).toEqual([])
 })
+
+test.each([
+  ['leader-hangs-unnoticed', 'removed-member-hangs'],
+  ['standby-beside-blocking-log', 'logs-block-election'],
+])('in %s, the missing progress is attributed to %s', (name, bug) => {
+  expect(runCase(name).run.verdict).toEqual({ kind: 'passed', knownBugs: [bug] })
+})
+
+test('a fault ends after all if it would keep a cluster from forming', () => {
+  const { run, faults } = runCase('founder-lost-for-ever')
+
+  expect(run.failures).toEqual([])
+  expect(faults).toMatchObject([{ crash: 'm1', duration: '20s' }])
+})

@@ -7,6 +7,7 @@ import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
+import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import { compareLogs, type MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
 import { disturbs } from '../../../world/actions/active-faults.ts'
@@ -355,7 +356,10 @@ function findMembersInRemovedTerm(run: RunView): readonly string[] {
 function findMembersHungAfterRemoval(run: RunView): readonly string[] {
   const removals = recordsOf(run, 'member.removed')
   return run.members().flatMap(({ machine, view }) => {
-    const wasRemoved = removals.some(({ event }) => event.peerMachine === machine)
+    // A member reports only the removal of its peers, and a leader may be alone in applying its own.
+    const wasRemoved =
+      !view.members.some(({ name }) => name === view.name) ||
+      removals.some(({ event }) => event.peerMachine === machine)
     if (view.role !== 'stopped' || !wasRemoved) return []
     const start = recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0
     return recordsOf(run, 'discovery.registered', machine).some(between(start)) ? machine : []
@@ -460,7 +464,9 @@ function wasCompactedBeforeHeartbeat(
  * real etcd.
  */
 function findMembersWithBlockingLog(run: RunView): readonly string[] {
-  const members = listActiveMembers(run)
+  // A standby or a member that has stopped still has its log, but does not vote.
+  const { following, notFollowing } = clusterStatus(listActiveMembers(run))
+  const members = [...following, ...notFollowing]
   const views = members.map(({ view }) => view)
   const { connectivity, membership } = run.world
   const canWin = ({ machine: candidate, view: own }: RunningMember): boolean => {
