@@ -5,7 +5,7 @@
 import { hostOf } from '../base/address.ts'
 import { isSameJson } from '../base/json.ts'
 import type { SimTime } from '../base/time.ts'
-import { clusterStatus, findNewestMember } from '../sim/host/cluster-status.ts'
+import { clusterStatus, findNewestMember, findNewestOfLeader } from '../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
 import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
@@ -47,9 +47,6 @@ const CHANGES: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
   'raft.became-leader',
   'raft.leader-changed',
 ])
-
-const takesEntriesFrom = (view: MemberView, leader: MemberView): boolean =>
-  view.clusterId === leader.clusterId && view.term === leader.term && view.leader === leader.name
 
 export class Membership {
   current: Configuration
@@ -101,12 +98,9 @@ export class Membership {
     const isSameCluster = ({ view }: { view: MemberView }) =>
       view.clusterId === (this.current.clusterId ?? view.clusterId)
     const { leader } = clusterStatus(running)
-    // A leader can lag in applying, so its followers may know of changes that it has committed.
-    const source = findNewestMember(
-      leader === undefined
-        ? running.filter(isSameCluster)
-        : [leader, ...running.filter(({ view }) => takesEntriesFrom(view, leader.view))],
-    )
+    const source = leader
+      ? findNewestOfLeader(leader, running)
+      : findNewestMember(running.filter(isSameCluster))
     if (source === undefined) return
     const { machine, view } = source
     // Raft never elects a leader that lacks a committed entry. A new leader with a shorter log must

@@ -53,7 +53,7 @@ test.each([
 })
 
 test('a fault ends after all if it would keep a cluster from forming', () => {
-  const { run, faults } = runCase('founder-lost-for-ever')
+  const { run, faults } = runCase('first-member-lost-for-ever')
 
   expect(run.failures).toEqual([])
   expect(faults).toMatchObject([{ crash: 'm1', duration: '20s' }])

@@ -243,17 +243,20 @@ longTest('a leader that is stopped gets 2 s more to exit for each member that is
   expect(waits.filter(({ off, us }) => us <= seconds(2 + 2 * off))).toEqual([])
 })
 
-longTest('on etcd 0.4, the requests of a machine that has lost power end before the next step', () => {
-  const pauses = listCommands('0.4').flatMap(({ steps }) =>
-    steps.flatMap(({ at, crash, duration }, index) => {
-      const next = steps.slice(index).find((step) => step.crash === undefined)
-      return crash && !duration && next ? toMicros(next.at) - toMicros(at) : []
-    }),
-  )
+longTest(
+  'on etcd 0.4, the requests of a machine that has lost power end before the next step',
+  () => {
+    const pauses = listCommands('0.4').flatMap(({ steps }) =>
+      steps.flatMap(({ at, crash, duration }, index) => {
+        const next = steps.slice(index).find((step) => step.crash === undefined)
+        return crash && !duration && next ? toMicros(next.at) - toMicros(at) : []
+      }),
+    )
 
-  expect(pauses.length).toBeGreaterThan(100)
-  expect(Math.min(...pauses)).toBeGreaterThanOrEqual(seconds(1))
-})
+    expect(pauses.length).toBeGreaterThan(100)
+    expect(Math.min(...pauses)).toBeGreaterThanOrEqual(seconds(1))
+  },
+)
 
 longTest('no fault starts while a discovery service of three members bootstraps', () => {
   const fuzz = { etcdVersion: '0.4', kinds: ['bootstrap'] } as const

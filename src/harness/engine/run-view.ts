@@ -23,7 +23,7 @@ export interface RunView {
   >
   readonly scenario: Scenario
   readonly now: SimTime
-  readonly checks: Pick<Checker, 'results'>
+  readonly checks: Pick<Checker, 'results' | 'exemptions'>
   readonly aliases: Aliases
   /** Returns the machines in scenario order. */
   machines(): readonly MachineView[]

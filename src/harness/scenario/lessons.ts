@@ -159,6 +159,7 @@ export const LESSONS: readonly Lesson[] = [
       'paused-lock-holder',
       'watch-resume',
       'database-full',
+      'defragmented-leader',
     ],
   },
 ]

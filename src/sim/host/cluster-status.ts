@@ -28,6 +28,18 @@ export const findNewestMember = <M extends Member>(members: readonly M[]): M | u
   members.toSorted((a, b) => b.view.appliedIndex - a.view.appliedIndex)[0]
 
 /**
+ * Returns the member with the newest member list among a leader and those that take its entries. That
+ * is the leader, unless it lags in applying.
+ */
+export function findNewestOfLeader<M extends Member>(leader: M, members: readonly M[]): M {
+  const { clusterId, term, name } = leader.view
+  const followers = members.filter(
+    ({ view }) => view.clusterId === clusterId && view.term === term && view.leader === name,
+  )
+  return findNewestMember([leader, ...followers]) ?? leader
+}
+
+/**
  * How close a set of running members is to forming one cluster. Proxies and standbys are in none of
  * the lists. Callers add their own thresholds, such as a minimum size or a maximum lag.
  */

@@ -21,6 +21,7 @@ import {
   type ClusterStatus,
   clusterStatus,
   findNewestMember,
+  findNewestOfLeader,
 } from '../../sim/host/cluster-status.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ListedMember } from '../../sim/host/member-view.ts'
@@ -219,77 +220,85 @@ export class MemberChanges {
     return true
   }
 
-  private advanceAll(): void {
+  private listActiveMembers(): readonly RunningMember[] {
     const { core } = this
-    const members = listRunningMembers(core)
-    const status = clusterStatus(
-      members.filter(({ machine }) => !core.machineByName(machine).paused),
-    )
+    return listRunningMembers(core).filter(({ machine }) => !core.machineByName(machine).paused)
+  }
+
+  private advanceAll(): void {
+    const members = this.listActiveMembers()
+    const status = clusterStatus(members)
+    // The member whose list shows the effect of a request. There is none without a leader.
+    const source = status.leader && findNewestOfLeader(status.leader, members)
     for (const task of this.tasks) {
       if (this.isQueued(task)) continue
-      if (task.phase === 'remove') this.remove(task, status.leader)
-      if (task.phase === 'promote') this.promote(task, status.leader)
+      if (task.phase === 'remove') this.remove(task, source)
+      if (task.phase === 'promote') this.promote(task, source)
       if (task.phase === 'stay-out' && !this.staysOut(task)) task.phase = 'erase'
     }
     const current =
       this.tasks.find(({ phase }) => phase === 'add' || phase === 'start') ??
       this.tasks.find((task) => task.phase === 'erase' && !this.isQueued(task))
-    if (current !== undefined) this.join(current, status)
+    if (current !== undefined) this.join(current, status, source)
     // Do not poll while every task is only waiting for its fault to end, so that this period can be
     // fast-forwarded.
     if (this.pending.length > 0) this.scheduleWake(POLL_INTERVAL_US)
   }
 
-  private remove(task: Task, leader: RunningMember | undefined): void {
+  private remove(task: Task, source: RunningMember | undefined): void {
     const machine = this.core.machineByName(task.action.machine)
-    const entry = leader && findEntryOrNamesake(machine, leader)
-    const isRemoved = leader !== undefined && entry === undefined
+    const entry = source && findEntryOrNamesake(machine, source)
+    const isRemoved = source !== undefined && entry === undefined
     if (isRemoved && task.action.kind === 'remove-member') this.end(task)
     else if (isRemoved) {
       this.erase(machine)
       task.phase = 'stay-out'
       task.reason = QUEUED
     } else if (this.failIfLate(task)) return
-    else if (leader === undefined || entry === undefined) task.reason = NO_LEADER
-    else if (isOnlyVoter(entry, leader)) {
+    else if (source === undefined || entry === undefined) task.reason = NO_LEADER
+    else if (isOnlyVoter(entry, source)) {
       // Without the strict reconfiguration check, etcd would accept that removal and then panic.
       task.reason = `${machine.name} is the only voter`
     } else if (hasV3Api(machine.etcdVersion)) {
-      this.runEtcdctl(task, leader, ['member', 'remove', `$${machine.name}`])
+      this.runEtcdctl(task, source, ['member', 'remove', `$${machine.name}`])
     } else if (this.mayRetry(task)) {
       // etcd 0.4 has no members API. Its admin API, on the peer port, can remove a member.
-      const url = `${ownEntry(leader)?.peerUrl}/v2/admin/machines/${entry.name}`
+      const url = `${ownEntry(source)?.peerUrl}/v2/admin/machines/${entry.name}`
       const request = curlRequest({ url, method: 'DELETE', timeoutUs: REQUEST_TIMEOUT_US })
       task.reason = `the leader has not carried out the request to remove ${machine.name}`
-      this.env.execute({ kind: 'request', id: this.nextId(task), from: leader.machine, ...request })
+      this.env.execute({ kind: 'request', id: this.nextId(task), from: source.machine, ...request })
     }
   }
 
-  private promote(task: Task, leader: RunningMember | undefined): void {
+  private promote(task: Task, source: RunningMember | undefined): void {
     const machine = this.core.machineByName(task.action.machine)
-    const entry = leader && findEntry(machine, leader)
-    const id = entry && leader?.view.detailsOf?.(entry)?.id
+    const entry = source && findEntry(machine, source)
+    const id = entry && source?.view.detailsOf?.(entry)?.id
     // Raft's configuration decides, because the member list can show a learner as a voter.
-    if (id !== undefined && leader?.view.raftConfiguration?.has(id)) this.end(task)
+    if (id !== undefined && source?.view.raftConfiguration?.has(id)) this.end(task)
     else if (this.failIfLate(task)) return
-    else if (leader === undefined) task.reason = NO_LEADER
+    else if (source === undefined) task.reason = NO_LEADER
     else if (entry === undefined) task.reason = `${machine.name} is not a member`
-    else this.runEtcdctl(task, leader, ['member', 'promote', `$${machine.name}`])
+    else this.runEtcdctl(task, source, ['member', 'promote', `$${machine.name}`])
   }
 
-  private join(task: Task, status: ClusterStatus<RunningMember>): void {
+  private join(
+    task: Task,
+    status: ClusterStatus<RunningMember>,
+    newest: RunningMember | undefined,
+  ): void {
     const { action } = task
     const machine = this.core.machineByName(action.machine)
-    const { following, leader = this.findMemberAwaiting(machine) } = status
-    const member = following.find((other) => other.machine === machine.name)
+    const source = newest ?? this.findMemberAwaiting(machine)
+    const member = status.following.find((other) => other.machine === machine.name)
     if (task.phase === 'start' && member !== undefined && ownEntry(member)?.clientUrl)
       this.end(task)
     else if (this.failIfLate(task, task.phase === 'add' ? describeMissing(status) : '')) return
-    else if (leader === undefined) {
+    else if (source === undefined) {
       if (task.phase !== 'start') task.reason = NO_LEADER
-    } else if (task.phase !== 'erase' && !this.hasStaleId(machine, leader))
-      this.addAndStart(task, machine, leader)
-    else if (findEntry(machine, leader)?.clientUrl) {
+    } else if (task.phase !== 'erase' && !this.hasStaleId(machine, source))
+      this.addAndStart(task, machine, source)
+    else if (findEntry(machine, source)?.clientUrl) {
       this.fail(task, `${machine.name} is already a member`)
     } else {
       this.erase(machine)
@@ -298,7 +307,7 @@ export class MemberChanges {
       this.boot(machine)
       task.phase = 'add'
       task.attempts = 0
-      this.addAndStart(task, machine, leader)
+      this.addAndStart(task, machine, source)
     }
   }
 
@@ -321,9 +330,9 @@ export class MemberChanges {
    * A joiner reads its ID from a peer's member list. If that peer has not applied the replacement
    * yet, the joiner stores the ID of its removed predecessor, and has to be erased again.
    */
-  private hasStaleId(machine: Machine, leader: RunningMember): boolean {
-    const entry = findEntry(machine, leader)
-    const listed = entry?.clientUrl === '' ? leader.view.detailsOf?.(entry)?.id : undefined
+  private hasStaleId(machine: Machine, source: RunningMember): boolean {
+    const entry = findEntry(machine, source)
+    const listed = entry?.clientUrl === '' ? source.view.detailsOf?.(entry)?.id : undefined
     return membersOn(this.core, machine.number).some(({ id }) => listed && id && id !== listed)
   }
 
@@ -340,7 +349,7 @@ export class MemberChanges {
     powerOn(this.core, machine)
   }
 
-  private addAndStart(task: Task, machine: Machine, leader: RunningMember): void {
+  private addAndStart(task: Task, machine: Machine, source: RunningMember): void {
     const { core } = this
     const process = [...core.processes.values()].find(
       (one) => one.machine === machine.number && isEtcd(one.program) && one.status !== 'ended',
@@ -351,8 +360,8 @@ export class MemberChanges {
       return
     }
     const cluster = hasV3Api(machine.etcdVersion)
-      ? this.add(task, leader, readIdentity(options, process?.etcdVersion ?? machine.etcdVersion))
-      : leader.view.members.filter((entry) => entry !== findEntry(machine, leader))
+      ? this.add(task, source, readIdentity(options, process?.etcdVersion ?? machine.etcdVersion))
+      : source.view.members.filter((entry) => entry !== findEntry(machine, source))
     if (cluster === undefined) return
     task.phase = 'start'
     const role = listRunningMembers(core).find((one) => one.machine === machine.name)?.view.role
@@ -370,12 +379,12 @@ export class MemberChanges {
   }
 
   /**
-   * Asks the leader to add a member. Returns the new member's `--initial-cluster` once the leader's
-   * member list includes it, and undefined until then.
+   * Asks the cluster to add a member. Returns the new member's `--initial-cluster` once the member
+   * list of `source` includes it, and undefined until then.
    */
   private add(
     task: Task,
-    leader: RunningMember,
+    source: RunningMember,
     identity: Identity | { readonly error: string },
   ): readonly InitialMember[] | undefined {
     const { action } = task
@@ -383,7 +392,7 @@ export class MemberChanges {
       this.fail(task, `etcd on ${action.machine} rejects its settings: ${identity.error}`)
       return undefined
     }
-    const { members, detailsOf } = leader.view
+    const { members, detailsOf } = source.view
     const own = members.find(({ peerUrl }) => identity.peerUrls.includes(peerUrl))
     if (own !== undefined) {
       if (task.phase === 'add') task.retryAt = 0
@@ -396,26 +405,26 @@ export class MemberChanges {
     else {
       const learner = action.kind === 'join' && action.isLearner ? ['--learner'] : []
       const urls = `--peer-urls=${identity.peerUrls.join()}`
-      this.runEtcdctl(task, leader, ['member', 'add', identity.name, urls, ...learner])
+      this.runEtcdctl(task, source, ['member', 'add', identity.name, urls, ...learner])
     }
     return undefined
   }
 
   /**
-   * Runs etcdctl, unless the last attempt was recent. It runs on the leader's machine first, and
+   * Runs etcdctl, unless the last attempt was recent. It runs on the machine of `source` first, and
    * then on the others in turn: `--strict-reconfig-check` uses one member's view of its peers, in
    * which a peer can stay inactive after a late dial failure.
    */
-  private runEtcdctl(task: Task, leader: RunningMember, args: readonly string[]): void {
-    const followers = listRunningMembers(this.core).filter(
+  private runEtcdctl(task: Task, source: RunningMember, args: readonly string[]): void {
+    const others = this.listActiveMembers().filter(
       ({ machine, view }) =>
         machine !== task.action.machine &&
-        !this.core.machineByName(machine).paused &&
-        view.role === 'follower' &&
-        view.leader === leader.view.name &&
+        machine !== source.machine &&
+        view.leader === source.view.leader &&
+        view.leader !== '' &&
         !view.isLearner,
     )
-    const server = [leader, ...followers][task.attempts % (followers.length + 1)] ?? leader
+    const server = [source, ...others][task.attempts % (others.length + 1)] ?? source
     const url = ownEntry(server)?.clientUrl
     if (!this.mayRetry(task)) return
     task.attempts += 1

@@ -1,6 +1,6 @@
 // Decides which failures of a run a known upstream bug explains. analysis/invariants/known-bugs.ts
 // lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
-// recover, and unsafe.ts those for violations and panics.
+// recover, and unsafe.ts and wrong-voters.ts those for violations and panics.
 
 import { isMajority } from '../../../base/majority.ts'
 import { seconds } from '../../../base/time.ts'
@@ -14,6 +14,7 @@ import type { Assertion } from '../../scenario/scenario.ts'
 import type { KnownBugRule } from './rule.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
+import { WRONG_VOTERS_RULES } from './wrong-voters.ts'
 
 function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRule[] {
   // A rule needs the whole chain of events, and often that some event is absent.
@@ -21,7 +22,9 @@ function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRul
   const versions = [scenario, ...scenario.machines].map(
     ({ etcdVersion }) => etcdVersion ?? scenario.etcdVersion,
   )
-  return [...UNSAFE_RULES, ...STUCK_RULES].filter(({ affects }) => versions.some(affects))
+  return [...UNSAFE_RULES, ...WRONG_VOTERS_RULES, ...STUCK_RULES].filter(({ affects }) =>
+    versions.some(affects),
+  )
 }
 
 /** Returns whether an assertion requires a workload's audit to finish. */
