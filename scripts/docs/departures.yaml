@@ -127,15 +127,39 @@ Upgrades and storage:
     evidence: source
   apply-duration:
     direction: safer
-    when: Committed entries are applied, also on a slow disk
-    etcd: Takes time, during which later entries and linearizable reads wait
-    simulator: Takes no time. On a slow disk, it logs a slow apply without delaying anything
+    when: Committed entries are applied, or the database is committed, on a healthy disk
+    etcd: Takes up to a few milliseconds, and longer for a large transaction
+    simulator: Takes no time. Only a `slow-disk` or the defragmentation of a large database makes a member fall behind
     evidence: source
-  defragment-duration:
+  start-on-slow-disk:
     direction: safer
-    when: Defragmentation
-    etcd: Blocks the member's writes and even its serializable reads, for 1.1 to 1.4 s with a database of 203 MB
-    simulator: Takes no time, also on a slow disk
+    when: A member starts on a slow disk, also with `--force-new-cluster`
+    etcd: Syncs its database several times, and replays its log in the apply loop. It serves and votes later
+    simulator: Opens the database and replays the log at once
+    evidence: source
+  batch-of-killed-commit:
+    direction: neutral
+    when: A member is killed during a slow commit or a defragmentation
+    etcd: Its database may lack that commit, which it replays from the WAL. A defragmentation leaves a file `db.tmp.*`
+    simulator: The database has the commit, and there is no such file
+    evidence: measured
+  compaction-after-sent-snapshot:
+    direction: stricter
+    when: A leader has sent a snapshot in the last 30 s
+    etcd: Does not compact its log, so the follower needs no second snapshot
+    simulator: Compacts it
+    evidence: source
+  background-work-of-store:
+    direction: safer
+    when: Keys are compacted or hashed, or a watcher catches up, while the database is slow
+    etcd: Takes the database's locks for each part, which delays requests and can cancel a slow watcher
+    simulator: A compaction has one commit. The leader's own corruption check and a watcher that catches up do not wait
+    evidence: source
+  slow-request-traces:
+    direction: neutral
+    when: A request has taken over 100 ms
+    etcd: Also logs a `trace[...]` line with its steps
+    simulator: Logs no trace
     evidence: measured
   large-wal-entry:
     direction: safer
@@ -254,11 +278,12 @@ Keys, watches and leases:
     etcd: It misses the events of up to 100 ms, and watchers that catch up with it lose their past events
     simulator: It gets all later events, and other watchers are not affected
     evidence: source
-  renewal-waits-for-apply:
+  fast-lease-keep-alive:
     direction: safer
-    when: A lease is renewed on a leader that lags in applying
-    etcd: While a commit of the database was stalled, a renewal waited the remaining 3.8 s and then succeeded (3.4, 3.6 and 3.7). By the source, it can also fail after waiting for the applied index
-    simulator: Never waits
+    releases: ["3.7"]
+    when: A leader that lags in applying gets a renewal from its own client
+    etcd: With the gate `FastLeaseKeepAlive`, renews a lease that it has without waiting for its apply queue. That can acknowledge a lease whose revocation is committed (PR 20589)
+    simulator: Waits for up to a second, as 3.6 does
     evidence: measured
   renewal-at-revocation:
     direction: safer

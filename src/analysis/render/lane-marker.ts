@@ -75,6 +75,12 @@ export function toLaneMarker(event: TraceEvent, learners: Learners): LaneMarker 
       return { ...plain('◇', 'PRE-CANDIDATE'), repeats: 'pre-candidate' }
     case 'raft.became-candidate':
       return { ...plain('◇', ...roleLabel('CANDIDATE', event.term)), repeats: 'candidate' }
+    case 'backend.blocked':
+      return fault('backend blocked', 'blocked')
+    case 'backend.unblocked':
+      return plain('·', 'applies again')
+    case 'membership.queued':
+      return plain('·', 'queues member change', 'change queued')
     case 'store.expired':
       return { sign: '✗', label: [`${event.key} expires`], style: 'registry' }
     default:

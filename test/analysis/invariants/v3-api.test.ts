@@ -232,8 +232,32 @@ test.each<readonly [string, string, Tamper, RegExp]>(
     [
       'lease-matches-model',
       'a lease does not list its key',
-      replacing('api.sent', '"keys":["b"]', '"keys":[]'),
+      replacing('lease.answered', '"keys":["b"]', '"keys":[]'),
       /LeaseTimeToLive returned keys.length 0 instead of 1/,
+    ],
+    [
+      'lease-matches-model',
+      "a response differs from the leader's answer",
+      replacing('api.sent', '"keys":["b"]', '"keys":[]'),
+      /LeaseTimeToLive returned the TTL 1 for lease 0{15}3, which no leader has given/,
+    ],
+    [
+      'lease-matches-model',
+      'a forwarded keep-alive does not find a lease that exists',
+      replacing('lease.answered', /("renew".*"ttl":)2/, '$10'),
+      /LeaseKeepAlive did not find lease 0{15}3/,
+    ],
+    [
+      'lease-matches-model',
+      'a forwarded keep-alive returns another TTL than the leader',
+      replacing('api.sent', /("LeaseKeepAliveResponse".*"ttl":)2/, '$13'),
+      /LeaseKeepAlive returned the TTL 3 for lease 0{15}3, which no leader has given/,
+    ],
+    [
+      'voters-match-log',
+      'Raft has lost a voter',
+      replacing('api.applied', /("raftVoters":\{"ids":\[)"\w+",/, '$1'),
+      /Raft has the voters \[\w+ \w+\], although the log up to index \d+ implies \[\w+ \w+ \w+\]/,
     ],
     [
       'lease-matches-model',

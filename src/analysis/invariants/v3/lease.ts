@@ -322,7 +322,13 @@ export function checkLeaseAnswer(context: Context, answer: Answer): void {
   if (problem !== undefined) context.report('lease-matches-model', `a ${problem}`)
 }
 
-function findRenewalProblem({ history }: Context, { status }: Answer): string | undefined {
+function findRenewalProblem(
+  { state, history, now }: Context,
+  { status }: Answer,
+): string | undefined {
+  const { renewals } = state
+  if (status.ttl > 0 && renewals.get(status.id)?.at !== now && renewals.size < MAX_RETAINED)
+    return `LeaseKeepAlive succeeded, but no leader renewed lease ${formatLeaseId(status.id)}`
   const expected = history.model.leases.get(status.id)?.ttlSeconds ?? 0
   if (status.ttl === expected) return undefined
   return status.ttl === 0
