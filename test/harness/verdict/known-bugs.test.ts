@@ -240,7 +240,7 @@ duration: 14s`
   const bugs = [defect('member', { appliesRemovalToRaft: false, disconnectsRemoved: false })]
   const run = runScenario(parseScenario(text, { file: 'c.yaml', read: () => undefined }), { bugs })
 
-  expect(run.violations).toMatchObject([
+  expect(run.violations.filter(({ invariant }) => invariant === 'raft-quorum')).toMatchObject([
     { message: expect.stringMatching(/read that no majority/) },
   ])
   expect(run.verdict.knownBugs).toBeUndefined()

@@ -63,7 +63,7 @@ export function startTimers(context: Context, entryTerm: number): void {
 /** Restarts a lease's timer after a grant or renewal, or removes the timer after a revocation. */
 export function resetTimer({ shadow, history, source }: Context, id: string): void {
   const lease = history.model.leases.get(id)
-  if (lease === undefined) shadow.scannedAt.delete(id)
+  if (lease === undefined) shadow.expiredInTerm.delete(id)
   if (lease === undefined || shadow.timerTerm === 0) shadow.timers.delete(id)
   else shadow.timers.set(id, timerAt(source.clockUs + seconds(lease.ttlSeconds)))
 }
@@ -123,7 +123,8 @@ export function checkRenewal(context: Context, id: string): void {
   // TTL before this renewal.
   if (checkpointSeconds > 0 && !state.hasVolatileCheckpoints)
     expectEntry(context, id, 'lease-checkpoint')
-  if (state.renewals.size < MAX_RETAINED) state.renewals.set(id, { at: now, ttlSeconds })
+  if (state.renewals.size < MAX_RETAINED)
+    state.renewals.set(id, { at: now, term: shadow.timerTerm, ttlSeconds })
 }
 
 /** A lease that has been renewed may have been renewed again throughout a fast-forward. */
@@ -159,13 +160,13 @@ export function trackRevocation(
   const lateBug = trigger === 'scan' || isExpired ? undefined : LATE_REVOCATIONS[trigger]
   const knownBug = (trigger === 'scan' ? findStalledLeader(context) : undefined) ?? lateBug
   const { expiries } = state
-  const scannedAt = shadow.scannedAt.get(lease) ?? context.now
-  expiries.set(request, { machine: shadow.machine, scannedAt, knownBug })
+  const term = shadow.expiredInTerm.get(lease) ?? shadow.timerTerm
+  expiries.set(request, { machine: shadow.machine, term, knownBug })
   if (expiries.size > MAX_RETAINED) expiries.delete(expiries.keys().next().value ?? '')
 }
 
 /**
- * Checks that the revocation of an expired lease does not end a lease that has been renewed since.
+ * Checks that the revocation of an expired lease does not end a lease that a later leader has renewed.
  * Call it before the model executes the entry. The first member that applies the entry decides.
  */
 export function checkRevocation(
@@ -181,9 +182,9 @@ export function checkRevocation(
   const renewal = state.renewals.get(id)
   if (refusal !== undefined || renewal === undefined || !history.model.leases.has(id)) return
   const leftUs = renewal.at + seconds(renewal.ttlSeconds) - now
-  if (renewal.at <= expiry.scannedAt || leftUs <= 0) return
+  if (renewal.term <= expiry.term || leftUs <= 0) return
   const lease = formatLeaseId(id)
-  const problem = `lease ${lease} ended ${formatDuration(leftUs)} early, because ${expiry.machine} had found it expired before it was renewed`
+  const problem = `lease ${lease} ended ${formatDuration(leftUs)} early, because ${expiry.machine} revoked it as the leader of an earlier term`
   context.report('lease-never-early', problem, { lease }, expiry.knownBug)
 }
 
@@ -201,7 +202,7 @@ function checkExpiration(context: Context, id: string): void {
   const lease = formatLeaseId(id)
   state.checked['lease-never-early'] += 1
   const timer = shadow.timers.get(id)
-  shadow.scannedAt.set(id, context.now)
+  shadow.expiredInTerm.set(id, shadow.timerTerm)
   if (timer === undefined) {
     const problem = `lease ${lease} expired, but only its leader may expire it`
     context.report('lease-never-early', problem, { lease }, findStalledLeader(context))

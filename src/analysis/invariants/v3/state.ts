@@ -149,7 +149,8 @@ export interface LeaseTimer {
 /** A revocation that a member has proposed because it found the lease expired. */
 export interface ProposedExpiry {
   readonly machine: string
-  readonly scannedAt: SimTime
+  /** The term that the member led when it found the lease expired. */
+  readonly term: number
   /** The known upstream bug that explains it, should a later leader have renewed the lease. */
   readonly knownBug: KnownBugName | undefined
 }
@@ -271,8 +272,8 @@ export interface Shadow {
    * some revocations.
    */
   fullScanUs: Micros
-  /** By lease ID: when the member last found the lease expired. It outlasts the leadership. */
-  readonly scannedAt: Map<string, SimTime>
+  /** By lease ID: the term in which the member last found the lease expired. It outlasts the leadership. */
+  readonly expiredInTerm: Map<string, number>
   /** The time from which the scans have not been locked out by the apply loop. Infinite while they are. */
   scansResumedAt: SimTime
   /** False if no call in `calls` is `due`, which lets `checkHandOver` return early. */
@@ -340,7 +341,10 @@ export interface V3State {
    */
   readonly puts: Map<string, number>
   /** By lease ID: the last renewal by a leader. */
-  readonly renewals: Map<string, { readonly at: SimTime; readonly ttlSeconds: number }>
+  readonly renewals: Map<
+    string,
+    { readonly at: SimTime; readonly term: number; readonly ttlSeconds: number }
+  >
   /** By their content: when a leader last gave each of the latest answers about a lease, oldest first. */
   readonly leaseAnswers: Map<string, SimTime>
   /** By the request ID of their entries: the latest revocations that no member has applied. */
@@ -382,7 +386,7 @@ export const cloneV3State = (state: V3State): V3State => ({
     calls: shadow.calls.clone(shallowCopy),
     streams: mapValues(shadow.streams, (watchers) => mapValues(watchers, shallowCopy)),
     timers: new Map(shadow.timers),
-    scannedAt: new Map(shadow.scannedAt),
+    expiredInTerm: new Map(shadow.expiredInTerm),
   })),
   snapshots: new Map(state.snapshots),
   support: mapValues(state.support, (given) => new Map(given)),

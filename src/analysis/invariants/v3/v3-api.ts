@@ -414,7 +414,7 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     streams: new Map(),
     timers: new Map(),
     isWaiterDue: false,
-    scannedAt: new Map(),
+    expiredInTerm: new Map(),
     scansResumedAt: 0,
   }
   const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
