@@ -2,7 +2,7 @@ title: A removed member still counts towards the quorum size
 source: injected bug removed-member-counts
 etcd-version: "3.4"
 seed: "1"
-expected-failure: response
+expected-failure: [voters-match-log, response]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
