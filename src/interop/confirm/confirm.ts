@@ -16,7 +16,7 @@ import type { Installation } from './installations.ts'
 import { explainRun } from './other-seeds.ts'
 import { type CannotRun, createPlan, type Plan, type PlanOptions } from './plan.ts'
 import { type RealRun, replay } from './replay.ts'
-import { requireSandbox } from './sandbox.ts'
+import { findTool, requireSandbox } from './sandbox.ts'
 
 /** A scenario that has been simulated and can run on the installed etcd releases. */
 export interface Prepared {
@@ -52,6 +52,8 @@ export function prepare(
     if (!isService) releases.add(`${found.release} (simulated: ${capabilitiesOf(version).release})`)
   }
   if (releases.size === 0) return { reason: 'it starts no etcd, so there is nothing to compare' }
+  if (plan.operations.some(({ kind }) => kind === 'slow-disk') && findTool('strace') === undefined)
+    return { reason: 'slow-disk needs strace. On Debian or Ubuntu: apt-get install strace' }
   return { plan, installations, releases: `etcd ${[...releases].sort().join(' and ')}` }
 }
 

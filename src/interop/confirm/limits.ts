@@ -25,7 +25,8 @@ export function findScenarioLimit(scenario: Scenario): string | undefined {
   if (limits !== undefined) return '"limits" changes constants that are compiled into etcd'
   if (machines.some(({ region, isBehindNat }) => region !== undefined || isBehindNat === true))
     return 'regions and NAT are not supported'
-  if (delays.some(({ to }) => to > MAX_DELAY_US)) return 'slow links and disks are not supported'
+  if (delays.some(({ to }) => to > MAX_DELAY_US))
+    return 'slow links are not supported, and slow disks only with the step slow-disk'
   if ((network.srv ?? []).length > 0) return 'DNS SRV records are not supported'
   if (discovery?.service?.kind === 'registry' && discovery.service.isHttps)
     return 'a discovery service with TLS is not supported'
@@ -78,6 +79,7 @@ export function findActionLimit(action: Action): string | undefined {
     case 'restore-disk':
     case 'resume':
     case 'select':
+    case 'slow-disk':
     case 'stop':
     case 'upgrade':
     case 'wipe':

@@ -44,6 +44,7 @@ import {
   type ProbeTarget,
   simulateProbes,
 } from './probes.ts'
+import { type DiskOperation, movesWal, SlowDiskPlanner } from './slow-disk-plan.ts'
 
 /** Events that are closer together than this can happen in either order on a real host. */
 const RESOLUTION_US = ms(100)
@@ -94,6 +95,8 @@ export interface PlannedProcess extends Lifetime {
   readonly label: string
   /** The exit code or the name of the fatal signal. Undefined if it still runs at the end. */
   exit?: number | string
+  /** The data directory, as it is configured. Undefined if etcd has rejected its configuration. */
+  dataDir?: string
   /** When it began to serve clients. */
   readyAt?: SimTime
   /** True if the machine's previous etcd was killed when the last entry that it had applied changed the members. */
@@ -119,6 +122,7 @@ export type Operation =
   | { readonly kind: 'signal'; readonly subject: Subject; readonly signal: NodeJS.Signals }
   | { readonly kind: 'signal-host'; readonly host: number; readonly signal: NodeJS.Signals }
   | { readonly kind: 'network'; readonly rules: readonly string[] }
+  | DiskOperation
   | { readonly kind: 'power-off'; readonly host: number }
   | { readonly kind: 'wipe'; readonly host: number }
   | { readonly kind: 'backup-disk'; readonly host: number }
@@ -235,7 +239,8 @@ class Planner {
   /** Why all later outcomes count as races. Set at the first fault that needs exact timing. */
   private race: string | undefined
   private cannotRunReason: string | undefined
-  private mayHaveChangedNetwork = false
+  private mayHaveChangedFaults = false
+  private readonly disks = new SlowDiskPlanner()
 
   constructor(simulation: Simulation) {
     this.simulation = this.observe(simulation)
@@ -269,7 +274,8 @@ class Planner {
     }
     this.advance(scenario.endsAt, () => false)
     this.probe()
-    if (this.cannotRunReason !== undefined) return { reason: this.cannotRunReason }
+    const reason = this.cannotRunReason ?? this.findDiskLimit()
+    if (reason !== undefined) return { reason }
     for (const subject of this.running.values()) {
       subject.race ??= this.race
       subject.key += this.faults
@@ -300,6 +306,18 @@ class Planner {
     }
   }
 
+  private findDiskLimit(): string | undefined {
+    const isWalSlowed = (host: number) =>
+      this.operations.some(
+        (one) =>
+          one.kind === 'slow-disk' && one.host === host && (one.fault.file ?? 'wal') === 'wal',
+      )
+    const moved = [...this.ended, ...this.running.values()].find(
+      (one) => one.kind === 'process' && isWalSlowed(one.host) && movesWal(one.options),
+    )
+    return this.disks.limit ?? (moved && `${moved.label}: slow-disk does not support --wal-dir`)
+  }
+
   private advance(by: SimTime, isDone: () => boolean): void {
     const afterEvent = () => {
       this.flush()
@@ -309,21 +327,22 @@ class Planner {
     this.flush()
   }
 
-  /** Appends the pending operations to the plan, after any change that the event made to the network. */
+  /** Appends the pending operations to the plan, after any change that the event made to the network or a disk. */
   private flush(): void {
-    if (!this.mayHaveChangedNetwork && this.pending.length === 0) return
+    if (!this.mayHaveChangedFaults && this.pending.length === 0) return
     const { network, now: at } = this.simulation.world
     const rules = toNetworkRules(network)
     const [first] = this.pending
     // Change the network after `await-leader`, so that a fault hits the same leader as in the
     // simulation.
     const position = first?.kind === 'await-leader' ? 1 : 0
+    this.pending.splice(position, 0, ...this.disks.update(this.simulation.world))
     if (rules.join() !== this.lastRules)
       this.pending.splice(position, 0, { kind: 'network', rules })
     this.operations.push(...this.pending.map((operation) => ({ ...operation, at })))
     this.lastRules = rules.join()
     this.pending = []
-    this.mayHaveChangedNetwork = false
+    this.mayHaveChangedFaults = false
   }
 
   private listProbeTargets(): readonly ProbeTarget[] {
@@ -474,7 +493,7 @@ class Planner {
       request.outcome = outcome
       if (outcome.endedAt !== null) this.end(outcome.action.id, 0)
     }
-    this.mayHaveChangedNetwork ||= /^(action|fault|machine|process)\./.test(event.kind)
+    this.mayHaveChangedFaults ||= /^(action|fault|machine|process)\./.test(event.kind)
     const host = this.hostNumberOf(machine)
     switch (event.kind) {
       case 'action.applied':
@@ -486,6 +505,14 @@ class Planner {
         if (process !== undefined) process.log += `${event.text}\n`
         return
       }
+      case 'etcd.configured': {
+        const process = this.findProcess(host)
+        if (process !== undefined) process.dataDir = event.dataDir
+        return
+      }
+      case 'raft.snapshot-restored':
+        this.disks.onSnapshotRestored(machine ?? '')
+        return
       case 'membership.applied':
         this.memberChanges.set(host, event.index)
         return

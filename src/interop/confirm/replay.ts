@@ -29,6 +29,8 @@ import {
   type Subject,
 } from './plan.ts'
 import { type Command, ignoreFileError, Sandbox, type SandboxProcess } from './sandbox.ts'
+import { SlowDisk } from './slow-disk.ts'
+import type { SlowDiskFault } from './slow-disk-plan.ts'
 
 /** How long the replay waits for something that has already happened in the simulated run. */
 const WAIT_TIMEOUT_MS = 15_000
@@ -146,6 +148,9 @@ class Replay {
   private readonly processes = new Map<Subject, SandboxProcess>()
   private readonly results = new Map<Subject, Response>()
   private readonly raft = new Map<Subject, RaftState>()
+  private readonly slowDisks = new Map<number, SlowDisk>()
+  /** For each host, resolves once strace has detached after its last `slow-disk` fault. */
+  private readonly releasedDisks = new Map<number, Promise<unknown>>()
   /** The last transfer of the leadership that failed, so that it is not tried before every step. */
   private failedTransfer = ''
   /** The first error that a request has thrown. Requests run in the background. */
@@ -266,6 +271,10 @@ class Replay {
         return sandbox.destroySockets(operation.host)
       case 'network':
         return sandbox.filter(operation.rules)
+      case 'slow-disk':
+        return this.slowDisk(operation.host, operation.fault)
+      case 'heal-disk':
+        return this.healDisk(operation.host)
       case 'wipe':
         return sandbox.remove(operation.host, '/')
       case 'backup-disk':
@@ -292,6 +301,22 @@ class Replay {
       default:
         return unreachable(operation)
     }
+  }
+
+  private async slowDisk(host: number, fault: SlowDiskFault): Promise<void> {
+    await this.releasedDisks.get(host)
+    const disk = await SlowDisk.begin(this.sandbox, host, fault)
+    this.slowDisks.set(host, disk)
+    for (const [subject, process] of this.processes) {
+      if (subject.kind === 'process' && subject.host === host && subject.dataDir !== undefined)
+        await disk.attach(process, subject.dataDir)
+    }
+  }
+
+  private async healDisk(host: number): Promise<void> {
+    const disk = assertDefined(this.slowDisks.get(host), 'a fault begins before it ends')
+    this.slowDisks.delete(host)
+    this.releasedDisks.set(host, (await disk.heal()).released)
   }
 
   private start(subject: Subject, command: Command): SandboxProcess {
@@ -325,7 +350,11 @@ class Replay {
       for (const [, id = '', role = '', term] of text.matchAll(ROLE_CHANGE))
         this.raft.set(subject, { id, role, term: Number(term) })
     }
-    const process = this.start(subject, { program: `${version}/etcd`, args, env, onOutput })
+    const disk = this.slowDisks.get(host)
+    const isHeld = disk !== undefined
+    const process = this.start(subject, { program: `${version}/etcd`, args, env, isHeld, onOutput })
+    if (subject.dataDir !== undefined) await disk?.attach(process, subject.dataDir)
+    if (isHeld) process.release()
     void process.ended.then(() => end.set(subject, performance.now()))
     if (isBackend) await this.createTokens(discovery)
   }

@@ -15,7 +15,9 @@ import { closeSync, existsSync, openSync } from 'node:fs'
 import { cp, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import { delimiter, dirname, join, posix, relative } from 'node:path'
-import type { Readable } from 'node:stream'
+import type { Duplex, Readable } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 
 /**
@@ -50,7 +52,7 @@ const MAX_OUTPUT_LENGTH = 8_000_000
  */
 const PASSED_VARIABLES = /^(ETCD_\w+|(https?|no)_proxy)$/i
 
-const findTool = (name: string): string | undefined =>
+export const findTool = (name: string): string | undefined =>
   PATH.split(delimiter)
     .map((directory) => join(directory, name))
     .find((path) => posix.isAbsolute(path) && existsSync(path))
@@ -75,7 +77,13 @@ function failSetup(problem: string, hint: string): never {
   })
 }
 
-/** A process that was started in a sandbox. */
+/**
+ * Reports a shell's process ID on descriptor 3. It is read from the real host's /proc, because signals
+ * are sent from outside the PID namespace.
+ */
+const REPORT_PID = 'read -r pid _ </proc/self/stat; echo $pid >&3'
+
+/** A process that was started in a sandbox, or that traces one. */
 export class SandboxProcess {
   /** Standard output and standard error so far. */
   output = ''
@@ -84,6 +92,7 @@ export class SandboxProcess {
   readonly ended: Promise<void>
   private readonly wrapper: ChildProcess
   private readonly pid: Promise<number>
+  private tracer: SandboxProcess | undefined
 
   /**
    * @param wrapper The `nsenter` process that is the parent of the program, and stops and exits
@@ -118,6 +127,39 @@ export class SandboxProcess {
     }
     // The wrapper stops itself when its child stops.
     if (signal === 'SIGCONT' || signal === 'SIGKILL') this.wrapper.kill('SIGCONT')
+    // A thread that strace delays would otherwise keep the process from ending.
+    if (signal === 'SIGKILL') await this.tracer?.signal('SIGKILL')
+  }
+
+  /** Lets a program with `isHeld` begin. */
+  release(): void {
+    ;(this.wrapper.stdio[3] as Duplex).on('error', () => {}).write('\n')
+  }
+
+  /**
+   * Attaches strace to all threads, and returns it. Undefined if the process has exited.
+   *
+   * @throws {SimError} CONFIRM_NO_SANDBOX.
+   */
+  async trace(args: readonly string[]): Promise<SandboxProcess | undefined> {
+    const pid = await this.pid
+    if (this.exit !== undefined || pid === 0) return undefined
+    const script = `${REPORT_PID}; exec strace "$@" 2>&1 3>&-`
+    const options = ['-f', '-p', `${pid}`, '-e', 'signal=none', ...args]
+    const child = spawn('setpriv', ['--pdeathsig=KILL', 'sh', '-c', script, 'sh', ...options], {
+      env: { PATH },
+      cwd: '/',
+      stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+    })
+    const tracer = new SandboxProcess(child, '', () => {})
+    this.tracer = tracer
+    const isAttached = () => tracer.output.includes(`Process ${pid} attached`)
+    while (!isAttached() && tracer.exit === undefined) await sleep(1)
+    if (isAttached()) return tracer
+    // strace also fails if the process is just exiting.
+    await Promise.race([this.ended, sleep(1000)])
+    if (this.exit !== undefined) return undefined
+    return failSetup(tracer.output.trim(), 'slow-disk needs the right to use ptrace.')
   }
 }
 
@@ -128,6 +170,8 @@ export interface Command {
   /** Only `PASSED_VARIABLES` reach the program. */
   readonly env?: ReadonlyMap<string, string>
   readonly input?: string
+  /** If true, the process exists at once, but the program begins only at `release`. */
+  readonly isHeld?: boolean
   readonly onOutput?: (text: string) => void
 }
 
@@ -146,6 +190,8 @@ export class Sandbox {
   private readonly mounts: ReadonlyMap<string, string>
   /** A descriptor of the temporary directory, through which this process reaches its files. */
   private tempDirFd = -1
+  /** For each host, the directory that holds its root: its current name, and a descriptor of it. */
+  private readonly directories: { name: string; readonly fd: number }[] = []
 
   private constructor(mounts: ReadonlyMap<string, string>) {
     this.mounts = mounts
@@ -176,16 +222,20 @@ export class Sandbox {
     await Promise.all(this.processes.map((running) => running.signal('SIGKILL')))
     this.init.stdin?.destroy()
     await Promise.all([this.ended, ...this.processes.map(({ ended }) => ended)])
+    for (const { fd } of this.directories) closeSync(fd)
     if (this.tempDirFd >= 0) closeSync(this.tempDirFd)
   }
 
-  start(host: number, { program, args, env, input = '', onOutput }: Command): SandboxProcess {
+  start(
+    host: number,
+    { program, args, env, input = '', isHeld, onOutput }: Command,
+  ): SandboxProcess {
     const variables = [...(env ?? [])].filter(([name]) => PASSED_VARIABLES.test(name))
-    // Read the process ID from the real host's /proc, because signals are sent from outside the PID
-    // namespace.
-    const report = 'read -r pid _ </proc/self/stat; echo $pid >&3'
-    // In a nested user namespace that maps no user, a program starts without capabilities.
-    const script = `${report}; exec unshare --user --root=${TEMP_DIR}/${host} --wd=/ -- "$@" 2>&1 3>&-`
+    const hold = isHeld ? 'read -r _ <&3 || exit;' : ''
+    // In a nested user namespace that maps no user, a program starts without capabilities. It must
+    // not inherit descriptor 4, which leads out of its root.
+    const enter = 'cd -P /proc/self/fd/4 && exec unshare --user --root=root --wd=/ -- "$@"'
+    const script = `${REPORT_PID}; ${hold} ${enter} 2>&1 3>&- 4<&-`
     const network = `--net=/proc/${this.init.pid}/root${TEMP_DIR}/${host}.net`
     const pids = `--pid=/proc/${this.init.pid}/ns/pid_for_children`
     const command = ['sh', '-c', script, 'sh', `/bin/${program}`, ...args]
@@ -203,12 +253,24 @@ export class Sandbox {
       ],
       {
         env: { ...Object.fromEntries(variables), PATH, GODEBUG: 'netdns=go' },
-        stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+        stdio: ['pipe', 'pipe', 'ignore', 'pipe', this.directoryOf(host).fd],
       },
     )
     const started = new SandboxProcess(wrapper, input, onOutput ?? (() => {}))
     this.processes.push(started)
     return started
+  }
+
+  /** Returns the path of a host's root directory, as /proc shows it to a process outside the sandbox. */
+  rootOf(host: number): string {
+    return `${TEMP_DIR}/${this.directoryOf(host).name}/root`
+  }
+
+  /** Changes `rootOf(host)`, which neither the host's programs nor the other methods notice. */
+  async renameHost(host: number, name: string): Promise<void> {
+    const directory = this.directoryOf(host)
+    await rename(`${this.tempDir}/${directory.name}`, `${this.tempDir}/${name}`)
+    directory.name = name
   }
 
   /** Atomically replaces the nftables rules that apply to the packets between hosts. */
@@ -270,7 +332,17 @@ export class Sandbox {
    * creates symbolic links, so the path stays below the host's root.
    */
   private locate(host: number, path: string): string {
-    return `/proc/self/fd/${this.tempDirFd}/${host}${posix.resolve('/', path)}`
+    const fd = this.directories[host]?.fd
+    const directory = fd === undefined ? `${this.tempDir}/${host}` : `/proc/self/fd/${fd}`
+    return `${directory}/root${posix.resolve('/', path)}`
+  }
+
+  private get tempDir(): string {
+    return `/proc/self/fd/${this.tempDirFd}`
+  }
+
+  private directoryOf(host: number) {
+    return assertDefined(this.directories[host], 'a host of the sandbox')
   }
 
   private get nsenterArgs(): readonly string[] {
@@ -293,8 +365,9 @@ export class Sandbox {
       path.replace(/[\s\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, '0')}`)
     for (let host = 0; host < count; host += 1) {
       await Promise.all([...this.mounts.keys()].map((path) => this.writeFile(host, path, '')))
+      this.directories.push({ name: `${host}`, fd: openSync(`${this.tempDir}/${host}`, 'r') })
       for (const [path, source] of this.mounts) {
-        const fields = [source, `${TEMP_DIR}/${host}${path}`].map(escapeField)
+        const fields = [source, this.rootOf(host) + path].map(escapeField)
         table.push(`${fields.join(' ')} none bind,ro,nosuid,nodev\n`)
       }
     }

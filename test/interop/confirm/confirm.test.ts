@@ -55,6 +55,46 @@ describe('a scenario cannot run', () => {
     expect(prepareSteps(step)).toEqual({ reason: expect.stringMatching(reason) })
   })
 
+  const slowDisk = (at: string, file?: 'wal' | 'database' | 'defrag'): TimedStep => ({
+    at,
+    'slow-disk': { machine: 'm1', by: '2s', ...(file && { file }) },
+    duration: '3s',
+  })
+
+  const planOnOneMember = (steps: TimedStep[], flags: string[] = []) =>
+    createPlan(
+      scenario({ 'etcd-version': '3.5', cluster: { size: 1, flags }, steps, duration: '15s' }),
+    )
+
+  test.for<[string, TimedStep[], RegExp]>([
+    ['overlap', [slowDisk('6s'), slowDisk('8s')], /two slow-disk faults on m1 overlap/],
+    ['are too close', [slowDisk('6s'), slowDisk('10s', 'wal')], /cannot begin before 11s/],
+  ])('with slow-disk faults that %s', ([, steps, reason]) => {
+    expect(planOnOneMember(steps)).toEqual({ reason: expect.stringMatching(reason) })
+  })
+
+  test('with a slow WAL in another directory, unlike with a slow database', () => {
+    const plan = (file: 'wal' | 'database') =>
+      planOnOneMember([slowDisk('6s', file), slowDisk('11s', file)], ['--wal-dir=/wal'])
+
+    expect(plan('wal')).toEqual({ reason: expect.stringContaining('--wal-dir') })
+    expect(plan('database')).toHaveProperty('operations')
+  })
+
+  longTest('with a snapshot for a member whose defragmentations are slow', () => {
+    const steps: TimedStep[] = [
+      { at: '5s', 'slow-disk': { machine: 'm2', by: '2s', file: 'defrag' } },
+      { at: '6s', join: 'm2' },
+    ]
+    const cluster = { size: 1, flags: ['--snapshot-count=2'] }
+
+    expect(
+      createPlan(scenario({ 'etcd-version': '3.5', cluster, steps, duration: '15s' })),
+    ).toEqual({
+      reason: expect.stringContaining('m2 receives a snapshot'),
+    })
+  })
+
   test('with a file as the directory for its logs', async () => {
     const { code, err } = await runCli(['confirm', 'new-cluster', '--logs', 'package.json'])
 
