@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { type ScenarioInput, scenario } from '../../src/index.ts'
 import { prepare } from '../../src/interop/confirm/confirm.ts'
@@ -13,7 +13,7 @@ import { Sandbox } from '../../src/interop/confirm/sandbox.ts'
 import { SlowDisk } from '../../src/interop/confirm/slow-disk.ts'
 import type { SlowDiskFault } from '../../src/interop/confirm/slow-disk-plan.ts'
 import { run } from './child.ts'
-import { ETCD_34, RELEASES, type Release } from './releases.ts'
+import { ETCD_34, ETCD_35, RELEASES, type Release } from './releases.ts'
 import { startCli } from './served-world.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
@@ -149,3 +149,32 @@ test('without strace, confirm says that it needs it', async () => {
   expect(out).toContain('slow-wal: cannot run: slow-disk needs strace.')
   expect(code).toBe(2)
 })
+
+/** Confirms a built-in scenario on etcd 3.5, and returns the output. */
+async function confirmOn35(file: string): Promise<string> {
+  const options = ['--etcd-version=3.5', `--etcd=${ETCD_35?.directory}`]
+  const { out, err } = await startCli('confirm', file, ...options).ended
+  return out + err
+}
+
+describe.runIf(ETCD_35)(
+  `on etcd ${ETCD_35?.release}`,
+  { concurrent: true, timeout: 400_000 },
+  () => {
+    test('both sides of a partition acknowledge a write under a leader with old voters', async () => {
+      const out = await confirmOn35('scenarios/upstream/leader-commits-with-old-voters.yaml')
+
+      expect(out).toMatch(
+        /same .* put \/owner right on m2: OK\n +same .* put \/owner left on m1: OK\n/,
+      )
+      expect(out).toContain(': confirmed on')
+    })
+
+    test('defragmenting the leader ends a lease that is being renewed', async () => {
+      const out = await confirmOn35('scenarios/defragmented-leader.yaml')
+
+      expect(out).toMatch(/same .* lease keep-alive \$first .*expired or revoked/)
+      expect(out).toContain(': confirmed on')
+    })
+  },
+)

@@ -50,3 +50,15 @@ test('a member that has not applied a change keeps its old Raft voters', () => {
 
   expect([ofCluster, ...ofMembers].map(({ count }) => count)).toEqual([4, 4, 4, 3])
 })
+
+test("the cluster's voters change although the leader lags in applying", () => {
+  const { members, ofCluster, ofMembers } = run(`
+  - { at: 7s, etcdctl: { run: move-leader $m3, to: leader } }
+  - { at: 9s, slow-disk: { machine: m3, by: 30s, file: database } }
+  - { at: 9s, etcdctl: { run: put /a 1, to: m1 } }
+  - { at: 9.5s, etcdctl: { run: put /a 2, to: m1 } }
+  - { at: 10s, etcdctl: { run: ${ADD}, to: m1 } }`)
+
+  expect(members[2]?.view.role).toBe('leader')
+  expect([ofCluster, ...ofMembers].map(({ count }) => count)).toEqual([4, 4, 4, 3])
+})
