@@ -58,3 +58,9 @@ test('a fault ends after all if it would keep a cluster from forming', () => {
   expect(run.failures).toEqual([])
   expect(faults).toMatchObject([{ crash: 'm1', duration: '20s' }])
 })
+
+test('a member takes the members of the database in a snapshot, even if they are newer than its index', () => {
+  const { run } = runCase('snapshot-with-later-members')
+
+  expect(run.failures).toEqual([])
+})

@@ -35,6 +35,7 @@ export function startRaftTrack(
     id,
     promised,
     voterSets: [],
+    storedMembers: null,
     queuedChange: undefined,
     hasChangeOverSnapshot: false,
     wrongVotersBug: undefined,
@@ -64,10 +65,10 @@ function startTerm({ lastTerms }: V3State, clusterId: string, term: number): voi
  * database. Call it whenever the model's members may have changed.
  */
 export function trackVoters(
-  { shadow: { raft, settings }, history }: Pick<Context, 'shadow' | 'history'>,
+  { shadow: { raft }, history }: Pick<Context, 'shadow' | 'history'>,
   index: number,
 ): void {
-  const stored = settings.raftMembers
+  const stored = raft.storedMembers
   const voters =
     stored !== null && index < stored.index
       ? stored.members.flatMap(({ id, isLearner }) => (isLearner ? [] : toDecimalId(id)))

@@ -215,6 +215,8 @@ export interface RaftTrack {
   promised: { readonly term: number; readonly vote: number; readonly index: number }
   /** The voter IDs of each configuration that has been in effect since the last `Ready`. */
   voterSets: readonly (readonly string[])[]
+  /** The members that Raft has taken from a database, at the last start or snapshot. */
+  storedMembers: ApiEventOf<'api.state-loaded'>['raftMembers']
   /** The last committed membership change that a `Ready` has had, while the member has not applied it. */
   queuedChange: { readonly index: number; readonly isFromLeadership: boolean } | undefined
   /** True if the member has applied a membership change after Raft had restored a later snapshot. */

@@ -470,6 +470,7 @@ function restore(
   const { tokensRevokedAt } = shadow.history ?? history ?? NO_HISTORY
   shadow.history = history && { ...history, tokensRevokedAt }
   shadow.activeAt = context.now
+  shadow.raft.storedMembers = loaded.raftMembers
   if (history === undefined) return
   trackLogins({ ...context, history })
   trackVoters({ shadow, history }, loaded.index)

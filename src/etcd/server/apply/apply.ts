@@ -26,8 +26,14 @@ import {
 import { applyMemberChange } from './conf-change.ts'
 import type { EntryCommand } from './entry.ts'
 import { crashDuringApply } from './fatal.ts'
-import { forceVersionCheck, recordMemberIds, recoverMembership } from './membership.ts'
+import {
+  forceVersionCheck,
+  recordMemberIds,
+  recoverMembership,
+  type StoredMembers,
+} from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
+import { useStoredMembers } from './stored-members.ts'
 import { applyV2Request, KEYS_NAMESPACE, type V2LogRequest } from './v2.ts'
 import { applyOperation } from './v3/apply.ts'
 import { type Backend, recoverBackend, type SavedBackend, saveBackend } from './v3/backend.ts'
@@ -105,7 +111,8 @@ export function applySnapshot(
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
   recoverMembership(replica.membership, saved.nodes)
-  replica.storedMembers = null
+  replica.storedMembers = saved.members ?? null
+  if (saved.members !== undefined) useStoredMembers(replica.membership, saved.members)
   const { backend, rules } = replica
   const { granted } = backend.users
   recoverBackend(backend, saved.v3, rules.member)
@@ -157,13 +164,17 @@ function syncPeers({ id: ownId, membership, transport }: Replica, system: System
 /** The contents of a snapshot. `v3` is absent if the v3 API has never been used. */
 export interface SnapshotState extends SavedStore {
   readonly v3?: SavedBackend
+  /** In a snapshot for a peer: the members in the sender's database, if they are newer than the rest. */
+  readonly members?: StoredMembers | undefined
 }
 
 /** Serializes the state machine as a snapshot payload. */
-export function encodeSnapshotState(store: Store, backend: Backend): string {
-  const v3 = saveBackend(backend)
-  const saved: SnapshotState = saveStore(store)
-  return JSON.stringify(v3 === undefined ? saved : { ...saved, v3 })
+export function encodeSnapshotState(
+  store: Store,
+  backend: Backend,
+  members?: StoredMembers,
+): string {
+  return JSON.stringify({ ...saveStore(store), v3: saveBackend(backend), members })
 }
 
 export function decodeSnapshotState(data: string): SnapshotState {

@@ -1,7 +1,8 @@
 // The member list in the backend database. From 3.6 on, a member that restarts uses this list instead
 // of the one in its snapshot. The commit index in the WAL is written without an fsync, so after a
 // crash the list can include a change that the member does not know to be committed. The member
-// keeps using the list until it has applied the log up to that change again.
+// keeps using the list until it has applied the log up to that change again. So does a peer that
+// receives its database in a snapshot.
 //
 // Source: etcd v3.6.14, api/membership/cluster.go, UnsafeLoad and AddMember; v3.7.1,
 // etcdserver/bootstrap.go, buildConfStateFromV3store; measured on both.

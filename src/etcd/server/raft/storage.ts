@@ -201,14 +201,15 @@ export const readStoredMembers = (config: Config, system: System): StoredMembers
  *
  * Departure: etcd commits only a removal at once, and other changes with the next batch.
  */
-export function commitMembers({ config, membership, applied }: RaftMember, system: System): void {
+export function commitMembers(server: RaftMember, system: System): void {
+  const { config, membership, applied, storedMembers } = server
   const stored = readDatabase(config, system.disk)
-  if (applied.index <= (stored.members?.index ?? 0)) return
-  const members = {
+  const members = storedMembers ?? {
     index: applied.index,
     members: [...membership.members.values()],
     removed: [...membership.removed],
   }
+  if (members.index <= (stored.members?.index ?? 0)) return
   system.disk.commit(databaseFile(config), { ...stored, members } satisfies DatabaseFile)
 }
 
@@ -406,11 +407,12 @@ export function takeSnapshot(server: RaftMember, system: System): boolean {
 const findCompactionIndex = ({ rules, config, applied }: RaftMember): number =>
   Math.max(1, applied.index - (rules.limits.catchUpEntries ?? config.catchUpEntries))
 
-function encodeState({ store, backend, rules }: RaftMember): string {
+function encodeState({ store, backend, rules }: RaftMember, members?: StoredMembers): string {
   const includesLeases = rules.member.savesLeases
   return encodeSnapshotState(
     store,
     includesLeases ? backend : { ...backend, leases: createLessor() },
+    members,
   )
 }
 
@@ -432,7 +434,8 @@ export function compactLogIfDue(server: RaftMember, system: System): void {
 
 /** Returns a snapshot of the state that has been applied so far. */
 export function captureSnapshot(server: RaftMember): Snapshot {
-  return { ...server.applied, confState: server.confState, data: encodeState(server) }
+  const data = encodeState(server, server.storedMembers ?? undefined)
+  return { ...server.applied, confState: server.confState, data }
 }
 
 /**
