@@ -123,6 +123,8 @@ interface VersionRules {
   readonly checksDowngradeOnJoin: boolean
   /** Whether a shutdown waits for the requests and streams of clients, for up to the request timeout. */
   readonly drainsClients: boolean
+  /** Whether a shutdown ends by waiting for the connections of peers, for up to a second. */
+  readonly drainsPeers: boolean
   /** Whether the client listener reports an error if the server stops before it is ready. */
   readonly failsListenerAtStop: boolean
   /** How a binary that is older than the cluster version exits. */
@@ -280,6 +282,7 @@ const V3_4: ServerProfile = {
   runsOnlyDowngradeTarget: false,
   checksDowngradeOnJoin: false,
   drainsClients: false,
+  drainsPeers: false,
   failsListenerAtStop: false,
   downgradeCrash: 'fatal',
   limitsVersionRequests: false,
@@ -351,6 +354,7 @@ const V3_5: ServerProfile = {
   runsOnlyDowngradeTarget: true,
   checksDowngradeOnJoin: true,
   drainsClients: true,
+  drainsPeers: true,
   failsListenerAtStop: true,
   checksV2Keys: true,
   gateway: '1.16',

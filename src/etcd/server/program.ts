@@ -213,6 +213,10 @@ function handleBooting(etcd: EtcdServer, boot: Boot, input: ProgramInput, system
 }
 
 function handleMember(server: Server, input: ProgramInput, system: System): void {
+  if (server.leaving?.kind === 'closing') {
+    if (input.kind === 'timer' && input.timer === SHUTDOWN_TIMER) onShutdownTimer(server, system)
+    return
+  }
   if (server.calls.streams.size > 0) emitApiEvent(server, { kind: 'api.running' }, system)
   raceOverdueScan(server, system)
   switch (input.kind) {

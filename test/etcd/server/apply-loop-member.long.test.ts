@@ -474,11 +474,11 @@ describe('stopping a blocked member', () => {
   )
 
   describe.for(['m1', 'm2'])('%s', (machine) => {
-    test.for(ALL)('exits only when the block has ended (%s)', (version) => {
+    test.for(ALL)('exits when the block ends, and from 3.5 on 1 s later (%s)', (version) => {
       const run = simulate(version, [...block(machine, 'commit'), QUEUED_WRITE, terminate(machine)])
 
       expect(timesOf(run, 'process.exited', { machine, signal: 'SIGTERM' })).toEqual([
-        between(END, END + 1),
+        version === '3.4' ? END : END + 1,
       ])
     })
   })

@@ -152,7 +152,7 @@ describe('a member that stops under a watch', () => {
     const machines = [{ name: 'm2', etcd: { flags } }]
     const plan = simulate('3.7', [remote('9s', 'watch a'), other, STOP], { machines })
 
-    expect(exitOf(plan)).toEqual(['SIGTERM', 26])
+    expect(exitOf(plan)).toEqual(['SIGTERM', 27])
   })
 
   test('goes on waiting when it is removed', () => {

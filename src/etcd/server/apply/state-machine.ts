@@ -67,6 +67,8 @@ export type ShutdownState =
    * backend to close. `signal` is null if it stops because it was removed.
    */
   | { readonly kind: 'lingering'; readonly signal: 'SIGTERM' | 'SIGINT' | null }
+  /** The server has stopped after a signal, and the process waits for the connections of peers. */
+  | { readonly kind: 'closing'; readonly signal: 'SIGTERM' | 'SIGINT' }
   /** The process crashed while applying an entry. */
   | { readonly kind: 'broken' }
 

@@ -1,4 +1,4 @@
-import { ms } from '../../../base/time.ts'
+import { ms, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../api/errors.ts'
 import { transferLeader } from '../../raft/node.ts'
@@ -212,10 +212,14 @@ function linger(server: Server, signal: 'SIGTERM' | 'SIGINT' | null, system: Sys
   return true
 }
 
-/** Gives up on pending requests, exits after a removal, or polls for the end of a transfer. */
+/** Gives up on pending requests or on peers, exits after a removal, or polls for the end of a transfer. */
 export function onShutdownTimer(server: Server, system: System): void {
   const { leaving } = server
   if (leaving === null || leaving.kind === 'lingering') return
+  if (leaving.kind === 'closing') {
+    exitAfterSignal(server, leaving.signal, system)
+    return
+  }
   if (leaving.kind === 'draining') {
     system.closePort(leaving.port)
     drainClients(server, leaving.signal, portsAfter(server, leaving.port), system)
@@ -245,9 +249,35 @@ export function onShutdownTimer(server: Server, system: System): void {
   } else system.setTimer(SHUTDOWN_TIMER, 0, TRANSFER_POLL_US)
 }
 
+/** Source: etcd v3.5.30, embed/etcd.go, Close. */
+const PEER_DRAIN_US = seconds(1)
+
+/**
+ * Stops the server, and exits once the peer port has drained. That port waits for its connections to
+ * become idle, which the one that a peer keeps open for its probes does not: after a quick response,
+ * Go's HTTP server cancels its pending read with a deadline, and etcd's listener overwrites that deadline.
+ *
+ * Departure: etcd exits sooner if the next probe of every peer arrives within the second.
+ * Source: etcd v3.7.1, embed/etcd.go, servePeers; client/pkg/transport/timeout_conn.go. Measured on
+ * 3.4 to 3.7, for leaders and followers.
+ */
 function stopAndExit(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   if (linger(server, signal, system)) return
+  const { config, membership, transport } = server
+  const isProbed = [...membership.members.keys()].some(
+    (id) => activeSince(transport, toRaftId(id)) !== null,
+  )
   stopServer(server, system)
-  logServerClosed(server.config, system)
+  if (!isProbed || !profileOf(system).drainsPeers) {
+    exitAfterSignal(server, signal, system)
+    return
+  }
+  for (const { port } of config.peerListen) system.closePort(port)
+  server.leaving = { kind: 'closing', signal }
+  system.setTimer(SHUTDOWN_TIMER, 0, PEER_DRAIN_US)
+}
+
+function exitAfterSignal({ config }: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+  logServerClosed(config, system)
   system.exitBySignal(signal)
 }

@@ -8,7 +8,7 @@ const ALL = ['m1', 'm2', 'm3']
 
 longTest.each([
   ['3.4', 30, 31],
-  ['3.5', 30, 31],
+  ['3.5', 31, 32],
   ['3.6', 17, 21],
 ] as const)(
   'on %s, a leader with a frozen peer refuses clients after SIGTERM, and exits late',
@@ -81,9 +81,9 @@ test.each(
 test.each(
   sampleCases([
     ['3.4', 13],
-    ['3.5', 20],
-    ['3.6', 20],
-    ['3.7', 20],
+    ['3.5', 21],
+    ['3.6', 21],
+    ['3.7', 21],
   ]),
 )('on %s, a member with an open watch exits at %d s', (version, end) => {
   const [exit] = stopLeader(version, [
@@ -101,4 +101,16 @@ test('a leader refuses clients while it transfers its leadership to a silent pee
 
   expect(exit ?? Number.POSITIVE_INFINITY).toBeGreaterThanOrEqual(20)
   expect(refusal).toBe(13)
+})
+
+test.each(
+  sampleCases([
+    ['3.6', 'running', 14],
+    ['3.6', 'dead', 13],
+    ['3.4', 'running', 13],
+  ]),
+)('on %s, a member whose peers are %s exits at %d s', (version, peers, end) => {
+  const [exit] = stopLeader(version, peers === 'dead' ? [{ at: '11s', kill: 'followers' }] : [])
+
+  expect(exit).toBe(end)
 })
