@@ -154,6 +154,7 @@ longTest.each([
   ['stuck-snapshotting', 'snapshot-before-heartbeat'],
   ['snapshot-drops-pending-write', 'sync-dropped-by-snapshot'],
   ['snapshot-from-deposed-leader', 'term-lost-by-snapshot'],
+  ['snapshot-from-deposed-leader', 'vote-lost-by-snapshot'],
   ['join-waits-for-frozen-peer', 'peer-lost-during-join'],
   ['told-it-was-removed', 'candidate-learned-late'],
   ['logs-block-election', 'three-votes-needed'],
@@ -207,6 +208,20 @@ describeLong('snapshot-from-deposed-leader: a fork of the log', () => {
 
   test('explains that a successor with a longer log cannot commit', () => {
     expect(listCauses(runFork(8))).toEqual([['event', BUG]])
+  })
+
+  test('two leaders of a term are not excused if no member has voted for both', () => {
+    const bugs = [defect('goraft', { winsElection: () => true })]
+    const text = readFileSync(
+      'test/fixtures/known-bugs/vote-lost-by-snapshot.yaml',
+      'utf8',
+    ).replace('[[m1], [m3]]', '[[m1, m2], [m3]]')
+    const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
+
+    expect(listCauses(runScenario(scenario, { bugs }))).toContainEqual([
+      'election-safety',
+      undefined,
+    ])
   })
 
   test('is not excused if the receiver of the snapshot never knew of the successor', () => {

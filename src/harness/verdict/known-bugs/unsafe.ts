@@ -172,24 +172,54 @@ function listOutdatedSnapshots(run: RunView): readonly RecordOf<'raft.snapshot-s
   })
 }
 
-/** A deposed leader has committed entries from `index` on, where a later leader has its own. */
+/** Two leaders can have committed different entries from `index` on. */
 interface LogFork {
   readonly index: number
-  /** The term of the deposed leader. */
+  /** The term of the leader that should have had no majority. */
   readonly term: number
-  /** The snapshot that made the commit possible. */
+  /** The snapshot that gave it one. */
   readonly snapshot: RecordOf<'raft.snapshot-sent'>
 }
 
 /**
- * A member installs a snapshot, of a deposed leader or of its successor, and goes back to the term
- * of that snapshot. It then acknowledges the deposed leader's entries, which that leader commits.
- * A commit of nothing but SYNC entries is not recognized, since the trace omits those.
+ * A member that installs a snapshot goes back to the term of that snapshot, and so forgets both
+ * promises of a term: to follow no earlier leader, and to vote once.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run
  * of real etcd.
  */
-function listLogForks(run: RunView): readonly LogFork[] {
+const listLogForks = (run: RunView): readonly LogFork[] => [
+  ...listDeposedCommits(run),
+  ...listSecondLeaders(run),
+]
+
+/** The member has helped to elect one leader of a term before the snapshot, and another one after it. */
+function listSecondLeaders(run: RunView): readonly LogFork[] {
+  const elections = recordsOf(run, 'raft.became-leader')
+  return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
+    const { peerMachine: voter, index } = snapshot.event
+    const votes = [
+      ...recordsOf(run, 'raft.voted', voter).map((one) => ({ ...one, to: one.event.peerMachine })),
+      ...recordsOf(run, 'raft.became-candidate', voter).map((one) => ({ ...one, to: voter })),
+    ].filter(({ to, event }) =>
+      elections.some((one) => one.machine === to && one.event.term === event.term),
+    )
+    const earlier = votes.filter(between(0, snapshot.seq))
+    return votes
+      .filter(between(snapshot.seq))
+      .filter(({ to, event }) =>
+        earlier.some((one) => one.event.term === event.term && one.to !== to),
+      )
+      .map(({ event: { term } }) => ({ index: index + 1, term, snapshot }))
+  })
+}
+
+/**
+ * The member acknowledges the entries of a deposed leader, which that leader commits. The snapshot
+ * can be that leader's or its successor's. A commit of nothing but SYNC entries is not recognized,
+ * since the trace omits those.
+ */
+function listDeposedCommits(run: RunView): readonly LogFork[] {
   return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
     const { seq, event } = snapshot
     const receiverTerm = findTerm(run, event.peerMachine, seq)
@@ -242,11 +272,17 @@ const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v
 /** The invariants that compare the members at one log index. */
 const FORK_INVARIANTS = ['committed-entries-durable', 'state-machine-safety']
 
+/** The invariants that rest on one leader per term. */
+const ONE_LEADER_INVARIANTS = ['election-safety', 'log-matching']
+
 /** The panic of a leader whose peer reports a commit index beyond its log. Captures that index. */
 const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
 
+/** The panic of a leader that receives entries of its own term. Captures that term. */
+const SAME_TERM_PANIC = /leader\.elected\.at\.same\.term\.(\d+)/
+
 /**
- * Returns true if a deposed leader's snapshot caused the failure. An outdated snapshot makes its
+ * Returns true if a snapshot caused the failure. An outdated snapshot makes its
  * receiver panic or roll back. After a fork of the log, the members differ from that index on,
  * clients see both branches, and a leader panics if the other branch is longer than its own.
  */
@@ -258,9 +294,12 @@ function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
     outdated.some(({ t, event }) => event.peerMachine === machine && t <= by)
   const isForkedAt = (index: number, by: number): boolean =>
     forks.some((fork) => fork.index <= index && fork.snapshot.t <= by)
+  const hasTwoLeaders = (term: number): boolean =>
+    listSecondLeaders(run).some((fork) => fork.term === term)
   if (kind === 'invariant') {
-    const { machines = [], index = 0 } = data ?? {}
+    const { machines = [], index = 0, term = 0 } = data ?? {}
     return (
+      (ONE_LEADER_INVARIANTS.includes(name) && hasTwoLeaders(term)) ||
       (ROLLBACK_INVARIANTS.includes(name) && machines.some((one) => hasReceived(one, at))) ||
       (FORK_INVARIANTS.includes(name) && isForkedAt(index, at))
     )
@@ -283,7 +322,8 @@ function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
     panics.every(({ machine, t, event: { error } }) =>
       error.includes('slice bounds')
         ? hasReceived(machine, t)
-        : isForkedAt(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t),
+        : isForkedAt(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t) ||
+          hasTwoLeaders(Number(SAME_TERM_PANIC.exec(error)?.[1])),
     )
   )
 }
