@@ -82,6 +82,8 @@ export const KNOWN_BUGS = {
     'an etcd 0.4 member refuses its vote to a candidate whose log is newer but shorter than its own, so a majority can run without electing a leader',
   'snapshot-from-deposed-leader':
     'an etcd 0.4 member installs the snapshot of a deposed leader, or goes back to the term of a snapshot and follows such a leader or votes twice, so that members panic, lose data or commit different entries',
+  'vote-lost-by-restart':
+    'an etcd 0.4 member stores neither its term nor its vote, so after a restart it can elect a second leader of a term or follow a deposed one',
   'snapshot-drops-pending-write':
     'a deposed etcd 0.4 leader that installs a snapshot never answers the writes whose entries the snapshot replaces, and if one was its SYNC, it expires no key when it leads again',
   'snapshot-installed-again':

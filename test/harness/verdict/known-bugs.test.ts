@@ -85,6 +85,17 @@ longTest('token-state-without-cluster: machines that never boot do not count', (
   expect(verdict.kind).toBe('expected-failure')
 })
 
+longTest('vote-lost-by-restart: a second leader without a second vote has another cause', () => {
+  const edits: readonly Edit[] = [NOT_EXPECTED, ['crash: m3, duration: 1s', 'isolate: m3']]
+  const bugs = [defect('goraft', { winsElection: () => true })]
+  const { failures } = runEdited('vote-lost-by-restart', edits, { bugs })
+
+  expect(failures.map(({ name, knownBug }) => [name, knownBug])).toContainEqual([
+    'election-safety',
+    undefined,
+  ])
+})
+
 longTest('snapshot-drops-pending-write: a truncation answers the write', () => {
   const edits: readonly Edit[] = [NOT_EXPECTED, ['snapshot-count=20', 'snapshot-count=10000']]
 

@@ -2,6 +2,7 @@
 
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
 import { between, type KnownBugRule } from './rule.ts'
@@ -33,8 +34,15 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'snapshot-from-deposed-leader',
     affects: (version) => version === '0.4',
-    explains: isDamageBySnapshot,
+    explains: (run, failure) =>
+      isDamageBy(run, failure, listSnapshotInstalls(run), listOutdatedSnapshots(run)),
     findVictims: findMembersDamagedBySnapshot,
+  },
+  {
+    name: 'vote-lost-by-restart',
+    affects: (version) => version === '0.4',
+    explains: (run, failure) => isDamageBy(run, failure, listRestarts(run)),
+    findVictims: (run) => findForkedMembers(run, listRestarts(run)),
   },
   {
     name: 'snapshot-installed-again',
@@ -172,70 +180,80 @@ function listOutdatedSnapshots(run: RunView): readonly RecordOf<'raft.snapshot-s
   })
 }
 
+/**
+ * A moment at which a member of etcd 0.4 goes back to the term of its last entry. It forgets both
+ * promises of the later terms: to follow no earlier leader, and to vote once.
+ */
+interface TermLoss extends Pick<TraceRecord, 'machine' | 'seq' | 't'> {
+  /** An index that was committed by then. */
+  readonly index: number
+}
+
+/** Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run of real etcd. */
+const listSnapshotInstalls = (run: RunView): readonly TermLoss[] =>
+  recordsOf(run, 'raft.snapshot-sent').map(({ seq, t, event: { peerMachine, index } }) => ({
+    machine: peerMachine,
+    seq,
+    t,
+    index,
+  }))
+
+/** Source: etcd v0.4.9, goraft, server.go, Init. Not compared with a run of real etcd. */
+const listRestarts = (run: RunView): readonly TermLoss[] =>
+  recordsOf(run, 'etcd.configured').flatMap(({ machine, seq, t, event }) => {
+    const applied = recordsOf(run, 'raft.applied', machine).findLast(between(0, seq))
+    return event.storedMemberId === '' ? [] : { machine, seq, t, index: applied?.event.index ?? 0 }
+  })
+
 /** Two leaders can have committed different entries from `index` on. */
 interface LogFork {
   readonly index: number
   /** The term of the leader that should have had no majority. */
   readonly term: number
-  /** The snapshot that gave it one. */
-  readonly snapshot: RecordOf<'raft.snapshot-sent'>
+  readonly cause: TermLoss
 }
 
-/**
- * A member that installs a snapshot goes back to the term of that snapshot, and so forgets both
- * promises of a term: to follow no earlier leader, and to vote once.
- *
- * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run
- * of real etcd.
- */
-const listLogForks = (run: RunView): readonly LogFork[] => [
-  ...listDeposedCommits(run),
-  ...listSecondLeaders(run),
-]
+const listLogForks = (run: RunView, losses: readonly TermLoss[]): readonly LogFork[] =>
+  losses.flatMap((loss) => [...listDeposedCommits(run, loss), ...listSecondLeaders(run, loss)])
 
-/** The member has helped to elect one leader of a term before the snapshot, and another one after it. */
-function listSecondLeaders(run: RunView): readonly LogFork[] {
+/** The member has helped to elect one leader of a term before the loss, and another one after it. */
+function listSecondLeaders(run: RunView, cause: TermLoss): readonly LogFork[] {
+  const { machine: voter, seq, index } = cause
   const elections = recordsOf(run, 'raft.became-leader')
-  return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
-    const { peerMachine: voter, index } = snapshot.event
-    const votes = [
-      ...recordsOf(run, 'raft.voted', voter).map((one) => ({ ...one, to: one.event.peerMachine })),
-      ...recordsOf(run, 'raft.became-candidate', voter).map((one) => ({ ...one, to: voter })),
-    ].filter(({ to, event }) =>
-      elections.some((one) => one.machine === to && one.event.term === event.term),
+  const votes = [
+    ...recordsOf(run, 'raft.voted', voter).map((one) => ({ ...one, to: one.event.peerMachine })),
+    ...recordsOf(run, 'raft.became-candidate', voter).map((one) => ({ ...one, to: voter })),
+  ].filter(({ to, event }) =>
+    elections.some((one) => one.machine === to && one.event.term === event.term),
+  )
+  const earlier = votes.filter(between(0, seq))
+  return votes
+    .filter(between(seq))
+    .filter(({ to, event }) =>
+      earlier.some((one) => one.event.term === event.term && one.to !== to),
     )
-    const earlier = votes.filter(between(0, snapshot.seq))
-    return votes
-      .filter(between(snapshot.seq))
-      .filter(({ to, event }) =>
-        earlier.some((one) => one.event.term === event.term && one.to !== to),
-      )
-      .map(({ event: { term } }) => ({ index: index + 1, term, snapshot }))
-  })
+    .map(({ event: { term } }) => ({ index: index + 1, term, cause }))
 }
 
 /**
- * The member acknowledges the entries of a deposed leader, which that leader commits. The snapshot
- * can be that leader's or its successor's. A commit of nothing but SYNC entries is not recognized,
- * since the trace omits those.
+ * The member acknowledges the entries of a deposed leader, which that leader commits. A commit of
+ * nothing but SYNC entries is not recognized, since the trace omits those.
  */
-function listDeposedCommits(run: RunView): readonly LogFork[] {
-  return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
-    const { seq, event } = snapshot
-    const receiverTerm = findTerm(run, event.peerMachine, seq)
-    const deposed = recordsOf(run, 'raft.became-leader').filter(
-      (election) => election.seq < seq && election.event.term < receiverTerm,
-    )
-    return deposed.flatMap(({ machine, event: { clusterId, term } }) => {
-      const index = recordsOf(run, 'raft.appended').find(
-        (entry) => entry.event.clusterId === clusterId && entry.event.term > term,
-      )?.event.index
-      if (index === undefined) return []
-      const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
-      const isCommittedInOldTerm =
-        commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === term
-      return isCommittedInOldTerm ? [{ index, term, snapshot }] : []
-    })
+function listDeposedCommits(run: RunView, cause: TermLoss): readonly LogFork[] {
+  const { seq } = cause
+  const lostTerm = findTerm(run, cause.machine, seq)
+  const deposed = recordsOf(run, 'raft.became-leader').filter(
+    (election) => election.seq < seq && election.event.term < lostTerm,
+  )
+  return deposed.flatMap(({ machine, event: { clusterId, term } }) => {
+    const index = recordsOf(run, 'raft.appended').find(
+      (entry) => entry.event.clusterId === clusterId && entry.event.term > term,
+    )?.event.index
+    if (index === undefined) return []
+    const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
+    const isCommittedInOldTerm =
+      commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === term
+    return isCommittedInOldTerm ? [{ index, term, cause }] : []
   })
 }
 
@@ -249,21 +267,22 @@ function findTerm(run: RunView, machine: string | null, seq: number): number {
   return changes.findLast(between(0, seq))?.event.term ?? 0
 }
 
-/**
- * Returns the members that have stayed on an outdated snapshot, or on a deposed leader's branch of
- * the log. The latter reject the current leader's entries, since their own are committed.
- */
+/** Returns the members that have stayed on an outdated snapshot, or on a branch of the log. */
 function findMembersDamagedBySnapshot(run: RunView): readonly string[] {
   const rolledBack = listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
     recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
   )
-  const forks = listLogForks(run)
-  const forked = run.members().flatMap(({ machine }) => {
+  return [...rolledBack, ...findForkedMembers(run, listSnapshotInstalls(run))]
+}
+
+/** A member on another branch of the log rejects the leader's entries, since its own are committed. */
+function findForkedMembers(run: RunView, losses: readonly TermLoss[]): readonly string[] {
+  const forks = listLogForks(run, losses)
+  return run.members().flatMap(({ machine }) => {
     const last = recordsOf(run, 'raft.applied', machine).at(-1)?.event
     const isForked = forks.some(({ index, term }) => last?.term === term && last.index >= index)
     return isForked ? machine : []
   })
-  return [...rolledBack, ...forked]
 }
 
 /** The invariants that a member violates when its log and store go back to an earlier index. */
@@ -282,20 +301,24 @@ const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
 const SAME_TERM_PANIC = /leader\.elected\.at\.same\.term\.(\d+)/
 
 /**
- * Returns true if a snapshot caused the failure. An outdated snapshot makes its
+ * Returns true if a lost term or an outdated snapshot caused the failure. Such a snapshot makes its
  * receiver panic or roll back. After a fork of the log, the members differ from that index on,
  * clients see both branches, and a leader panics if the other branch is longer than its own.
  */
-function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
+function isDamageBy(
+  run: RunView,
+  failure: FailureFacts,
+  losses: readonly TermLoss[],
+  outdated: readonly RecordOf<'raft.snapshot-sent'>[] = [],
+): boolean {
   const { kind, name, data, at, expectation, signature } = failure
-  const outdated = listOutdatedSnapshots(run)
-  const forks = listLogForks(run)
+  const forks = listLogForks(run, losses)
   const hasReceived = (machine: string | null, by: number): boolean =>
     outdated.some(({ t, event }) => event.peerMachine === machine && t <= by)
   const isForkedAt = (index: number, by: number): boolean =>
-    forks.some((fork) => fork.index <= index && fork.snapshot.t <= by)
+    forks.some((fork) => fork.index <= index && fork.cause.t <= by)
   const hasTwoLeaders = (term: number): boolean =>
-    listSecondLeaders(run).some((fork) => fork.term === term)
+    losses.flatMap((loss) => listSecondLeaders(run, loss)).some((fork) => fork.term === term)
   if (kind === 'invariant') {
     const { machines = [], index = 0, term = 0 } = data ?? {}
     return (
@@ -308,7 +331,7 @@ function isDamageBySnapshot(run: RunView, failure: FailureFacts): boolean {
     const response = recordsOf(run, 'client.responded').find(
       ({ event }) => event.id === data?.requests?.[0],
     )
-    return response !== undefined && forks.some(({ snapshot }) => snapshot.seq < response.seq)
+    return response !== undefined && forks.some(({ cause }) => cause.seq < response.seq)
   }
   const forbidsPanic = expectation?.assertions.every(
     (one) =>
