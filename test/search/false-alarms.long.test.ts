@@ -9,7 +9,7 @@ import { runGeneratedBaseline } from '../../src/search/generated.ts'
 import { type CaseResult, FaultCases, onlyBaseline } from '../../src/search/scenario-cases.ts'
 import { nameExemptions } from './subjects.ts'
 
-const isFault = ({ as }: Step) => as?.startsWith('fault') ?? false
+const isFault = ({ as }: Step) => `${as}`.startsWith('fault')
 
 /** @param members Those that the model of a lifecycle predicts for the end. */
 function runCase(name: string, members?: readonly string[]): CaseResult {
