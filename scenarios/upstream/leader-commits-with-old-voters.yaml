@@ -15,11 +15,11 @@ steps:
   - { at: 60s, partition: [[m1, m3], [m2, m4, m5]], duration: 20s }
   - { at: 74s, etcdctl: { run: put /owner right, to: m2 }, as: right }
   - { at: 76s, etcdctl: { run: put /owner left, to: m1 }, as: left }
-  - { at: 100s, etcdctl: { run: get /owner --print-value-only, to: m2 }, as: read }
+  - { at: 82s, etcdctl: { run: get /owner --print-value-only, to: m2 }, as: read }
 expect:
   - { at: 79s, response: right, output: OK }
   - { at: 79s, response: left, output: OK }
-  - { at: 102s, response: read, output: right }
+  - { at: 83s, response: read, output: right }
 narration:
   - step: 1
     text: Three members form a cluster, and m3 becomes its leader.
@@ -44,4 +44,4 @@ narration:
     text: After the partition, m2 reads the earlier value. The later write is lost.
     when: { kind: fault.healed, action.kind: partition }
 takeaway: Before each membership change, check that the leader has applied the previous one.
-duration: 102s
+duration: 84s

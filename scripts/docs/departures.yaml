@@ -158,8 +158,15 @@ Upgrades and storage:
   slow-request-traces:
     direction: neutral
     when: A request has taken over 100 ms
-    etcd: Also logs a `trace[...]` line with its steps
-    simulator: Logs no trace
+    etcd: Also logs a `trace[...]` line with its steps. From 3.5 on, it logs `request stats` after 300 ms
+    simulator: Logs neither line
+    evidence: measured
+  peer-drain:
+    direction: stricter
+    releases: ["3.5", "3.6", "3.7"]
+    when: A member with a connected peer has stopped serving after SIGTERM
+    etcd: Exits after a second, or sometimes after half of that
+    simulator: Always exits after a second
     evidence: measured
   large-wal-entry:
     direction: safer

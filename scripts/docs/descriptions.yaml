@@ -106,6 +106,7 @@ event-fields:
   body: The body of the request or response, or a part of it. A long one is truncated.
   boot: How often the machine has booted, including this time.
   bootstrapMode: "How etcd starts: `new`, `existing`, `restart` or `proxy`."
+  by: "What the backend waits for: `commit`, `defrag` or `snapshot`."
   byUs: How far the wall clock was shifted.
   clientListen: The addresses on which etcd listens for clients, as `host:port`.
   clientUrl: The first client URL that the member advertises.
@@ -144,6 +145,7 @@ event-fields:
   keys: The keys that are attached to the lease.
   leaderUrl: The client URL of the leader. Empty if it is not known.
   lease: The ID of the lease, as etcdctl prints it.
+  lengthUs: How long the backend was busy, in microseconds.
   line: The line of the user-data, from 1. 0 if it is not known.
   machineId: The contents of /etc/machine-id.
   memberId: The ID of the member that reports the event. It is hexadecimal on etcd 3.x, and equals `name` on etcd 0.4, which has no other ID. Empty for a proxy and in `discovery.srv-resolved`, which precedes the ID.

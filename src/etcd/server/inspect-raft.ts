@@ -24,7 +24,7 @@ import type { EtcdServer, Server } from './state.ts'
  * running member.
  */
 export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
-  if (phase.kind !== 'member') return undefined
+  if (phase.kind !== 'member' || phase.server.leaving?.kind === 'closing') return undefined
   const { server } = phase
   const { log } = server.raft
   const has = (index: number): boolean => index >= firstIndex(log) && index <= lastIndex(log)

@@ -34,6 +34,8 @@ export function inspectEtcdServer({ phase }: EtcdServer): MemberView {
       return { ...view, joinWait: { request: step.query.exchange, unanswered } }
     }
     case 'member':
+      // A process that only waits for its connections to close has stopped its member.
+      if (phase.server.leaving?.kind === 'closing') return { ...NO_MEMBER, shutdown: 'started' }
       return inspectServer(phase.server)
     case 'proxy':
       return { ...NO_MEMBER, name: phase.proxy.config.name, role: 'proxy' }

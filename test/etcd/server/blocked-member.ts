@@ -12,7 +12,7 @@ import { type ScenarioInput, Simulation, scenario } from '../../../src/index.ts'
 export const ALL = ['3.4', '3.5', '3.6', '3.7'] as const
 export const FROM_3_5 = ['3.5', '3.6', '3.7'] as const
 
-export const HOLDS = ['commit', 'defrag'] as const
+const HOLDS = ['commit', 'defrag'] as const
 export type Hold = (typeof HOLDS)[number]
 
 /** The second at which the block ends. */

@@ -68,6 +68,8 @@ test('a change of any single field of a member counts', () => {
     name: 'a',
     role: 'leader',
     isLearner: true,
+    isBlocked: true,
+    appliedIndex: 1,
     term: 1,
     clusterId: 'a',
     commitIndex: 1,

@@ -60,7 +60,7 @@ describe('leader-commits-with-old-voters', () => {
   test.each(V3_VERSIONS)('on %s, both sides acknowledge a write, and one is lost', (version) => {
     const reads = ['m1', 'm3'].map(
       (to) =>
-        `{ at: 96s, etcdctl: { run: get /owner, to: ${to} }, as: ${to}-read, allow-failure: true }`,
+        `{ at: 81s, etcdctl: { run: get /owner, to: ${to}, timeout: 2s }, as: ${to}-read, allow-failure: true }`,
     )
     const run = runEdited(BUG, [onVersion(version), addSteps(...reads)])
 
