@@ -96,6 +96,12 @@ longTest('vote-lost-by-restart: a second leader without a second vote has anothe
   ])
 })
 
+longTest('stuck-snapshotting: an election in the discovery service changes nothing', () => {
+  const edit = addStep('{ at: 20s, discovery: storage-down, duration: 1s }')
+
+  expect(runEdited('stuck-snapshotting', [edit]).verdict.kind).toBe('expected-failure')
+})
+
 longTest('snapshot-drops-pending-write: a truncation answers the write', () => {
   const edits: readonly Edit[] = [NOT_EXPECTED, ['snapshot-count=20', 'snapshot-count=10000']]
 

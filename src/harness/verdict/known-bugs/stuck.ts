@@ -421,7 +421,9 @@ function findMembersThatNeverJoined(run: RunView): readonly string[] {
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
 function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
-  const leader = recordsOf(run, 'raft.became-leader').at(-1)?.machine
+  const leader = recordsOf(run, 'raft.became-leader').findLast(
+    ({ machine }) => !isDiscoveryHost(machine),
+  )?.machine
   const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
   return run.members().flatMap(({ machine, view }) => {
     const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
