@@ -64,3 +64,9 @@ test('a member takes the members of the database in a snapshot, even if they are
 
   expect(run.failures).toEqual([])
 })
+
+test('a member need not catch up while its leaders take turns', () => {
+  const { run } = runCase('leaders-take-turns')
+
+  expect(run.violations).toEqual([])
+})

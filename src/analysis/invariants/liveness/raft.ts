@@ -89,7 +89,8 @@ export const memberCatchesUp: LivenessInvariant = {
         .filter((member) => peers.includes(member))
         .map((member) => ({
           member,
-          key: member.view.appliedIndex,
+          // Two leaders that cannot reach each other can take turns faster than either repairs a log.
+          key: `${leader.machine} ${member.view.appliedIndex}`,
           due: `follow ${leader.machine} and apply its ${commitIndex} entries`,
           because: 'it is connected to that leader, which has a majority',
           data: { machines: [member.machine, leader.machine], term },
