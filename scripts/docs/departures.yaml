@@ -161,6 +161,12 @@ Upgrades and storage:
     etcd: Also logs a `trace[...]` line with its steps. From 3.5 on, it logs `request stats` after 300 ms
     simulator: Logs neither line
     evidence: measured
+  responses-of-stall:
+    direction: neutral
+    when: A follower's Raft loop has been stalled for over 100 heartbeats
+    etcd: Then sends a response to each of them
+    simulator: Sends the first 100
+    evidence: source
   peer-drain:
     direction: stricter
     releases: ["3.5", "3.6", "3.7"]

@@ -125,6 +125,8 @@ interface VersionRules {
   readonly drainsClients: boolean
   /** Whether a shutdown ends by waiting for the connections of peers, for up to a second. */
   readonly drainsPeers: boolean
+  /** Whether a call asks if auth is enabled even when it has no token, and so waits while that changes. */
+  readonly callsTakeAuthLock: boolean
   /** Whether the client listener reports an error if the server stops before it is ready. */
   readonly failsListenerAtStop: boolean
   /** How a binary that is older than the cluster version exits. */
@@ -283,6 +285,7 @@ const V3_4: ServerProfile = {
   checksDowngradeOnJoin: false,
   drainsClients: false,
   drainsPeers: false,
+  callsTakeAuthLock: false,
   failsListenerAtStop: false,
   downgradeCrash: 'fatal',
   limitsVersionRequests: false,
@@ -355,6 +358,7 @@ const V3_5: ServerProfile = {
   checksDowngradeOnJoin: true,
   drainsClients: true,
   drainsPeers: true,
+  callsTakeAuthLock: true,
   failsListenerAtStop: true,
   checksV2Keys: true,
   gateway: '1.16',

@@ -75,8 +75,11 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    */
   readonly silencesHost?: true
   readonly needsV3?: true
-  /** True if the option `permanent` may leave the fault in place for ever. */
-  readonly canLast?: true
+  /**
+   * Set if the option `permanent` may leave the fault in place for ever. With `on-v3`, it leaves a
+   * member that reaches both sides, through which two members of etcd 0.4 depose each other without end.
+   */
+  readonly canLast?: true | 'on-v3'
   /** The subjects that get the fault unless the user chooses the kinds. Default: all. */
   readonly defaultFor?: readonly SubjectKind[]
   /** True if etcd exits. On a bare machine, a step then has to start it again. */
@@ -358,7 +361,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'partition-oneway',
     on: 'etcd',
-    canLast: true,
+    canLast: 'on-v3',
     weight: 0.25,
     create: ({ host, peers, strength, duration }) =>
       peers.length < 2
@@ -377,7 +380,7 @@ const CATALOGUE = defineFaults([
   {
     kind: 'partition',
     on: 'etcd',
-    canLast: true,
+    canLast: 'on-v3',
     weight: 0.25,
     create: ({ host, peers, strength, duration }) => {
       const others = peers.slice(strength <= 0.5 ? 1 : 0)

@@ -278,6 +278,9 @@ export const startSteps = (
 /** Parses a time of a valid step. An absent one is 0. */
 export const toMicros = (time: unknown): Micros => parseDuration(String(time)) ?? 0
 
+export const hasV3 = ({ options }: FaultSpace): boolean =>
+  hasV3Api(options.etcdVersion ?? DEFAULT_ETCD_VERSION)
+
 export const lastsForever = ({ duration }: Step): boolean => duration === FOREVER
 
 /** Returns the latest time at which one of the steps can end. */

@@ -9,6 +9,7 @@ import type { InjectionPoint } from '../faults/cluster-profile.ts'
 import {
   createSteps,
   type FaultSpace,
+  hasV3,
   type Start,
   selectPeriod,
   startSteps,
@@ -87,7 +88,8 @@ export function drawPermanentFaults(space: FaultSpace, random: Random): readonly
   const from = Math.max(whole.from, whole.until - minutes(5))
   const period = { ...whole, from, points: whole.points.filter(({ at }) => at >= from) }
   const voters = period.configurations.at(-1)?.voters ?? []
-  const choices = space.choices.filter(({ spec, host }) => spec.canLast && voters.includes(host))
+  const mayLast = ({ canLast }: FaultSpec) => canLast === true || (canLast && hasV3(space))
+  const choices = space.choices.filter(({ spec, host }) => mayLast(spec) && voters.includes(host))
   const groups = groupPoints(period.points)
   const faults: TimedFault[] = []
   for (let count = choices.length > 0 ? random.between(1, 2) : 0; count > 0; count -= 1) {

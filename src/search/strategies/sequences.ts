@@ -4,7 +4,6 @@
 import { assertDefined } from '../../base/assert.ts'
 import type { Random } from '../../base/random.ts'
 import { ms } from '../../base/time.ts'
-import { DEFAULT_ETCD_VERSION, hasV3Api } from '../../base/version.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import { FAULT_SPECS, type FaultKind, type FaultSpec } from '../faults/catalogue.ts'
@@ -12,6 +11,7 @@ import {
   createSteps,
   endOfSteps,
   type FaultSpace,
+  hasV3,
   readTimes,
   selectPeriod,
   startSteps,
@@ -222,8 +222,6 @@ const SNAPSHOT_SEQUENCES = [
   leaveFollowerBehind,
   leaveWaiterBehind,
 ]
-
-const hasV3 = ({ options }: FaultSpace) => hasV3Api(options.etcdVersion ?? DEFAULT_ETCD_VERSION)
 
 function listSequences(space: FaultSpace): readonly Sequence[] {
   const { electionUs, machines, takesSnapshots } = selectPeriod(space)

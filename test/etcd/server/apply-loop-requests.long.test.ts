@@ -291,3 +291,18 @@ test.for([
     expect(answerTo(run, 'elsewhere')).toEqual([14, 'OK'])
   },
 )
+
+test.for(FROM_3_5)(
+  'a call waits while the next entry enables auth, and is then refused (%s)',
+  (version) => {
+    const run = simulate(version, [
+      etcdctl(8, 'm1', 'user add root:secret'),
+      etcdctl(8.5, 'm1', 'user grant-role root root'),
+      ...block('m2', 'defrag'),
+      etcdctl(11, 'm1', 'auth enable'),
+      rpc(12, 'm2', 'etcdserverpb.KV/DeleteRange', { key: '/a' }, 'it'),
+    ])
+
+    expect(answerTo(run, 'it')).toEqual([END, 'code 3: etcdserver: user name is empty'])
+  },
+)

@@ -44,11 +44,15 @@ export function findLockOfCall(
 ): Lock | undefined {
   // The interceptor of every call looks up whether this member is a learner.
   if (isLocked(server, 'member-list')) return 'member-list'
+  if (isLocked(server, 'auth') && identifiesCaller(server, method)) return 'auth'
   if (!isLocked(server, 'database')) return undefined
   if (isLocked(server, 'quota') && checksQuota(server, method, message)) return 'quota'
   const checksRoles = server.backend.users.isEnabled && CHECKS_ROLES.test(method)
   return checksRoles || READS_ON_ARRIVAL.has(method) ? 'database' : undefined
 }
+
+const identifiesCaller = ({ config }: ApiMember, method: MethodName): boolean =>
+  profileOf(config).callsTakeAuthLock && method !== 'etcdserverpb.Cluster/MemberList'
 
 function checksQuota({ config }: ApiMember, method: MethodName, message: object): boolean {
   if (method !== 'etcdserverpb.KV/Txn')

@@ -158,7 +158,8 @@ function holdLock(server: RaftMember, lock: ApplyLoop['heldLock'], system: Syste
 /**
  * Returns the lock that etcd takes for an entry before it needs the database.
  *
- * Source: etcd v3.4.23 to v3.7.1, lease/lessor.go, Grant and Revoke; api/membership/cluster.go.
+ * Source: etcd v3.4.23 to v3.7.1, lease/lessor.go, Grant and Revoke; api/membership/cluster.go;
+ * auth/store.go, AuthEnable.
  */
 function findHeldLock(
   server: RaftMember,
@@ -169,6 +170,7 @@ function findHeldLock(
     return isWritten || !profileOf(server.config).readsMembersFromDatabase ? 'member-list' : null
   if (command.api !== 'v3') return 'member-list'
   const { kind } = command.logged.operation
+  if (kind === 'auth-enable') return 'auth'
   if (kind === 'lease-grant') return isLocked(server, 'quota') ? null : 'lessor'
   return kind === 'lease-revoke' && isWritten ? 'lessor' : null
 }

@@ -15,6 +15,7 @@ export function isLocked({ database, applyLoop, config }: RaftMember, lock: Lock
       return database.operation?.kind === 'defrag' && profileOf(config).defragBlocksQuotaCheck
     case 'lessor':
     case 'member-list':
+    case 'auth':
       return applyLoop.heldLock === lock
   }
 }

@@ -12,6 +12,7 @@
 // `log-line.ts` turn Raft's events into trace events and log lines. `RaftMember` in `state.ts` is
 // the state that these files share.
 
+import { isSameJson } from '../../../base/json.ts'
 import type { WriteId } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Message } from '../../raft/message.ts'
@@ -145,7 +146,22 @@ export function handleRaftMessage(server: RaftMember, message: Message, system: 
   } catch (error) {
     handleRaftPanic(server, error, system)
   }
+  if (server.driver.stall !== null) dropRepeatedResponse(server.raft)
   runReadyLoop(server, system)
+}
+
+/** The number of unsent messages beyond which a repeated heartbeat response is dropped. */
+const MAX_UNSENT_REPEATS = 100
+
+/**
+ * Keeps the state of a stalled follower from growing, so that a long stall can be fast-forwarded.
+ *
+ * Departure: etcd sends every response once the stall ends, as far as the queue of its stream has room.
+ */
+function dropRepeatedResponse({ outbox }: RaftMember['raft']): void {
+  if (outbox.length <= MAX_UNSENT_REPEATS) return
+  const [before, last] = outbox.slice(-2)
+  if (last?.kind === 'heartbeat-resp' && isSameJson(before, last)) outbox.pop()
 }
 
 /** Panics that bypass the logger: a Go runtime error, and a plain `panic(err)` in the library. */

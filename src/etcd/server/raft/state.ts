@@ -69,7 +69,7 @@ export interface ApplyLoop {
   /** Monotonic time since which the current entry waits for the database, or null if it does not. */
   blockedSinceUs: Micros | null
   /** The lock that the current entry holds while it waits. */
-  heldLock: 'lessor' | 'member-list' | null
+  heldLock: 'lessor' | 'member-list' | 'auth' | null
   /** The result of the current entry, while the commit that it has forced is in progress. */
   uncommitted: ApplyResult | null
   /** The progress of the member's own snapshot, on a slow disk. */
@@ -90,8 +90,9 @@ export interface ApplyBatch {
  * - `quota`: the server's reference to the backend, through which the quota check of a write reads
  *   the size. Upstream: `bemu`.
  * - `lessor`, `member-list`: the mutexes of the leases and of the cluster's members.
+ * - `auth`: the mutex of the flag that says whether auth is enabled. Upstream: `enabledMu`.
  */
-export type Lock = 'database' | 'quota' | 'lessor' | 'member-list'
+export type Lock = 'database' | 'quota' | 'lessor' | 'member-list' | 'auth'
 
 /** The transactions of the backend database. Its content is `Replica.backend`. */
 export interface Database {

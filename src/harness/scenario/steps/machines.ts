@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import { DISK_FILES } from '../../../sim/host/disk.ts'
 import type { Action, MachineChange } from '../../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../../world/app-call.ts'
@@ -339,7 +340,15 @@ export const MACHINE_STEPS = {
         'Adds latency to the fsyncs on a machine. An fsync that has begun keeps its whole delay when the fault ends.',
       ),
     resolve(step, { machine: names, by, file }) {
-      const byUs = resolveDuration(step.context, [...step.path, 'by'], by)
+      const { context, path } = step
+      const byUs = resolveDuration(context, [...path, 'by'], by)
+      if ((file ?? 'wal') !== 'wal' && !hasV3Api(context.etcdVersion)) {
+        const data = {
+          feature: `"file: ${file}" on etcd 0.4`,
+          instead: 'Remove "file", or use etcd 3.',
+        }
+        context.errors.push(createIssue('SCENARIO_UNSUPPORTED', [...path, 'file'], data))
+      }
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'slow-disk',
         machine,
