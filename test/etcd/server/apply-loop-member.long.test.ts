@@ -588,7 +588,7 @@ describe('the simulation of a blocked member', () => {
     expect(countEvents() - eventsBefore).toBeLessThan(50_000)
   })
 
-  test('skips an idle day while a blocked follower is silent', () => {
+  test('skips idle days while a blocked follower is silent', () => {
     const eventsBefore = countEvents()
     const steps: Parameters<typeof simulate>[1] = [
       { at: '10s', 'slow-disk': { machine: 'm3', by: '6d', file: 'defrag' } },
@@ -598,10 +598,10 @@ describe('the simulation of a blocked member', () => {
         etcdctl: { run: 'member update $m2 --peer-urls=http://10.10.10.2:2380', to: 'm1' },
       },
     ]
-    const run = simulate('3.6', steps, { duration: '1d' })
+    const run = simulate('3.6', steps, { duration: '5d' })
 
     expect(timesOf(run, 'membership.queued', { machine: 'm3' })).toHaveLength(1)
-    expect(countEvents() - eventsBefore).toBeLessThan(50_000)
+    expect(countEvents() - eventsBefore).toBeLessThan(500_000)
   })
 
   test.for(EACH_RELEASE)('continues alike after a fork or a rewind (%s, %s)', ([version, hold]) => {

@@ -135,7 +135,7 @@ duration: 10s
 
   test('have the warning that etcd logs about a request that it refuses', () => {
     const text = printReport(`cluster: 3
-steps: [{ at: 4s, stop: m3 }, { at: 5.5s, etcdctl: { run: member remove $m3, to: m1 }, allow-failure: true }]
+steps: [{ at: 5s, etcdctl: { run: member remove $m3, to: m1 }, allow-failure: true }]
 duration: 6s`)
 
     expect(text).toContain('m1 logs: rejecting member remove request; local member has not been')

@@ -58,15 +58,20 @@ describe('leader-commits-with-old-voters', () => {
   const BUG = 'leader-commits-with-old-voters'
 
   test.each(V3_VERSIONS)('on %s, both sides acknowledge a write, and one is lost', (version) => {
-    const reads = ['m1', 'm3'].map(
-      (to) =>
-        `{ at: 81s, etcdctl: { run: get /owner, to: ${to}, timeout: 2s }, as: ${to}-read, allow-failure: true }`,
-    )
-    const run = runEdited(BUG, [onVersion(version), addSteps(...reads)])
+    const run = runEdited(BUG, [onVersion(version)])
 
     expect(run.expectations.filter(({ holds }) => !holds)).toEqual([])
     expect(run.violations.map(({ invariant }) => invariant)).toContain('committed-entries-durable')
     expect(listCauses(run)).toEqual([BUG])
+  })
+
+  test('after the partition, the minority answers no linearizable read', () => {
+    const reads = ['m1', 'm3'].map(
+      (to) =>
+        `{ at: 96s, etcdctl: { run: get /owner, to: ${to} }, as: ${to}-read, allow-failure: true }`,
+    )
+    const run = runEdited(BUG, [addSteps(...reads), ['duration: 84s', 'duration: 102s']])
+
     for (const id of ['m1-read', 'm3-read']) expect(outputOf(run, id)).toMatch(/deadline exceeded/)
   })
 
@@ -189,7 +194,7 @@ duration: 20s`)
 describe('queued-revokes-outlive-leader', () => {
   const BUG = 'queued-revokes-outlive-leader'
 
-  /** Returns how many leases end, of those that are renewed at 25s. It uses the limits of real etcd. */
+  /** Returns how many leases end, of those that are renewed at 23s. It uses the limits of real etcd. */
   function countLostLeases(version: string, count: number) {
     const ids = Array.from({ length: count }, (_, index) => index + 1)
     const post = (at: string, path: string, body: string) =>
@@ -202,7 +207,7 @@ steps:
 ${ids.map((id) => post('7s', 'grant', `{"ID":${id},"TTL":10}`)).join('\n')}
   - { at: 9s, etcdctl: move-leader $m1 }
   - { at: 19.7s, partition: [[m1], [m2, m3]], duration: 4s }
-${ids.map((id) => post('25s', 'keepalive', `{"ID":${id}}`)).join('\n')}
+${ids.map((id) => post('23s', 'keepalive', `{"ID":${id}}`)).join('\n')}
   - { at: 30s, etcdctl: { run: lease list, to: m2 }, as: list }
 duration: 31s`)
     const left = Number(/found (\d+) leases/.exec(outputOf(run, 'list') ?? '')?.[1])

@@ -204,11 +204,12 @@ export const readStoredMembers = (config: Config, system: System): StoredMembers
 export function commitMembers(server: RaftMember, system: System): void {
   const { config, membership, applied, storedMembers } = server
   const stored = readDatabase(config, system.disk)
-  const members = storedMembers ?? {
+  const current = {
     index: applied.index,
     members: [...membership.members.values()],
     removed: [...membership.removed],
   }
+  const members = storedMembers && storedMembers.index > applied.index ? storedMembers : current
   if (members.index <= (stored.members?.index ?? 0)) return
   system.disk.commit(databaseFile(config), { ...stored, members } satisfies DatabaseFile)
 }
