@@ -117,7 +117,8 @@ longTest(
     const received = await simulate(3, { seed: 7, faults }, async (world) => {
       const received = await watchCounter(world, {})
       world.assert({ linearizable: true })
-      expect(world.simulation.v3Linearizability()).toMatchObject({ operations: 25 })
+      // One write times out during the last transfer of the leadership, and is sent again.
+      expect(world.simulation.v3Linearizability()).toMatchObject({ operations: 26 })
       return received
     })
 

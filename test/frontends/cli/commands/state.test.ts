@@ -128,6 +128,7 @@ longTest('--json prints the machines, members, discovery registry and report', a
         "appliedIndex": 9,
         "clusterId": "58e1c2ce6df3ab89",
         "commitIndex": 9,
+        "isBlocked": false,
         "isLearner": false,
         "keys": {
           "count": 1,
