@@ -25,6 +25,8 @@ const replace = <C extends keyof WorldHooks, H extends keyof WorldHooks[C] & str
   inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], [hook]: fixed } }),
 })
 
+const waitAsLeader = replace('member', 'awaitsMemberChange', () => true)
+const applyChangesFirst = replace('raft', 'appliesChangesBeforeSnapshot', true)
 const readIfVoter = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && !read.wasDeferred)
 const readAfterCommit = replace('raft', 'skipsReadQuorum', (read) => read.mayRead)
 const bothReadFixes = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && read.mayRead)
@@ -33,13 +35,19 @@ const discardEmptyWal = replace('member', 'discardsEmptyWal', true)
 const writeMembersFirst = replace('member', 'createsWalWithMembers', true)
 const limitVersionRequests = replace('member', 'limitsVersionRequests', () => true)
 
-/** Loads the scenario of a bug without its `expected-failure`. A stale read may fail instead. */
+/**
+ * Loads the scenario of a bug without its `expected-failure`, its narration and the responses that
+ * it expects because of the bug. A stale read may fail instead, and so may a request in a partition.
+ */
 function load(bug: string): ScenarioInput {
   const text = readFileSync(`scenarios/upstream/${bug}.yaml`, 'utf8')
   return parse(
     text
       .replace(/^expected-failure:.*/m, '')
-      .replace('{ run: get k, to: m1 }', '$&, allow-failure: true'),
+      .replace(/^narration:\n( .*\n)*/m, '')
+      .replace(/^.*response: (left|right|read),.*\n/gm, '')
+      .replace(/^expect:\n(?! )/m, '')
+      .replace(/\{ run: get k, to: m1 \}|as: (left|right|read)\b/g, '$&, allow-failure: true'),
   )
 }
 
@@ -60,8 +68,31 @@ const ALL = ['3.4', '3.5', '3.6', '3.7'] as const
 const OLD = ['3.4', '3.5'] as const
 const NEW = ['3.6', '3.7'] as const
 const readsOld = (run: Run) => outputOf(run).includes('k\nold\n')
+const minorityWrites = ({ trace }: Run) =>
+  [...trace].some(
+    ({ event }) =>
+      event.kind === 'etcdctl.exited' && event.id === 'left' && event.output === 'OK\n',
+  )
 
 const CASES: readonly Case[] = [
+  {
+    bug: 'leader-commits-with-old-voters',
+    fix: waitAsLeader,
+    versions: ALL,
+    isSeen: minorityWrites,
+  },
+  {
+    bug: 'change-applied-after-snapshot',
+    fix: applyChangesFirst,
+    versions: NEW,
+    isSeen: minorityWrites,
+  },
+  {
+    bug: 'queued-revokes-outlive-leader',
+    fix: revokeAsLeader,
+    versions: ALL,
+    isSeen: (run) => !outputOf(run).includes('1\n2\n'),
+  },
   { bug: 'read-from-removed-leader', fix: readIfVoter, versions: ALL, isSeen: readsOld },
   { bug: 'read-before-first-commit', fix: readAfterCommit, versions: NEW, isSeen: readsOld },
   {
@@ -108,6 +139,12 @@ test.each([
 
   expect(readsOld(runScenario(input, { bugs: [other] }))).toBe(true)
   expect(runScenario(input, { bugs: [bothReadFixes] }).verdict).toEqual({ kind: 'passed' })
+})
+
+test('change-applied-after-snapshot is not fixed by a leader that waits', () => {
+  const input = scenario(load('change-applied-after-snapshot'))
+
+  expect(minorityWrites(runScenario(input, { bugs: [waitAsLeader] }))).toBe(true)
 })
 
 describe('discarding every empty WAL locks out a member that etcd would restart', () => {

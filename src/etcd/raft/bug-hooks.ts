@@ -97,6 +97,8 @@ export interface RaftHooks {
   maySendSnapshot(isRecentlyActive: boolean): boolean
   /** Whether a follower considers a snapshot. `isListed`: its configuration has the follower. */
   acceptsSnapshot(snapshotIndex: number, committed: number, isListed: boolean): boolean
+  /** Whether a follower ignores a snapshot while a committed configuration change is unapplied. */
+  readonly appliesChangesBeforeSnapshot: boolean
   /** Whether a leader stays in office after a quorum check. */
   keepsLeading(isQuorumActive: boolean): boolean
 }
@@ -129,5 +131,6 @@ export const CORRECT_RAFT_HOOKS: RaftHooks = {
   appendFits: (ownTerm, claimedTerm) => ownTerm === claimedTerm,
   maySendSnapshot: (isRecentlyActive) => isRecentlyActive,
   acceptsSnapshot: (snapshotIndex, committed, isListed) => snapshotIndex > committed && isListed,
+  appliesChangesBeforeSnapshot: false,
   keepsLeading: (isQuorumActive) => isQuorumActive,
 }

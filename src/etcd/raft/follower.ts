@@ -2,11 +2,13 @@ import { assert } from '../../base/assert.ts'
 import { restoreMembership } from './changer.ts'
 import type { Entry } from './log/entry.ts'
 import {
+  firstIndex,
   lastIndex,
   lastPossibleMatch,
   putEntries,
   putSnapshot,
   raiseCommit,
+  readEntries,
   summarizeLog,
   termAt,
   withoutKnownPrefix,
@@ -89,6 +91,7 @@ function receiveSnapshot(raft: Raft, snapshot: Snapshot): void {
   const verdict = classifySnapshot(raft, snapshot)
   switch (verdict) {
     case 'obsolete':
+    case 'too-early':
       break
     case 'without-self':
       emit(raft, { kind: 'snapshot-without-self', snapshot })
@@ -104,13 +107,22 @@ function receiveSnapshot(raft: Raft, snapshot: Snapshot): void {
   emit(raft, { kind, commit: log.committed, snapshot })
 }
 
-function classifySnapshot({ id, log, config }: Raft, { index, term, confState }: Snapshot) {
+function classifySnapshot(raft: Raft, { index, term, confState }: Snapshot) {
+  const { id, log, config } = raft
   const { voters, learners, votersOutgoing } = confState
   const isListed = [...voters, ...learners, ...votersOutgoing].includes(id)
   if (config.hooks.acceptsSnapshot(index, log.committed, isListed)) {
+    if (config.hooks.appliesChangesBeforeSnapshot && hasUnappliedChange(raft)) return 'too-early'
     return termAt(log, index) === term ? 'in-log' : 'needed'
   }
   return index > log.committed && !isListed ? 'without-self' : 'obsolete'
+}
+
+function hasUnappliedChange({ log, applyCursor }: Raft): boolean {
+  // An earlier snapshot may have replaced the unapplied entries.
+  const low = Math.max(applyCursor.applied + 1, firstIndex(log))
+  const unapplied = readEntries(log, low, log.committed + 1, Number.POSITIVE_INFINITY)
+  return unapplied.some(({ change }) => change !== undefined)
 }
 
 function installSnapshot(raft: Raft, snapshot: Snapshot): void {

@@ -5,8 +5,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { V3_VERSIONS } from '../../../src/base/version.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { type InjectedBug, type Run, type RunOptions, runScenario } from '../../../src/index.ts'
-import type { WorldHooks } from '../../../src/world/bug-hooks.ts'
+import { type Run, type RunOptions, runScenario } from '../../../src/index.ts'
 
 type Edit = readonly [from: string | RegExp, to: string]
 
@@ -35,16 +34,6 @@ const addSteps = (...steps: readonly string[]): Edit => [
 const NO_EXPECTATIONS: Edit = [/^expect:\n( .*\n)*/m, '']
 const NO_SLOW_DISK: Edit = [/^ {2}- \{ at: \w+, slow-disk:.*\n/gm, '']
 const LEFT_MAY_FAIL: Edit = ['as: left }', 'as: left, allow-failure: true }']
-
-const replaceHook = <K extends keyof WorldHooks>(
-  component: K,
-  change: Partial<WorldHooks[K]>,
-): InjectedBug => ({
-  name: 'change',
-  replaces: component,
-  description: 'Changes one decision.',
-  inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], ...change } }),
-})
 
 function outputOf({ trace }: Run, id: string): string | undefined {
   for (const { event } of trace)
@@ -80,18 +69,6 @@ describe('leader-commits-with-old-voters', () => {
 
     expect(run.verdict).toEqual({ kind: 'passed' })
     expect([outputOf(run, 'right'), outputOf(run, 'left') === 'OK']).toEqual(['OK', false])
-  })
-
-  test('a leader that waits for the change, as a follower does, causes no split', () => {
-    const fix = replaceHook('member', { awaitsMemberChange: () => true })
-    const edits: Edit[] = [
-      NO_EXPECTATIONS,
-      LEFT_MAY_FAIL,
-      ['as: right }', 'as: right, allow-failure: true }'],
-    ]
-    const run = runEdited(BUG, edits, { bugs: [fix], failOnKnownBugs: true })
-
-    expect(run.verdict).toEqual({ kind: 'passed' })
   })
 
   const LAGGING_LEADER = `
@@ -220,13 +197,6 @@ duration: 31s`)
       verdict: { kind: 'passed', knownBugs: [BUG] },
     })
     expect(countLostLeases(version, 16)).toEqual({ lost: 0, verdict: { kind: 'passed' } })
-  })
-
-  test('a member that checks its leadership before each revocation ends no lease', () => {
-    const fix = replaceHook('member', { revokesExpiredLease: (isStillLeader) => isStillLeader })
-    const run = runEdited(BUG, [NO_EXPECTATIONS], { bugs: [fix], failOnKnownBugs: true })
-
-    expect([run.verdict, outputOf(run, 'read')]).toEqual([{ kind: 'passed' }, '1\n2'])
   })
 
   test('both leases survive if they are renewed in time, without the partition', () => {
