@@ -33,6 +33,8 @@ export interface WorldConfig {
   readonly bugs: readonly string[]
   /** Overrides for etcd's internal limits. Default: the values of real etcd. */
   readonly limits?: InternalLimits
+  /** `NAME:PASSWORD`, with which etcdctl logs in unless it has `--user`. Default: it does not log in. */
+  readonly credentials?: string
 }
 
 /** Latencies, processing times and firewall rules. */

@@ -44,6 +44,8 @@ export interface EtcdctlOptions {
   readonly limitUs: Micros | null
   /** The request to send instead of running `args`. `limitUs` then also applies to a watch. */
   readonly keyRequest?: KeyRequest | undefined
+  /** The default of `--user`, as real etcdctl takes it from `ETCDCTL_USER`. */
+  readonly credentials?: string | undefined
 }
 
 /** The process state of `etcdctl`. */
@@ -102,9 +104,10 @@ const closeSession = (session: Session | null): Task =>
 const AUTH_NOT_ENABLED = 'etcdserver: authentication is not enabled'
 
 function initialTask(options: EtcdctlOptions): Task {
-  const { id, tool, args, input, endpoints, etcdVersion, keyRequest } = options
+  const { id, tool, args, input, endpoints, etcdVersion, keyRequest, credentials } = options
   const leaseId = String(BigInt(`0x${deriveLeaseId(id)}`))
-  if (keyRequest !== undefined) return runKeyRequest(keyRequest, leaseId)
+  if (keyRequest !== undefined)
+    return afterLogin(() => runKeyRequest(keyRequest, leaseId), credentials)
   const line = parseEtcdctlArgs(args.map(encodeUtf8), tool)
   if ('kind' in line) {
     return exitWithError(
@@ -124,17 +127,23 @@ function initialTask(options: EtcdctlOptions): Task {
     leaseId,
     execute: (argv: readonly string[]) => runSubprocess(argv, invocation),
   }
-  const user = flags.get('user')
-  if (user === undefined) return command.run(invocation)
-  const [, name = '', password = flags.get('password') ?? ''] =
-    /^([^:]*)(?::(.*))?$/s.exec(user) ?? []
+  const run = () => command.run(invocation)
+  const user = flags.get('user') ?? credentials
+  // A command that needs no RPC does not connect, and so does not log in.
+  if (user === undefined || run().kind === 'end') return run()
+  return afterLogin(run, user, flags.get('password'))
+}
+
+/** @param user `NAME` or `NAME:PASSWORD`. Without one, the task runs at once. */
+function afterLogin(run: () => Task, user: string | undefined, defaultPassword = ''): Task {
+  if (user === undefined) return run()
+  const [, name = '', password = defaultPassword] = /^([^:]*)(?::(.*))?$/s.exec(user) ?? []
   return unaryRpc(
     'etcdserverpb.Auth/Authenticate',
     { name, password },
     {
-      failed: (reason) =>
-        reason === AUTH_NOT_ENABLED ? command.run(invocation) : exitWithError(reason),
-      andThen: ({ token }) => ({ ...command.run(invocation), token }),
+      failed: (reason) => (reason === AUTH_NOT_ENABLED ? run() : exitWithError(reason)),
+      andThen: ({ token }) => ({ ...run(), token }),
     },
   )
 }

@@ -36,6 +36,7 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
     discovery,
     machines: machines.map((machine) => drawBootTime(machine, seed)),
     ...(scenario.limits === undefined ? {} : { limits: scenario.limits }),
+    ...(scenario.credentials === undefined ? {} : { credentials: scenario.credentials }),
     steps: scenario.steps.flatMap(({ at, actions }) => actions.map((action) => ({ at, action }))),
     bugs: [...new Set([...scenario.bugs, ...bugNames(options)])],
   }

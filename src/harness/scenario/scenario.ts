@@ -80,6 +80,8 @@ export interface Scenario {
   readonly endsWithWorkload?: boolean
   /** Smaller values for internal constants of etcd. Default: the real values. */
   readonly limits?: InternalLimits
+  /** `NAME:PASSWORD`, with which the steps that run etcdctl log in. Default: they do not log in. */
+  readonly credentials?: string
   /** Set if the fuzzer generated the scenario from its seed. It cannot run with another seed. */
   readonly fuzz?: FuzzOptions
 }

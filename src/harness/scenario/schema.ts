@@ -539,6 +539,11 @@ export const scenarioSchema = z.strictObject({
     .describe('Wall-clock start time in RFC 3339 format. Default: 2014-08-10T00:00:00Z.'),
   network: network.optional().describe('Latencies, firewall rules and DNS records.'),
   limits: limitsSchema.optional(),
+  credentials: stringSchema
+    .optional()
+    .describe(
+      '`NAME:PASSWORD`, with which etcdctl logs in unless it has `--user`, like `ETCDCTL_USER`. It also applies to the v3 steps for keys, and to the steps that change members. It has no effect until auth is enabled.',
+    ),
   discovery: discovery
     .optional()
     .describe(

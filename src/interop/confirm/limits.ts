@@ -17,12 +17,14 @@ const MAX_MACHINES = 12
 const MAX_DELAY_US = ms(20)
 
 export function findScenarioLimit(scenario: Scenario): string | undefined {
-  const { etcdVersion, endsAt, machines, network, discovery, limits } = scenario
+  const { etcdVersion, endsAt, machines, network, discovery, limits, credentials } = scenario
   const delays = [network.latency, network.fsyncLatency, ...network.links.map((l) => l.latency)]
   if (!hasV3Api(etcdVersion)) return `etcd ${etcdVersion} is not supported`
   if (endsAt > MAX_DURATION_US) return `it would take ${formatDuration(endsAt)} of real time`
   if (machines.length > MAX_MACHINES) return `it has more than ${MAX_MACHINES} machines`
   if (limits !== undefined) return '"limits" changes constants that are compiled into etcd'
+  if (credentials !== undefined)
+    return '"credentials" is not supported. Give each etcdctl step --user'
   if (machines.some(({ region, isBehindNat }) => region !== undefined || isBehindNat === true))
     return 'regions and NAT are not supported'
   if (delays.some(({ to }) => to > MAX_DELAY_US))

@@ -104,6 +104,7 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
     endpoints,
     limitUs,
     keyRequest,
+    credentials: tool === undefined ? core.worldConfig.credentials : undefined,
   })
 }
 

@@ -198,6 +198,7 @@ export function resolveScenario(
     endsAt,
     ...(shape['end-with-workload'] === true ? { endsWithWorkload: true } : {}),
     ...(shape.limits === undefined ? {} : { limits: resolveLimits(shape.limits) }),
+    ...(shape.credentials === undefined ? {} : { credentials: shape.credentials }),
   }
   return { scenario, errors: withoutRepeats(errors), warnings }
 }

@@ -103,6 +103,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     start: formatRfc3339(startUs, 6),
     ...unlessEmptyObject('network', toNetworkInput(network, srv)),
     ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),
+    ...(scenario.credentials === undefined ? {} : { credentials: scenario.credentials }),
     ...hosts,
     ...inlineOrStoreSteps(companionFiles, toStepInputs(scenario, companionFiles)),
     ...unlessEmptyList('bugs', [...bugs]),
