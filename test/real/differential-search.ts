@@ -9,18 +9,23 @@ import type { Scenario } from '../../src/harness/scenario/scenario.ts'
 import { serializeScenario } from '../../src/harness/scenario/serialize/serialize.ts'
 import { prepare } from '../../src/interop/confirm/confirm.ts'
 import { check } from './differential/check.ts'
-import { generateHandoff, generateOperatorSequence } from './differential/operator-sequences.ts'
+import {
+  generateHandoff,
+  generateOperatorSequence,
+  generateOutage,
+} from './differential/operator-sequences.ts'
 import { RELEASES } from './releases.ts'
 import { searchRequests } from './request-fuzzer/search.ts'
 
-/** Returns the number of sequences with a difference, and saves each. Every second one is a handoff. */
+/** The kinds of sequence, which take turns. */
+const GENERATORS = [generateOutage, generateHandoff, generateOutage, generateOperatorSequence]
+
+/** Returns the number of sequences with a difference, and saves each. */
 async function searchOperators(count: number, seed: string): Promise<number> {
   const queue = Array.from({ length: count }, (_, index) =>
-    RELEASES.map(({ version }) =>
-      (index % 2 === 0 ? generateHandoff : generateOperatorSequence)(
-        version,
-        `${seed}-${index + 1}`,
-      ),
+    RELEASES.flatMap(
+      ({ version }) =>
+        GENERATORS[index % GENERATORS.length]?.(version, `${seed}-${index + 1}`) ?? [],
     ),
   ).flat()
   const totals = new Map<string, number>()

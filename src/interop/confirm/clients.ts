@@ -74,7 +74,9 @@ export class Clients {
   }
 
   private timeoutOf({ outcome }: PlannedRequest, limitUs: Micros): Micros {
-    const isExact = this.context.hasExactTimeouts || hasFailed(outcome) || outcome.endedAt === null
+    // A stream ends at its timeout without having failed.
+    const usesLimit = outcome.endedAt === null || outcome.endedAt - outcome.sentAt >= limitUs
+    const isExact = this.context.hasExactTimeouts || hasFailed(outcome) || usesLimit
     return isExact ? limitUs : limitUs + EXTRA_TIME_US
   }
 
@@ -145,15 +147,15 @@ export class Clients {
         ),
       )
     const args = action.args.map(expand)
-    // As in the simulator, resolve `$machine` to a member ID with `member list` on the same
-    // endpoints.
+    // Resolve `$machine` to a member ID with `member list`.
+    const lookup = request.voterUrl ? { ...action, endpoints: [request.voterUrl] } : action
     for (const [index, arg] of args.entries()) {
       const reference = parseMemberReference(arg)
       if (reference === undefined) continue
       const login = args.filter((one) => /^--(user|password)=/.test(one))
       // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on. 3.6 can do without.
       const local = request.version >= '3.6' ? ['--consistency=s'] : []
-      const list = await this.etcdctl(request, action, ['member', 'list', ...local, ...login])
+      const list = await this.etcdctl(request, lookup, ['member', 'list', ...local, ...login])
       if (list.status !== 0)
         return { ...list, caveat: `\`member list\` failed, so $${reference.machine} has no ID` }
       const rows = list.text.split('\n').map((line) => line.split(', '))

@@ -16,7 +16,7 @@ import { hostOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
-import { ms, type SimTime, seconds } from '../../base/time.ts'
+import { ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
 import { PHASE_STEPS, PHASE_STREAM } from '../../etcd/server/timer-phase.ts'
@@ -74,6 +74,8 @@ export interface PlannedRequest extends Lifetime {
   readonly version: EtcdVersion
   /** The value of `$revision`. */
   readonly revision: number
+  /** If the request goes to a learner, which lists no members: the client URL of a voter. */
+  readonly voterUrl: string | undefined
   readonly label: string
   readonly isByOperator: boolean
   /** The simulated outcome at the end of the run. */
@@ -240,6 +242,8 @@ class Planner {
   private race: string | undefined
   private cannotRunReason: string | undefined
   private mayHaveChangedFaults = false
+  /** When the real cluster must have the leader of the last simulated election, even if no step follows. */
+  private leaderDueAt = NEVER
   private readonly disks = new SlowDiskPlanner()
 
   constructor(simulation: Simulation) {
@@ -329,6 +333,7 @@ class Planner {
 
   /** Appends the pending operations to the plan, after any change that the event made to the network or a disk. */
   private flush(): void {
+    if (this.simulation.now >= this.leaderDueAt && this.pending.length === 0) this.awaitLeader()
     if (!this.mayHaveChangedFaults && this.pending.length === 0) return
     const { network, now: at } = this.simulation.world
     const rules = toNetworkRules(network)
@@ -566,10 +571,16 @@ class Planner {
       .findLast((one) => one.host === host)
   }
 
+  private awaitLeader(): Leadership | undefined {
+    this.leaderDueAt = NEVER
+    const leadership = this.findLeadership()
+    if (leadership !== undefined) this.pending.push({ kind: 'await-leader', ...leadership })
+    return leadership
+  }
+
   private onAction(action: Action): void {
     if (action.kind === 'select' || action.kind === 'trigger') return
-    const leadership = this.pending.length === 0 ? this.findLeadership() : undefined
-    if (leadership !== undefined) this.pending.push({ kind: 'await-leader', ...leadership })
+    const leadership = this.pending.length === 0 ? this.awaitLeader() : undefined
     if (!isRequestAction(action) && isDisruptive(action)) {
       this.faults += `; ${formatAction(action)} under ${leadership?.leader}`
       this.onFault(action)
@@ -619,8 +630,10 @@ class Planner {
       this.race ??= `"${formatAction(action)}" follows an internal event within 100 ms`
   }
 
-  /** Marks the requests that are in flight, or that have just failed, as races with an election. */
+  /** Marks the requests that are in flight, or that have just failed, as races with the election. */
   private onElection(): void {
+    // Under a network fault, another leader would reach other members until the next step.
+    if (this.lastRules !== '') this.leaderDueAt = this.simulation.now + ELECTION_SPREAD_US
     for (const request of listFiniteRequests([...this.ended, ...this.running.values()])) {
       const { endedAt } = request.outcome
       const isRecent = endedAt !== null && this.simulation.now - endedAt < ELECTION_SPREAD_US
@@ -670,10 +683,20 @@ class Planner {
       host: this.hostNumberOf(action.from),
       version: this.findClientVersion(action.from),
       revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
+      voterUrl: action.kind === 'etcdctl' ? this.findVoterInsteadOf(action.endpoints) : undefined,
       label,
       isByOperator: isByOperator(action),
       outcome,
     }
+  }
+
+  private findVoterInsteadOf(endpoints: readonly string[]): string | undefined {
+    const members = listActiveMembers(this.simulation)
+    const urlOf = (machine = '') => this.clientUrls.get(machine)
+    const isLearnerAsked = members.some(
+      ({ machine, view }) => view.isLearner && endpoints.includes(urlOf(machine) ?? ''),
+    )
+    return isLearnerAsked ? urlOf(findLeader(members)?.machine) : undefined
   }
 
   private findClientVersion(machine: string): EtcdVersion {

@@ -487,3 +487,34 @@ test.for(
     expect(conclude([compare(plan, run)]).answer).toBe(answer)
   },
 )
+
+longTest(
+  'under a network fault, the leader is moved soon after an election, before any later step',
+  () => {
+    const { operations } = planSteps(
+      { at: '6s', etcdctl: 'move-leader $m1' },
+      { at: '8s', partition: [['m1'], ['m3']] },
+      { at: '9s', pause: 'm1', duration: '7s' },
+    )
+    const times = operations.flatMap(({ kind, at }) => (kind === 'await-leader' ? at / 1e6 : []))
+
+    expect(times.filter((at) => at > 9 && at < 16)).toHaveLength(1)
+  },
+)
+
+longTest('the ID of a member is looked up on a voter if the step goes to a learner', () => {
+  const { subjects } = planSteps(
+    { at: '6s', join: { machine: 'm4', learner: true } },
+    { at: '18s', etcdctl: { run: 'member remove $m2', to: 'm4' }, as: 'learner' },
+    { at: '19s', etcdctl: { run: 'member remove $m2', to: 'm1' }, as: 'voter' },
+  )
+  const urlOf = (id: string) =>
+    subjects.flatMap((one) =>
+      one.kind === 'request' && one.action.id === id ? [one.voterUrl] : [],
+    )
+
+  expect([urlOf('learner'), urlOf('voter')]).toEqual([
+    [expect.stringMatching(/10\.[123]:2379$/)],
+    [undefined],
+  ])
+})

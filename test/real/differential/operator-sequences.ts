@@ -1,6 +1,7 @@
 // Generates scenarios in which an operator does six random things to a cluster of three, whether or
 // not they are wise. A write, a read and a member list follow each of them. A handoff is a shorter
-// sequence: one change of the membership while a member is unavailable, with requests throughout.
+// sequence: one change of the membership while a member is unavailable, with requests throughout. An
+// outage is a lasting network fault or a slow disk, during which a member restarts or the members change.
 
 import { Random } from '../../../src/base/random.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
@@ -90,6 +91,42 @@ class Operator {
     for (const after of [1, 6, 13, 24]) {
       this.etcdctl(after, `put key-${after} ${after}`)
       this.etcdctl(after + 0.5, 'get first')
+    }
+  }
+
+  /** Restarts, pauses, adds or removes a member while a link or a disk is faulty, and then uses every member. */
+  endureOutage(): void {
+    const { random } = this
+    this.now = 9
+    const [faulty = '', peer = ''] = random.shuffle(this.members)
+    const slow = (file: 'wal' | 'database' | 'defrag'): Step => ({
+      'slow-disk': { machine: faulty, file, by: random.pick(['200ms', '9s', '30s']) },
+      duration: '3s',
+    })
+    const fault = random.pick<Step>([
+      { partition: [[faulty], [peer]] },
+      { 'partition-oneway': { from: faulty, to: random.pick([peer, '*']) } },
+      { 'partition-oneway': { from: '*', to: faulty } },
+      { firewall: { from: faulty, port: 2380, action: random.pick(['drop', 'reject'] as const) } },
+      { firewall: { to: faulty, port: 2380, action: random.pick(['drop', 'reject'] as const) } },
+      slow('wal'),
+      slow('database'),
+      slow('defrag'),
+    ])
+    this.add(0, fault)
+    if (fault['slow-disk']?.file === 'defrag') this.etcdctl(0.5, 'defrag', faulty)
+    this.etcdctl(1, 'put second 2', peer)
+    this.now += 6
+    const target = random.pick(this.members)
+    random.pick([
+      () => this.restart(target),
+      () => this.add(0, { pause: target, duration: '7s' }),
+      () => this.addMember(),
+      () => this.remove(target),
+    ])()
+    for (const [index, machine] of MACHINES.slice(0, 3).entries()) {
+      this.etcdctl(14 + 3 * index, `put ${machine} 1`, machine)
+      this.etcdctl(14.5 + 3 * index, 'get first', machine)
     }
   }
 
@@ -195,6 +232,12 @@ export function generateHandoff(version: EtcdVersion, seed: string): Scenario {
   const operator = new Operator(seed)
   operator.handOff()
   return toScenario('handoff', operator, version, seed)
+}
+
+export function generateOutage(version: EtcdVersion, seed: string): Scenario {
+  const operator = new Operator(seed)
+  operator.endureOutage()
+  return toScenario('outage', operator, version, seed)
 }
 
 function toScenario(
