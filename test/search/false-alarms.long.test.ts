@@ -26,6 +26,7 @@ function runCase(name: string, members?: readonly string[]): CaseResult {
 test.each([
   ['step-hangs-for-known-bug', 'removed-before-commit-spread'],
   ['moved-member-needs-snapshot', 'readdressed'],
+  ['voter-without-machine', 'off'],
   ['overdue-key-in-history', 'snapshot-drops-pending-write'],
   ['panic-at-each-restart', 'snapshot-installed-again'],
 ])('%s is attributed to %s', (name, exemptions) => {

@@ -105,9 +105,12 @@ const hasPermanentFault = (simulation: Simulation): boolean =>
  */
 export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): readonly Waiver[] {
   const { current } = simulation.world.membership
-  const { members, voters } = current
+  const { members, voters, voterIds } = current
   const required = [...new Set([...check.serving, ...voters])]
   const waivers = listWaivers(simulation, [...required, ...listUnhealthy(simulation)])
+  // A step may have added a voter at an address that no machine has.
+  if (voterIds.length > voters.length)
+    waivers.push({ machine: 'a voter without a machine', cause: 'off' })
   if (waivers.length === 0) return []
   const causeOf = (name = '') => waivers.find(({ machine }) => machine === name)?.cause
   const active = listActiveMembers(simulation)
