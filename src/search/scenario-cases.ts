@@ -57,7 +57,7 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from './strategies/every-step.ts'
-import { drawClusterFaults, drawPermanentFaults } from './strategies/random.ts'
+import { drawClusterFaults, drawLag, drawPermanentFaults } from './strategies/random.ts'
 import { drawPatientRequests, drawSequences } from './strategies/sequences.ts'
 
 export interface CaseOptions {
@@ -219,14 +219,15 @@ export class FaultCases implements Cases {
     // Under a workload, there is something for a fault to disturb at any time.
     const isBusy = workloads.some(({ config }) => !isAudit(config))
     const permanent = drawPermanentFaults(space, random)
-    const hasSequences = random.chance(isBusy ? 60 : 15) && permanent.length === 0
+    const placed = permanent.length > 0 ? permanent : drawLag(space, new Random(`lag ${this.seed}`))
+    const hasSequences = random.chance(isBusy ? 60 : 15) && placed.length === 0
     const sequences = hasSequences ? drawSequences(space, random) : []
     if (sequences.length > 0 && (space.options.max || random.chance(60))) return sequences
     const max = space.options.max ?? (isBusy ? 8 : 3)
     const faults = drawClusterFaults(
       { ...space, options: { ...space.options, max } },
       random,
-      permanent,
+      placed,
     )
     const requests = scenario.fuzz ? drawPatientRequests(space, random, faults) : []
     return [...sequences, ...faults.flat(), ...requests]

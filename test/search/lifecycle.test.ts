@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs'
 import { expect, test, vi } from 'vitest'
 import { minutes, seconds } from '../../src/base/time.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
+import { recordsOf } from '../../src/harness/engine/run-view.ts'
 import { observeBaseline } from '../../src/harness/verdict/baseline.ts'
+import { Simulation, type Step } from '../../src/index.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { Life, type Member } from '../../src/search/clusters/lifecycle/life.ts'
 import {
@@ -11,6 +13,7 @@ import {
   type Edit,
   edit,
   remove,
+  resolveDocument,
   set,
 } from '../../src/search/document.ts'
 import { toMicros } from '../../src/search/faults/space.ts'
@@ -86,6 +89,13 @@ longTest.each<[string, EtcdVersion, RegExp]>([
     '3.5',
     /"crash":"(m\d)".*"remove-member":"\1".*"boot":"\1"/,
   ],
+  ['promotes a learner under auth', '3.6', /"credentials".*"member promote[^}]*\}\}/],
+  ['adds a member by its host name', '3.7', /"bootstrap":"static".*example\.com.*"join"/],
+  [
+    'restarts a proxy',
+    '3.5',
+    /"machine":"(m\d)"[^}]*--proxy=on.*"crash":\[[^\]]*"\1"\],"duration"/,
+  ],
   ['starts a member of the cluster before a restore', '3.4', /snapshot restore.*"boot":"m\d"/],
   [
     'removes a member that is down',
@@ -96,6 +106,32 @@ longTest.each<[string, EtcdVersion, RegExp]>([
   const { document, members } = findLife(etcdVersion, pattern)
 
   expect(runGeneratedBaseline(document, {}, members).decision.failures).toEqual([])
+})
+
+longTest('a member keeps its port if the update of its peer URL has failed', () => {
+  const { document } = findLife('3.6', /"run":"member update[^}]*\},"as":"request/)
+  const update = document.input.steps?.find(
+    ({ etcdctl, as }) => as && /member update/.test(Object(etcdctl).run),
+  )
+  const at = update?.at ?? ''
+  const countMoves = (faults: readonly Step[]) => {
+    const steps = [...faults, ...(document.input.steps ?? [])].map((step) => ({
+      ...step,
+      'allow-failure': true,
+    }))
+    const simulation = Simulation.start(
+      resolveDocument(edit(document, [set(['steps'], steps), remove(['expect'])])),
+    )
+    simulation.runUntil(toMicros(at) + seconds(20))
+    return recordsOf(simulation, 'etcd.configured').filter(({ event }) =>
+      /:3\d{3}/.test(event.peerListen.join()),
+    ).length
+  }
+
+  expect(countMoves([])).toBeGreaterThan(0)
+  expect(
+    countMoves([{ at, 'drop-response': { from: Object(update?.etcdctl).to }, duration: '10s' }]),
+  ).toBe(0)
 })
 
 longTest('faults start during the last command of a life too', () => {
@@ -369,4 +405,10 @@ longTest('faults start after a bootstrap in which the operator edits the registr
 
   expect(starts.length).toBeGreaterThan(10)
   expect(starts).not.toContain(0)
+})
+
+test('generated traffic that can enable auth has credentials, which a replacement of a member needs', () => {
+  const { input } = generateScenario({ etcdVersion: '3.5', kinds: ['auth'] }, '1')
+
+  expect(input.credentials).toBe('root:secret')
 })

@@ -157,6 +157,9 @@ const ROOT = 'root'
 const USER = 'user'
 const ROLE = 'writer'
 const PASSWORD = 'secret'
+
+/** The name and password with which a workload creates the user root, and with which an audit logs in. */
+export const ROOT_CREDENTIALS = `${ROOT}:${PASSWORD}`
 const READ_WRITE = 2
 
 /**

@@ -245,7 +245,11 @@ export class ExpectationMonitor implements WorldSink {
     return this.tracked.map((tracked) => {
       const { expectation } = tracked
       const result = tracked.result ?? tracked.exceeded ?? tracked.change
-      if (result !== null) return markIfIdle(this.explainEmptyJournal(result), view, tracked)
+      if (result !== null) {
+        const explained = this.explainEmptyJournal(result)
+        // An idle assertion is of interest to the author of a scenario, and a generated one has none.
+        return view.scenario.fuzz ? explained : markIfIdle(explained, view, tracked)
+      }
       const failure = describeFailure(
         tracked,
         createEvaluation(view, expectation, this.aliases),

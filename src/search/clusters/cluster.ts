@@ -115,12 +115,13 @@ function drawOldCluster(random: Random, size: number): Cluster {
  *
  * Source: FoundationDB's simulation, which randomizes its "knobs" for each run.
  */
-const drawLimits = (random: Random): ScenarioInput['limits'] => ({
+export const drawLimits = (random: Random): ScenarioInput['limits'] => ({
   ...(random.chance(60) && { 'message-bytes': random.pick([1, 1, 1, 400]) }),
   ...(random.chance(50) && { 'inflight-messages': random.scaled(1, 8) }),
   ...(random.chance(50) && { 'watch-batch-revisions': random.scaled(2, 32) }),
   ...(random.chance(25) && { 'watchers-per-sync': random.between(2, 4) }),
   ...(random.chance(25) && { 'revokes-per-scan': random.between(2, 4) }),
+  ...(random.chance(75) && { 'pending-revokes': random.pick([1, 1, 2]) }),
   'watch-fragment-bytes': random.scaled(50, 800),
   'lease-checkpoint-seconds': 1,
 })

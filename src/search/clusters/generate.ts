@@ -13,6 +13,7 @@ import {
   hasV3Api,
   previousVersionOf,
 } from '../../base/version.ts'
+import { ROOT_CREDENTIALS } from '../../etcd/workload/admin.ts'
 import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { type Edit, set } from '../document.ts'
@@ -106,13 +107,17 @@ function generateTraffic(random: Random, version: EtcdVersion, mix: Mix) {
     shortLogsPercent: mix.auth || mix.alarm || mix.membership ? 40 : 25,
   })
   const { hosts, electionUs, formedAt } = cluster
-  const lengthUs = Math.max(hasExpiry(mix) ? seconds(2) : 0, random.between(10, 30) * electionUs)
+  // A lease has to be granted, expire on one leader and be renewed by the next.
+  const expiryUs = hasExpiry(mix) ? seconds(random.between(2, 8)) : 0
+  const lengthUs = Math.max(expiryUs, random.between(10, 30) * electionUs)
   const workload = drawWorkload(random, cluster, mix, lengthUs)
   const pause = formatDuration(toMicros(workload.pause) * BASELINE_PAUSE_FACTOR)
   const underFaults = [set(['steps', 0, 'workload', 'pause'], workload.pause)]
   const duration = formatDuration(formedAt + lengthUs + AUDIT_US)
   const input = {
     ...hosts,
+    // A fault that replaces a member has to log in.
+    ...(mix.auth && { credentials: ROOT_CREDENTIALS }),
     // A joiner exits if the member list changes while it starts.
     ...(mix.membership && { 'allow-etcd-failure': true }),
     // A short workload can end before split votes do, so only its audit has to succeed.

@@ -13,6 +13,7 @@ import type { Clients } from './profile.ts'
  *
  * - `partition` separates one member from the others, so its clients still reach it.
  * - `pause` freezes a machine, or only its applications. `kill` kills etcd, or the applications.
+ * - `slow-disk` may come with the `etcdctl defrag` that it slows.
  * - `crash` keeps or loses the writes that were not synced; the step says which.
  * - `expire history` may come with steps that keep a watcher away, and `expire auth-tokens` with a
  *   reset of a client's connections.
@@ -74,6 +75,11 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    * kill them.
    */
   readonly silencesHost?: true
+  /**
+   * True if the fault lets one member fall behind while the others work on. Such a fault matters if it
+   * outlasts several things that the cluster does, so `drawLag` places it.
+   */
+  readonly causesLag?: true
   readonly needsV3?: true
   /**
    * Set if the option `permanent` may leave the fault in place for ever. With `on-v3`, it leaves a
@@ -139,6 +145,32 @@ function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
     { 'reset-connections': hosts, after: formatDuration(endUs) },
   ]
 }
+
+/**
+ * Makes one kind of disk operation hang, or both kinds of fsync. An operation that begins in the first
+ * half of the duration takes as long as the second half.
+ */
+function stallDisk({ host, strength, duration }: FaultParameters): readonly Step[] {
+  const half = formatDuration(
+    ms(Math.ceil(requireDuration(duration as Duration, 'duration') / 2000)),
+  )
+  const file = byStrength(strength, STALLED_FILES)
+  return [
+    { 'slow-disk': { machine: host, by: half, ...(file !== 'both' && { file }) }, duration: half },
+    ...(file === 'defrag' ? [{ etcdctl: { run: 'defrag', to: host } }] : []),
+  ]
+}
+
+const STALLED_FILES = [
+  'snapshot',
+  'defrag',
+  'defrag',
+  'database',
+  'database',
+  'database',
+  'wal',
+  'both',
+] as const
 
 /** `expire lease-of` hits the holder of a lock up to this strength, and a waiter above it. */
 export const HOLDER_STRENGTH = 0.5
@@ -232,6 +264,15 @@ const CATALOGUE = defineFaults([
     create: ({ host, strength, duration }) => [
       { 'slow-disk': { machine: host, by: toDelay(strength) }, duration },
     ],
+  },
+  {
+    kind: 'slow-disk',
+    on: 'etcd',
+    weight: 0.25,
+    needsV3: true,
+    causesLag: true,
+    defaultFor: ['scenario'],
+    create: stallDisk,
   },
   {
     kind: 'delay-response',

@@ -283,19 +283,22 @@ export const hasV3 = ({ options }: FaultSpace): boolean =>
 
 export const lastsForever = ({ duration }: Step): boolean => duration === FOREVER
 
-/** Returns the latest time at which one of the steps can end. */
+/** Returns the latest time at which one of the steps can end. The last slow fsync outlasts its step. */
 export const endOfSteps = (steps: readonly Step[]): Micros =>
-  steps.reduce(
-    (latest, { at, within, after, duration }) =>
-      Math.max(latest, toMicros(at) + toMicros(within) + toMicros(after) + toMicros(duration)),
-    0,
-  )
+  steps.reduce((latest, { at, within, after, duration, 'slow-disk': disk }) => {
+    const parts = [at, within, after, duration, disk?.by]
+    return Math.max(
+      latest,
+      parts.reduce((sum: Micros, part) => sum + toMicros(part), 0),
+    )
+  }, 0)
 
-/** Returns the cluster's profile, limited to the period in which the options let a fault start. */
-export function selectPeriod({ cluster, options }: FaultSpace) {
+/** Returns the cluster's profile, limited to the period in which the options and the arguments let a fault start. */
+export function selectPeriod({ cluster, options }: FaultSpace, earliest = 0, latest = Infinity) {
   const whole = assertDefined(cluster, 'the subject has a baseline')
-  const { afterUs: from, withinUs, maxDurationUs } = readTimes(options)
-  const until = Math.max(from, Math.min(withinUs, whole.lengthUs))
+  const { afterUs, withinUs, maxDurationUs } = readTimes(options)
+  const from = Math.max(afterUs, earliest)
+  const until = Math.max(from, Math.min(withinUs, whole.lengthUs, latest))
   const points = whole.points.filter(({ at }) => at >= from && at <= until)
   return { ...whole, points, from, until, maxDurationUs }
 }

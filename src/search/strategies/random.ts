@@ -8,6 +8,7 @@ import type { FaultSpec } from '../faults/catalogue.ts'
 import type { InjectionPoint } from '../faults/cluster-profile.ts'
 import {
   createSteps,
+  endOfSteps,
   type FaultSpace,
   hasV3,
   type Start,
@@ -40,24 +41,26 @@ const LONG_FAULT_US = seconds(24)
  * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
  * use all of them.
  *
- * @param permanent Faults from `drawPermanentFaults`, which count towards the maximum.
+ * @param placed Faults from `drawPermanentFaults` or `drawLag`, which count towards the maximum.
  */
 export function drawClusterFaults(
   space: FaultSpace,
   random: Random,
-  permanent: readonly TimedFault[] = [],
+  placed: readonly TimedFault[] = [],
 ): FaultList {
   const { max = 3 } = space.options
-  const period = selectPeriod(space)
-  const specs = [...new Set(space.choices.map(({ spec }) => spec))]
+  // What a member has missed matters once something else happens to it or to its peers.
+  const lag = placed.find(({ spec }) => spec.causesLag)
+  const period = lag ? selectPeriod(space, lag.at, endOfSteps(lag.steps)) : selectPeriod(space)
+  const specs = [...new Set(space.choices.flatMap(({ spec }) => (spec.causesLag ? [] : spec)))]
   const basic = specs.filter(({ atStep, on }) => atStep !== undefined || on === 'registrant')
   const mix = [
     ...random.shuffle(basic).slice(0, 2),
     ...random.shuffle(specs).slice(0, random.between(1, 2)),
   ]
   const groups = groupPoints(period.points)
-  const faults = [...permanent]
-  for (let count = random.between(1, max); count > permanent.length; count -= 1) {
+  const faults = [...placed]
+  for (let count = random.between(1, max); count > placed.length; count -= 1) {
     const spec = random.pick(mix)
     const start = drawStart(random, period, groups, faults.at(-1)?.at)
     const isLong = period.hasDiscovery && random.chance(50)
@@ -65,7 +68,7 @@ export function drawClusterFaults(
       ? [seconds(2), LONG_FAULT_US]
       : [period.electionUs / (spec.stopsEtcd ? 8 : 2), 12 * period.electionUs]
     const durationUs = Math.min(random.duration(minUs, maxUs), period.maxDurationUs)
-    const host = toPresentHost(space, drawHost(random, space, spec, start), start.at)
+    const host = toPresentHost(space, drawHost(random, space, spec, start, lag), start.at)
     const steps = startSteps(
       start,
       createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs),
@@ -74,6 +77,43 @@ export function drawClusterFaults(
   }
   const sorted = limitMemberChanges(faults).sort((a, b) => a.at - b.at)
   return keepQuorum(space, sorted).map(({ steps }) => steps)
+}
+
+/** The percentage of the runs without permanent faults in which a member lags. */
+const LAG_PERCENT = 40
+
+/** The longest such fault, in election timeouts. It spans several commands of an operator. */
+const MAX_LAG_ELECTIONS = 192
+
+/** The alias of a leader that lags, by which later faults find it after an election. */
+const SLOW_LEADER = 'slow-leader'
+
+/** Draws a fault that keeps one member behind for a long part of the run. Most runs have none. */
+export function drawLag(space: FaultSpace, random: Random): readonly TimedFault[] {
+  const choices = space.choices.filter(({ spec }) => spec.causesLag)
+  if (choices.length === 0 || !random.chance(LAG_PERCENT)) return []
+  const { from, until, electionUs, maxDurationUs } = selectPeriod(space)
+  const { spec, host: machine } = random.pick(choices)
+  const at = from + ms(random.between(0, Math.floor((until - from) / 1500)))
+  const longestUs = Math.min(MAX_LAG_ELECTIONS * electionUs, 2 * (until - at))
+  const durationUs = Math.min(random.duration(longestUs / 3, longestUs), maxDurationUs)
+  const host = random.chance(30) ? 'leader' : toPresentHost(space, machine, at)
+  const [first, ...others] = createSteps(
+    space,
+    { spec, host },
+    random.between(1, 100) / 100,
+    durationUs,
+  )
+  const fault = {
+    spec,
+    host,
+    at,
+    steps: startSteps({ at }, [
+      { ...first, ...(host === 'leader' && { as: SLOW_LEADER }) },
+      ...others,
+    ]),
+  }
+  return keepQuorum(space, [fault])
 }
 
 /** The percentage of the runs that get faults that never end, if the options and the cluster allow them. */
@@ -153,12 +193,14 @@ function drawHost(
   { choices, cluster }: FaultSpace,
   spec: FaultSpec,
   { when }: Start,
+  lag: TimedFault | undefined,
 ): string {
   const { host } = random.pick(choices.filter((choice) => choice.spec === spec))
   // The step that restarts etcd on a bare machine has to name that machine.
   const needsName = spec.isIrreversible || (spec.stopsEtcd && cluster?.bareMachines.length !== 0)
   if (needsName || !['network', 'machine', 'etcd', 'registrant', 'resolver'].includes(spec.on))
     return host
+  if (lag !== undefined && random.chance(50)) return lag.host === 'leader' ? SLOW_LEADER : lag.host
   if (when !== undefined && random.chance(80)) return EVENT_MACHINE
   return random.pick([host, host, host, 'leader', 'leader', 'follower'])
 }

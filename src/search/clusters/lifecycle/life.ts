@@ -41,6 +41,16 @@ export interface FormerMember {
   isOn: boolean
 }
 
+/** A machine that forwards the v2 API to the members. */
+export interface V2Proxy {
+  readonly machine: string
+  /** The members that served when it started. It stays in touch with the cluster through any of them. */
+  readonly contacts: readonly Member[]
+}
+
+/** A machine that does not exist, and has no host name. */
+export const NO_MACHINE = 'm99'
+
 export const MINUTE = 60
 export const HOUR = 60 * MINUTE
 export const DAY = 24 * HOUR
@@ -50,6 +60,9 @@ export const BOOT = 3
 
 /** The seconds in which a cluster elects a leader, also after split votes. */
 export const ELECTION = 10
+
+/** The time within which the first half of a change ends. */
+const MAX_FIRST_HALF = '30s'
 
 export const formatSeconds = (time: number): string => formatDuration(ms(Math.round(1000 * time)))
 
@@ -67,6 +80,7 @@ export class Life {
   formerMembers: readonly FormerMember[] = []
   /** The machine of etcd 0.4 that waits for a free place. With two, either could take it. */
   standby: string | undefined
+  proxy: V2Proxy | undefined
   /** The keys that every running member must have. */
   data: Record<string, string> = {}
   /** When the running members were last found to agree. */
@@ -83,6 +97,8 @@ export class Life {
   private readonly peerPorts = new Map<string, number>()
   /** The machines on which the current command makes etcd fail. */
   private readonly failing = new Set<string>()
+  /** The success for which the rest of the current command waits, and when it began to wait. */
+  private precondition: { readonly at: number; readonly when: EventPattern } | undefined
   private commandStart = 0
   private writeCount = 0
 
@@ -169,17 +185,21 @@ export class Life {
     this.peerPorts.set(machine, 3000 + this.steps.length)
   }
 
-  peerUrl(machine: string): string {
+  listenPeerUrl(machine: string): string {
     const { peerScheme, peerPort } = this.setup
     return `${peerScheme}://${addressOf(machine)}:${this.peerPorts.get(machine) ?? peerPort}`
   }
 
-  /** Returns the peer URL in the member list, which has host names after a bootstrap by DNS. */
-  listedUrl(machine: string): string {
-    const isNamed =
-      this.setup.method === 'dns' && this.initialMembers.some((one) => one.machine === machine)
-    const url = this.peerUrl(machine)
-    return isNamed ? url.replace(addressOf(machine), `${machine}.example.com`) : url
+  /** Returns the peer URL that a machine advertises, and that the member list has. */
+  peerUrl(machine: string): string {
+    const url = this.listenPeerUrl(machine)
+    const isNamed = this.setup.hasNames && machine !== NO_MACHINE
+    return isNamed ? url.replace(addressOf(machine), hostNameOf(machine)) : url
+  }
+
+  /** The value of `--initial-cluster` that lists the members. */
+  get initialCluster(): string {
+    return this.listed.map((name) => `${name}=${this.peerUrl(name)}`).join()
   }
 
   clientUrl(machine: string): string {
@@ -190,7 +210,12 @@ export class Life {
   flagsOf(machine: string, ...more: readonly string[]): string[] {
     const [peerUrl, clientUrl] = [this.peerUrl(machine), this.clientUrl(machine)]
     const own = this.setup.hasV3Api
-      ? staticMemberFlags({ name: machine, peerUrl, clientUrl })
+      ? staticMemberFlags({
+          name: machine,
+          peerUrl,
+          clientUrl,
+          listenPeerUrl: this.listenPeerUrl(machine),
+        })
       : [
           `-name=${machine}`,
           '-data-dir=/var/lib/etcd',
@@ -207,8 +232,27 @@ export class Life {
 
   /** Adds a step, and then lets time pass. */
   do(step: Step, length = 0): void {
-    this.steps.push({ at: formatSeconds(this.now), ...step })
+    const { at = this.now, when } = this.precondition ?? {}
+    const trigger = when && { when, within: MAX_FIRST_HALF, after: formatSeconds(this.now - at) }
+    this.steps.push({ at: formatSeconds(at), ...trigger, ...step })
     this.wait(length)
+  }
+
+  /**
+   * Adds the first half of a change. The later steps of the command take place only if it succeeds,
+   * which it may not under faults.
+   * @param success The event that shows that.
+   */
+  begin(step: Step, success: EventPattern, length = 0.2): void {
+    const at = this.now
+    this.do(step, length)
+    this.precondition = { at, when: success }
+  }
+
+  /** Adds an etcdctl command as the first half of a change. */
+  beginWithEtcdctl(run: string, to = this.anyServer()): void {
+    const as = `request-${this.steps.length + 1}`
+    this.begin({ etcdctl: { run, to }, as }, { kind: 'etcdctl.exited', id: as, code: 0 })
   }
 
   /** Adds a request, and expects its result after `length`. */
@@ -251,6 +295,7 @@ export class Life {
 
   /** Ends a command. With a quorum, every running member must have the member list, a new write and all earlier ones. */
   settle(writes = true): void {
+    this.precondition = undefined
     if (this.hasQuorum && writes) {
       this.writeCount += 1
       const [key, value] = [`/k${this.writeCount}`, 'v']
@@ -258,6 +303,7 @@ export class Life {
       this.do({ put: { key, value, to: this.anyServer() } }, 0.5)
       this.expect({ members: this.listed, store: { ...this.data }, on: this.running })
       this.settledAt = this.now
+      this.useProxy()
       for (const member of this.members)
         if (member.state === 'running') member.settled = { at: this.now, members: this.members }
     }
@@ -278,6 +324,21 @@ export class Life {
     this.commandStart = this.now
   }
 
+  /** A proxy forwards a write unless it is read-only. It may choose a former member, which never answers. */
+  private useProxy(): void {
+    const isKnown = (member: Member) => isServing(member) && this.proxy?.contacts.includes(member)
+    if (!this.proxy || !this.members.some(isKnown) || this.formerMembers.some(({ isOn }) => isOn))
+      return
+    const url = `${this.clientUrl(this.proxy.machine)}/v2/keys/missing`
+    // A connection from before a member's power loss would fail the request.
+    this.do({ 'reset-connections': this.proxy.machine, 'allow-failure': true }, 0.1)
+    // It tries the members in turn, and waits a second for each that is off.
+    const length = 1 + this.members.length - this.running.length + this.formerMembers.length
+    const status = this.setup.proxyMode === 'readonly' ? 501 : 404
+    const timeout = formatSeconds(length)
+    this.request({ curl: { url, method: 'DELETE', timeout } }, { status }, length)
+  }
+
   /** The key of the latest write that every running member has, if the model knows of one. */
   get latestKey(): string | undefined {
     return Object.keys(this.data).at(-1)
@@ -288,3 +349,5 @@ export const isServing = ({ isLearner, state }: Member): boolean =>
   !isLearner && state === 'running'
 
 const addressOf = (machine: string): string => `10.10.10.${machine.slice(1)}`
+
+export const hostNameOf = (machine: string): string => `${machine}.example.com`

@@ -9,6 +9,7 @@
 import { Random } from '../../../base/random.ts'
 import { seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { ROOT_CREDENTIALS } from '../../../etcd/workload/admin.ts'
 import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
@@ -27,20 +28,23 @@ import {
   DAY,
   ELECTION,
   formatSeconds,
+  hostNameOf,
   isServing,
   Life,
   type Member,
   MINUTE,
+  NO_MACHINE,
 } from './life.ts'
 import {
   CHANGES,
+  enableAuth,
   fillLog,
   forceNewCluster,
   INCIDENTS,
   start,
   tryRefusedChanges,
 } from './operator.ts'
-import { OUTSIDERS } from './outsiders.ts'
+import { OUTSIDERS, startProxy } from './outsiders.ts'
 import { drawSetup, SPARE_TOKEN } from './setup.ts'
 
 /** The seconds in which a settled cluster passes an audit. */
@@ -74,14 +78,16 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
     for (const [index, turn] of turns.entries()) if (kept.includes(index + 1)) take(life, turn)
     regainQuorum(life)
     life.settle()
-    life.do({ audit: true }, AUDIT)
-    const { size, method, flags, hasToken, discovery, snapshotCount } = setup
+    life.do({ audit: setup.hasAuth ? { mix: { auth: 1 } } : true }, AUDIT)
+    const { size, method, flags, hasToken, discovery, limits } = setup
     const spares = life.machineCount - size
     const input: ScenarioInput = {
       'etcd-version': version,
       ...(hasToken && { discovery }),
       cluster: { size, bootstrap: method, 'boot-at': bootAt.map(formatSeconds), spares, flags },
-      ...(snapshotCount && { limits: { 'catch-up-entries': 2 } }),
+      ...(setup.hasNames && { machines: nameHosts(life.machineCount, new Life(random, setup)) }),
+      ...(setup.hasAuth && { credentials: ROOT_CREDENTIALS }),
+      ...(limits && { limits }),
       steps: life.steps,
       expect: life.expectations,
       duration: formatSeconds(life.now + ELECTION),
@@ -92,6 +98,24 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
   }
   const all = [...Array(turns.length + 1).keys()]
   return { ...rewrite(all), faultsFrom, life: { turns: all, rewrite } }
+}
+
+/** Gives each machine a host name, and makes it advertise that. @param unchanged A life without commands. */
+function nameHosts(count: number, unchanged: Life): ScenarioInput['machines'] {
+  const { method, size } = unchanged.setup
+  return nameMachines(count).map((name, index) => ({
+    name,
+    // A bootstrap by DNS names the machines itself.
+    ...(method !== 'dns' && { names: [hostNameOf(name)] }),
+    etcd: {
+      flags: [
+        `--initial-advertise-peer-urls=${unchanged.peerUrl(name)}`,
+        ...(method === 'static' && index < size
+          ? [`--initial-cluster=${unchanged.initialCluster}`]
+          : []),
+      ],
+    },
+  }))
 }
 
 const drawSeed = (random: Random): string => `life ${random.between(0, 2 ** 30)}`
@@ -208,6 +232,8 @@ function bootstrap(life: Life, isDisturbed: boolean) {
     life.expect({ registry: [...members] })
     for (const machine of members) startRegistration(life, machine)
   }
+  if (setup.hasAuth) enableAuth(life)
+  if (setup.proxyMode) startProxy(life)
   life.settle()
   return { bootAt, toleratesFaults }
 }
@@ -249,7 +275,7 @@ function registerAgain(life: Life): void {
     `/_etcd/registry/${token}/members/${'f'.repeat(16)}`,
   ]
   life.do({ crash: 'm1' }, BOOT)
-  life.do({ etcdctl: `${endpoints} put ${key} surplus=${life.peerUrl('m99')}` }, 1)
+  life.do({ etcdctl: `${endpoints} put ${key} surplus=${life.peerUrl(NO_MACHINE)}` }, 1)
   life.do({ boot: 'm1' }, BOOT)
   life.do({ etcdctl: `${endpoints} del ${key}` })
 }
@@ -266,9 +292,9 @@ const idle: Command = {
   write(life) {
     const { random, setup, now: start } = life
     const isV2 = !setup.hasV3Api || (setup.hasV2Api && random.chance(50))
-    // Idle time is costly while a member is missing, or if etcd 3.x has a v2 key with a TTL, for which it
+    // Idle time is costly while a member is missing or a proxy polls, or if etcd 3.x has a v2 key with a TTL, for which it
     // appends two entries a second.
-    const isCostly = !life.isWhole || (isV2 && setup.hasV3Api)
+    const isCostly = !life.isWhole || life.proxy || (isV2 && setup.hasV3Api)
     const length = random.pick(isCostly ? [0, 0, MINUTE] : [0, 2 * MINUTE, 8 * DAY])
     const keys = [1, 2, 3].map((index) => ({ key: `/ttl${index}`, ttl: length + 3 + 3 * index }))
     const put = (key: string, ttl?: number) =>
@@ -300,13 +326,16 @@ const idle: Command = {
   },
 }
 
-/** Members with a log need no discovery service, and those of etcd 3.x never contact it again. */
+/** A proxy, and members with a log, need no discovery service, and those of etcd 3.x never contact it again. */
 const restart: Command = {
   write(life) {
     if (life.random.chance(65)) fillLog(life)
     const { random, setup, running, now: start } = life
     const count = random.chance(70) ? running.length : random.between(1, running.length)
-    const machines = random.shuffle(running).slice(0, count)
+    // After a fallback, the data directory is that of both a member and a proxy, and unusable.
+    const proxy =
+      life.proxy && setup.proxyMode !== 'off' && random.chance(50) ? [life.proxy.machine] : []
+    const machines = [...random.shuffle(running).slice(0, count), ...proxy]
     // A process of etcd 0.4 that starts without the service never refreshes its registration.
     if (setup.hasToken && random.chance(50)) {
       life.do({ discovery: 'refusing', duration: '15s' })

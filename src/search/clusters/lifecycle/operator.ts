@@ -5,8 +5,17 @@
 // Source: etcd v3.6, "Runtime reconfiguration", "Learner" and "Disaster recovery".
 
 import { isMajority } from '../../../base/majority.ts'
+import { ROOT_CREDENTIALS } from '../../../etcd/workload/admin.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
-import { BOOT, type Command, ELECTION, isServing, type Life, type Member } from './life.ts'
+import {
+  BOOT,
+  type Command,
+  ELECTION,
+  isServing,
+  type Life,
+  type Member,
+  NO_MACHINE,
+} from './life.ts'
 
 /** The seconds for which a peer must be connected before `--strict-reconfig-check` counts it, and a margin. */
 const CONNECTED = 6
@@ -66,7 +75,7 @@ export const tryRefusedChanges: Command = {
   write(life) {
     const refusals = [
       ...[false, true].map((isLearner) => ({
-        command: formatAdd(life, 'm99', isLearner),
+        command: formatAdd(life, NO_MACHINE, isLearner),
         error: predictAdd(life, isLearner),
       })),
       ...life.members.map((member) => ({
@@ -85,10 +94,10 @@ export function fillLog(life: Life): void {
     life.do({ put: { key: '/filler', to: life.anyServer() } }, 0.1)
 }
 
-export const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
+const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
 
 /** Runs `join` for a member that the model already has. */
-export function join(life: Life, machine: string, isLearner = false): void {
+function join(life: Life, machine: string, isLearner = false): void {
   // It asks each peer for the member list and for its version, and waits for those that are off.
   const waits = 10 * (life.members.length - life.running.length)
   // If it is needed for the quorum, its first request to each running peer times out.
@@ -100,7 +109,7 @@ export function join(life: Life, machine: string, isLearner = false): void {
   life.forgetFormer(machine)
 }
 
-/** Adds a member on a new machine or on that of a former member, and starts it or not. */
+/** Adds a member on a new machine, or on that of a former member or a proxy, and starts it or not. */
 const add = (isLearner: boolean): Command => ({
   applies: (life) => canGrow(life) && predictAdd(life, isLearner) === undefined,
   // Whether a voter may be added depends on each of the others.
@@ -111,7 +120,12 @@ const add = (isLearner: boolean): Command => ({
     const former = life.formerMembers.flatMap(({ member: { machine }, isOn }) =>
       listed.includes(machine) || (isOn && !starts) ? [] : machine,
     )
-    const machine = former.length > 0 && random.chance(60) ? random.pick(former) : life.newMachine()
+    const used = [
+      ...former,
+      ...(life.proxy && starts && random.chance(30) ? [life.proxy.machine] : []),
+    ]
+    const machine = used.length > 0 && random.chance(60) ? random.pick(used) : life.newMachine()
+    if (machine === life.proxy?.machine) life.proxy = undefined
     reconnect(life)
     if (starts) {
       life.addMember(machine, { isLearner })
@@ -150,7 +164,7 @@ export const start: Command = {
     if (triesAdd) {
       // The member counts only once it has been connected for a while.
       life.do({ 'reset-connections': machine }, 1)
-      life.expectRejection(formatAdd(life, 'm99'), error, life.anyServer(machine))
+      life.expectRejection(formatAdd(life, NO_MACHINE), error, life.anyServer(machine))
     }
     life.wait(hadQuorum ? ELECTION : 2 * ELECTION)
   },
@@ -166,20 +180,28 @@ const stop: Command = {
   },
 }
 
+/** Returns the member that gets a promotion. In some releases, a follower forwards one without the auth token. */
+const choosePromoter = (life: Life): string =>
+  life.setup.hasAuth && !life.setup.forwardsPromotionToken ? 'leader' : life.anyServer()
+
 /** A learner serves only serializable reads, cannot lead, and is promoted once it has caught up. */
 const promote: Command = {
   applies: ({ latestKey }) => latestKey !== undefined,
   // Whether a learner that is down lags too much depends on the length of the log.
   isAbout: (_, { isLearner, state }) => isLearner && (state === 'running' || state === 'unstarted'),
   write(life, member) {
-    const { random, latestKey: key = '', now: start } = life
+    const { random, setup, latestKey: key = '', now: start } = life
     const { machine } = member
     const run = `member promote $${machine}`
+    const to = choosePromoter(life)
+    const needsLeader = to === 'leader'
     if (member.state === 'unstarted') {
-      life.expectRejection(run, 'in sync with leader')
+      life.expectRejection(run, 'in sync with leader', to)
       return
     }
-    life.request({ get: { key, serializable: true, to: machine } }, { value: 'v' })
+    // A learner lets nobody log in.
+    if (!setup.hasAuth)
+      life.request({ get: { key, serializable: true, to: machine } }, { value: 'v' })
     life.expectRejection('put a 1', 'rpc not supported for learner', machine)
     life.expectRejection(`move-leader $${machine}`, 'bad leader transferee', 'leader')
     const lag = random.pick([0, 0, 2, 8, 24])
@@ -188,12 +210,13 @@ const promote: Command = {
       life.do({ pause: machine, duration: '1s' })
       for (let index = 0; index < lag; index += 1)
         life.do({ put: { key: '/filler', to: life.anyServer() } }, 0.6 / lag)
-      life.do({ etcdctl: { run, to: life.anyServer() }, 'allow-failure': true }, 3)
+      life.do({ etcdctl: { run, to }, 'allow-failure': true }, 3)
     }
     // A learner that has just lost power has not fallen behind, and does not hear of its promotion.
     const isLost = lag === 0 && random.chance(50)
     if (isLost) life.do({ crash: machine }, 0.1)
-    if (lag === 0 && random.chance(50)) runEtcdctl(life, run)
+    if (lag === 0 && (needsLeader || random.chance(50))) runEtcdctl(life, run, to)
+    else if (needsLeader) life.do({ etcdctl: { run, to }, 'allow-failure': true }, 0.5)
     else life.do({ promote: machine }, 0.5)
     life.expectSince(start, { event: { kind: 'member.promoted' } })
     member.isLearner = false
@@ -209,11 +232,15 @@ const update: Command = {
     const { machine } = member
     const moves = member.state === 'running' && life.random.chance(70)
     if (moves) life.movePeerPort(machine)
-    const url = moves ? life.peerUrl(machine) : life.listedUrl(machine)
-    if (life.setup.hasV2Api && life.random.chance(40))
-      life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
-    else runEtcdctl(life, `member update $${machine} --peer-urls=${url}`)
-    if (!moves) return
+    const url = life.peerUrl(machine)
+    const run = `member update $${machine} --peer-urls=${url}`
+    if (!moves) {
+      if (life.setup.hasV2Api && life.random.chance(60))
+        life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
+      else runEtcdctl(life, run)
+      return
+    }
+    life.beginWithEtcdctl(run)
     // If a fault has kept the machine from joining, it must not bootstrap a cluster of its own.
     const flags = life.flagsOf(machine, '--initial-cluster-state=existing')
     life.do({ reboot: { machine, etcd: { flags } } }, BOOT + 2 * ELECTION)
@@ -238,11 +265,14 @@ const remove: Command = {
     reconnect(life)
     const [start, to] = [life.now, life.anyServer(machine)]
     const url = `${life.clientUrl(to)}/v2/members/$${machine}`
-    if (setup.hasV2Api && random.chance(30))
-      life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
-    else if (random.chance(40)) runEtcdctl(life, `member remove $${machine}`, to)
-    else life.do({ 'remove-member': machine })
     const staysOn = state === 'running' && random.chance(50)
+    // A machine is powered off only once the step has seen that its member is gone.
+    if (state === 'running' && !staysOn)
+      life.begin({ 'remove-member': machine }, { kind: 'member-change.finished', machine }, 0)
+    else if (setup.hasV2Api && random.chance(40))
+      life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
+    else if (random.chance(60)) runEtcdctl(life, `member remove $${machine}`, to)
+    else life.do({ 'remove-member': machine })
     life.retire(member, staysOn)
     if (state !== 'running') {
       life.wait(1)
@@ -331,7 +361,7 @@ const restore: Command = {
     const { machine } = member
     const url = life.peerUrl(machine)
     const compacts = life.random.chance(50)
-    runEtcdctl(life, 'snapshot save backup.db', machine)
+    life.beginWithEtcdctl('snapshot save backup.db', machine)
     loseOthers(life, member)
     life.do({ crash: { machine, disk: 'wiped' } }, 1)
     // With `--version`, etcd exits without creating the data directory that the restore needs to create.
@@ -396,7 +426,7 @@ const sendInvalidRequests: Command = {
   isAbout: ({ serving }, member) => isServing(member) && serving.length > 1,
   write(life, { machine }) {
     reconnect(life)
-    const [taken, free] = [life.listedUrl(life.anyServer(machine)), life.peerUrl('m99')]
+    const [taken, free] = [life.peerUrl(life.anyServer(machine)), life.peerUrl(NO_MACHINE)]
     const addError = predictAdd(life, false)
     life.expectRejection(
       `member add other --peer-urls=${free},${taken}`,
@@ -406,11 +436,15 @@ const sendInvalidRequests: Command = {
       `member update $${machine} --peer-urls=${taken}`,
       'Peer URLs already exists',
     )
-    runEtcdctl(life, `member update $${machine} --peer-urls=${life.listedUrl(machine)}`)
-    life.expectRejection(`member promote $${machine}`, 'can only promote a learner member')
+    runEtcdctl(life, `member update $${machine} --peer-urls=${life.peerUrl(machine)}`)
+    life.expectRejection(
+      `member promote $${machine}`,
+      'can only promote a learner member',
+      choosePromoter(life),
+    )
     const removal = life.isWhole ? ['remove abc'] : []
     for (const command of [...removal, 'promote abc', `update abc --peer-urls=${free}`])
-      life.expectRejection(`member ${command}`, 'member not found')
+      life.expectRejection(`member ${command}`, 'member not found', choosePromoter(life))
     if (!life.setup.hasV2Api) return
     for (const [status, ...call] of [
       [200, 'GET', ''],
@@ -443,6 +477,16 @@ const stopLeader: Command = {
     life.expectSince(start, { event: { kind: 'machine.powered-off' } })
     life.wait(BOOT + ELECTION)
   },
+}
+
+export function enableAuth(life: Life): void {
+  for (const command of [
+    `user add ${ROOT_CREDENTIALS}`,
+    'role add root',
+    'user grant-role root root',
+    'auth enable',
+  ])
+    runEtcdctl(life, command)
 }
 
 /** The changes, which a run may repeat. A learner is added twice as often, because it has more states. */

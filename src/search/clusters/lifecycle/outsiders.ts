@@ -4,8 +4,8 @@
 // Source: Flatcar, "Cluster discovery"; etcd v3.5, "Clustering guide" and "Discovery service protocol".
 
 import { nameMachines } from '../../../harness/scenario/resolve/cluster.ts'
-import { BOOT, type Command, ELECTION, formatSeconds, type Life, MINUTE } from './life.ts'
-import { canGrow, formatAdd, join, reconnect, runEtcdctl } from './operator.ts'
+import { BOOT, type Command, ELECTION, formatSeconds, type Life, NO_MACHINE } from './life.ts'
+import { formatAdd, reconnect, runEtcdctl } from './operator.ts'
 import { SPARE_TOKEN } from './setup.ts'
 
 const bootWith = (life: Life, machine: string, flags: readonly string[], length = BOOT + 1): void =>
@@ -22,9 +22,6 @@ function failToStart(life: Life, machine: string, flags: readonly string[], erro
   erase(life, machine)
 }
 
-const listMembers = (life: Life): string =>
-  life.listed.map((name) => `${name}=${life.listedUrl(name)}`).join()
-
 /** A full token admits no other machine, even if all the members are down. */
 const bootSurplus: Command = {
   applies: ({ setup }) => setup.hasToken,
@@ -39,51 +36,17 @@ const bootSurplus: Command = {
   },
 }
 
-/** A proxy forwards to any running member, remembers the cluster, and can be replaced by a member. */
-const runProxy: Command = {
-  applies: ({ setup, isWhole }) => setup.hasProxy && isWhole,
-  write(life) {
-    const { random, setup, now: start } = life
-    const proxy = life.newMachine()
-    const usesToken =
-      setup.hasToken && life.initialMembers.length === setup.size && random.chance(65)
-    const contact = life.anyServer()
-    const cluster = usesToken
-      ? setup.tokenFlags()
-      : [`--initial-cluster=${contact}=${life.listedUrl(contact)}`]
-    // Without the flag, a machine becomes a proxy because the token is full.
-    const mode = random.pick(usesToken ? ['off', 'on'] : ['on', 'readonly'])
-    const useProxy = () => {
-      const put = { key: `/via-${life.steps.length}`, to: proxy, api: 'v2' } as const
-      life.request({ put }, { status: mode === 'readonly' ? 501 : 201 }, 2)
-      life.request({ get: { key: '/', to: proxy, api: 'v2' } }, { status: 200 }, 2)
-    }
-    bootWith(life, proxy, [...cluster, `--proxy=${mode}`])
-    life.expectSince(start, { event: { kind: 'proxy.started', machine: proxy } })
-    useProxy()
-    // After a fallback, the data directory is that of both a member and a proxy, and unusable.
-    if (mode !== 'off') {
-      if (usesToken) life.do({ discovery: 'refusing', duration: formatSeconds(ELECTION) })
-      life.do({ reboot: proxy }, BOOT + 1)
-      useProxy()
-    }
-    if (life.members.length > 2) {
-      life.do({ stop: contact }, 2)
-      useProxy()
-      // The proxy fetches the member list every 30 s.
-      life.wait(35)
-      useProxy()
-      life.do({ boot: contact }, BOOT + ELECTION)
-    }
-    // If no member answers a fetch of the member list, the proxy keeps trying.
-    life.do({ stop: life.running, duration: '1m' }, MINUTE + BOOT + 4 * ELECTION)
-    useProxy()
-    if (canGrow(life) && random.chance(50)) {
-      reconnect(life)
-      life.addMember(proxy)
-      join(life, proxy)
-    } else life.do({ crash: proxy }, 3)
-  },
+/** Starts the proxy of `Setup.proxyMode`, which finds the cluster through the token or through one member. */
+export function startProxy(life: Life): void {
+  const { random, setup, members, now: start } = life
+  const [machine, contact] = [life.newMachine(), life.anyServer()]
+  const usesToken = setup.proxyMode === 'off' || (setup.hasToken && random.chance(65))
+  const cluster = usesToken
+    ? setup.tokenFlags()
+    : [`--initial-cluster=${contact}=${life.peerUrl(contact)}`]
+  bootWith(life, machine, [...cluster, `--proxy=${setup.proxyMode}`])
+  life.expectSince(start, { event: { kind: 'proxy.started', machine } })
+  life.proxy = { machine, contacts: members }
 }
 
 /** etcd refuses settings that contradict each other or the running cluster. */
@@ -91,7 +54,7 @@ const misconfigure: Command = {
   applies: ({ isWhole }) => isWhole,
   write(life) {
     const machine = life.newMachine()
-    const [own, other] = [life.peerUrl(machine), life.peerUrl('m99')]
+    const [own, other] = [life.peerUrl(machine), life.peerUrl(NO_MACHINE)]
     const list = (...entries: string[]) => `--initial-cluster=${entries.join()}`
     const [self, existing] = [`${machine}=${own}`, '--initial-cluster-state=existing']
     const member = life.anyServer()
@@ -114,15 +77,15 @@ const misconfigure: Command = {
       // The first peer does not answer, so the member list must come from the second.
       [
         'error validating peerURLs',
-        list(self, `other=${closed}`, `${member}=${life.listedUrl(member)}`),
+        list(self, `other=${closed}`, `${member}=${life.peerUrl(member)}`),
         existing,
       ],
-      ['member count is unequal', list(self, listMembers(life)), existing],
+      ['member count is unequal', list(self, life.initialCluster), existing],
       ['cannot assign requested address', list(self), `--listen-peer-urls=${other}`],
       [
         'address already in use',
         list(self),
-        `--listen-client-urls=${own.replace('https', 'http')}`,
+        `--listen-client-urls=${life.listenPeerUrl(machine).replace('https', 'http')}`,
       ],
       ['error parsing CompactionRetention', list(self), '--auto-compaction-retention=soon'],
       ['invalid auth options', list(self), '--auth-token=unknown'],
@@ -136,7 +99,7 @@ const misconfigure: Command = {
         ? [
             [
               'no match found for existing member',
-              list(listMembers(life).replace(`${member}=${life.listedUrl(member)}`, self)),
+              list(life.initialCluster.replace(`${member}=${life.peerUrl(member)}`, self)),
               existing,
             ],
           ]
@@ -207,7 +170,7 @@ const joinWithWrongSettings: Command = {
     for (const learner of learners) runEtcdctl(life, formatAdd(life, learner, true))
     const added = learners.map((name) => `${name}=${life.peerUrl(name)}`)
     const flags = [
-      `--initial-cluster=${listMembers(life)},${added}`,
+      `--initial-cluster=${life.initialCluster},${added}`,
       '--initial-cluster-state=existing',
     ]
     const start = life.now
@@ -223,4 +186,4 @@ const joinWithWrongSettings: Command = {
   },
 }
 
-export const OUTSIDERS = [joinWithWrongSettings, bootSurplus, runProxy, misconfigure, misuseToken]
+export const OUTSIDERS = [joinWithWrongSettings, bootSurplus, misconfigure, misuseToken]

@@ -6,6 +6,7 @@ import { flagsOf } from '../../../etcd/server/options/flag-table.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
 import { listBootstraps } from '../../../harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../harness/scenario/schema.ts'
+import { drawLimits } from '../cluster.ts'
 import type { EvenChoices } from '../even-choices.ts'
 
 const TOKEN = '6a28e078895c5ec737174db2419bb2f3'
@@ -38,7 +39,7 @@ export function drawBootstrap(random: Random, choices: EvenChoices, version: Etc
 
 export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVersion) {
   const capabilities = capabilitiesOf(version)
-  const { hasV3Api, hasV2Api, usesPlainSrvRecords } = capabilities
+  const { hasV3Api, hasV2Api, hasProxy, usesPlainSrvRecords } = capabilities
   const bootstrap = drawBootstrap(random, choices, version)
   const { method, service } = bootstrap
   const size = random.pick(hasV3Api ? [1, 1, 2, 2, 3, 3, 3, 4, 5] : [1, 2, 3, 3, 3, 3, 4])
@@ -47,6 +48,14 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
     isStrict: random.chance(65),
     maxLearners: hasV3Api && flagsOf(version).has('max-learners') ? random.between(1, 2) : 1,
     activeSize: Math.max(size, random.between(3, 4)),
+    hasAuth: hasV3Api && random.chance(25),
+    /** True if the members advertise host names instead of addresses. */
+    hasNames: hasV3Api && (method === 'dns' || random.chance(15)),
+    /** The value of `--proxy` on a machine beside the cluster. With `off`, it falls back to a proxy because the token is full. */
+    proxyMode:
+      hasProxy && random.chance(30)
+        ? random.pick(['on', 'on', bootstrap.hasToken ? 'off' : 'on', 'readonly'] as const)
+        : undefined,
     removeDelay: random.chance(95) ? 60 : 1800,
   }
   const flags = hasV3Api
@@ -72,11 +81,15 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
     // The model cannot predict the known bugs of the releases that lack these fixes.
     keepsLearnerOnUpdate: hasV3Api && profileOf({ etcdVersion: version }).keepsLearnerOnUpdate,
     forcesOutLearners: hasV3Api && profileOf({ etcdVersion: version }).forcesOutLearners,
+    forwardsPromotionToken: hasV3Api && profileOf({ etcdVersion: version }).forwardsPromotionToken,
     stopsBesideLostPeer: !hasV3Api || profileOf({ etcdVersion: version }).limitsVersionRequests,
     previousVersion: previousVersionOf(version),
     size,
     flags,
     snapshotCount,
+    limits: hasV3Api
+      ? { ...drawLimits(random), ...(snapshotCount && { 'catch-up-entries': 2 }) }
+      : undefined,
     peerScheme: method === 'dns' && !usesPlainSrvRecords ? 'https' : 'http',
     token: TOKEN,
     serviceUrl: SERVICE_URL,
