@@ -585,6 +585,7 @@ class Planner {
       this.faults += `; ${formatAction(action)} under ${leadership?.leader}`
       this.onFault(action)
     }
+    if (action.kind === 'boot' || action.kind === 'start') this.markIfTriggered(action)
     switch (action.kind) {
       case 'etcdctl':
       case 'request':
@@ -611,12 +612,18 @@ class Planner {
 
   /** Marks the outcomes that depend on the exact time of a fault as races. */
   private onFault(action: Action): void {
-    const { scenario, now } = this.simulation
+    const { now } = this.simulation
     for (const request of listFiniteRequests(this.running.values())) {
       if (now - request.outcome.sentAt >= RESOLUTION_US) continue
       request.race ??= `"${formatAction(action)}" follows the request within 100 ms`
       this.interrupted.add(request)
     }
+    this.markIfTriggered(action)
+  }
+
+  /** A real run applies a step at its simulated time, when the real event may be seconds away. */
+  private markIfTriggered(action: Action): void {
+    const { scenario, now } = this.simulation
     const isScheduled = scenario.steps.some(
       ({ at, actions }) => at === now && actions.some(({ kind }) => kind === action.kind),
     )

@@ -518,3 +518,16 @@ longTest('the ID of a member is looked up on a voter if the step goes to a learn
     [undefined],
   ])
 })
+
+longTest(
+  'a start that follows an internal event is a race, because the real event has another time',
+  () => {
+    const { subjects } = planSteps(
+      { at: '6s', crash: ['m1', 'm3'] },
+      { at: '6s', when: { kind: 'raft.became-pre-candidate' }, boot: 'm3' },
+    )
+    const restarted = subjects.find(({ key }) => key.startsWith('etcd 1 on m3'))
+
+    expect(restarted?.race).toMatch(/follows an internal event/)
+  },
+)
