@@ -17,7 +17,7 @@ export type DiskOperation =
   | { readonly kind: 'heal-disk'; readonly host: number }
 
 export class SlowDiskPlanner {
-  /** Why the faults so far cannot be repeated, if they cannot. */
+  /** Why strace cannot reproduce the `slow-disk` faults seen so far. Undefined if it can. */
   limit: string | undefined
   /** The fault of each machine that has one now. */
   private readonly active = new Map<string, SlowDiskFault>()

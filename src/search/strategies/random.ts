@@ -49,7 +49,7 @@ export function drawClusterFaults(
   placed: readonly TimedFault[] = [],
 ): FaultList {
   const { max = 3 } = space.options
-  // What a member has missed matters once something else happens to it or to its peers.
+  // If a member lags, the other faults start during the lag, so that they meet its outdated state.
   const lag = placed.find(({ spec }) => spec.causesLag)
   const period = lag ? selectPeriod(space, lag.at, endOfSteps(lag.steps)) : selectPeriod(space)
   const specs = [...new Set(space.choices.flatMap(({ spec }) => (spec.causesLag ? [] : spec)))]

@@ -96,7 +96,7 @@ function leadsAt(run: RunView, machine: string, { seq }: RecordOf<'raft.became-l
 const hasForked = (run: RunView): boolean =>
   run.violations().some(({ invariant }) => invariant === 'committed-entries-durable')
 
-/** Without a fork, the old leader has only served stale reads. */
+/** Returns true if two leaders explain a failure. Unless their logs have forked, they explain fewer kinds. */
 function followsFromSplit(run: RunView, { kind, name, expectation, at }: FailureFacts): boolean {
   if (kind === 'invariant')
     return (hasForked(run) ? FORK_INVARIANTS : SPLIT_INVARIANTS).includes(name)
