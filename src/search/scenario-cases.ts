@@ -219,11 +219,13 @@ export class FaultCases implements Cases {
     // Under a workload, there is something for a fault to disturb at any time.
     const isBusy = workloads.some(({ config }) => !isAudit(config))
     const permanent = drawPermanentFaults(space, random)
-    const placed = permanent.length > 0 ? permanent : drawLag(space, new Random(`lag ${this.seed}`))
+    const lag = permanent.length > 0 ? [] : drawLag(space, new Random(`lag ${this.seed}`))
+    const placed = [...permanent, ...lag]
     const hasSequences = random.chance(isBusy ? 60 : 15) && placed.length === 0
     const sequences = hasSequences ? drawSequences(space, random) : []
     if (sequences.length > 0 && (space.options.max || random.chance(60))) return sequences
-    const max = space.options.max ?? (isBusy ? 8 : 3)
+    // A lag matters only if the other members make progress.
+    const max = space.options.max ?? (isBusy && lag.length === 0 ? 8 : 3)
     const faults = drawClusterFaults(
       { ...space, options: { ...space.options, max } },
       random,

@@ -35,9 +35,10 @@ export interface LeaseStatus {
   readonly keys: readonly string[]
 }
 
-/** The voters in the configuration of a member's Raft. */
+/** The voters in the configuration of a member's Raft, and the learners that can become voters. */
 export interface RaftVoters {
   readonly ids: readonly HexId[]
+  readonly learnerIds: readonly HexId[]
   /** The index before Raft's first entry. It is ahead of the applied index while a snapshot is queued. */
   readonly snapshotIndex: number
 }

@@ -1,5 +1,6 @@
 // The calls of an administrator: maintenance, alarms, leadership transfer, membership and auth.
 
+import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
 import type { Message } from '../api/schema.ts'
 import {
@@ -81,13 +82,30 @@ export function transferLeadership(
   ]
 }
 
+/** The address of the learners that never start. It is reserved for documentation (RFC 5737). */
+const ABSENT_HOST = '192.0.2.1'
+
+const isAbsent = ({ peerUrls }: Message<'Member'>): boolean =>
+  peerUrls.some((url) => hostOf(url) === ABSENT_HOST)
+
+/** A member ID follows from the peer URL and the current second, so each such learner gets another port. */
+const addAbsentLearner = ({ random }: CallContext): Call =>
+  rpc('etcdserverpb.Cluster/MemberAdd', {
+    peerUrls: [`http://${ABSENT_HOST}:${random.between(1024, 65535)}`],
+    isLearner: true,
+  })
+
 /**
  * Returns the MemberAdd call for the next machine in `config.joiners`. Each machine is added at
- * most once, because a second member ID would not match its data directory.
+ * most once, because a second member ID would not match its data directory. Once all members have
+ * started, a learner without a machine comes and goes, which keeps the membership changing without a
+ * risk to the quorum.
  */
-function addMember({ config, known }: CallContext): Call {
+function addMember(context: CallContext): Call {
+  const { config, known } = context
   const joiner = config.joiners[known.added]
-  if (joiner === undefined) return listMembers()
+  if (joiner === undefined)
+    return known.members.some(({ name }) => name === '') ? listMembers() : addAbsentLearner(context)
   known.added += 1
   const { peerUrl, isLearner } = joiner
   return rpc('etcdserverpb.Cluster/MemberAdd', { peerUrls: [peerUrl], isLearner })
@@ -107,8 +125,8 @@ function promoteMember(context: CallContext): Call {
  * are in flight succeed.
  */
 function removeMember({ config, known, random }: CallContext): Call {
-  const isInitial = ({ peerUrls }: Message<'Member'>) =>
-    !config.joiners.some(({ peerUrl }) => peerUrls.includes(peerUrl))
+  const isInitial = (member: Message<'Member'>) =>
+    !isAbsent(member) && !config.joiners.some(({ peerUrl }) => member.peerUrls.includes(peerUrl))
   const spared = known.members.filter(
     (member) => isInitial(member) && !known.removed.includes(member.id),
   )
@@ -141,6 +159,9 @@ const changeMembers = oneOf(
 export const MEMBERSHIP_CALLS: CallGenerator = (context) => {
   const { known, random } = context
   if (known.members.length === 0 || random.chance(20)) return listMembers()
+  const absent = known.members.find(isAbsent)
+  if (absent !== undefined && random.chance(80))
+    return rpc('etcdserverpb.Cluster/MemberRemove', { id: absent.id })
   if (known.members.some(({ isLearner }) => isLearner) && random.chance(60)) {
     return findLearner(context) === undefined ? listMembers() : promoteMember(context)
   }

@@ -117,7 +117,7 @@ function drawOldCluster(random: Random, size: number): Cluster {
  */
 export const drawLimits = (random: Random): ScenarioInput['limits'] => ({
   ...(random.chance(60) && { 'message-bytes': random.pick([1, 1, 1, 400]) }),
-  ...(random.chance(50) && { 'inflight-messages': random.scaled(1, 8) }),
+  ...(random.chance(70) && { 'inflight-messages': random.scaled(1, 8) }),
   ...(random.chance(50) && { 'watch-batch-revisions': random.scaled(2, 32) }),
   ...(random.chance(25) && { 'watchers-per-sync': random.between(2, 4) }),
   ...(random.chance(25) && { 'revokes-per-scan': random.between(2, 4) }),

@@ -19,6 +19,8 @@ type Steps = NonNullable<ScenarioInput['steps']>
 interface Operation extends Pick<ClusterRequest, 'flags' | 'shortLogsPercent'> {
   readonly steps: Steps
   readonly expect?: Expectations
+  /** Replace those that are drawn. */
+  readonly limits?: ScenarioInput['limits']
 }
 
 type OperationGenerator = (random: Random, version: EtcdVersion) => Operation
@@ -179,6 +181,25 @@ const readFromLaggingFollower: OperationGenerator = (random) => {
   }
 }
 
+/**
+ * A follower's disk hangs several times under dense traffic, which includes membership changes. The
+ * follower must catch up each time, from the log or from a snapshot, and must not disturb the leader.
+ */
+const outrunFollower: OperationGenerator = (random) => {
+  const stalls = [0.2, 0.9, 1.6, 2.3, 3].map((offset) => {
+    const by = formatSeconds(random.between(25, 45) / 100)
+    return { at: at(offset), 'slow-disk': { machine: 'follower', by }, duration: by }
+  })
+  const mix = { [random.pick(['kv', 'txn', 'lease'])]: 1, membership: 2 }
+  const clients = { clients: 5, mix, pause: '50ms', timeout: '100ms', 'min-members': 3 }
+  return {
+    shortLogsPercent: 100,
+    limits: { 'inflight-messages': random.between(3, 4) },
+    steps: [{ at: at(0), workload: { for: formatSeconds(3.5), ...clients } }, ...stalls],
+    expect: [noElection(at(0))],
+  }
+}
+
 /** Every request about a lease gets an answer, also while the lease is being revoked. */
 const useExpiringLease: OperationGenerator = (random) => {
   const when = { kind: 'lease.expired' }
@@ -204,28 +225,39 @@ const useExpiringLease: OperationGenerator = (random) => {
   }
 }
 
-/** The calls that a follower has forwarded to a lost leader must end, and a renewed lease must survive. */
+/**
+ * The leader is lost at the start or at the end of the TTL of a few leases. The calls that a follower has
+ * forwarded to it must end, and `lease-never-early` holds the next leader to its renewals.
+ */
 const loseLeaderDuringCalls: OperationGenerator = (random) => {
-  const client = { to: 'other', timeout: '5m' }
-  const commands = ['put b 1', 'get b', 'lease timetolive $lease', 'lease keep-alive --once $lease']
-  const sentAt = random.pick([1, 1.5, 2])
+  const leases = ['first', 'second', 'third']
+  const call = (offset: number, run: string) => ({
+    at: at(offset),
+    etcdctl: { run, to: 'other', timeout: '5m' },
+  })
+  const lostAt = random.pick([1, 11.7, 11.9])
+  const sentAt = lostAt + random.pick([0, 0.5, 1])
+  const calls = [
+    ...['put b 1', 'get b', 'lease timetolive $first', 'lease keep-alive --once $first'].map(
+      (run) => ({ ...call(sentAt, run), 'allow-failure': true }),
+    ),
+    ...leases.map((lease) => call(lostAt + 6, `lease keep-alive --once $${lease}`)),
+  ]
   return {
     steps: [
       { at: at(0), select: { role: 'follower', as: 'other' } },
-      { at: at(0), etcdctl: 'lease grant 12', as: 'lease' },
-      { at: at(0.5), etcdctl: 'put leased v --lease=$lease' },
-      { at: at(1), ...takeOut(random, 'leader', random.pick([4, 10])) },
-      ...commands.map((run) => ({
-        at: at(sentAt),
-        etcdctl: { run, ...client },
-        'allow-failure': true,
-      })),
-      { at: at(12), etcdctl: { run: 'lease keep-alive --once $lease', ...client } },
-      { at: at(18), get: { key: 'leased', to: 'other' }, as: 'read' },
+      ...leases.map((as) => ({ at: at(0), etcdctl: 'lease grant 12', as })),
+      { at: at(lostAt), ...takeOut(random, 'leader', random.pick([4, 10])) },
+      ...calls,
+      call(lostAt + 16, 'lease list'),
     ],
     expect: [
-      { by: at(11.9), since: at(1), event: { kind: 'etcdctl.exited' }, count: commands.length },
-      { at: at(19), response: 'read', value: 'v' },
+      {
+        by: at(lostAt + 11),
+        since: at(lostAt),
+        event: { kind: 'etcdctl.exited' },
+        count: calls.length,
+      },
     ],
   }
 }
@@ -357,10 +389,12 @@ const OPERATIONS = [
   leadAfterAbsence,
   restartAfterCompaction,
   readFromLaggingFollower,
+  outrunFollower,
   useExpiringLease,
   loseLeaderDuringCalls,
   cutOneLink,
   abandonLeases,
+  loseLeaderDuringCalls,
 ]
 
 export function generateOperations(
@@ -370,7 +404,7 @@ export function generateOperations(
 ): { readonly input: ScenarioInput; readonly faultsFrom: Micros } {
   const operations = [...OPERATIONS, ...(capabilitiesOf(version).hasV2Api ? [useV2Keys] : [])]
   const operation = choices.pick(operations)(random, version)
-  const { steps, expect, flags = [], shortLogsPercent = 80 } = operation
+  const { steps, expect, limits, flags = [], shortLogsPercent = 80 } = operation
   const { hosts } = drawCluster(random, version, {
     size: MEMBERS.length,
     flags: ['--strict-reconfig-check=false', ...flags],
@@ -385,6 +419,7 @@ export function generateOperations(
   return {
     input: {
       ...hosts,
+      limits: { ...hosts.limits, ...limits },
       steps: [...steps, audit],
       ...(expect && { expect }),
       duration,

@@ -147,29 +147,34 @@ function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
 }
 
 /**
- * Makes one kind of disk operation hang, or both kinds of fsync. An operation that begins in the first
- * half of the duration takes as long as the second half.
+ * Makes one kind of disk operation hang, or both kinds of fsync, once or several times in a row. The
+ * last such operation ends within the duration.
  */
 function stallDisk({ host, strength, duration }: FaultParameters): readonly Step[] {
-  const half = formatDuration(
-    ms(Math.ceil(requireDuration(duration as Duration, 'duration') / 2000)),
+  const [file, stalls] = byStrength(strength, STALLS)
+  const stallUs = ms(
+    Math.ceil(requireDuration(duration as Duration, 'duration') / (stalls + 1) / 1000),
   )
-  const file = byStrength(strength, STALLED_FILES)
   return [
-    { 'slow-disk': { machine: host, by: half, ...(file !== 'both' && { file }) }, duration: half },
+    {
+      'slow-disk': { machine: host, by: formatDuration(stallUs), ...(file !== 'both' && { file }) },
+      duration: formatDuration(stalls * stallUs),
+    },
     ...(file === 'defrag' ? [{ etcdctl: { run: 'defrag', to: host } }] : []),
   ]
 }
 
-const STALLED_FILES = [
-  'snapshot',
-  'defrag',
-  'defrag',
-  'database',
-  'database',
-  'database',
-  'wal',
-  'both',
+/** The operation that hangs, and how many times. */
+const STALLS = [
+  ['snapshot', 1],
+  ['wal', 1],
+  ['defrag', 1],
+  ['defrag', 1],
+  ['database', 1],
+  ['database', 1],
+  ['database', 5],
+  ['both', 1],
+  ['both', 3],
 ] as const
 
 /** `expire lease-of` hits the holder of a lock up to this strength, and a waiter above it. */

@@ -60,7 +60,11 @@ export function drawClusterFaults(
   ]
   const groups = groupPoints(period.points)
   const faults = [...placed]
-  for (let count = random.between(1, max); count > placed.length; count -= 1) {
+  for (
+    let count = random.between(lag ? Math.min(2, max) : 1, max);
+    count > placed.length;
+    count -= 1
+  ) {
     const spec = random.pick(mix)
     const start = drawStart(random, period, groups, faults.at(-1)?.at)
     const isLong = period.hasDiscovery && random.chance(50)
@@ -92,11 +96,13 @@ const SLOW_LEADER = 'slow-leader'
 export function drawLag(space: FaultSpace, random: Random): readonly TimedFault[] {
   const choices = space.choices.filter(({ spec }) => spec.causesLag)
   if (choices.length === 0 || !random.chance(LAG_PERCENT)) return []
-  const { from, until, electionUs, maxDurationUs } = selectPeriod(space)
+  const { from, until, points, electionUs, maxDurationUs } = selectPeriod(space)
   const { spec, host: machine } = random.pick(choices)
-  const at = from + ms(random.between(0, Math.floor((until - from) / 1500)))
-  const longestUs = Math.min(MAX_LAG_ELECTIONS * electionUs, 2 * (until - at))
-  const durationUs = Math.min(random.duration(longestUs / 3, longestUs), maxDurationUs)
+  // The lag starts while the cluster is busy, and has most of its work ahead.
+  const point = points[random.between(0, Math.floor(points.length / 2))]?.at ?? from
+  const at = Math.max(from, point - (point % ms(1)))
+  const longestUs = Math.min(MAX_LAG_ELECTIONS * electionUs, until - at)
+  const durationUs = Math.min(random.duration(longestUs / 2, longestUs), maxDurationUs)
   const host = random.chance(30) ? 'leader' : toPresentHost(space, machine, at)
   const [first, ...others] = createSteps(
     space,

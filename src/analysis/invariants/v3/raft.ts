@@ -79,8 +79,9 @@ export function trackVoters(
 }
 
 /**
- * Checks that Raft has the voters of the model. Call it after `trackVoters`. Raft is rightly ahead
- * while a snapshot waits in the apply queue, and while a new cluster applies its initial members.
+ * Checks that Raft has the voters of the model, and no removed learner. Call it after `trackVoters`.
+ * Raft is rightly ahead while a snapshot waits in the apply queue, and while a new cluster applies its
+ * initial members.
  */
 export function checkVoters(
   context: Context,
@@ -102,12 +103,17 @@ export function checkVoters(
   // A member's snapshots pass its voters on, to its peers and to its next process.
   const isInherited = !isApplied && state.clustersWithWrongVoters.has(settings.clusterId)
   const isKnown = raft.hasChangeOverSnapshot || raft.wrongVotersBug !== undefined || isInherited
-  const isWrong = actual.join() !== expected.join()
+  const hasRemovedLearner =
+    index >= (raft.storedMembers?.index ?? 0) &&
+    raftVoters.learnerIds.some((id) => !context.history.model.members.get(toDecimalId(id)))
+  const isWrong = actual.join() !== expected.join() || hasRemovedLearner
   raft.hasChangeOverSnapshot = false
   raft.wrongVotersBug = isWrong && isKnown ? 'change-applied-after-snapshot' : undefined
   if (!isWrong) return
   if (isKnown) state.clustersWithWrongVoters.add(settings.clusterId)
-  const problem = `Raft has the voters [${actual.join(' ')}], although the log up to index ${index} implies [${expected.join(' ')}]`
+  const problem = hasRemovedLearner
+    ? `Raft has a learner that the log up to index ${index} has removed`
+    : `Raft has the voters [${actual.join(' ')}], although the log up to index ${index} implies [${expected.join(' ')}]`
   context.report('voters-match-log', problem, { index }, raft.wrongVotersBug)
 }
 

@@ -122,7 +122,8 @@ const INVARIANTS: Readonly<Record<V3InvariantName, Required<Omit<InvariantInfo, 
   },
   'voters-match-log': {
     label: 'Raft has the wrong voters',
-    description: "A member's Raft has exactly the voters that its applied log implies.",
+    description:
+      "A member's Raft has exactly the voters that its applied log implies, and no learner that the log has removed.",
     unit: 'configurations',
   },
   'kv-matches-model': {
@@ -474,7 +475,7 @@ function restore(
   if (history === undefined) return
   trackLogins({ ...context, history })
   trackVoters({ shadow, history }, loaded.index)
-  if (loaded.index > 0) checkVoters(context, loaded)
+  if (loaded.index > 0) checkVoters({ ...context, history }, loaded)
 }
 
 function receive(

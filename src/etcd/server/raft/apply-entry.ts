@@ -94,7 +94,8 @@ function emitApplied(
 
 function describeRaftVoters({ raft, membership }: RaftMember): RaftVoters {
   const ids = raft.members.voters.map(({ id }) => toMemberId(membership, id))
-  return { ids, snapshotIndex: firstIndex(raft.log) - 1 }
+  const learnerIds = raft.members.configuration.learners.map((id) => toMemberId(membership, id))
+  return { ids, learnerIds, snapshotIndex: firstIndex(raft.log) - 1 }
 }
 
 function refusalOf(applied: ApplyResult) {
