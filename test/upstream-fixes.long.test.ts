@@ -19,7 +19,7 @@ const replace = <C extends keyof WorldHooks, H extends keyof WorldHooks[C] & str
   hook: H,
   fixed: WorldHooks[C][H],
 ): InjectedBug => ({
-  name: 'fix',
+  name: `fix-${hook.toLowerCase()}`,
   description: 'A proposed fix.',
   replaces: `${component}.${hook}`,
   inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], [hook]: fixed } }),
@@ -58,6 +58,8 @@ interface Case {
   readonly bug: string
   readonly fix: InjectedBug
   readonly versions: readonly EtcdVersion[]
+  /** The fixes of other bugs that faults can set off in this scenario. Default: none. */
+  readonly otherFixes?: readonly InjectedBug[]
   /** Seeds with which the scenario shows the bug. Default: 1 and 2. */
   readonly seeds?: readonly number[]
   /** Whether a client saw the bug, regardless of any invariant. Default: an expectation failed. */
@@ -84,6 +86,7 @@ const CASES: readonly Case[] = [
   {
     bug: 'change-applied-after-snapshot',
     fix: applyChangesFirst,
+    otherFixes: [waitAsLeader],
     versions: NEW,
     isSeen: minorityWrites,
   },
@@ -110,7 +113,7 @@ const CASES: readonly Case[] = [
 const hasFailedExpectation = (run: Run) => run.expectations.some(({ holds }) => !holds)
 
 describe.each(CASES)('the fix of $bug', (one) => {
-  const { bug, fix, versions, seeds = [1, 2], isSeen = hasFailedExpectation } = one
+  const { bug, fix, otherFixes = [], versions, seeds = [1, 2], isSeen = hasFailedExpectation } = one
 
   test.each(versions)('makes its scenario pass on %s', (version) => {
     const input = scenario({ ...load(bug), 'etcd-version': version })
@@ -127,7 +130,8 @@ describe.each(CASES)('the fix of $bug', (one) => {
 
   // A search fails by itself if the fix changes no decision.
   test('passes a search that excuses no known bug', async () => {
-    await check(load(bug), { seed: seeds[0] ?? 1, runs: 3, bugs: [fix], failOnKnownBugs: true })
+    const bugs = [fix, ...otherFixes]
+    await check(load(bug), { seed: seeds[0] ?? 1, runs: 3, bugs, failOnKnownBugs: true })
   })
 })
 

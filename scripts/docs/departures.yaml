@@ -209,6 +209,13 @@ Peer transport:
     etcd: Linux still delivers the data if the partition heals within about 100 s, so an HTTP request can arrive after its client has given up
     simulator: Discards the data. Use `hold` for a request that arrives late
     evidence: source
+  version-request-to-deaf-peer:
+    direction: stricter
+    releases: ["3.4", "3.5"]
+    when: A leader stops while a one-way cut keeps its packets from a peer
+    etcd: Its request for that peer's version failed, and it exited after 5 s, in three of three runs on 3.5.30
+    simulator: The request waits until the cut ends, and so does the exit, as in `shutdown-waits-for-frozen-peer`
+    evidence: measured
   reset-of-paused-server:
     direction: neutral
     when: A fault resets a connection to a paused member

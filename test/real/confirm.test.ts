@@ -108,6 +108,25 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
     expect(await confirm('--exact-timeouts')).not.toContain('duration of 6.1s GET')
   })
 
+  test('a stream that lasts until its timeout gets no more time on real etcd', async () => {
+    const body = JSON.stringify({ create_request: { key: btoa('/a') } })
+    const curl = { url: 'http://10.10.10.1:2379/v3/watch', method: 'POST', body, timeout: '2s' }
+    const steps = [{ at: '5s', curl, 'allow-failure': true }]
+    const file = writeScenario({ cluster: 1, steps, duration: '15s' })
+
+    expect((await startCli('confirm', file, '--repeat=1').ended).out).toContain(': confirmed')
+  })
+
+  test('a member ID is resolved for a step that runs on a learner', async () => {
+    const steps = [
+      { at: '6s', join: { machine: 'm2', learner: true } },
+      { at: '16s', etcdctl: { run: 'member promote $m2', to: 'm2' }, 'allow-failure': true },
+    ]
+    const file = writeScenario({ cluster: { size: 1, spares: 1 }, steps, duration: '24s' })
+
+    expect((await startCli('confirm', file, '--repeat=1').ended).out).toContain(': confirmed')
+  })
+
   test('a hostile scenario reads and writes nothing on the host', async () => {
     const outside = createFolder()
     const secret = join(outside, 'secret')

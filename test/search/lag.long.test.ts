@@ -24,13 +24,21 @@ const createSpace = (options: FaultOptions) =>
 const drawLags = (options: FaultOptions = {}) =>
   listSeeds(200).flatMap((seed) => drawLag(createSpace(options), new Random(seed)))
 
-test('a lag slows any kind of file, or both the WAL and the database, for up to minutes', () => {
+test('a lag slows any kind of file, or both the WAL and the database, for up to half of the run', () => {
   const disks = drawLags().flatMap(({ steps }) => steps[0]?.['slow-disk'] ?? [])
 
   expect(new Set(disks.map(({ file }) => file))).toEqual(
     new Set(['wal', 'database', 'defrag', 'snapshot', undefined]),
   )
-  expect(Math.max(...disks.map(({ by }) => toMicros(by)))).toBeGreaterThan(seconds(60))
+  expect(Math.max(...disks.map(({ by }) => toMicros(by)))).toBeGreaterThan(seconds(50))
+})
+
+test('some lags stall one operation after another', () => {
+  const counts = drawLags().map(
+    ({ steps: [first] }) => toMicros(first?.duration) / toMicros(first?.['slow-disk']?.by),
+  )
+
+  expect(new Set(counts)).toEqual(new Set([1, 3, 5]))
 })
 
 test('a slow defragmentation comes with the command that starts it', () => {

@@ -83,7 +83,7 @@ export function transferLeadership(
 }
 
 /** The address of the learners that never start. It is reserved for documentation (RFC 5737). */
-const ABSENT_HOST = '192.0.2.1'
+export const ABSENT_HOST = '192.0.2.1'
 
 const isAbsent = ({ peerUrls }: Message<'Member'>): boolean =>
   peerUrls.some((url) => hostOf(url) === ABSENT_HOST)
@@ -141,7 +141,7 @@ function removeMember({ config, known, random }: CallContext): Call {
 
 /** Updates a member with the peer URLs that it already has, so that it stays reachable. */
 function updateMember({ known, random }: CallContext): Call {
-  const { id, peerUrls } = random.pick(known.members)
+  const { id, peerUrls } = random.pick(known.members.filter((member) => !isAbsent(member)))
   return rpc('etcdserverpb.Cluster/MemberUpdate', { id, peerUrls })
 }
 

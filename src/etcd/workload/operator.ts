@@ -8,7 +8,7 @@ import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.t
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import { withJoinFlags } from '../shared/member-flags.ts'
-import { listAlarms } from './admin.ts'
+import { ABSENT_HOST, listAlarms } from './admin.ts'
 import { type Call, type CallContext, type CallOptions, rpc } from './call.ts'
 import type { WorkloadConfig } from './config.ts'
 import { ALL_KEYS } from './kv.ts'
@@ -170,6 +170,16 @@ function describeState({ name, member }: Host): AuditObstacle {
  * leader, so they can be one entry behind at any moment.
  */
 const MAX_LAG = 1
+
+/** Returns the call that removes a learner which the clients have added without a machine, if one is left. */
+export function removeAbsentLearner(members: readonly SettledMember[]): Call | undefined {
+  const { view, clientUrl } = members.find(({ view }) => !view.isLearner) ?? {}
+  const absent = view?.members.find(({ peerUrl }) => hostOf(peerUrl) === ABSENT_HOST)
+  const id = absent && view?.detailsOf?.(absent)?.id
+  if (id === undefined || clientUrl === undefined) return undefined
+  const options = { endpoint: clientUrl, timeoutUs: seconds(1), isImmediate: true }
+  return rpc('etcdserverpb.Cluster/MemberRemove', { id: BigInt(`0x${id}`).toString() }, options)
+}
 
 /**
  * Returns the calls that a voting member must serve at the end: a write, then reads of all state.

@@ -39,6 +39,7 @@ import {
   listSettledMembers,
   type MemberStart,
   nextJoinerStart,
+  removeAbsentLearner,
 } from './operator.ts'
 import { isError, lacksCredentials, reactToError, reactToResponse } from './reactions.ts'
 import { learnFromKeysResponse, V2_CALLS, V2_TTL_CALLS, V2_WATCH_CALLS } from './v2.ts'
@@ -355,8 +356,12 @@ function continueAudit(workload: Workload, env: WorkloadEnv): void {
       ({ machine, view }) => !view.isLearner && !audited.includes(machine),
     )
     if (audited.length === 0) workload.auditRevision = workload.known.revision
-    workload.auditing = member?.machine
-    if (member !== undefined)
+    const cleanUp = removeAbsentLearner(members)
+    workload.auditing = cleanUp ? undefined : member?.machine
+    if (cleanUp !== undefined) {
+      workload.obstacle = { text: 'a learner without a machine has not been removed' }
+      calls = [cleanUp]
+    } else if (member !== undefined)
       calls = auditCalls(
         context,
         member,

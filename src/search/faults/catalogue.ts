@@ -152,9 +152,8 @@ function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
  */
 function stallDisk({ host, strength, duration }: FaultParameters): readonly Step[] {
   const [file, stalls] = byStrength(strength, STALLS)
-  const stallUs = ms(
-    Math.ceil(requireDuration(duration as Duration, 'duration') / (stalls + 1) / 1000),
-  )
+  const durationUs = requireDuration(duration as Duration, 'duration')
+  const stallUs = ms(Math.max(1, Math.floor(durationUs / (stalls + 1) / 1000)))
   return [
     {
       'slow-disk': { machine: host, by: formatDuration(stallUs), ...(file !== 'both' && { file }) },

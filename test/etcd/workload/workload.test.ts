@@ -143,6 +143,32 @@ test('the operator boots a spare that a client has added, and reboots it if its 
   expect(run.verdict).toEqual({ kind: 'passed' })
 })
 
+test('without joiners, learners that never start are added and removed again and again', () => {
+  const pace = { for: '1s', clients: 1, pause: '10ms', timeout: '30ms' }
+  const workload = { ...pace, mix: { membership: 1 }, 'min-members': 3 }
+  const cluster = { size: 3, flags: [...flags, '--strict-reconfig-check=false'] }
+  const run = runScenario(threeMembers([{ at: '5s', workload }], { cluster }))
+  const onFirst = (kind: string) =>
+    [...run.trace.of(new Set([kind]))].filter(({ machine }) => machine === 'm1')
+
+  expect(onFirst('member.learner-added').length).toBeGreaterThan(5)
+  expect(onFirst('member.removed')).toHaveLength(onFirst('member.learner-added').length)
+  expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
+test('the audit removes a learner without a machine that the clients have left', () => {
+  const workload = { for: '1s', clients: 1, mix: { membership: 1 }, 'min-members': 3 }
+  const cluster = { size: 3, flags: [...flags, '--strict-reconfig-check=false'] }
+  const steps: Steps = [
+    { at: '5s', workload },
+    { at: '5s', when: { kind: 'member.added' }, isolate: 'operator', duration: '2s' },
+  ]
+  const run = runScenario(threeMembers(steps, { cluster, strict: true }))
+
+  expect(eventsOf(run, 'member.removed')).toHaveLength(3)
+  expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
 longTest('with small limits, a follower that was cut off briefly needs a snapshot', () => {
   const steps: Steps = [
     { at: '5s', workload: { for: '1s', pause: '20ms' } },

@@ -143,6 +143,22 @@ describe('change-applied-after-snapshot', () => {
     expect(run.failures).toMatchObject([{ name: 'voters-match-log', knownBug: BUG }])
   })
 
+  test.each(V3_VERSIONS)('on %s, Raft keeps a learner that has been removed', (version) => {
+    const edits: readonly Edit[] = [
+      ...WITH_ONE_LEARNER,
+      ['promote: m4', 'remove-member: m4'],
+      ['m3, m4], on', 'm3], on'],
+    ]
+    const run = runEdited(BUG, [onVersion(version), ...edits], { failOnKnownBugs: true })
+
+    expect(run.failures).toContainEqual(
+      expect.objectContaining({
+        message: expect.stringMatching(/Raft has a learner that the log .* has removed/),
+        knownBug: BUG,
+      }),
+    )
+  })
+
   test.each(['3.6', '3.7'])('on %s, only the majority writes without the slow disk', (version) => {
     const run = runEdited(BUG, [
       onVersion(version),

@@ -67,7 +67,9 @@ const workload = z
     joiners: z
       .array(joiner)
       .optional()
-      .describe('Spare machines that membership operations add. Each boots once it is a member.'),
+      .describe(
+        'Spare machines that membership operations add. Each boots once it is a member. After the last, they add and remove learners that never start, and the audit removes any that is left.',
+      ),
   })
   .describe(
     'Starts clients that send random requests, followed by an audit. Ends with the event workload.finished.',
