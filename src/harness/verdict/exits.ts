@@ -187,7 +187,7 @@ export function findUnexplainedExit(
       hasServed: listening.some(isEarlier),
       leaderLostAt: findLossOfLeader(simulation, startedAt),
       hasOtherMembers:
-        simulation.world.startedWorkloads.some(({ config }) => config.joiners.length > 0) ||
+        simulation.world.startedWorkloads.some(({ config }) => config.mix.membership) ||
         hasFailedChange,
       hadFailedPeer:
         isStuckByBug ||

@@ -344,6 +344,10 @@ export const forceNewCluster: Command = {
   write(life, member) {
     const { machine, settled } = member
     if (settled?.at !== life.settledAt) life.data = {}
+    // A fault may have kept the survivor from joining. Its peer port answers even without a quorum.
+    const as = `request-${life.steps.length + 1}`
+    const curl = { url: `${life.listenPeerUrl(machine)}/members` }
+    life.begin({ curl, as }, { kind: 'client.responded', id: as, status: 200 })
     loseOthers(life, member)
     if (life.random.chance(50))
       life.do({ put: { key: '/lost', to: machine, timeout: '1s' }, 'allow-failure': true })
