@@ -172,6 +172,14 @@ steps:
     expect:
       - { at: 12s, response: r, failure: refused }
     duration: 12s
+  stop-faults: |
+    cluster: 3
+    steps:
+      - { at: 10s, isolate: m1 }
+      - { at: 15s, stop-faults: true }
+    expect:
+      - { at: 30s, healthy: true }
+    duration: 30s
   heal: |
     cluster: 3
     steps:

@@ -5,6 +5,7 @@ import { Random } from '../base/random.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
 import { minutes, ms, type SimTime, seconds } from '../base/time.ts'
 import { formatCheckName } from '../harness/engine/failure.ts'
+import { recordsOf } from '../harness/engine/run-view.ts'
 import { Simulation } from '../harness/engine/simulation.ts'
 import {
   evaluateRun,
@@ -26,8 +27,8 @@ import {
   decideCase,
   type SearchFailure,
 } from '../harness/verdict/search-verdict.ts'
-import type { Decision } from '../harness/verdict/verdict.ts'
-import { isAudit } from '../world/actions/action-properties.ts'
+import { type Decision, isStrictRun } from '../harness/verdict/verdict.ts'
+import { isAudit, isFinalHeal } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
 import {
@@ -59,6 +60,7 @@ import {
 } from './strategies/every-step.ts'
 import { drawClusterFaults, drawLag, drawPermanentFaults } from './strategies/random.ts'
 import { drawPatientRequests, drawSequences } from './strategies/sequences.ts'
+import { findGaps, type RunGaps } from './untested.ts'
 
 export interface CaseOptions {
   readonly faults?: FaultOptions | undefined
@@ -84,6 +86,8 @@ export interface CaseResult {
   readonly customChecks: readonly RunCheck[]
   /** See `CaseDecision.exemptions`. */
   readonly exemptions: CaseDecision['exemptions']
+  /** Undefined if `run` is the baseline. */
+  readonly gaps: RunGaps | undefined
   /** The scenario of `run`, as it is written. */
   readonly document: ScenarioDocument
   /** Undefined if the scenario's own expectations have decided the verdict. */
@@ -97,6 +101,8 @@ export interface DecidedRun {
   /** What the run was held to. See `decideCase`. */
   readonly baseline: Baseline | undefined
   readonly decision: CaseDecision
+  /** For a run that has ended early: the number of the first step that it left out, or null. */
+  readonly skippedStep?: number | null | undefined
 }
 
 /** The run without generated faults. */
@@ -127,7 +133,12 @@ export function runBaseline(
   const document = keepsSeed ? given : edit(given, [set(['seed'], seed)])
   const simulation = Simulation.start(keepsSeed ? written : { ...written, seed }, extensions)
   advance(simulation)
-  return { document, simulation, baseline: undefined, decision: decideCase(simulation, undefined) }
+  return {
+    document,
+    simulation,
+    baseline: undefined,
+    decision: decideCase(simulation, undefined, { isSearch: true }),
+  }
 }
 
 /** The cases that follow from one baseline. */
@@ -197,7 +208,10 @@ export class FaultCases implements Cases {
   }
 
   private createSpace(simulation: Simulation, end: SimTime): FaultSpace {
-    const cluster = profileCluster(simulation, { origin: 0, end })
+    const stop = recordsOf(simulation, 'action.applied').find(({ event }) =>
+      isFinalHeal(event.action),
+    )
+    const cluster = profileCluster(simulation, { origin: 0, end: Math.min(end, stop?.t ?? end) })
     const { faults = {} } = this.options
     // An earlier fault could keep the cluster from coming up, and so the properties from applying.
     const upAt = ms(100) * Math.ceil((simulation.properties.startedAt ?? 0) / ms(100))
@@ -293,7 +307,9 @@ export class FaultCases implements Cases {
       this.baseline = { ...baseline, audit: null, waivers: audited.waivers }
       return this.runWith(faults, cutAt)
     }
-    return { document, simulation, baseline, decision, faults }
+    const skipped = input.steps?.findIndex((step) => !isInTime(step)) ?? -1
+    const skippedStep = cutAt === Infinity ? undefined : skipped + 1 || null
+    return { document, simulation, baseline, decision, faults, skippedStep }
   }
 }
 
@@ -335,6 +351,7 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
   const customChecks = selectCustomChecks(run.checks).map(
     (own) => (own.holds && reached.find(({ name }) => name === own.name)) || own,
   )
+  const isStrict = isStrictRun(first.simulation)
   const failsWithoutFaults = decided === first && failures.length > 0
   return {
     run,
@@ -344,6 +361,8 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
     failsWithoutFaults,
     customChecks,
     exemptions,
+    gaps:
+      decided === first ? undefined : findGaps(simulation, { ...decided, ...decision, isStrict }),
     document,
     baseline,
   }

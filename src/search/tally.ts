@@ -11,6 +11,7 @@ import { type Exemption, formatExemption, isSetAside } from '../harness/verdict/
 import type { Evidence, Verdict } from '../harness/verdict/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
+import { formatUntested, GapTally, type RunGaps, type Untested } from './untested.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
 export interface SearchedRun {
@@ -26,6 +27,8 @@ export interface SearchedRun {
   readonly idleBugs?: readonly string[]
   /** The checks of the run that did not count. */
   readonly exemptions?: readonly Exemption[] | undefined
+  /** What the run has left untested. Absent if it had no generated faults. */
+  readonly gaps?: RunGaps | undefined
   /** The coverage points that the run could have reached. */
   readonly points?: readonly string[]
   /** The coverage points that it has reached. */
@@ -39,6 +42,9 @@ export type ExemptionCount = Exemption & {
   /** The seed of the first. */
   readonly seed: number
 }
+
+const formatRuns = (count: ExemptionCount): string =>
+  `${formatCount(count.runs, 'run')} ${formatExemption(count)} (seed ${count.seed})`
 
 /** A coverage point is rare if less than this fraction of the runs reach it. */
 const RARE_SHARE = 0.2
@@ -121,6 +127,7 @@ export class SearchTally {
   readonly knownBugs: Record<string, number[]> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number> = {}
+  private readonly gaps = new GapTally()
   /** True once a fault has had an effect in a run that was not set aside. */
   private hasTestedFault = false
   /** The totals of each of the user's properties and invariants, over the runs that checked it. */
@@ -139,6 +146,7 @@ export class SearchTally {
       idleBugs,
     } = run
     this.runs += 1
+    if (run.gaps !== undefined) this.gaps.add(run.gaps)
     const hasFailed = run.verdict === 'failed' || run.verdict === 'crashed'
     if (hasFailed) this.failures += 1
     for (const name of run.knownBugs ?? []) {
@@ -181,6 +189,21 @@ export class SearchTally {
     else exemptions[index] = { ...counted, runs: counted.runs + 1 }
   }
 
+  /** What the runs have left untested. Empty once one has failed, since the search may have ended there. */
+  get untested(): readonly Untested[] {
+    return this.failures === 0 ? this.gaps.untested : []
+  }
+
+  /** Under `strict`, a search must run every step, apply every check, and set off no known bug by a step. */
+  private listStrictProblems(): readonly string[] {
+    const omitted = this.untested.filter(({ kind }) => kind !== 'requests')
+    const caused = this.exemptions.filter((one) => one.kind === 'set-aside' && one.step)
+    const reasons = [...formatUntested(omitted), ...caused.map((one) => `${formatRuns(one)}.`)]
+    return this.gaps.isStrict
+      ? reasons.map((text) => `The search failed under \`strict\`. ${text}`)
+      : []
+  }
+
   /** True if the search fails because no fault has had an effect. A single run may have no fault. */
   private get hasOnlyIdleFaults(): boolean {
     return this.faults.effective === 0 && (this.faults.applied > 0 || this.runs !== 1)
@@ -194,9 +217,7 @@ export class SearchTally {
   /** Returns a phrase such as "12 of 14 faults took effect, 1 run set aside for ... (seed 3)". */
   formatOutcome(): string {
     const { effective, applied } = this.faults
-    const exempt = this.exemptions.map(
-      (one) => `${formatCount(one.runs, 'run')} ${formatExemption(one)} (seed ${one.seed})`,
-    )
+    const exempt = this.exemptions.map(formatRuns)
     return [`${effective} of ${formatCount(applied, 'fault')} took effect`, ...exempt].join(', ')
   }
 
@@ -256,6 +277,7 @@ export class SearchTally {
     return [
       ...(this.hasOnlyIdleFaults ? [idle] : []),
       ...(this.hasOnlySetAsideFaults ? [setAside] : []),
+      ...this.listStrictProblems(),
       ...this.describeUnmetProperties(),
       ...this.describeIdleExtensions(),
       ...(this.unusedBugs ?? []).map(

@@ -14,9 +14,11 @@ import { dropHostConnections } from '../sim/network/teardown.ts'
 import { deactivateFaults, keepsPaused, keepsPoweredOff } from './actions/active-faults.ts'
 import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
+import type { WorldEvent } from './event.ts'
 import { toHostAddresses } from './hosts.ts'
 import { CLOUD_INIT_PID, getOrCreateDisk, type Machine } from './machines.ts'
 import { releaseProcess, signalProcess, spawnProcess } from './processes/process-lifecycle.ts'
+import type { Process } from './processes/processes.ts'
 import { createUserDataSources } from './user-data-sources.ts'
 
 /**
@@ -94,20 +96,29 @@ export function connectMachine(core: Core, machine: Machine): void {
   host.poweredAt = core.now
 }
 
-/** Shuts a machine down cleanly: init stops the units, then the machine powers off. */
+/**
+ * Shuts a machine down cleanly: init stops the units, then the machine powers off. If it is already
+ * shutting down, only what follows changes.
+ */
 export function shutDown(core: Core, machine: Machine): void {
   const init = core.processes.get(machine.init)
   if (machine.power === 'off') return
+  machine.shutdown = 'power-off'
   if (init?.status === 'running') signalProcess(core, init, 'SIGTERM')
   else powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
 }
 
+/** Powers a machine on: now if it is off, or after its shutdown. Has no effect on any other machine. */
+export function powerOnWhenOff(core: Core, machine: Machine): void {
+  if (machine.shutdown === null) powerOn(core, machine)
+  else machine.shutdown = 'reboot'
+}
+
 /** Powers a machine off after init exits, and on again if it is rebooting. */
 export function handleInitExit(core: Core, machine: Machine): void {
+  const isRebooting = machine.shutdown === 'reboot'
   powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
-  if (!machine.rebooting) return
-  machine.rebooting = false
-  powerOn(core, machine)
+  if (isRebooting) powerOn(core, machine)
 }
 
 /** Cuts a machine's power. `disk` selects which data survives. */
@@ -123,6 +134,7 @@ function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCr
   const deferred = machine.deferred
   deactivateFaults(core, (fault) => keepsPaused(fault, machine.name))
   machine.power = 'off'
+  machine.shutdown = null
   machine.paused = false
   machine.deferred = []
   machine.init = 0
@@ -130,7 +142,10 @@ function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCr
   core.record(machine.number, event)
   for (const process of [...core.processes.values()]) {
     if (process.machine !== machine.number) continue
-    if (process.status !== 'ended') releaseProcess(core, process, { code: null, signal: null })
+    if (process.status !== 'ended') {
+      releaseProcess(core, process, { code: null, signal: null })
+      failRequest(core, machine, process)
+    }
     core.removeProcess(process)
   }
   dropHostConnections(core.network, core, machine.number)
@@ -139,6 +154,21 @@ function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCr
   for (const { packet } of deferred)
     if (packet !== null) handlePacketArrival(core.network, core, packet)
   for (const disk of machine.disks.values()) disk.crash(end)
+}
+
+/** The exit code that ssh gives a command when it loses the connection. */
+const CONNECTION_LOST = 255
+
+/** Ends the request of a step whose client has lost its machine. The request may still take effect. */
+function failRequest(core: Core, machine: Machine, { request, program }: Process): void {
+  if (request === undefined) return
+  const { id } = request
+  const output = `Error: ${machine.name} was powered off while the command ran on it\n`
+  const event: WorldEvent =
+    program === 'curl'
+      ? { kind: 'client.failed', id, failure: 'reset' }
+      : { kind: 'etcdctl.exited', id, code: CONNECTION_LOST, output }
+  core.record(machine.number, event)
 }
 
 export function backUpDisk(machine: Machine): void {

@@ -69,6 +69,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
     { ...link, port, action: fc.constantFrom('accept', 'drop', 'reject') },
     { requiredKeys: [] },
   ),
+  'stop-faults': fc.constant(true),
   heal: fc.constantFrom(true, 'named'),
   delay: fc.record({ ...link, by: duration }),
   'packet-loss': fc.record({ ...link, rate }),

@@ -42,7 +42,7 @@ const registration = (ttl: number): Application => ({
     }
     world.start('a', register, { restartsOnExit: true })
     await world.advance('60s')
-    await world.apply({ heal: true })
+    await world.apply({ 'stop-faults': true })
     await world.advance('45s')
     await world.eventually(
       passes(async () =>
@@ -99,7 +99,7 @@ const cache: Application = {
     })
     await world.advance('40s')
     writer.stop()
-    await world.apply({ heal: true })
+    await world.apply({ 'stop-faults': true })
     await world.eventually(
       passes(async () => {
         const { count } = await world.v3('m1').get('k/', { prefix: true })
@@ -136,7 +136,7 @@ const authenticatedWatch: Application = {
       } while (isCorrected)
     })
     await world.advance('6m')
-    await world.apply({ heal: true })
+    await world.apply({ 'stop-faults': true })
     await world.eventually(
       passes(async () => {
         await world.apply({ etcdctl: 'put k 1 --user root:a', 'allow-failure': true })
@@ -169,7 +169,7 @@ const lockedCounter: Application = {
     }
     for (const host of ['a', 'b']) world.start(host, work, { restartsOnExit: true })
     await world.advance('100s')
-    await world.apply({ heal: true })
+    await world.apply({ 'stop-faults': true })
     await world.advance('10s')
     expect(issued.length - new Set(issued).size, 'issued twice').toBe(0)
   },

@@ -8,9 +8,12 @@
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { KeyResult } from '../../etcd/client/key-request.ts'
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
-import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
+import {
+  getLifetime,
+  isRequestAction,
+  type RequestAction,
+} from '../../world/actions/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { parseV2Result } from './v2-result.ts'
 
@@ -195,22 +198,4 @@ export function hasSucceeded(outcome: RequestOutcome): boolean {
   if (hasFailed(outcome)) return false
   if (outcome.endedAt !== null || outcome.status !== null) return true
   return outcome.text !== '' && getLifetime(outcome.action) !== 'finite'
-}
-
-/**
- * Classifies a request by how it normally ends. A `finite` request ends by itself. A `holding`
- * command prints once it has its lock, leadership or lease, and then keeps running. A `listening`
- * command, such as `watch`, keeps running and may never print anything.
- */
-export function getLifetime(action: RequestAction): 'finite' | 'holding' | 'listening' {
-  if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) return 'finite'
-  const line = parseEtcdctlArgs(action.args)
-  if ('kind' in line) return 'finite'
-  const { name, flags, positionals } = line
-  if (name === 'watch' || flags.get('listen') === 'true') return 'listening'
-  const isHolding =
-    name === 'elect' ||
-    (name === 'lock' && positionals.length === 1) ||
-    (name === 'lease keep-alive' && flags.get('once') !== 'true')
-  return isHolding ? 'holding' : 'finite'
 }

@@ -5,7 +5,8 @@ import { hasSucceeded, type RequestOutcome, readOutput } from './outcome.ts'
 /**
  * The result of a step that sends a request, such as `put`, `get`, `curl` or `etcdctl`.
  * It has the fields of `KeyResult` if it is a `put`, `get`, `delete` or `watch` that succeeded or
- * found no key.
+ * found no key. For `join`, `promote` and `remove-member`, `ok` says whether the change has taken
+ * effect, and `output` why not.
  */
 export interface RequestResult extends Partial<KeyResult> {
   /**

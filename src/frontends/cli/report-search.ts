@@ -5,6 +5,7 @@ import {
   search,
 } from '../../search/search.ts'
 import type { SearchedRun, SearchTally } from '../../search/tally.ts'
+import { formatUntested } from '../../search/untested.ts'
 import type { Reporter, RunGroup } from './reporters/reporter.ts'
 import type { RunReport } from './reporters/run-report.ts'
 
@@ -48,7 +49,10 @@ export function reportSearch<Case, Result extends ReportedRun>(
         problems,
         unmetFiles: problems.length === 0 ? [] : tally.unmetFiles,
         generatedFaults: formatCoverage && tally.faults,
-        coverage: formatCoverage?.(tally) ?? [],
+        coverage: [
+          ...(formatCoverage?.(tally) ?? []),
+          ...(completed > 1 ? formatUntested(tally.untested) : []),
+        ],
       })
       for (const problem of problems) log(`${problem}\n`)
     },

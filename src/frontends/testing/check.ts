@@ -38,6 +38,7 @@ import {
   throwNoSteps,
 } from '../../search/strategies/every-step.ts'
 import { type SearchTally, watchBugs } from '../../search/tally.ts'
+import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
@@ -293,7 +294,8 @@ function checkBody(
       const idleBugs = listIdleBugs()
       const counts = toTestRun(latest, first.isSkipped ? latest : first)
       const needsFaults = first.failure === undefined
-      return { ...counts, ...coverage, idleBugs, input, outcome: latest, needsFaults }
+      const gaps = findGaps(latest.simulation, latest)
+      return { ...counts, ...coverage, gaps, idleBugs, input, outcome: latest, needsFaults }
     },
     async shrink({ input, outcome, needsFaults }, budget) {
       const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
@@ -357,9 +359,9 @@ function describeIdleSearch(
   return [
     `It made ${formatCount(runs, 'run')}.`,
     '  Expected: a fault that touches a packet, a connection, a process or a disk',
-    `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or heals all faults`,
+    `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or stops the faults`,
     applied === 0
-      ? '  Hint:     Faults need time: await requests, world.runApp() or world.advance() before the test ends or heals. With keepQuorum, most also need three members.'
+      ? '  Hint:     Faults need time: await requests, world.runApp() or world.advance() before the test ends or stops them. With keepQuorum, most also need three members.'
       : '  Hint:     Choose other `faults`, or let the test do more while they are active.',
   ].join('\n')
 }

@@ -18,6 +18,7 @@ import type { Simulation } from '../../harness/engine/simulation.ts'
 import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
 import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import type { ClientRow } from '../../harness/report/events.ts'
+import { formatCause, formatFailure, formatFailures } from '../../harness/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../harness/report/format-report.ts'
 import { createFailureReport, type Report } from '../../harness/report/report.ts'
 import { listKeyChanges } from '../../harness/report/writes.ts'
@@ -25,11 +26,6 @@ import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
-import {
-  formatCause,
-  formatFailure,
-  formatFailures,
-} from '../../harness/verdict/format-failures.ts'
 import type { Decision } from '../../harness/verdict/verdict.ts'
 import { serializeTrace } from '../../harness/view/trace.ts'
 import type { Timeline } from '../../interop/apps/timeline.ts'

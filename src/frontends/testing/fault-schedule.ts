@@ -24,7 +24,7 @@ export class FaultSchedule {
   cancelledAt: SimTime | undefined
   /**
    * The callbacks that start the generated steps that are due at once. They are deferred so that a
-   * body that begins with `heal: true` can cancel them.
+   * body that begins with `stop-faults` can cancel them.
    */
   private readonly first: (() => void)[] = []
   private extraUs = 0
@@ -78,7 +78,7 @@ export class FaultSchedule {
 
   /**
    * Cancels the steps that are due from a time on, so that no new fault begins at or after a
-   * test's `heal: true`.
+   * test's `stop-faults` step.
    */
   cancel(from: SimTime): void {
     this.cancelledAt = Math.min(from, this.cancelledAt ?? from)

@@ -8,6 +8,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import type { FaultCounts } from '../../harness/verdict/evidence/faults.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
+import { formatUntested, type Untested } from '../../search/untested.ts'
 import { findReplay, type Replay, type TestIdentity } from './replay.ts'
 import { printWarnings } from './simulate.ts'
 import type { TestResult } from './world.ts'
@@ -86,6 +87,8 @@ export interface SearchResult {
   readonly coverage: Readonly<Record<string, number>>
   /** The runs that a known upstream bug set aside, and those in which recovery was waived, by reason. */
   readonly exemptions: readonly ExemptionCount[]
+  /** What the search has not tested. Empty if there is nothing to report. */
+  readonly untested: readonly Untested[]
   /** The seeds of the runs that hit a known upstream bug, by its name. */
   readonly knownBugs: Readonly<Record<string, readonly number[]>>
   /** The evidence of the first run without faults (with faults, if that was skipped), or of the replay. */
@@ -152,6 +155,7 @@ export async function runSearch<Case, Result extends TestRun>(
     throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
   const lines = [
     `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).`,
+    ...formatUntested(tally.untested),
     ...(skipped > 0 ? [`${skips}.`] : []),
     ...(subject.summarize?.(tally) ?? []),
     ...Object.keys(tally.knownBugs).map((name) => `It hit the known upstream bug ${name}.`),
@@ -166,7 +170,7 @@ export async function runSearch<Case, Result extends TestRun>(
 }
 
 function toResult(seed: number, tally: SearchTally, first: TestRun): SearchResult {
-  const { runs, faults, coverage, exemptions, knownBugs } = tally
+  const { runs, faults, coverage, exemptions, untested, knownBugs } = tally
   const { evidence, warnings } = assertDefined(first.withoutFaults, 'the baseline has passed')
-  return { seed, runs, faults, coverage, exemptions, knownBugs, evidence, warnings }
+  return { seed, runs, faults, coverage, exemptions, untested, knownBugs, evidence, warnings }
 }

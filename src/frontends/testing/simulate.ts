@@ -29,7 +29,7 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import type { Exemption } from '../../harness/verdict/exemption.ts'
 import { explainFailure } from '../../harness/verdict/known-bugs/explain.ts'
-import { setClientsAside } from '../../harness/verdict/search-verdict.ts'
+import { type CaseDecision, setClientsAside } from '../../harness/verdict/search-verdict.ts'
 import { decideVerdict } from '../../harness/verdict/verdict.ts'
 import { loadWithAppHosts } from '../../interop/apps/cluster.ts'
 import { describeBadResult } from '../../interop/apps/condition.ts'
@@ -86,7 +86,7 @@ export interface WorldOptions {
    */
   readonly echo?: boolean
   /**
-   * Steps whose `at` counts from the start of the test body. A `heal: true` of the test cancels
+   * Steps whose `at` counts from the start of the test body. A `stop-faults` step of the test cancels
    * those that have not started. They count as generated: a step may be idle, have no target or
    * never start. Default: none.
    */
@@ -165,6 +165,7 @@ export interface Outcome<T> {
   readonly isSkipped: boolean
   /** See `CaseDecision.exemptions`. */
   readonly exemptions: readonly Exemption[]
+  readonly droppedChecks: CaseDecision['droppedChecks']
   readonly fingerprint: string
   readonly timeline: Timeline
   readonly simulation: Simulation
@@ -288,7 +289,7 @@ export async function runWorld<T>(
   signal?.addEventListener('abort', abort)
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
-  let exemptions: readonly Exemption[] = []
+  let decision: CaseDecision | undefined
   let bodyEndedAt = 0
   try {
     if (run.scenario.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
@@ -304,7 +305,7 @@ export async function runWorld<T>(
       throw markClaim(new Error(`The body of the test ${problem}`), 'safety')
     bodyEndedAt = scheduler.now
     const deferred = isSearch ? (['sometimes'] as const) : []
-    exemptions = await world.finish(baseline, {
+    decision = await world.finish(baseline, {
       hasGeneratedFaults,
       isSearch,
       deferred,
@@ -355,7 +356,8 @@ export async function runWorld<T>(
     isSkipped,
     result: failure ? undefined : result,
     failure,
-    exemptions: setAside?.exemptions ?? exemptions,
+    exemptions: (setAside ?? decision)?.exemptions ?? [],
+    droppedChecks: decision?.droppedChecks ?? [],
     fingerprint,
     timeline,
     simulation: run,

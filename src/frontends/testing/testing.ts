@@ -37,6 +37,7 @@ export {
 export type { FaultKind } from '../../search/faults/catalogue.ts'
 export type { FaultOptions } from '../../search/faults/space.ts'
 export type { ExemptionCount } from '../../search/tally.ts'
+export type { Untested } from '../../search/untested.ts'
 export type { EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
 export type { AppEvidence } from './app-evidence.ts'
 export { type CheckOptions, check, type ScenarioCheckOptions } from './check.ts'

@@ -31,6 +31,7 @@ import {
 } from '../../harness/engine/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { formatFailures } from '../../harness/report/format-failures.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {
   parseAssertions,
@@ -41,10 +42,8 @@ import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
-import type { Exemption } from '../../harness/verdict/exemption.ts'
-import { formatFailures } from '../../harness/verdict/format-failures.ts'
 import { needsWorkingCluster } from '../../harness/verdict/known-bugs/explain.ts'
-import { recoverAndDecide } from '../../harness/verdict/search-verdict.ts'
+import { type CaseDecision, recoverAndDecide } from '../../harness/verdict/search-verdict.ts'
 import {
   decideVerdict,
   type Evidence,
@@ -79,6 +78,7 @@ import {
 import type { Scheduler } from '../../interop/apps/runtime/scheduler.ts'
 import type { TestProcess } from '../../interop/apps/runtime/test-process.ts'
 import { V3Client, type V3Options } from '../../interop/apps/v3.ts'
+import { isFinalHeal } from '../../world/actions/action-properties.ts'
 import { latestBootOf } from '../../world/config.ts'
 import type { EventKind, EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
 import { flattenRecord } from '../../world/trace/ndjson.ts'
@@ -286,7 +286,8 @@ export class World {
    * a list start together, and the result is that of the last request. A step with `when`, or with
    * an `at` (counted from power-on), is only scheduled, and must run before the test ends.
    *
-   * `{ heal: true }` also cancels the generated faults that have not started.
+   * `{ heal: true }` ends the active faults. `{ 'stop-faults': true }` also cancels the generated faults
+   * that have not started.
    * @throws {SimError} A `SCENARIO_*` code if a step is invalid. No step is then applied.
    * @throws {Error} If a request fails or a step has no effect, unless it has `allow-failure`.
    * @example
@@ -297,7 +298,7 @@ export class World {
    * ```
    */
   apply(step: Step & RequestStep): Promise<RequestResult>
-  /** Applies a step that sends no request, or a list of steps. */
+  /** Applies any other step, or a list of steps. */
   apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
   apply(step: Step | readonly Step[], ...extra: unknown[]): Promise<RequestResult | undefined> {
     const error = new Error()
@@ -364,7 +365,8 @@ export class World {
 
   private runToCompletion(app: App, options: RunAppOptions, error: Error): Promise<void> {
     validateOptions('runApp', options, RUN_APP_OPTIONS)
-    const { on = this.listDefaultHosts(), duration } = options
+    const { duration } = options
+    const on = [options.on ?? this.listDefaultHosts()].flat()
     const limitUs =
       duration === undefined
         ? DEFAULT_TIMEOUT_US + this.parts.faults.extraTimeUs
@@ -574,14 +576,13 @@ export class World {
 
   /**
    * Ends the test, once its body has returned, and decides the verdict.
-   * @returns The exemptions of `decideCase`.
    * @throws {Error} If the test has failed.
    * @internal
    */
   async finish(
     baseline: Baseline | undefined,
     options: VerdictOptions & AppEvidenceOptions,
-  ): Promise<readonly Exemption[]> {
+  ): Promise<CaseDecision> {
     const { scheduler, parts } = this
     const { hasGeneratedFaults } = options
     await this.calls.finish()
@@ -611,7 +612,7 @@ export class World {
     const { verdict, warnings, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, decision.recovered)
     this.decided = { verdict, warnings, evidence: { ...evidence, applications: apps.counts } }
-    return decision.exemptions
+    return decision
   }
 
   /** Fails if a step is due when neither the body nor the scenario is left to check its effect. */
@@ -685,9 +686,8 @@ export class World {
   private extendHealToGeneratedFaults(step: ScenarioStep): ScenarioStep {
     const { at, actions } = step
     const healsAll = actions.some((action) => action.kind === 'heal' && action.id === undefined)
-    if (!healsAll || !this.parts.mayHaveFaults) return step
-    this.parts.faults.cancel(at)
-    return { at, actions }
+    if (actions.some(isFinalHeal)) this.parts.faults.cancel(at)
+    return healsAll && this.parts.mayHaveFaults ? { at, actions } : step
   }
 
   /** Returns the machines that a role or an alias stands for. Any other name stands for itself. */

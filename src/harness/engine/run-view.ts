@@ -46,7 +46,7 @@ export interface RunView {
   /** Returns the invariant violations so far, oldest first. */
   violations(): readonly Violation[]
   /** Returns whether the v3 KV history so far is linearizable. */
-  v3Linearizability(): LinearizabilityResult
+  v3Linearizability(isPerEra?: boolean): LinearizabilityResult
   /**
    * Returns the retained events of the given kinds, in order.
    * @param which `unrepeated` may omit fast-forwarded repetitions, of which there can be millions.

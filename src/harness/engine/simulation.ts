@@ -483,8 +483,8 @@ export class Simulation {
    *
    * @internal
    */
-  v3Linearizability(): LinearizabilityResult {
-    return checkV3Linearizability(this.parts.checker)
+  v3Linearizability(isPerEra?: boolean): LinearizabilityResult {
+    return checkV3Linearizability(this.parts.checker, isPerEra)
   }
 
   /** Returns the results of the expectations. Those still pending count as failed. */

@@ -1,7 +1,6 @@
 import { formatAction } from '../../analysis/render/format-action.ts'
 import {
   advanceOutcome,
-  getLifetime,
   hasFailed,
   hasSucceeded,
   isEmptyWatch,
@@ -13,7 +12,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { isRequestAction } from '../../world/actions/action-properties.ts'
+import { getLifetime, isRequestAction } from '../../world/actions/action-properties.ts'
 import type { PendingChange } from '../../world/actions/member-changes.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'

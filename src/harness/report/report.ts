@@ -24,7 +24,7 @@ import { listSettings, type ReportSetting } from '../engine/diagnoses/settings.t
 import { type FailureFacts, type RunFailure, toRunFailures } from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
 import { Simulation } from '../engine/simulation.ts'
-import { sortFailures } from '../verdict/format-failures.ts'
+import { sortFailures } from '../report/format-failures.ts'
 import { explainStuckCluster } from '../verdict/known-bugs/explain.ts'
 import type { Verdict } from '../verdict/verdict.ts'
 import { describeClusters, type ReportCluster, type ReportRegistry } from './clusters.ts'

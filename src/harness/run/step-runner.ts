@@ -1,21 +1,22 @@
 // Applies the steps of a test, and reports failed steps of the test or its scenario. `World` and
 // `serve` both use `StepRunner`, each with its own `StepClock`.
 
-import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcome.ts'
+import type { RequestOutcome } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
-import { isFault } from '../../world/actions/action-properties.ts'
+import { getLifetime, isFault } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { type FailureFacts, type RunWarning, withTypeScriptHint } from '../engine/failure.ts'
+import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { formatFailures } from '../report/format-failures.ts'
 import { formatReport } from '../report/format-report.ts'
 import { createFailureReport } from '../report/report.ts'
 import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { formatFailures } from '../verdict/format-failures.ts'
 import { decideVerdict } from '../verdict/verdict.ts'
 
 /** The longest time to wait for a request. */
@@ -26,10 +27,12 @@ const AUDIT_TIMEOUT_US = minutes(1)
 
 type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'etcdctl' | 'etcdutl'
 
-/** A step that sends a request at once, so that `apply` resolves with its result. */
+type ChangeKey = 'join' | 'promote' | 'remove-member'
+
+/** A step that sends a request or changes the members at once, so that `apply` resolves with its result. */
 export type RequestStep = {
-  [K in RequestKey]: Required<Pick<Step, K>>
-}[RequestKey] & { at?: never; when?: never }
+  [K in RequestKey | ChangeKey]: Required<Pick<Step, K>>
+}[RequestKey | ChangeKey] & { at?: never; when?: never }
 
 /** Advances the virtual time of a simulation. */
 export interface StepClock {
@@ -67,7 +70,7 @@ export class StepRunner {
 
   /**
    * Schedules steps, and waits until those without a delay have run and their requests and changes
-   * of members have ended. Returns the result of the last such request.
+   * of members have ended. Returns the result of the last such request, or else of the changes.
    * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
    */
   async apply(steps: readonly ScenarioStep[], error: Error): Promise<RequestResult | undefined> {
@@ -78,8 +81,8 @@ export class StepRunner {
     simulation.scheduleSteps(steps)
     this.steps.push(...steps)
     await clock.runUntil(dueAt)
-    if (steps.some((step) => step.at <= dueAt && changesMembers(step)))
-      await this.waitForMemberChanges()
+    const changes = steps.filter((step) => step.at <= dueAt && changesMembers(step))
+    if (changes.length > 0) await this.waitForMemberChanges()
     const ineffective = listFailures()
     const names = steps
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
@@ -90,9 +93,8 @@ export class StepRunner {
     for (const { name } of failed) simulation.stepMonitor.reported.add(name)
     throwIfAny([...ineffective, ...failed], error)
     const last = names.at(-1)
-    return last === undefined
-      ? undefined
-      : toRequestResult(simulation.stepMonitor.outcomeOf(last) ?? null)
+    if (last !== undefined) return toRequestResult(simulation.stepMonitor.outcomeOf(last) ?? null)
+    return changes.length === 0 ? undefined : describeChanges(simulation, changes, dueAt)
   }
 
   /**
@@ -168,6 +170,25 @@ export class StepRunner {
 
 const changesMembers = ({ actions }: ScenarioStep): boolean =>
   actions.some((action) => isMemberChange(action) && !isFault(action))
+
+/** The result is `ok` if every change that began at a time has finished. `output` says why one has failed. */
+function describeChanges(
+  simulation: Simulation,
+  steps: readonly ScenarioStep[],
+  since: SimTime,
+): RequestResult {
+  const kinds = steps.flatMap(({ actions }) => actions.map(({ kind }) => kind))
+  // A step that names a role has no action if no machine has that role.
+  const applied = recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) =>
+    t === since && isMemberChange(action) && kinds.includes(action.kind) ? action : [],
+  )
+  const failed = recordsOf(simulation, 'member-change.failed').map(({ event }) => event)
+  const reasons = [...failed, ...simulation.world.pendingChanges].flatMap(({ action, reason }) =>
+    applied.some((one) => one === action) ? reason : [],
+  )
+  const ok = applied.length > 0 && reasons.length === 0
+  return { ...toRequestResult(null), ok, output: reasons.join('\n') }
+}
 
 /**
  * Returns the later of two times, but ignores `MAX_DURATION_US`. That time stands for the end of a

@@ -4,7 +4,7 @@ import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
-import { checkRunLinearizability } from '../engine/assertions/linearizable.ts'
+import { checkEachHistory } from '../engine/assertions/linearizable.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Step } from '../scenario/schema.ts'
@@ -20,6 +20,7 @@ export interface Baseline extends RecoveryCheck {
   readonly exits: readonly string[]
   /** The invariants that the scenario violates on purpose. */
   readonly violated: readonly string[]
+  /** False if the test intends a history that is not linearizable. */
   readonly isLinearizable: boolean
   /** If true, a run fails if it needs a waiver of recovery that the baseline did not need. */
   readonly isStrict: boolean
@@ -85,7 +86,7 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
     serving,
     exits: [...new Set(listErrorExits(simulation).map(({ reason }) => toExitKey(reason)))],
     violated: [...new Set(simulation.violations().map(({ invariant }) => invariant))],
-    isLinearizable: checkRunLinearizability(simulation).kind !== 'violated',
+    isLinearizable: checkEachHistory(simulation).kind !== 'violated',
     isStrict: isStrictRun(simulation),
     waivers: isUnexplained ? [{ machine: 'the members', cause: 'not-serving' }] : waivers,
   }

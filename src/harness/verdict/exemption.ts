@@ -14,6 +14,8 @@ export type Exemption =
       readonly kind: 'set-aside'
       /** The name of the bug. */
       readonly bug: string
+      /** Set if a step of the test has stopped, killed or rebooted a member that the bug then disabled. */
+      readonly step?: string
     }
   /** Recovery was not required of a machine, nor of the others if they lack a majority without it. */
   | {
@@ -36,7 +38,7 @@ export const WAIVER_CAUSES: Readonly<Record<WaiverCause, string>> = {
 /** Returns a phrase that follows a number of runs. */
 export const formatExemption = (exemption: Exemption): string =>
   exemption.kind === 'set-aside'
-    ? `set aside for the known upstream bug ${exemption.bug}`
+    ? `set aside for the known upstream bug ${exemption.bug}${exemption.step ? ` after the step "${exemption.step}"` : ''}`
     : `with recovery waived for a machine that ${WAIVER_CAUSES[exemption.cause]}`
 
 export const isSetAside = (exemptions: readonly Exemption[] = []): boolean =>

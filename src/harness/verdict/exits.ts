@@ -6,9 +6,9 @@ import { DNS_ERROR } from '../../base/text/dns-error.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import type { Action, Fault } from '../../world/actions/action.ts'
-import { hasProperty, isFault, isHarmful } from '../../world/actions/action-properties.ts'
-import { isEffective } from '../../world/actions/effects.ts'
+import type { Fault } from '../../world/actions/action.ts'
+import { endsEtcd, hasProperty, isFault, isHarmful } from '../../world/actions/action-properties.ts'
+import { type Effect, isEffective } from '../../world/actions/effects.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -21,8 +21,7 @@ import { findLastingChange, readReconfiguration } from './waivers.ts'
 type ErrorExit = ReturnType<typeof listErrorExits>[number]
 
 /** A period in which a step has disturbed some hosts. */
-interface Disturbance {
-  readonly action: Action
+interface Disturbance extends Pick<Effect, 'action' | 'origin'> {
   readonly from: SimTime
   /** The end of the step's effect, and of TCP's backoff after it. */
   readonly until: SimTime
@@ -222,15 +221,14 @@ const findRecovery = (listening: readonly TraceRecord[], host: string, after: Si
 export function listDisturbances(simulation: Simulation): readonly Disturbance[] {
   const listening = recordsOf(simulation, 'server.listening')
   return simulation.world.effects.all.flatMap((effect) => {
-    const { action, at: from } = effect
+    const { action, origin, at: from } = effect
     if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
-    const endsEtcd = hasProperty(action, 'shutdown') || ['kill', 'upgrade'].includes(action.kind)
-    const endsAt = isFault(action) && !endsEtcd ? findEnd(simulation, action, from) : from
+    const endsAt = isFault(action) && !endsEtcd(action) ? findEnd(simulation, action, from) : from
     const until = endsAt + maxStallAfter(endsAt - from)
-    const recoveries = endsEtcd
+    const recoveries = endsEtcd(action)
       ? listHosts(action).map((host) => findRecovery(listening, host, from))
       : []
-    return { action, from, until, recoveredAt: Math.max(until, ...recoveries) }
+    return { action, origin, from, until, recoveredAt: Math.max(until, ...recoveries) }
   })
 }
 

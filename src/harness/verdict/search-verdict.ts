@@ -7,20 +7,33 @@
 //    the others if they lack a majority without it.
 
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
-import { ms, type SimTime } from '../../base/time.ts'
-import { isFault } from '../../world/actions/action-properties.ts'
-import { checkRunLinearizability } from '../engine/assertions/linearizable.ts'
-import { endSentence, type FailureFacts, type RunWarning } from '../engine/failure.ts'
+import { ms } from '../../base/time.ts'
+import { endsEtcd, isFault } from '../../world/actions/action-properties.ts'
+import { type Effect, isEffective } from '../../world/actions/effects.ts'
+import { listHosts } from '../../world/actions/role-aliases.ts'
+import { checkEachHistory } from '../engine/assertions/linearizable.ts'
+import {
+  endSentence,
+  type FailureFacts,
+  listExpectedViolations,
+  type RunWarning,
+} from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
-import { listForcedStarts, recordsOf } from '../engine/run-view.ts'
+import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
 import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
 import { examineFaults } from './evidence/faults.ts'
 import { type Exemption, WAIVER_CAUSES } from './exemption.ts'
 import { findUnexplainedExit, toExitKey } from './exits.ts'
-import { explainMissingProgress, explainStuckCluster, hasVictims } from './known-bugs/explain.ts'
+import {
+  explainMissingProgress,
+  explainStuckCluster,
+  hasVictims,
+  listVictims,
+} from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
 import {
   type Decision,
@@ -36,25 +49,27 @@ export interface CaseDecision extends Decision {
   readonly found: readonly SearchFailure[]
   /** The checks that did not count. If one of them has failed, the verdict is `expected-failure`. */
   readonly exemptions: readonly Exemption[]
+  /** The checks that could not be applied to the run, or whose failure its test intends. */
+  readonly droppedChecks: readonly string[]
 }
 
 /**
  * Decides a run that has ended with the check of recovery. Does not change the simulation.
- * @param baseline Undefined for a run as its author wrote it, which gets the verdict of `etcdsim run`.
+ * @param baseline Undefined for a run as its author wrote it, without generated faults.
  */
 export function decideCase(
   simulation: Simulation,
   baseline: Baseline | undefined,
   options: VerdictOptions = {},
 ): CaseDecision {
-  if (baseline === undefined)
-    return { ...decideVerdict(simulation, options), found: [], exemptions: [] }
+  if (baseline === undefined) return decideBaseline(simulation, options)
   const { otherFailures = [], deferred = [], allowViolations = [] } = options
   const { model } = baseline
   const allowed = [...allowViolations, ...baseline.violated]
+  const history = checkHistory(simulation, allowed, !baseline.isLinearizable)
   const found = [
     ...checkExits(simulation, baseline),
-    ...(baseline.isLinearizable ? checkHistory(simulation, allowed) : []),
+    ...history.found,
     ...checkMembers(simulation, baseline),
   ]
   const mustBeHealthy = model === undefined || (model.isHealthy && followsModel(simulation, model))
@@ -82,13 +97,16 @@ export function decideCase(
   const exemptions: readonly Exemption[] =
     bug === undefined || hasFailed
       ? causes.map((cause) => ({ kind: 'waiver', cause }))
-      : [{ kind: 'set-aside', bug }]
-  const warnings = model ? [] : warnOfWaivers(waivers, baseline.waivers)
+      : [setAside(simulation, bug)]
+  // A test that has asked for `wipe` expects its machines to lose their data.
+  const unasked = waivers.filter((one) => !wasWipedByFault(simulation, one.machine))
+  const warnings = model ? [] : warnOfWaivers(unasked, baseline.waivers)
   const result = {
     ...decision,
     failures,
     found,
     exemptions,
+    droppedChecks: history.isDropped ? ['linearizable'] : [],
     warnings: [...decision.warnings, ...warnings],
   }
 
@@ -105,6 +123,21 @@ export function decideCase(
   if (verdict.kind !== 'failed') return result
   const reasons = [...verdict.reasons, ...warnOfWaivers(waivers, []).map(({ message }) => message)]
   return { ...result, verdict: { ...verdict, kind: 'expected-failure', reasons } }
+}
+
+/** Names the last step of the user that has ended etcd on a machine which the bug keeps out. */
+function setAside(simulation: Simulation, bug: string): Exemption {
+  const victims = simulation.scenario.fuzz ? [] : listVictims(simulation, bug)
+  const isOwn = ({ origin }: Effect) =>
+    simulation.steps.some(({ actions, isGenerated }) => !isGenerated && actions.includes(origin))
+  const cause = simulation.world.effects.all.findLast(
+    (effect) =>
+      endsEtcd(effect.action) &&
+      listHosts(effect.action).some((host) => victims.includes(host)) &&
+      isEffective(effect) &&
+      isOwn(effect),
+  )
+  return { kind: 'set-aside', bug, ...(cause && { step: formatAction(cause.action) }) }
 }
 
 /** A generated scenario ends at its first wrong prediction, and its model knows no bugs of etcd. */
@@ -133,6 +166,14 @@ function listUnauditedWaivers(simulation: Simulation, baseline: Baseline): reado
   if (baseline.audit === null) return baseline.waivers
   return baseline.model ? [] : listUnhealthyWaivers(simulation)
 }
+
+const wasWipedByFault = ({ steps, world }: Simulation, machine: string): boolean =>
+  world.effects.all.some(
+    ({ action, origin }) =>
+      action.kind === 'wipe' &&
+      action.machine === machine &&
+      steps.some(({ actions, isGenerated }) => isGenerated && actions.includes(origin)),
+  )
 
 /** Returns a warning for each cause that has more waivers than in the run without faults. */
 function warnOfWaivers(waivers: readonly Waiver[], usual: readonly Waiver[]): RunWarning[] {
@@ -178,7 +219,7 @@ export function setClientsAside(
   if (decision.failures.some(isUnsafe)) return undefined
   return {
     ...decision,
-    exemptions: [{ kind: 'set-aside', bug }],
+    exemptions: [setAside(recovered, bug)],
     verdict: { ...decision.verdict, kind: 'expected-failure', reasons: [describeKnownBug(bug)] },
   }
 }
@@ -219,20 +260,37 @@ function checkExits(simulation: Simulation, baseline: Baseline): readonly Search
   ]
 }
 
-/** A test that allows a violation, such as a split cluster, also allows the history that follows. */
-function checkHistory(
-  simulation: Simulation,
-  allowed: readonly string[],
-): readonly SearchFailure[] {
-  const isAllowed = simulation.violations().some(({ invariant }) => allowed.includes(invariant))
-  if (isAllowed) return []
-  const whole = checkRunLinearizability(simulation)
-  const end = whole.kind === 'violated' ? findDisasterRecovery(simulation) : Infinity
-  const history = end === Infinity ? whole : checkRunLinearizability(rewind(simulation, end))
-  if (history.kind !== 'violated') return []
+/**
+ * Checks that the history is linearizable. A test that allows a violation, such as a split cluster,
+ * also allows the history that follows, and so drops the check.
+ */
+function checkHistory(simulation: Simulation, allowed: readonly string[], isIntended: boolean) {
+  const history = checkEachHistory(simulation)
+  if (history.kind !== 'violated') return { found: [], isDropped: history.kind === 'unknown' }
+  if (isIntended || simulation.violations().some(({ invariant }) => allowed.includes(invariant)))
+    return { found: [], isDropped: true }
   const { message, data } = history
   const assertion = { kind: 'linearizable', expected: true } as const
-  return [{ ...assertAtEnd(simulation, 'linearizable: true', assertion), message, data }]
+  const failure = { ...assertAtEnd(simulation, 'linearizable: true', assertion), message, data }
+  return { found: [failure], isDropped: false }
+}
+
+/** Decides a run as its author wrote it. It must be linearizable too, unless it states otherwise. */
+function decideBaseline(simulation: Simulation, options: VerdictOptions): CaseDecision {
+  const { scenario } = simulation
+  const { allowViolations = [], bodyExpectations = [], otherFailures = [] } = options
+  const isIntended =
+    scenario.expectedFailure !== null ||
+    [...scenario.expect, ...bodyExpectations.map(({ expectation }) => expectation)].some(
+      ({ assertions }) => assertions.some(({ kind }) => kind === 'linearizable'),
+    )
+  const allowed = [...allowViolations, ...listExpectedViolations(scenario)]
+  const { found } = options.isSearch ? checkHistory(simulation, allowed, isIntended) : { found: [] }
+  const decision = decideVerdict(simulation, {
+    ...options,
+    otherFailures: [...otherFailures, ...found],
+  })
+  return { ...decision, found, exemptions: [], droppedChecks: [] }
 }
 
 /** Fails a generated scenario that works, and whose steps have gone as predicted, if it ends with other members. */
@@ -255,17 +313,6 @@ function checkMembers(simulation: Simulation, { model }: Baseline): readonly Sea
   const assertion = { kind: 'members', machines: members, on: null } as const
   const message = `the members are [${actual.join(', ')}] after the time to recover, although the same steps led to ${text} without faults.`
   return [{ ...assertAtEnd(simulation, `members: ${text}`, assertion), message }]
-}
-
-/**
- * Returns the time of the first disaster recovery, or infinity. It discards the writes that the
- * snapshot file or the surviving member lacks, by design, so only the history before it is checked.
- */
-function findDisasterRecovery(simulation: Simulation): SimTime {
-  const restores = recordsOf(simulation, 'etcdctl.started').filter(({ event }) =>
-    event.args.join(' ').includes('snapshot restore'),
-  )
-  return Math.min(...[...listForcedStarts(simulation), ...restores].map(({ t }) => t))
 }
 
 /** Returns true if the steps of a generated scenario have gone as predicted, whatever else has happened. */

@@ -32,6 +32,7 @@ import {
   withTypeScriptHint,
 } from '../engine/failure.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { formatReason } from '../report/format-failures.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'
 import {
@@ -44,7 +45,6 @@ import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
 import type { EvidenceInput } from './evidence/finding.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
-import { formatReason } from './format-failures.ts'
 import { explainFailure, listKnownExits } from './known-bugs/explain.ts'
 import { checkEventually, explainStuckSince } from './recovery.ts'
 
@@ -85,6 +85,8 @@ export interface VerdictOptions {
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
+  /** True for a run of a search, also one without faults. Default: false. */
+  readonly isSearch?: boolean
   /** The failures that the caller has found, such as those of a test's applications. Default: none. */
   readonly otherFailures?: readonly FailureFacts[]
   /** The kinds of property that the caller decides later. Default: none. */

@@ -83,7 +83,7 @@ export interface RunAppOptions extends AppOptions {
    * The hosts to run on: names, roles such as `leader` or `followers`, or aliases. `operator` is a
    * host without etcd. Default: the cluster's machines, as members have joined and left.
    */
-  readonly on?: readonly string[]
+  readonly on?: string | readonly string[]
   /** The time within which the application must finish. Default: 1 minute. */
   readonly duration?: Duration
 }
@@ -115,7 +115,7 @@ const APP_OPTIONS: OptionRules<AppOptions> = {
 }
 export const RUN_APP_OPTIONS: OptionRules<RunAppOptions> = {
   ...APP_OPTIONS,
-  on: listOf(STRING),
+  on: either(STRING, listOf(STRING)),
   duration: CHECKED_LATER,
 }
 export const SERVICE_OPTIONS: OptionRules<ServiceOptions> = {

@@ -1,7 +1,7 @@
 // Sends the requests of a plan with the real etcdctl and curl, and adds what a step does beyond a
 // plain command line: variables, leases for a TTL, and snapshots that every machine can read.
 
-import { getLifetime, hasFailed } from '../../analysis/requests/outcome.ts'
+import { hasFailed } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, seconds } from '../../base/time.ts'
@@ -12,6 +12,7 @@ import {
   expandIdVariables,
   parseMemberReference,
 } from '../../etcd/etcdctl/id-variables.ts'
+import { getLifetime } from '../../world/actions/action-properties.ts'
 import type { Plan, PlannedRequest } from './plan.ts'
 import { type Command, ignoreFileError, type Sandbox, type SandboxProcess } from './sandbox.ts'
 

@@ -6,12 +6,7 @@
 
 import { formatProperty } from '../../analysis/invariants/property.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
-import {
-  getLifetime,
-  hasFailed,
-  type RequestOutcome,
-  updateOutcomes,
-} from '../../analysis/requests/outcome.ts'
+import { hasFailed, type RequestOutcome, updateOutcomes } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { Random } from '../../base/random.ts'
@@ -28,7 +23,11 @@ import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { isDisruptive, isRequestAction } from '../../world/actions/action-properties.ts'
+import {
+  getLifetime,
+  isDisruptive,
+  isRequestAction,
+} from '../../world/actions/action-properties.ts'
 import { isByOperator } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'

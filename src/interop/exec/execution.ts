@@ -34,6 +34,7 @@ export interface Execution extends ProcessEnd {
   readonly run: Run
   /** See `CaseDecision.exemptions`. */
   readonly exemptions: CaseDecision['exemptions']
+  readonly droppedChecks: CaseDecision['droppedChecks']
   readonly simulation: Simulation
   readonly calls: readonly ClientCall[]
   /** The virtual time at which the command ended. */
@@ -91,12 +92,16 @@ export async function execute(
   await runToEnd(simulation)
   simulation.decideExpectations()
   const hasGeneratedFaults = baseline !== undefined
-  const decision = recoverAndDecide(simulation, baseline, { otherFailures, hasGeneratedFaults })
+  const decision = recoverAndDecide(simulation, baseline, {
+    otherFailures,
+    hasGeneratedFaults,
+    isSearch: true,
+  })
   const setAside =
     baseline && otherFailures.length > 0 ? setClientsAside(simulation, baseline) : undefined
   const run = evaluateRun(decision.recovered, undefined, setAside ?? decision)
-  const { exemptions } = setAside ?? decision
-  return { ...end, run, exemptions, simulation, calls, endedAt, seconds }
+  const { exemptions, droppedChecks } = setAside ?? decision
+  return { ...end, run, exemptions, droppedChecks, simulation, calls, endedAt, seconds }
 }
 
 function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], timeoutUs: Micros) {

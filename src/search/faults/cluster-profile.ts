@@ -6,7 +6,8 @@ import type { Simulation } from '../../harness/engine/simulation.ts'
 import { listDisturbances } from '../../harness/verdict/exits.ts'
 import { readReconfiguration } from '../../harness/verdict/waivers.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { hasProperty } from '../../world/actions/action-properties.ts'
+import { endsEtcd, isRequestAction } from '../../world/actions/action-properties.ts'
+import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Configuration } from '../../world/membership.ts'
@@ -52,6 +53,8 @@ export interface ClusterProfile {
   readonly bareMachines: readonly string[]
   /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
   readonly stoppedMachines: readonly string[]
+  /** True if steps send requests or change the members in the period, beside any calls of applications. */
+  readonly hasRequestSteps: boolean
   readonly hasDiscovery: boolean
   readonly hasHostNames: boolean
   readonly takesSnapshots: boolean
@@ -96,6 +99,12 @@ export function profileCluster(
       (name) =>
         recordsOf(simulation, 'machine.crashed', name).length > 0 ||
         recordsOf(simulation, 'process.exited', name).some(({ event }) => isEtcd(event.program)),
+    ),
+    hasRequestSteps: simulation.steps.some(
+      ({ at, actions }) =>
+        at >= origin &&
+        at < end &&
+        actions.some((one) => isRequestAction(one) || isMemberChange(one)),
     ),
     hasDiscovery: discovery !== null,
     hasHostNames: used.some((machine) => (machine.names ?? []).length > 0),
@@ -147,9 +156,7 @@ function listSilenced(action: Action): readonly string[] {
       .toSorted((a, b) => b.length - a.length)
       .slice(1)
       .flat()
-  const isDown =
-    hasProperty(action, 'shutdown') || ['pause', 'kill', 'upgrade'].includes(action.kind)
-  return isDown ? listHosts(action) : []
+  return endsEtcd(action) || action.kind === 'pause' ? listHosts(action) : []
 }
 
 /** Returns the targets that a scenario's own requests offer to the faults that expire something. */

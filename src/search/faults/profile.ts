@@ -41,7 +41,7 @@ export interface LeaseCall extends ProfiledCall {
 
 /** Times count from the start of the test. Every list is in order of time. */
 export interface Profile {
-  /** The length of the period in which a new fault can still affect a client. */
+  /** The length of the period in which faults can start. */
   readonly lengthMs: number
   readonly calls: readonly ProfiledCall[]
   /** The calls that may change something, so that repeating one may be wrong. */
@@ -92,8 +92,6 @@ export const UNKNOWN_CLIENTS: Clients = {
   isRealTime: false,
 }
 
-/** The last calls of a short test take about this long to complete. */
-const MIN_LENGTH_MS = 100
 const WRITING_RPC = /\/(Put|Txn|DeleteRange|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Resign)$/
 
 /**
@@ -119,12 +117,9 @@ export function createProfile(run: {
   const select = (matches: (raw: ClientCall) => boolean) =>
     seen.filter(({ raw }) => matches(raw)).map(({ call }) => call)
   const { leases, holderCalls } = trackLeases(seen)
-  // A client without a stream or a lease notices no fault after its last call.
-  const isActiveToEnd = leases.length > 0 || seen.some(({ raw }) => raw.isStream)
-  const lastCallMs = isActiveToEnd ? undefined : seen.at(-1)?.call.atMs
   const prefixes = seen.flatMap(({ raw }) => listLeasedKeys(raw)).map(toPrefix)
   return {
-    lengthMs: Math.min(toMs(run.end), Math.max(lastCallMs ?? Infinity, MIN_LENGTH_MS)),
+    lengthMs: toMs(run.end),
     calls: select(() => true),
     writes: select(isWrite),
     localReads: select(isLocalRead),

@@ -132,8 +132,9 @@ export async function shrinkScenario(
   }
   const target = first.toKeyed(main)
   const failures = [target, ...first.failures.map(first.toKeyed)] as const
-  const describe = ({ input }: ScenarioDocument) =>
-    `${input.steps?.length ?? 0} of ${formatCount(original.input.steps?.length ?? 0, 'step')}`
+  // Shrinking splits a step that has several targets, which can add steps.
+  const describe = ({ input: { steps = [] } }: ScenarioDocument) =>
+    `${steps.length} of ${formatCount(Math.max(steps.length, original.input.steps?.length ?? 0), 'step')}`
   const reseed = (candidate: Candidate) =>
     baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
   // With an injected bug, the run without it shows whether a candidate still means the same.

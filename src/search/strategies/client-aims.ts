@@ -172,7 +172,7 @@ const outlastLease: Aim = (placement) => {
   const lease = random.pick(leases)
   const { client, atMs, ttlMs } = lease
   const calls = profile.calls.filter((call) => call.client === client)
-  // A test that heals at a fixed time cuts short the faults that start late.
+  // A test that stops the faults at a fixed time cuts short the faults that start late.
   const earlyMs = Math.min(Math.max(profile.lengthMs - ttlMs, atMs + ttlMs / 10), profile.lengthMs)
   const timing = atTimeOrCall(random, calls, atMs, random.pick([earlyMs, profile.lengthMs]))
   const durationMs = between(random, ttlMs, 1.5 * ttlMs + EXPIRY_MARGIN_MS)

@@ -27,12 +27,13 @@ import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.t
 import { drawClusterFaults, drawPermanentFaults } from './random.ts'
 
 /** The percentage of the runs whose faults are placed at the events of the cluster instead. */
-const CLUSTER_SHARE = { withoutCalls: 75, inVirtualTime: 20, inRealTime: 10 }
+const CLUSTER_SHARE = { withoutCalls: 75, withSteps: 50, inVirtualTime: 20, inRealTime: 10 }
 
 /** Draws the faults of one run of a test or a command. Their times count from its start. */
 export function drawFaults(space: FaultSpace, random: Random): FaultList {
   const { cluster, profile, isRealTime, options } = space
-  const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : CLUSTER_SHARE.inVirtualTime
+  const inVirtualTime = CLUSTER_SHARE[cluster?.hasRequestSteps ? 'withSteps' : 'inVirtualTime']
+  const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : inVirtualTime
   const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
   if (cluster === undefined) return drawClientFaults(space, random)
   const permanent = drawPermanentFaults(space, random)

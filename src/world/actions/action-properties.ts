@@ -1,6 +1,7 @@
 // The properties of each kind of action. Code that treats a group of actions alike tests a property
 // from this table instead of listing kinds, so that a new action has to be classified only once.
 
+import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import type { Action, Fault } from './action.ts'
 
 export type ActionProperty =
@@ -147,3 +148,29 @@ export function isDisruptive(action: Action): boolean {
 /** Returns true if the action is disruptive, or harms only a disk's files or a test's application. */
 export const isHarmful = (action: Action): boolean =>
   isDisruptive(action) || hasProperty(action, 'edits-disk') || action.kind === 'pause-program'
+
+/**
+ * Classifies a request by how it normally ends. A `finite` request ends by itself. A `holding`
+ * command prints once it has its lock, leadership or lease, and then keeps running. A `listening`
+ * command, such as `watch`, keeps running and may never print anything.
+ */
+export function getLifetime(action: RequestAction): 'finite' | 'holding' | 'listening' {
+  if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) return 'finite'
+  const line = parseEtcdctlArgs(action.args)
+  if ('kind' in line) return 'finite'
+  const { name, flags, positionals } = line
+  if (name === 'watch' || flags.get('listen') === 'true') return 'listening'
+  const isHolding =
+    name === 'elect' ||
+    (name === 'lock' && positionals.length === 1) ||
+    (name === 'lease keep-alive' && flags.get('once') !== 'true')
+  return isHolding ? 'holding' : 'finite'
+}
+
+/** Returns true for the action of a `stop-faults` step. */
+export const isFinalHeal = (action: Action): boolean =>
+  action.kind === 'heal' && action.isFinal === true
+
+/** Returns true for the actions that can end a machine's etcd. */
+export const endsEtcd = (action: Action): boolean =>
+  hasProperty(action, 'shutdown') || action.kind === 'kill' || action.kind === 'upgrade'

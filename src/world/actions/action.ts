@@ -311,7 +311,12 @@ export type InstantAction =
       readonly nth: number
     }
   /** Heals the faults with this ID. Without an ID, heals every fault. */
-  | { readonly kind: 'heal'; readonly id?: string }
+  | {
+      readonly kind: 'heal'
+      readonly id?: string
+      /** Set to cancel the faults that have not started, too. */
+      readonly isFinal?: true
+    }
   /** Sends one HTTP request from the host `from`. */
   | {
       readonly kind: 'request'

@@ -19,21 +19,27 @@ import { signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
 import type { Process } from '../processes/processes.ts'
 import { findEntryOrNamesake, listRunningMembers } from '../view.ts'
 import type { Action } from './action.ts'
+import { getLifetime, type RequestAction } from './action-properties.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 /** Spawns a client program on a host with no start delay. */
-function runClient(core: Core, via: string, program: string, options: object): void {
-  const spawned = { program, source: program, options, parent: 0, delayUs: 0 }
-  spawnProcess(core, core.machineByName(via), spawned)
+function runClient(core: Core, action: RequestAction, program: string, options: object): void {
+  // A raw request is that of an application, which handles the faults of its own host.
+  const request =
+    action.kind === 'raw-request'
+      ? undefined
+      : { id: action.id, isFinite: getLifetime(action) === 'finite' }
+  const spawned = { program, source: program, options, parent: 0, delayUs: 0, request }
+  spawnProcess(core, core.machineByName(action.from), spawned)
 }
 
 export function sendHttpRequest(core: Core, action: Of<'request'>): void {
-  const { id, from, method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
+  const { id, method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
   const url = replaceMemberVariable(action.url, (name) => expandMemberId(core, name, action.url))
   const base = { method, url, headers, body, redirects, timeoutUs }
   const request = connectTimeoutUs === undefined ? base : { ...base, connectTimeoutUs }
-  runClient(core, from, 'curl', { id, request })
+  runClient(core, action, 'curl', { id, request })
 }
 
 /**
@@ -94,7 +100,7 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { args: action.args, input: action.input }
   const { etcdVersion } = core.machineByName(from)
-  runClient(core, from, etcdctl.name, {
+  runClient(core, action, etcdctl.name, {
     id,
     tool,
     etcdVersion,
@@ -126,7 +132,7 @@ export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
   const flags = { ...(isOpen ? { isOpen } : {}), ...(isRelayed ? { isRelayed } : {}) }
   const request = { method, path, headers, body, ...flags }
   const timeouts = { connectTimeoutUs, timeoutUs }
-  runClient(core, from, rawRequestProgram.name, { id, to, request, ...timeouts })
+  runClient(core, action, rawRequestProgram.name, { id, to, request, ...timeouts })
 }
 
 export function findRelay(core: Core, id: string): Process | undefined {

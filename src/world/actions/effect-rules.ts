@@ -81,9 +81,10 @@ const RULES: {
       idleConnectionsOf(core.network, core.now, core.machineByName(host).number).length,
       `${host} had no idle connection`,
     ),
-  heal: ({ effects }, { id }) =>
+  heal: ({ effects }, { id, isFinal }) =>
     now(
-      effects.all.some(({ action }) => isFault(action) && (id === undefined || action.id === id)),
+      isFinal ??
+        effects.all.some(({ action }) => isFault(action) && (id === undefined || action.id === id)),
       id === undefined ? 'no fault had been injected' : `"${id}" had not been injected`,
     ),
 
@@ -304,10 +305,10 @@ function onDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): InitialEf
 }
 
 function onBoot(core: Core, { kind, machine, change }: Of<'boot' | 'reboot'>): InitialEffect {
-  const { config } = core.machineByName(machine)
+  const { config, shutdown } = core.machineByName(machine)
   if (change?.flags !== undefined && config !== null && !hasUnits({ ...config, ...change }))
     return impossible(`${machine} has no etcd service that could take the flags`)
-  if (isOff(core, machine)) return always()
+  if (isOff(core, machine) || shutdown === 'power-off') return always()
   return kind === 'boot'
     ? impossible(`${machine} was already powered on`)
     : now(!isUnused(core, machine), `no process had run on ${machine}`)

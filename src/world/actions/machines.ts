@@ -5,6 +5,7 @@ import {
   crashMachine,
   pauseMachine,
   powerOn,
+  powerOnWhenOff,
   resumeMachine,
   shutDown,
   skewClock,
@@ -36,10 +37,7 @@ export function cutPower(core: Core, action: Of<'stop' | 'crash'>, number: numbe
 /** Boots a machine again, unless another fault keeps it powered off. */
 export function restorePower(core: Core, { machine: name }: Of<'stop' | 'crash'>): void {
   if (isProlonged(core, (fault) => keepsPoweredOff(fault, name))) return
-  const machine = core.machineByName(name)
-  if (machine.power === 'off') powerOn(core, machine)
-  // The machine is still shutting down.
-  else machine.rebooting = true
+  powerOnWhenOff(core, core.machineByName(name))
 }
 
 /**
@@ -52,15 +50,15 @@ function isProlonged(core: Core, continues: (fault: ActiveFault) => boolean): bo
   return others.length > 0
 }
 
-/** Boots a machine with an optional configuration change. Has no effect unless it is off. */
+/** Boots a machine with an optional configuration change. Has no effect unless it is off or shutting down. */
 export function bootMachine(
   core: Core,
   machine: Machine,
   change: MachineChange | null = null,
 ): void {
-  if (machine.power !== 'off') return
+  if (machine.power !== 'off' && machine.shutdown === null) return
   machine.change = change
-  powerOn(core, machine)
+  powerOnWhenOff(core, machine)
 }
 
 /** Shuts a machine down, then boots it with an optional configuration change. */
@@ -70,18 +68,9 @@ export function rebootMachine(
   change: MachineChange | null = null,
 ): void {
   machine.change = change
-  if (machine.power !== 'off') {
-    machine.rebooting = true
-    shutDown(core, machine)
-  }
-  // Without a running init, the machine is already off. Otherwise it boots when init exits.
-  if (isOff(machine)) {
-    machine.rebooting = false
-    powerOn(core, machine)
-  }
+  shutDown(core, machine)
+  powerOnWhenOff(core, machine)
 }
-
-const isOff = (machine: Machine): boolean => machine.power === 'off'
 
 const isOn = (machine: Machine): boolean => machine.power === 'on'
 

@@ -48,6 +48,8 @@ import { withJoinSettings } from './join-settings.ts'
 const POLL_INTERVAL_US = ms(100)
 const RETRY_INTERVAL_US = seconds(2)
 const REQUEST_TIMEOUT_US = seconds(1.5)
+/** The time within which a healed cluster commits a proposal that TCP has held back, if it does at all. */
+const MAX_PROPOSAL_US = seconds(30)
 
 export const isMemberChange = (action: Action): action is MemberChange =>
   Object.hasOwn(FIRST_PHASES, action.kind)
@@ -89,6 +91,8 @@ interface Task {
   attempts: number
   /** The ID of the latest request. */
   request: string
+  /** True if a step has healed the fault before the member was removed. */
+  isWithdrawn: boolean
 }
 
 /** The name and peer URLs with which an etcd 3.x will start. */
@@ -165,6 +169,7 @@ export class MemberChanges {
       retryAt: 0,
       attempts: 0,
       request: '',
+      isWithdrawn: false,
     }
     this.tasks = [...this.tasks, task]
     if (isDuplicate) this.fail(task, `${action.machine} is already joining or being replaced`)
@@ -185,7 +190,17 @@ export class MemberChanges {
         task.reason = `"member ${task.phase}" failed with "${error}"`
     }
     const isHeal = event.kind === 'action.applied' && event.action.kind === 'heal'
+    if (event.kind === 'action.applied' && event.action.kind === 'heal') this.withdraw(event.action)
     if (isHeal || event.kind === 'fault.healed') this.scheduleWake(1)
+  }
+
+  /** Keeps the replacements that a step heals from repeating their removal. */
+  private withdraw({ id }: Extract<Action, { readonly kind: 'heal' }>): void {
+    for (const task of this.tasks) {
+      const { action, phase } = task
+      if (action.kind === 'replace-member' && phase === 'remove' && (id ?? action.id) === action.id)
+        task.isWithdrawn = true
+    }
   }
 
   wake(): void {
@@ -256,7 +271,10 @@ export class MemberChanges {
       task.reason = QUEUED
     } else if (this.failIfLate(task)) return
     else if (source === undefined || entry === undefined) task.reason = NO_LEADER
-    else if (isOnlyVoter(entry, source)) {
+    else if (task.isWithdrawn) {
+      // A removal that was sent earlier may still be committed, and the machine must then rejoin.
+      if (task.attempts === 0 || this.core.now > task.retryAt + MAX_PROPOSAL_US) this.end(task)
+    } else if (isOnlyVoter(entry, source)) {
       // Without the strict reconfiguration check, etcd would accept that removal and then panic.
       task.reason = `${machine.name} is the only voter`
     } else if (hasV3Api(machine.etcdVersion)) {

@@ -4,6 +4,7 @@ import { addressOf, type ScheduledStep } from '../config.ts'
 import type { Core } from '../core.ts'
 import { matchesPattern, type ObservedEvent, renameMachines } from '../pattern.ts'
 import type { Action, Trigger } from './action.ts'
+import { isHarmful } from './action-properties.ts'
 import { listHosts, type RoleAliases, renameHosts } from './role-aliases.ts'
 
 /** In the action of a trigger, the name of the machine on which the triggering event occurred. */
@@ -22,6 +23,7 @@ export interface ArmedTrigger {
   readonly matched: number
   /** The time at which the trigger's action runs. Set once all of its events have occurred. */
   readonly dueAt?: SimTime
+  readonly isCancelled?: boolean
 }
 
 /** The action of a trigger that has fired. */
@@ -53,9 +55,17 @@ export class Triggers {
     this.armed = [...this.armed, { trigger, since, matched: 0 }]
   }
 
-  /** Cancels the triggers that wait for an application's call. */
-  disarmAppTriggers(): void {
-    this.armed = this.armed.filter(({ trigger }) => !trigger.when.some(isAppCall))
+  /** Cancels the triggers of harmful actions, also those that have fired and wait for their delay. */
+  cancelFaults(): void {
+    const cancel = (one: ArmedTrigger) =>
+      isHarmful(one.trigger.action) ? { ...one, isCancelled: true } : one
+    this.armed = this.armed.map(cancel)
+    this.fired = this.fired.map(cancel)
+  }
+
+  /** Returns true if an action is a trigger that was cancelled after it had fired. */
+  isCancelled(origin: Action): boolean {
+    return this.fired.some(({ trigger, isCancelled }) => isCancelled && trigger === origin)
   }
 
   /** Returns whether an event of this kind could advance a trigger. */
@@ -98,7 +108,8 @@ export class Triggers {
 
 const NO_STEPS: readonly FiredStep[] = []
 
-const expiryOf = ({ since, trigger }: ArmedTrigger): SimTime => since + (trigger.withinUs ?? NEVER)
+const expiryOf = ({ since, trigger, isCancelled }: ArmedTrigger): SimTime =>
+  isCancelled ? -1 : since + (trigger.withinUs ?? NEVER)
 
 const nextPattern = ({ trigger: { when }, matched }: ArmedTrigger) => when[matched % when.length]
 

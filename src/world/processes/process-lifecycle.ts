@@ -20,6 +20,7 @@ export interface SpawnOptions {
   readonly etcdVersion?: EtcdVersion | undefined
   /** Microseconds until the program starts. Default: random, within `startTime`. */
   readonly delayUs?: number
+  readonly request?: Process['request']
 }
 
 /** Creates a process and schedules the start of its program. */
@@ -38,6 +39,7 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
     options: isEtcdOfUnit(spawn)
       ? withFlags(spawn.options as StartOptions, machine.flags)
       : spawn.options,
+    request: spawn.request,
     restartsOnExit: false,
     status: 'starting',
     isReady: false,

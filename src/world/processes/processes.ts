@@ -2,6 +2,13 @@ import type { EtcdVersion } from '../../base/version.ts'
 import type { ProcessId, Program, Signal } from '../../sim/host/program.ts'
 
 /** A simulated process. The world owns this record, and the program owns `state`. */
+/** The request of a step that a client process sends. */
+export interface ClientRequest {
+  readonly id: string
+  /** False for a command that keeps running, such as `lock`. Only such a command pauses with its machine. */
+  readonly isFinite: boolean
+}
+
 export interface Process {
   readonly id: ProcessId
   /** Host number of its machine. */
@@ -16,6 +23,8 @@ export interface Process {
   readonly pid: number
   /** The options passed to the program's `start`. */
   readonly options: unknown
+  /** Set if the process runs a request of a step, which has to end in time whatever happens to the machine. */
+  readonly request?: ClientRequest | undefined
   /**
    * True if the process is started again as soon as it exits. An `upgrade` action sets this on a
    * process that has no parent (systemd) to restart it.

@@ -59,7 +59,7 @@ const writesOnce = (isConditional: boolean) => async (world: World) => {
     }
   }
   await world.runApp(write, { on: ['app'] })
-  await world.apply({ heal: true })
+  await world.apply({ 'stop-faults': true })
   let version: number | undefined
   await world.eventually(async () => {
     version = (await world.v3('m1').get('a')).kvs[0]?.version
@@ -247,7 +247,7 @@ duration: 1m
     await check(3, options, writesOnce(true))
   })
 
-  test('starts no generated fault after the test has healed all faults', () =>
+  test('starts no generated fault after `stop-faults`', () =>
     simulate(
       1,
       {
@@ -257,7 +257,7 @@ duration: 1m
         ],
       },
       async (world) => {
-        await world.apply({ heal: true })
+        await world.apply({ 'stop-faults': true })
         await world.advance('3s')
         await world.runApp(() => world.v3('m1').put('a', '1'), { on: ['operator'] })
 
@@ -413,7 +413,7 @@ describe('a fault', () => {
       await world.advance('20s')
       expect(memberCounts(world)).toEqual([2, 2])
 
-      await world.apply({ heal: true })
+      await world.apply({ 'stop-faults': true })
 
       const counts = () => world.simulation.members().map(({ view }) => view.keys().v3?.count)
       await world.eventually(passes(() => expect(counts()).toEqual([1, 1, 1])))

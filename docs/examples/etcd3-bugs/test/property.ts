@@ -14,7 +14,7 @@ export const oneLeaderRemains = (name: 'documented' | 'guarded') => async (world
   const options = { env: { ETCD_HOSTS: world.endpoints.join() }, restartsOnExit: true }
   const candidates = CANDIDATES.map((host) => world.start(host, entry, options))
   await world.advance('150s')
-  await world.apply({ heal: true })
+  await world.apply({ 'stop-faults': true })
   await world.advance('150s')
   const leaders = candidates.filter(({ exports }) => exports?.isLeader).map(({ host }) => host)
   expect(leaders.slice(1), `two leaders: ${leaders}`).toEqual([])

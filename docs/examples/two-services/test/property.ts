@@ -20,7 +20,7 @@ export const paysOnce = (idempotencyKeys: 'on' | 'off') => async (world: World) 
     await call('http://shop:3000/orders/1', 'POST')
   }
   await world.eventually(passes(order), { within: '3m' })
-  await world.apply({ heal: true })
+  await world.apply({ 'stop-faults': true })
 
   const countPayments = () => call('http://ledger:8080/payments', 'GET')
   await world.eventually(passes(async () => expect(await countPayments(), 'payments').toBe('1')))

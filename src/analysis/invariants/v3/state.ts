@@ -71,6 +71,8 @@ export interface Call {
    */
   readonly floor: SeenRevision | undefined
   readonly globalFloor: SeenRevision | undefined
+  /** The same from any member of the member's own era. */
+  readonly eraFloor: SeenRevision | undefined
   /** The number of ReadIndex requests that the member had made when the call arrived. */
   readonly readsBefore: number
   entry: CallEntry | undefined
@@ -330,6 +332,13 @@ export interface V3State {
   readonly floors: Map<string, SeenRevision>
   globalFloor: SeenRevision | undefined
   /**
+   * By member key, and by cluster ID for the members that have yet to start: the era. It is 0 at first.
+   * A disaster recovery begins another for the members that start on its data, and those that join them.
+   */
+  readonly eras: Map<string, number>
+  /** By era: the highest revision that any client has received. */
+  readonly eraFloors: Map<number, SeenRevision>
+  /**
    * The IDs of clusters that were bootstrapped again or restored from a backup. Such a cluster has
    * a second history, so checks that compare with the first are skipped.
    */
@@ -359,6 +368,8 @@ export interface V3State {
   readonly reported: Set<string>
   /** The first violation which shows that the history is not linearizable. */
   anomaly: Violation | undefined
+  /** The same if each era has a history of its own. */
+  anomalyInEra: Violation | undefined
 }
 
 /**
@@ -397,6 +408,8 @@ export const cloneV3State = (state: V3State): V3State => ({
   lastTerms: new Map(state.lastTerms),
   hashes: new Map(state.hashes),
   floors: new Map(state.floors),
+  eras: new Map(state.eras),
+  eraFloors: new Map(state.eraFloors),
   recreatedClusters: new Set(state.recreatedClusters),
   initialMembers: new Set(state.initialMembers),
   lastPutIndexes: new Map(state.lastPutIndexes),

@@ -232,6 +232,8 @@ export const v3Api: InvariantGroup<V3State> = {
     hashes: new Map(),
     floors: new Map(),
     globalFloor: undefined,
+    eras: new Map(),
+    eraFloors: new Map(),
     recreatedClusters: new Set(),
     initialMembers: new Set(),
     lastPutIndexes: new Map(),
@@ -246,6 +248,7 @@ export const v3Api: InvariantGroup<V3State> = {
     ) as V3State['checked'],
     reported: new Set(),
     anomaly: undefined,
+    anomalyInEra: undefined,
   }),
   clone: cloneV3State,
   onTimeSkipped: allowSkippedRenewals,
@@ -259,8 +262,10 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
     for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
   }
   if (machine === null || event.kind === 'action.applied') return undefined
-  if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event)
-  else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
+  if (event.kind === 'cluster.bootstrapped') {
+    trackBootstrap(state, machine, event)
+    trackRecovery(state, machine, event, record.seq)
+  } else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
     for (const shadow of state.shadows.values()) {
       if (shadow.machine !== machine) continue
       shadow.isPaused = event.kind === 'machine.paused'
@@ -291,6 +296,30 @@ function trackBootstrap(
   initialMembers.add(`${clusterId} ${memberId}`)
 }
 
+/** A member that bootstraps a cluster from stored data was restored from a backup, or forced. */
+function trackRecovery(
+  { eras, shadows }: V3State,
+  machine: string,
+  {
+    clusterId,
+    memberId,
+    memberIds,
+  }: { clusterId: string; memberId: string; memberIds: readonly string[] },
+  seq: number,
+): void {
+  const key = memberKey(machine, memberId)
+  if (shadows.get(key)?.settings.reason !== 'restart') return
+  // The members of a restored cluster start one after another, and all belong to the era of the first.
+  const begun = eras.get(clusterId)
+  const isJoining =
+    memberIds.length > 1 && begun !== undefined && eras.get(`${key} recovered`) !== begun
+  const era = isJoining ? begun : seq
+  for (const name of [clusterId, key, `${key} recovered`]) eras.set(name, era)
+}
+
+const eraOf = ({ eras }: V3State, { machine, settings }: Shadow): number =>
+  eras.get(memberKey(machine, settings.source.member)) ?? 0
+
 function onApiEvent(
   state: V3State,
   record: CheckerEvent,
@@ -303,6 +332,7 @@ function onApiEvent(
   const isStart = event.kind === 'api.state-loaded' && event.reason !== 'snapshot'
   if (isStart) {
     state.shadows.set(key, createShadow(state, machine, event))
+    if (event.reason === 'start') state.eras.set(key, state.eras.get(event.clusterId) ?? 0)
     state.hasVolatileCheckpoints ||= event.checkpoints !== 'persisted'
     state.mayLoseTombstones ||= !event.profile.keepsTombstoneAtCompaction
   }
@@ -328,7 +358,9 @@ function onApiEvent(
       causes: call === undefined ? [] : [call.seq, seq],
     })
     if (knownBug !== undefined) violation = { ...violation, knownBug }
-    if (LINEARIZABILITY.includes(invariant)) state.anomaly ??= violation
+    if (!LINEARIZABILITY.includes(invariant)) return
+    state.anomaly ??= violation
+    state.anomalyInEra ??= violation
   }
   // Without a model, only the order of revisions can be checked.
   const history = shadow.history ?? NO_HISTORY
@@ -503,6 +535,7 @@ function receive(
     isPaused: false,
     floor: state.floors.get(shadow.settings.clusterId),
     globalFloor: state.globalFloor,
+    eraFloor: state.eraFloors.get(eraOf(state, shadow)),
     readsBefore: shadow.raft.lastRead.number,
     entry: undefined,
     arrivals: [now],
@@ -608,13 +641,24 @@ function checkOrder(
   const isShared = !isDiscoveryHost(machine)
   if (isNewer(state.floors.get(settings.clusterId))) state.floors.set(settings.clusterId, seen)
   if (isShared && isNewer(state.globalFloor)) state.globalFloor = seen
+  const era = eraOf(state, shadow)
+  if (isShared && isNewer(state.eraFloors.get(era))) state.eraFloors.set(era, seen)
   if (!isLinearizable(call)) return
   state.checked['revisions-increase'] += 1
   // A put creates a new revision, so clients can have seen at most the revision before it.
   const oldest = revision - Number(call.method === 'etcdserverpb.KV/Put')
   const describe = (known: SeenRevision) =>
     `a ${nameOf(call)} returned revision ${revision}, although ${known.machine} had returned revision ${known.revision} before it arrived`
-  const { floor, globalFloor } = call
+  const findAnomaly = (known: SeenRevision | undefined) =>
+    known === undefined || known.revision <= oldest
+      ? undefined
+      : createViolation(record, {
+          invariant: 'revisions-increase',
+          message: `On ${machine}, ${describe(known)}.`,
+          data: { machines: [machine, known.machine], revision },
+          causes: [known.seq, call.seq, record.seq],
+        })
+  const { floor, globalFloor, eraFloor } = call
   if (
     floor !== undefined &&
     floor.revision > oldest &&
@@ -623,12 +667,8 @@ function checkOrder(
     const machines = [...new Set([machine, floor.machine])]
     const knownBug = explainStaleRead(context, call)
     context.report('revisions-increase', describe(floor), { machines, revision }, knownBug)
-  } else if (isShared && globalFloor !== undefined && globalFloor.revision > oldest) {
-    state.anomaly ??= createViolation(record, {
-      invariant: 'revisions-increase',
-      message: `On ${machine}, ${describe(globalFloor)}.`,
-      data: { machines: [machine, globalFloor.machine], revision },
-      causes: [globalFloor.seq, call.seq, record.seq],
-    })
+  } else if (isShared) {
+    state.anomaly ??= findAnomaly(globalFloor)
+    state.anomalyInEra ??= findAnomaly(eraFloor)
   }
 }

@@ -7,6 +7,7 @@ import { packageVersion } from '../../../harness/files/package.ts'
 import { parseFuzzName } from '../../../search/clusters/names.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
 import { SearchTally } from '../../../search/tally.ts'
+import { formatUntested } from '../../../search/untested.ts'
 import { formatSkipped } from '../error-handler.ts'
 import { openScenarios } from '../open-scenario.ts'
 import { pathKind } from '../path-kind.ts'
@@ -84,6 +85,7 @@ export async function mergeReportsCommand(
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
     ...(isSearch ? [formatGeneratedFaults(tally.faults)] : []),
+    ...formatUntested(tally.untested),
     ...searchProblems,
     ...gaps,
     `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected${gaps.length === 0 ? '' : ', incomplete'}`,

@@ -46,6 +46,7 @@ import type { Subject } from '../../../search/search.ts'
 import { type FaultList, removeFaults } from '../../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
 import { drawFaults } from '../../../search/strategies/clients.ts'
+import { findGaps } from '../../../search/untested.ts'
 import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ReportedRun, reportSearch } from '../report-search.ts'
@@ -186,7 +187,8 @@ class ExecJob {
           formatFaults(execution, toScenarioTimes(base, faults.flat())),
         )
         const coverage = measureClientCoverage(execution.simulation, space.profile)
-        return { ...report, ...coverage, report, group, execution, faults }
+        const gaps = findGaps(execution.simulation, execution)
+        return { ...report, ...coverage, gaps, report, group, execution, faults }
       },
       shrink: ({ execution, faults }, { maxTimeUs }) => this.shrink(execution, faults, maxTimeUs),
       listProblems: (tally) =>

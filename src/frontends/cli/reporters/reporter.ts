@@ -56,7 +56,7 @@ export interface JobResult {
   readonly problems?: readonly string[]
   /** The file of each of the `problems` that concerns only one scenario. */
   readonly unmetFiles?: readonly string[]
-  /** For `fuzz`, the lines of `SearchTally.formatCoverage`. */
+  /** For a search, the lines that say what it has reached, and what it has not tested. */
   readonly coverage?: readonly string[]
   /** The faults that `fuzz` generated in all runs. Absent for other commands. */
   readonly generatedFaults?: FaultCounts | undefined

@@ -6,6 +6,7 @@ import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { RunFailure, RunWarning } from '../../../harness/engine/failure.ts'
 import { locateTroubleshootingPage } from '../../../harness/files/package.ts'
+import { formatFailures } from '../../../harness/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../../harness/report/format-report.ts'
 import type { Report } from '../../../harness/report/report.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
@@ -13,7 +14,7 @@ import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/ru
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import type { FaultCounts } from '../../../harness/verdict/evidence/faults.ts'
 import { type Exemption, isSetAside, WAIVER_CAUSES } from '../../../harness/verdict/exemption.ts'
-import { formatFailures } from '../../../harness/verdict/format-failures.ts'
+import type { RunGaps } from '../../../search/untested.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { withProgramName } from '../program-name.ts'
 import type { ExtensionOptions } from '../run/extensions.ts'
@@ -41,6 +42,8 @@ export interface RunReport {
   readonly idleBugs?: readonly string[]
   /** The checks that a search has set aside or waived. Absent if there are none. */
   readonly exemptions?: readonly Exemption[]
+  /** What a run of a search has left untested. */
+  readonly gaps?: RunGaps
   /**
    * `expected-failure`: the run failed as its scenario predicts, or its failure is exempt. `crashed`: the
    * worker process exited before reporting the run.

@@ -142,6 +142,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
       ...(found?.exemptions.length && report.verdict !== 'failed'
         ? { exemptions: found.exemptions }
         : {}),
+      ...(found?.gaps && { gaps: found.gaps }),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
       ...(found && report.verdict === 'failed' && { unshrunk: cases?.format(found) }),
       ...(needsCoverage && { coverage: collectCoverage(run) }),

@@ -1,8 +1,8 @@
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
+import { formatCause } from '../../../harness/report/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
-import { formatCause } from '../../../harness/verdict/format-failures.ts'
 
 /** Something that a lesson expects and a changed run does not do. */
 export interface ChangedExpectation {

@@ -1,6 +1,5 @@
 import {
   advanceOutcome,
-  getLifetime,
   hasSucceeded,
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
@@ -8,6 +7,7 @@ import {
   requestIdOf,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { getLifetime } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { matchesPattern } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'

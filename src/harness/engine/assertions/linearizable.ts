@@ -5,7 +5,8 @@ import {
 import { clientHistory, V2_HISTORY_KINDS } from '../../../analysis/linearizability/v2-history.ts'
 import { hostOf } from '../../../base/address.ts'
 import { extraDiscoveryHosts } from '../../../world/hosts.ts'
-import type { RunView } from '../run-view.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
+import { type RunView, recordsOf } from '../run-view.ts'
 
 /**
  * Checks the v2 and v3 client histories so far, each against its own store.
@@ -15,6 +16,42 @@ export function checkRunLinearizability(
   view: RunView,
   allowsStaleReads = true,
 ): LinearizabilityResult {
+  const result = checkV2Records(listV2Records(view), allowsStaleReads)
+  if (result.kind !== 'linearizable') return result
+  const v3 = view.v3Linearizability()
+  if (v3.kind !== 'linearizable') return v3
+  return { ...result, operations: result.operations + v3.operations }
+}
+
+/**
+ * Like `checkRunLinearizability`, but a member that starts on restored data or is forced begins a new
+ * history. Such a disaster recovery discards writes by design. Returns a violation if there is one.
+ */
+export function checkEachHistory(view: RunView): LinearizabilityResult {
+  const records = listV2Records(view)
+  const starts = [{ seq: 0, isForced: false }, ...listRecoveries(view)]
+  const results = starts.map(({ seq: from, isForced }, index): LinearizabilityResult => {
+    const until = starts[index + 1]?.seq ?? Infinity
+    const result = checkV2Records(records.filter(({ seq }) => seq >= from && seq < until))
+    // The checker starts with an empty store. A restored one has no v2 keys, but a forced one may.
+    const inheritsKeys =
+      isForced && records.some(({ seq, event }) => seq < from && event.kind === 'store.changed')
+    return result.kind === 'violated' && inheritsKeys ? { kind: 'unknown', steps: 0 } : result
+  })
+  const v3 = view.v3Linearizability(true)
+  const find = (kind: string) => [...results, v3].find((result) => result.kind === kind)
+  return find('violated') ?? find('unknown') ?? v3
+}
+
+/** Returns the events at which a member has bootstrapped a cluster from stored data. */
+const listRecoveries = (view: RunView) =>
+  recordsOf(view, 'cluster.bootstrapped').flatMap(({ machine, seq }) => {
+    const start = recordsOf(view, 'etcd.configured', machine).findLast((one) => one.seq < seq)
+    if (start?.event.bootstrapMode !== 'restart') return []
+    return { seq, isForced: start.event.traits.includes('force-new-cluster') }
+  })
+
+function listV2Records(view: RunView): readonly TraceRecord[] {
   const { discovery } = view.scenario
   const service = [
     discovery?.ip,
@@ -22,20 +59,19 @@ export function checkRunLinearizability(
     ...extraDiscoveryHosts(view.scenario).map(({ ip }) => ip),
   ]
   // The discovery service has its own store.
-  const records = [...view.eventsOfKind(V2_HISTORY_KINDS)].filter(
+  return [...view.eventsOfKind(V2_HISTORY_KINDS)].filter(
     ({ event }) => event.kind !== 'client.requested' || !service.includes(hostOf(event.url)),
   )
+}
+
+function checkV2Records(records: readonly TraceRecord[], allowsStaleReads = true) {
   const history = clientHistory(records)
   const operations = history.operations.map((operation) => {
     const { method, url } = operation
     if (allowsStaleReads || method !== 'GET' || /[?&](quorum|wait)=/.test(url)) return operation
     return { ...operation, url: `${url}${url.includes('?') ? '&' : '?'}quorum=true` }
   })
-  const result = checkV2Linearizability({ ...history, operations })
-  if (result.kind !== 'linearizable') return result
-  const v3 = view.v3Linearizability()
-  if (v3.kind !== 'linearizable') return v3
-  return { ...result, operations: result.operations + v3.operations }
+  return checkV2Linearizability({ ...history, operations })
 }
 
 export function formatLinearizability(result: LinearizabilityResult): string {

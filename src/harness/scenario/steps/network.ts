@@ -194,6 +194,15 @@ export const NETWORK_STEPS = {
       names === true ? { kind: 'heal' } : [names].flat().map((id) => ({ kind: 'heal', id })),
     serialize: ({ id }: ActionOfKind<'heal'>) => id ?? true,
   }),
+  'stop-faults': defineInstantStep({
+    schema: z
+      .literal(true)
+      .describe(
+        'Ends every fault, like `heal: true`, and lets no generated fault start afterwards, nor one that waits for an event. Use it before a test reads the final state.',
+      ),
+    resolve: () => ({ kind: 'heal', isFinal: true }),
+    serialize: (_: ActionOfKind<'heal'>) => true as const,
+  }),
   delay: defineFaultStep({
     schema: z
       .strictObject({ ...linkFields, by: durationSchema.describe('The added latency.') })

@@ -30,8 +30,8 @@ interface Serializer<K extends Action['kind']> {
 
 /**
  * Each action kind is serialized by the step type of the same name, except `request`,
- * `tamper-response`, `pause-program`, `respawn`, an `etcdctl` action that runs etcdutl, and a
- * workload without clients. A trigger is not a step type, but the `when` key of any step.
+ * `tamper-response`, `pause-program`, `respawn`, an `etcdctl` action that runs etcdutl, a final
+ * `heal` and a workload without clients. A trigger is not a step type, but the `when` key of any step.
  */
 type Serializers = {
   readonly [K in Exclude<
@@ -40,6 +40,7 @@ type Serializers = {
   >]: Serializer<K>
 } & {
   readonly etcdutl: Serializer<'etcdctl'>
+  readonly 'stop-faults': Serializer<'heal'>
   readonly audit: Serializer<'workload'>
   readonly curl: Serializer<'request'>
   readonly 'drop-response': Serializer<'tamper-response'>
@@ -100,6 +101,7 @@ export function getStepType(action: Action): keyof Serializers {
   assert(action.kind !== 'trigger', 'a trigger has no step type')
   if (action.kind === 'request') return 'curl'
   if (action.kind === 'pause-program') return 'pause'
+  if (action.kind === 'heal' && action.isFinal) return 'stop-faults'
   if (action.kind === 'respawn') return 'start'
   if (action.kind === 'workload' && isAudit(action)) return 'audit'
   if (action.kind === 'etcdctl') return action.tool ?? 'etcdctl'

@@ -1,6 +1,8 @@
+import { parseDuration } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { addressOf } from '../../../world/config.ts'
+import { createIssue } from '../errors/issues.ts'
 import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
 import type { SerializeContext, StepContext } from './define-step.ts'
 
@@ -46,9 +48,21 @@ export function findEndpointMachine(
   return machine?.name ?? (/^[A-Za-z][^.]*$/.test(host) ? host : undefined)
 }
 
+/**
+ * The shortest timeout. With a shorter one, the clients of a workload would fail at once and send
+ * millions of requests.
+ */
+const MIN_TIMEOUT_US = 1000
+
 export function resolveTimeout(
   { context, path }: StepContext,
   text: string | undefined,
 ): Micros | undefined {
-  return text === undefined ? undefined : resolveDuration(context, [...path, 'timeout'], text)
+  if (text === undefined) return undefined
+  const timeoutUs = resolveDuration(context, [...path, 'timeout'], text)
+  if (parseDuration(text) !== undefined && timeoutUs < MIN_TIMEOUT_US)
+    context.errors.push(
+      createIssue('SCENARIO_SHORT_TIMEOUT', [...path, 'timeout'], { timeout: text }),
+    )
+  return timeoutUs
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { isSameJson } from '../../../base/json.ts'
-import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
-import { ms } from '../../../base/time.ts'
+import { formatDuration } from '../../../base/text/duration.ts'
+import { seconds } from '../../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { WORKLOAD_FEATURES } from '../../../etcd/workload/config.ts'
 import { addressOf, type MachineConfig } from '../../../world/config.ts'
@@ -14,12 +14,7 @@ import {
   type SerializeContext,
   type StepContext,
 } from './define-step.ts'
-
-/**
- * The shortest request timeout. With a shorter one, clients would fail at once and send millions of
- * requests per second.
- */
-const MIN_TIMEOUT_US = ms(1)
+import { resolveTimeout } from './request-target.ts'
 
 const joiner = z.strictObject({
   machine: machineNameSchema.describe('The machine to add.'),
@@ -113,12 +108,13 @@ const urlOf = (machine: MachineConfig | undefined, port: number): string =>
   `http://${machine === undefined ? '0.0.0.0' : addressOf(machine)}:${port}`
 
 function resolveWorkload(
-  { context, path, name }: StepContext,
+  step: StepContext,
   input: z.output<typeof workload>,
 ): ActionOfKind<'workload'> {
+  const { context, path, name } = step
   const { machines, etcdVersion } = context
   const { clientPort, peerPort, hasV2Api } = capabilitiesOf(etcdVersion)
-  const { joiners = [], clients = 3, keys = 4, pause = '100ms', timeout = '1s' } = input
+  const { joiners = [], clients = 3, keys = 4, pause = '100ms' } = input
   const others = [...machines.keys()].filter(
     (name) => !joiners.some(({ machine }) => machine === name),
   )
@@ -139,10 +135,7 @@ function resolveWorkload(
       createIssue('SCENARIO_BAD_MIX', [...path, 'mix'], { etcdVersion, available }),
     )
   }
-  const timeoutUs = resolveDuration(context, [...path, 'timeout'], timeout)
-  if (parseDuration(timeout) !== undefined && timeoutUs < MIN_TIMEOUT_US) {
-    context.errors.push(createIssue('SCENARIO_SHORT_TIMEOUT', [...path, 'timeout'], { timeout }))
-  }
+  const timeoutUs = resolveTimeout(step, input.timeout) ?? seconds(1)
   return {
     kind: 'workload',
     id: name,

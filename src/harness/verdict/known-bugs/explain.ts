@@ -91,6 +91,10 @@ export function explainStuckCluster(run: RunView): string | undefined {
 export const hasVictims = (run: RunView): boolean =>
   listRules(run).some(({ findVictims }) => findVictims?.(run).length)
 
+/** Returns the machines that one known upstream bug keeps out of the cluster now. */
+export const listVictims = (run: RunView, bug: string): readonly string[] =>
+  listRules(run).flatMap(({ name, findVictims }) => (name === bug && findVictims?.(run)) || [])
+
 /** Returns the known upstream bug that keeps the cluster or one of these machines from making progress. */
 export const explainMissingProgress = (
   run: RunView,

@@ -2,7 +2,6 @@ import type { Micros } from '../../../base/time.ts'
 import type { ClientCall } from '../../../search/faults/profile.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/actions/action.ts'
-import type { ArmedTrigger } from '../../../world/actions/triggers.ts'
 import { type AppCallEvent, isAppCall } from '../../../world/app-call.ts'
 import { formatPattern } from '../../../world/pattern.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
@@ -28,16 +27,9 @@ export class Calls {
   private readonly tamperings = new Set<{ readonly fault: Tampering; remaining: number }>()
   private readonly responseEffects = new WeakMap<Call, Tampering['effect']>()
   private readonly responded = new WeakSet<Call>()
-  /** The steps that still waited for a call when `heal: true` cancelled them. */
-  private readonly cancelled: ArmedTrigger[] = []
 
   constructor(scheduler: Scheduler) {
     this.scheduler = scheduler
-    // This event precedes the action's effect, so `heal: true` has not yet cleared the triggers.
-    scheduler.on('action.applied', ({ event: { action } }) => {
-      if (action.kind === 'heal' && action.id === undefined)
-        this.cancelled.push(...scheduler.lagging.world.armedTriggers)
-    })
   }
 
   request(fields: Omit<Call, 'at'>): Call {
@@ -82,7 +74,7 @@ export class Calls {
   requireTriggersFired(): void {
     const { steps } = this.scheduler.lagging
     const { armedTriggers } = this.scheduler.lagging.world
-    const unfired = [...this.cancelled, ...armedTriggers].find(
+    const unfired = armedTriggers.find(
       (armed) =>
         armed.dueAt === undefined &&
         armed.trigger.when.some(isAppCall) &&

@@ -1,0 +1,186 @@
+// A search either tests each part of a test, or says that it has not.
+
+import assert from 'node:assert'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { always, check, eventually, type World } from '../../../src/frontends/testing/testing.ts'
+import type { ScenarioInput } from '../../../src/index.ts'
+
+const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+const readSummary = () => printed.mock.calls.join('\n')
+afterEach(() => printed.mockClear())
+
+const QUICK = { seed: 1, runs: 20, shrinkTime: '0s' } as const
+
+/** Sends eight writes, and tolerates no failure. */
+async function probe(world: World): Promise<void> {
+  for (let index = 0; index < 8; index += 1) {
+    await world.advance('1s')
+    const etcdctl = { run: 'put /probe 1 --command-timeout=2s', to: 'm1' }
+    assert((await world.apply({ etcdctl, 'allow-failure': true })).ok, 'the probe failed')
+  }
+}
+
+describe('faults meet the requests of a body', () => {
+  test('after the last call of an application', async () => {
+    const body = async (world: World) => {
+      await world.runApp(() => world.v3('m2').put('/seed', '1').then(Object, Object), { on: 'a' })
+      await world.eventually({ healthy: true })
+      await world.advance('25s')
+      await probe(world)
+    }
+
+    await expect(check(3, { ...QUICK, hosts: ['a'] }, body)).rejects.toThrow('the probe failed')
+  })
+
+  test('after `heal: true`', async () => {
+    const body = async (world: World) => {
+      await world.apply({ heal: true })
+      await probe(world)
+    }
+
+    await expect(check(3, QUICK, body)).rejects.toThrow('the probe failed')
+  })
+
+  test('but not after `stop-faults`, whose requests do not count as untested', async () => {
+    const { untested } = await check(3, QUICK, async (world) => {
+      await world.advance('10s')
+      await world.apply({ 'stop-faults': true })
+      await world.advance('1m')
+      await probe(world)
+    })
+
+    expect(untested).toEqual([])
+    expect(readSummary()).not.toContain('Not tested')
+  })
+})
+
+describe('the requests that no fault has met', () => {
+  const faults = { kinds: ['isolate'], within: '2s', maxDuration: '1s' } as const
+  const options = { ...QUICK, runs: 5, faults }
+
+  test('are in the summary and the result, and do not fail `strict`', async () => {
+    const { untested } = await check(3, { ...options, strict: true }, async (world) => {
+      await world.advance('25s')
+      await probe(world)
+    })
+
+    expect(untested).toMatchObject([{ kind: 'requests', count: 8 }])
+    expect(readSummary()).toMatch(
+      /Not tested: no fault was active during 8 requests, the first at 2\d\.\d+s \(.*put \/probe/,
+    )
+  })
+
+  test('are found although earlier retries repeat the same call', async () => {
+    const put = (world: World) => world.v3('m1', { timeout: '100ms' }).put('/a', '1')
+    const retry = (world: World): Promise<unknown> => put(world).catch(() => retry(world))
+    const crash = { ...options, faults: { ...faults, kinds: ['pause'] } } as const
+    const { untested } = await check(1, { ...crash, hosts: ['a'], runs: 20 }, async (world) => {
+      await world.advance('1s')
+      await world.runApp(() => retry(world), { on: 'a' })
+      await world.advance('1m')
+      await world.runApp(() => put(world), { on: 'a' })
+    })
+
+    expect(untested).toMatchObject([{ kind: 'requests', count: 1 }])
+  })
+
+  test('include the steps of a scenario', async () => {
+    const steps = [{ at: '40s', put: { key: '/late' } }]
+    const { untested } = await check({ cluster: 3, steps }, options)
+
+    expect(untested).toMatchObject([{ kind: 'requests', count: 1, at: 40_000_000 }])
+  })
+})
+
+describe('a run that uses up its events', () => {
+  const input = {
+    cluster: 3,
+    steps: [{ at: '120m', stop: 'follower', duration: '20s' }],
+    duration: '121m',
+  }
+  const options = {
+    seed: 1,
+    runs: 1,
+    faults: { kinds: ['wipe'], within: '1m' },
+    properties: [always('a leader', { leader: 'any' }, { tolerance: '10s' })],
+  } as const
+
+  test('names the step that it has not run, and gives no warning for the wipe that was asked for', async () => {
+    const { untested } = await check(input, options)
+
+    expect(untested).toEqual([{ kind: 'ended-early', step: 1, runs: 1 }])
+    expect(readSummary()).toContain('Not tested: 1 run ended early, before step 1.')
+    expect(readSummary()).not.toContain('Recovery was not required')
+  })
+
+  test('fails under `strict`', async () => {
+    await expect(check(input, { ...options, strict: true })).rejects.toThrow('before step 1')
+  })
+})
+
+describe('linearizability', () => {
+  const STALE_READS: ScenarioInput = {
+    'etcd-version': '3.4',
+    cluster: { size: 3, flags: ['--enable-v2'] },
+    bugs: ['local-leader-read'],
+    steps: [
+      { at: '10s', workload: { for: '5s', mix: { v2: 1 }, keys: 1 } },
+      { at: '11s', partition: [['m1'], ['m2', 'm3']], duration: '4s' },
+    ],
+    duration: '20s',
+  }
+
+  test('is required of the run without faults too', async () => {
+    await expect(check(STALE_READS, { ...QUICK, seed: 2, runs: 1 })).rejects.toThrow(
+      /took effect.*without generated faults/s,
+    )
+  })
+
+  test('is reported as dropped if the scenario intends otherwise, which fails `strict`', async () => {
+    const intended = { ...STALE_READS, expect: [{ at: '20s', linearizable: false }] }
+    const options = {
+      ...QUICK,
+      seed: 2,
+      runs: 1,
+      faults: { kinds: ['delay'], after: '18s' },
+    } as const
+
+    expect((await check(intended, options)).untested).toContainEqual({
+      kind: 'check',
+      check: 'linearizable',
+      runs: 1,
+    })
+    await expect(check(intended, { ...options, strict: true })).rejects.toThrow(
+      '1 run did not have to be linearizable',
+    )
+  })
+})
+
+test('a known bug names the step that has set it off, which fails `strict`', async () => {
+  const input: ScenarioInput = {
+    'etcd-version': '3.5',
+    cluster: { size: 3, bootstrap: 'discovery' },
+  }
+  const options = {
+    seed: 1,
+    runs: 12,
+    from: 'power-on',
+    faults: { kinds: ['isolate'], within: '2s' },
+    properties: [eventually('healthy', ({ healthy }) => healthy)],
+  } as const
+  const body = async (world: World) => {
+    await world.advance('8s')
+    if (!world.leader) await world.apply({ reboot: ['m1', 'm2', 'm3'], 'allow-failure': true })
+    await world.eventually({ healthy: true }, { within: '2m' })
+  }
+
+  expect((await check(input, options, body)).exemptions).toContainEqual(
+    expect.objectContaining({
+      bug: 'registered-but-never-started',
+      step: expect.stringMatching(/^reboot m\d$/),
+    }),
+  )
+  await expect(check(input, { ...options, strict: true }, body)).rejects.toThrow(
+    /strict.*registered-but-never-started after the step "reboot m\d/,
+  )
+})
