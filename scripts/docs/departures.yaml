@@ -88,6 +88,20 @@ Membership and bootstrap:
     etcd: Treats them as equal
     simulator: Treats them as different, as 3.4 does
     evidence: source
+  rejected-update-replayed:
+    direction: safer
+    releases: ["3.7"]
+    when: A member restarts with a rejected `member update` in its log
+    etcd: "[Applies the update](etcd-bugs.md#a-restart-applies-a-rejected-member-update)"
+    simulator: Keeps the old peer URL
+    evidence: measured
+  forced-start-with-db-ahead:
+    direction: safer
+    releases: ["3.6", "3.7"]
+    when: A follower with a slow WAL receives entries that are already committed, is killed, and starts with `--force-new-cluster`
+    etcd: Applies the entries before it writes them, so its database can be ahead of its WAL. The forced start then [panics and damages the WAL](etcd-bugs.md#a-forced-start-damages-the-wal)
+    simulator: Applies them after the fsync, as 3.5 does, and the forced start succeeds
+    evidence: measured
 
 Upgrades and storage:
   storage-version-delay:
@@ -332,6 +346,12 @@ Keys, watches and leases:
     etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
     simulator: Sends nothing
     evidence: source
+  writes-refused-after-snapshot:
+    direction: safer
+    when: A member of an idle cluster has received a snapshot that skips over 5,000 entries
+    etcd: "[Refuses writes](etcd-bugs.md#a-member-refuses-writes-after-a-snapshot) with `too many requests` until another entry arrives"
+    simulator: Accepts them
+    evidence: measured
 
 Authentication:
   jwt:

@@ -28,6 +28,7 @@ test.each([
   ['moved-member-needs-snapshot', 'readdressed'],
   ['voter-without-machine', 'off'],
   ['overdue-key-in-history', 'snapshot-drops-pending-write'],
+  ['followers-joined-by-snapshot', 'stuck-snapshotting'],
   ['panic-at-each-restart', 'snapshot-installed-again'],
 ])('%s is attributed to %s', (name, exemptions) => {
   const result = runCase(name)

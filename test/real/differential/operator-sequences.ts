@@ -115,7 +115,8 @@ class Operator {
     ])
     this.add(0, fault)
     if (fault['slow-disk']?.file === 'defrag') this.etcdctl(0.5, 'defrag', faulty)
-    this.etcdctl(1, 'put second 2', peer)
+    // A slow disk needs a write to block on. Under a network fault, that write would race with an election.
+    if (fault['slow-disk']) this.etcdctl(1, 'put second 2', peer)
     this.now += 6
     const target = random.pick(this.members)
     random.pick([
@@ -124,9 +125,10 @@ class Operator {
       () => this.addMember(),
       () => this.remove(target),
     ])()
+    // A new member can wait 20 s for a peer that is cut off, and an election follows.
     for (const [index, machine] of MACHINES.slice(0, 3).entries()) {
-      this.etcdctl(14 + 3 * index, `put ${machine} 1`, machine)
-      this.etcdctl(14.5 + 3 * index, 'get first', machine)
+      this.etcdctl(30 + 3 * index, `put ${machine} 1`, machine)
+      this.etcdctl(30.5 + 3 * index, 'get first', machine)
     }
   }
 

@@ -416,7 +416,8 @@ function findMembersThatNeverJoined(run: RunView): readonly string[] {
 /**
  * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
  * it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
- * if the leader compacts its log before a heartbeat has carried the next entries.
+ * if the leader compacts its log before a heartbeat has carried the next entries. In that state it
+ * never campaigns, so it cannot replace a leader that is down or paused.
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
@@ -425,7 +426,9 @@ function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
     ({ machine }) => !isDiscoveryHost(machine),
   )?.machine
   const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
+  const isLeaderLost = !listActiveMembers(run).some(({ machine }) => machine === leader)
   return run.members().flatMap(({ machine, view }) => {
+    if (view.role === 'snapshotting' && isLeaderLost) return [machine]
     const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
     const needed = snapshots.find(({ event }) => event.index > view.lastIndex)
     if (accepted === undefined || needed === undefined || view.role !== 'snapshotting') return []
