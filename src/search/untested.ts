@@ -27,7 +27,7 @@ export type Untested =
       readonly count: number
       /** When the first of them was sent, in microseconds since power-on. */
       readonly at: SimTime
-      /** The first of them, with `#` in place of its numbers. */
+      /** A description of the first. */
       readonly first: string
     }
   /** Runs whose faults used up the budget of events. */
@@ -94,9 +94,6 @@ export function findGaps(
   }
 }
 
-/** Replaces the IDs and numbers, in which the same request can differ between runs. */
-const toLabel = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '#')
-
 function listRequests(simulation: Simulation, calls: readonly ClientCall[]): readonly Request[] {
   const { steps, stepMonitor, now } = simulation
   const own = steps.flatMap(({ actions, isGenerated }) =>
@@ -105,14 +102,14 @@ function listRequests(simulation: Simulation, calls: readonly ClientCall[]): rea
   const ids = new Set(own.flatMap((action) => (isRequestAction(action) ? action.id : [])))
   const applied = recordsOf(simulation, 'action.applied')
   const ofSteps = applied.flatMap(({ t, event: { action } }) => {
-    const label = () => toLabel(formatAction(action))
+    const label = () => formatAction(action)
     if (isMemberChange(action) && action.kind !== 'replace-member')
       return { label: label(), from: t, until: t }
     if (!isRequestAction(action) || !ids.has(action.id)) return []
     return { label: label(), from: t, until: stepMonitor.outcomeOf(action.id)?.endedAt ?? now }
   })
   const ofCalls = calls.map((call) => {
-    const label = toLabel(`${call.method} ${withoutQuery(call.path)} from ${call.caller}`.trim())
+    const label = `${call.method} ${withoutQuery(call.path)} from ${call.caller}`.trim()
     return { label, from: call.at, until: call.at, call }
   })
   const end = applied.find(({ event }) => isFinalHeal(event.action))?.t ?? Infinity
@@ -191,12 +188,15 @@ export class GapTally {
   }
 }
 
+/** Replaces the IDs and numbers, in which the same request can differ between runs. */
+const toKey = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '#')
+
 function countRequests(counts: Map<string, RequestCount>, requests: RunGaps['requests']): void {
   const positions = new Map<string, number>()
   for (const [label, at, hasMetFault] of requests) {
-    const position = (positions.get(label) ?? 0) + 1
-    positions.set(label, position)
-    const key = `${position} ${label}`
+    const position = (positions.get(toKey(label)) ?? 0) + 1
+    positions.set(toKey(label), position)
+    const key = `${position} ${toKey(label)}`
     const count = counts.get(key) ?? { label, at, runs: 0, hasMetFault }
     count.runs += 1
     count.hasMetFault ||= hasMetFault

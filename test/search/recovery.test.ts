@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { checkEachHistory } from '../../src/harness/engine/assertions/linearizable.ts'
 import { type Baseline, observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { recoverAndDecide } from '../../src/harness/verdict/search-verdict.ts'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
-import { formatDocument } from '../../src/search/document.ts'
+import { documentFromText, formatDocument } from '../../src/search/document.ts'
 import { profileCluster } from '../../src/search/faults/cluster-profile.ts'
 import { createFaultSpace } from '../../src/search/faults/space.ts'
 import type { CaseResult } from '../../src/search/scenario-cases.ts'
+import { runBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import {
@@ -297,6 +299,59 @@ longTest('a write that the survivor of a disaster never received may be lost', (
   ])
   expect(result.run.verdict).toEqual({ kind: 'passed' })
 })
+
+longTest('the history after a forced start is checked by itself', () => {
+  const text = `etcd-version: "3.4"
+cluster: { size: 3, spares: 1 }
+steps:
+  - { at: 6s, put: { key: k, value: lost } }
+  - { at: 10s, crash: [m2, m3] }
+  - { at: 11s, reboot: { machine: m1, flags: [--force-new-cluster, --enable-v2] } }
+  - { at: 20s, join: m4 }
+  - { at: 40s, etcdctl: { run: move-leader $m1, to: leader } }
+  - { at: 42s, put: { key: /a, value: old, api: v2, to: m1 } }
+  - { at: 43s, put: { key: /a, value: new, api: v2, to: m1 } }
+  - { at: 44s, get: { key: /a, api: v2, quorum: true, to: m1 } }
+duration: 45s`
+  const { simulation } = runBaseline(
+    documentFromText(text, { file: 'c.yaml', read: () => undefined }),
+    '1',
+  )
+  const withStaleRead = Object.create(simulation, {
+    eventsOfKind: {
+      value: (kinds: ReadonlySet<string>) =>
+        [...simulation.eventsOfKind(kinds)].map((record) =>
+          record.t < seconds(44)
+            ? record
+            : JSON.parse(JSON.stringify(record).replace('new', 'old')),
+        ),
+    },
+  })
+
+  expect(checkEachHistory(simulation).kind).toBe('linearizable')
+  expect(checkEachHistory(withStaleRead).kind).toBe('violated')
+})
+
+longTest(
+  'a `snapshot restore` on which no member starts does not end the check of the history',
+  () => {
+    const text = `etcd-version: "3.4"
+cluster: { size: 3, flags: [--enable-v2] }
+bugs: [local-leader-read]
+steps:
+  - { at: 6s, etcdctl: { run: snapshot save a.db, to: m1 } }
+  - { at: 7s, etcdctl: { run: snapshot restore a.db --data-dir=copy, from: m1 } }
+  - { at: 8s, etcdctl: { run: move-leader $m1, to: leader } }
+  - { at: 9s, put: { key: /a, value: old, api: v2, to: m1 } }
+  - { at: 10s, partition: [[m1], [m2, m3]] }
+  - { at: 10s, pause: m1, duration: 4s }
+  - { at: 13.9s, put: { key: /a, value: new, api: v2, to: m2 } }
+  - { at: 14.1s, get: { key: /a, api: v2, quorum: true, to: m1 } }
+duration: 15s`
+
+    expect(createSubject(text).run().run.failures).toMatchObject([{ name: 'linearizable: true' }])
+  },
+)
 
 longTest('a disaster whose snapshot a fault has prevented may lose every write', () => {
   const text = `cluster: 1
