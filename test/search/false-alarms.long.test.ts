@@ -29,6 +29,7 @@ test.each([
   ['voter-without-machine', 'off'],
   ['overdue-key-in-history', 'snapshot-drops-pending-write'],
   ['followers-joined-by-snapshot', 'stuck-snapshotting'],
+  ['blocking-log-beside-cut-off-leader', 'logs-block-election'],
   ['panic-at-each-restart', 'snapshot-installed-again'],
 ])('%s is attributed to %s', (name, exemptions) => {
   const result = runCase(name)

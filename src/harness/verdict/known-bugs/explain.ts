@@ -11,7 +11,7 @@ import { formMajority, holdMajority, raftVoters, type Voters } from '../../../wo
 import { describeViolation, endSentence, type FailureFacts } from '../../engine/failure.ts'
 import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
-import type { KnownBugRule } from './rule.ts'
+import { type KnownBugRule, listCutOff } from './rule.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
 import { WRONG_VOTERS_RULES } from './wrong-voters.ts'
@@ -116,7 +116,8 @@ function isStuckBecauseOf(
 ): boolean {
   const victims = bugs.flatMap((bug) => bug.victims)
   const { machines, discovery } = run.scenario
-  const members = listActiveMembers(run)
+  const cutOff = listCutOff(run)
+  const members = listActiveMembers(run).filter(({ machine }) => !cutOff.includes(machine))
   const { connectivity, membership } = run.world
   const machineOf = (entry: ListedMember) => membership.machineOf(entry) ?? entry.name
   const { leader, following, notFollowing } = clusterStatus(members)
@@ -125,6 +126,7 @@ function isStuckBecauseOf(
     // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
     (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
     run.machine(machine)?.power !== 'on' ||
+    cutOff.includes(machine) ||
     isDisturbedForever(run.world.activeFaults, machine, leader?.machine ?? 'operator') ||
     recordsOf(run, 'etcd.configured', machine).length === 0
   const lacksQuorum = (voters: Voters): boolean => {

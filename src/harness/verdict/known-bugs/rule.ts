@@ -1,7 +1,8 @@
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
-import type { RunView } from '../../engine/run-view.ts'
+import { listActiveMembers, type RunView } from '../../engine/run-view.ts'
 
 /** Recognizes a known upstream bug by the whole chain of events that causes it. */
 export interface KnownBugRule {
@@ -24,3 +25,14 @@ export const between =
   (from: number, to = Number.POSITIVE_INFINITY) =>
   ({ seq }: { readonly seq: number }): boolean =>
     seq > from && seq < to
+
+/** Returns the machines whose members a permanent fault separates from most others. A leader of etcd 0.4 can be one. */
+export function listCutOff(run: RunView): readonly string[] {
+  const { connectivity, activeFaults } = run.world
+  const machines = listActiveMembers(run).map(({ machine }) => machine)
+  const group = connectivity.findLargestGroup(machines)
+  return machines.filter(
+    (one) =>
+      !group.includes(one) && group.some((peer) => isDisturbedForever(activeFaults, one, peer)),
+  )
+}

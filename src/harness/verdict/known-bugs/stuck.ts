@@ -22,7 +22,7 @@ import {
   type RunView,
   recordsOf,
 } from '../../engine/run-view.ts'
-import { between, type KnownBugRule } from './rule.ts'
+import { between, type KnownBugRule, listCutOff } from './rule.ts'
 
 const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
   hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests
@@ -417,7 +417,7 @@ function findMembersThatNeverJoined(run: RunView): readonly string[] {
  * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
  * it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
  * if the leader compacts its log before a heartbeat has carried the next entries. In that state it
- * never campaigns, so it cannot replace a leader that is down or paused.
+ * never campaigns, so it cannot replace a leader that is down, paused or cut off.
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
@@ -426,7 +426,9 @@ function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
     ({ machine }) => !isDiscoveryHost(machine),
   )?.machine
   const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
-  const isLeaderLost = !listActiveMembers(run).some(({ machine }) => machine === leader)
+  const isLeaderLost = !listActiveMembers(run).some(
+    ({ machine }) => machine === leader && !listCutOff(run).includes(machine),
+  )
   return run.members().flatMap(({ machine, view }) => {
     if (view.role === 'snapshotting' && isLeaderLost) return [machine]
     const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
@@ -471,7 +473,8 @@ function wasCompactedBeforeHeartbeat(
 function findMembersWithBlockingLog(run: RunView): readonly string[] {
   // A standby or a member that has stopped still has its log, but does not vote.
   const { following, notFollowing } = clusterStatus(listActiveMembers(run))
-  const members = [...following, ...notFollowing]
+  const cutOff = listCutOff(run)
+  const members = [...following, ...notFollowing].filter(({ machine }) => !cutOff.includes(machine))
   const views = members.map(({ view }) => view)
   const { connectivity, membership } = run.world
   const canWin = ({ machine: candidate, view: own }: RunningMember): boolean => {
