@@ -159,9 +159,9 @@ function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCr
 /** The exit code that ssh gives a command when it loses the connection. */
 const CONNECTION_LOST = 255
 
-/** Ends the request of a step whose client has lost its machine. The request may still take effect. */
+/** Ends the request of a step whose client has lost its machine. It may still take effect. */
 function failRequest(core: Core, machine: Machine, { request, program }: Process): void {
-  if (request === undefined) return
+  if (!request?.isFinite) return
   const { id } = request
   const output = `Error: ${machine.name} was powered off while the command ran on it\n`
   const event: WorldEvent =

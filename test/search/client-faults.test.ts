@@ -58,9 +58,8 @@ describe('a profile', () => {
     expect(leasedPrefixes).toEqual(['/lock/'])
   })
 
-  test('ends at the last call, unless a stream is open', () => {
-    expect(profileOf([call(3, '/v3/kv/put')]).lengthMs).toBe(3000)
-    expect(profileOf([call(3, '/v3/watch')]).lengthMs).toBe(200_000)
+  test('lasts until the end of the test, also after the last call', () => {
+    expect(profileOf([call(3, '/v3/kv/put')]).lengthMs).toBe(200_000)
   })
 })
 

@@ -353,20 +353,24 @@ duration: 15s`
   },
 )
 
-longTest('a disaster whose snapshot a fault has prevented may lose every write', () => {
+longTest('a restore that has failed begins no new history, so the lost writes count', () => {
   const text = `cluster: 1
 steps:
   - { at: 5s, put: { key: k, value: v } }
   - { at: 7s, etcdctl: { run: snapshot save a.db, to: m1, timeout: 1s } }
+  - { at: 9s, put: { key: k, value: lost, timeout: 500ms } }
   - { at: 10s, kill: m1 }
   - { at: 11s, wipe: m1 }
   - { at: 12s, etcdutl: { from: m1, run: "snapshot restore a.db --name=m1 --data-dir=m1.etcd --initial-cluster=m1=http://10.10.10.1:2380 --initial-advertise-peer-urls=http://10.10.10.1:2380" } }
   - { at: 26s, get: { key: k } }
 duration: 30s`
 
-  const result = createSubject(text).run(0, [{ at: '6s', pause: 'm1', duration: '4s' }])
+  const subject = createSubject(text)
 
-  expect(result.run.verdict.kind).not.toBe('failed')
+  expect(subject.run(0, []).run.verdict).toEqual({ kind: 'passed' })
+  expect(subject.run(0, [{ at: '6s', pause: 'm1', duration: '4s' }]).run.failures).toMatchObject([
+    { name: 'linearizable: true' },
+  ])
 })
 
 longTest('a restart undoes --force-new-cluster if a fault has delayed the election', () => {

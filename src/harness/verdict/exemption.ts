@@ -30,7 +30,7 @@ export const WAIVER_CAUSES: Readonly<Record<WaiverCause, string>> = {
   off: 'a step has left off',
   wiped: 'a step has left without its data',
   removed: 'a step has left outside the cluster',
-  readdressed: 'a step has left with another address, setting or version',
+  readdressed: 'a step has left with another address or setting',
   'cut-off': 'a step has left cut off or stalled',
   'not-serving': 'does not serve even without faults',
 }

@@ -7,7 +7,7 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import type { Fault } from '../../world/actions/action.ts'
-import { endsEtcd, hasProperty, isFault, isHarmful } from '../../world/actions/action-properties.ts'
+import { changesDisk, endsEtcd, isFault, isHarmful } from '../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../world/actions/effects.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -42,8 +42,6 @@ interface History {
   readonly hasServed: boolean
   /** True if, while the process ran, a peer was still down after an exit that a fault explains, or a known bug keeps one out. */
   readonly hadFailedPeer: boolean
-  /** When the last leader that was elected before the process started had lost its office, if it had. */
-  readonly leaderLostAt: SimTime | undefined
   /** True if the clients of a workload may have added and removed members, or a step has failed to. */
   readonly hasOtherMembers: boolean
 }
@@ -66,12 +64,7 @@ const hadDnsFault: Explanation = ({ machine, earlier, startedAt }) =>
   )
 
 const lostData: Explanation = (history) =>
-  listOwn(history).some(
-    ({ action }) =>
-      action.kind === 'wipe' ||
-      hasProperty(action, 'edits-disk') ||
-      (action.kind === 'crash' && action.disk === 'wiped'),
-  )
+  listOwn(history).some(({ action }) => changesDisk(action))
 
 /** Lists the disturbances of the machine, of the discovery service, or of the links between them. */
 function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturbance[] {
@@ -84,18 +77,11 @@ function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturban
 }
 
 const lostDiscoveryRequest: Explanation = (history) =>
-  listOnWayToDiscovery(history).some(
-    ({ action, until, recoveredAt }) =>
-      (listHosts(action).some(isDiscoveryHost) ? recoveredAt : until) >= history.startedAt,
-  )
+  listOnWayToDiscovery(history).some(({ until }) => until >= history.startedAt)
 
 /** The registry shows an earlier attempt of this machine, or others have taken its place. */
 const repeatedDiscovery: Explanation = (history) =>
   lostData(history) ||
-  listOwn(history).some(
-    ({ action }) =>
-      action.kind === 'replace-member' || (action.kind === 'crash' && action.disk !== 'kept'),
-  ) ||
   (!history.hasServed &&
     listOnWayToDiscovery(history).some(({ recoveredAt }) => recoveredAt >= history.firstStartedAt))
 
@@ -104,19 +90,15 @@ const sawPeerRestart: Explanation = ({ earlier, startedAt, hadFailedPeer }) =>
   hadFailedPeer ||
   earlier.some(({ until, recoveredAt }) => recoveredAt > Math.max(until, startedAt))
 
-/** A joining machine may ask any member, and etcd 0.4 also needs the members to have a leader. */
-const missedPeers: Explanation = ({ earlier, startedAt, hadFailedPeer, leaderLostAt = Infinity }) =>
-  hadFailedPeer ||
-  earlier.some(
-    ({ from, recoveredAt }) =>
-      recoveredAt >= startedAt || (from <= leaderLostAt && leaderLostAt <= recoveredAt),
-  )
+/** A joining machine may ask any member. */
+const missedPeers: Explanation = ({ earlier, startedAt, hadFailedPeer }) =>
+  hadFailedPeer || earlier.some(({ recoveredAt }) => recoveredAt >= startedAt)
 
 /** The flags or the version of a joining machine no longer fit its cluster, or a peer is behind. */
 const joinedChangedCluster: Explanation = (history) =>
   missedPeers(history) ||
   history.hasOtherMembers ||
-  history.earlier.some(({ action }) => ['replace-member', 'upgrade'].includes(action.kind))
+  history.earlier.some(({ action }) => action.kind === 'upgrade')
 
 /** No fault explains the reasons that are missing here, because they lie in the configuration. */
 const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>> = {
@@ -184,7 +166,6 @@ export function findUnexplainedExit(
       startedAt,
       firstStartedAt: starts.find(isEarlier)?.t ?? at,
       hasServed: listening.some(isEarlier),
-      leaderLostAt: findLossOfLeader(simulation, startedAt),
       hasOtherMembers:
         simulation.world.startedWorkloads.some(({ config }) => config.mix.membership) ||
         hasFailedChange,
@@ -199,16 +180,6 @@ export function findUnexplainedExit(
     downUntil.set(machine, findRecovery(listening, machine, at))
   }
   return undefined
-}
-
-function findLossOfLeader(simulation: Simulation, before: SimTime): SimTime | undefined {
-  const election = recordsOf(simulation, 'raft.became-leader').findLast(
-    ({ machine, t }) => t <= before && !isDiscoveryHost(machine),
-  )
-  // A leader that has crashed restarts as a follower.
-  return recordsOf(simulation, 'raft.became-follower').find(
-    ({ machine, seq, t }) => machine === election?.machine && seq > election.seq && t <= before,
-  )?.t
 }
 
 /** The time for a member that has opened its ports to elect a leader, or to catch up with one. */

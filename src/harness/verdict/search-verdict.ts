@@ -149,10 +149,7 @@ function explainPredictions(simulation: Simulation, decision: Decision): Decisio
   const sentAt = Math.min(
     ...failures.map(({ name, at }) => simulation.stepMonitor.outcomeOf(name)?.sentAt ?? at),
   )
-  const knownBug =
-    failures.find((one) => one.knownBug)?.knownBug ??
-    explainMissingProgress(simulation, machines) ??
-    explainMissingProgress(rewind(simulation, sentAt), machines)
+  const knownBug = explainMissingProgress(rewind(simulation, sentAt), machines)
   const explained = failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
   const verdict = toVerdict(simulation.scenario, explained, simulation)
   return { ...decision, failures: explained, verdict }

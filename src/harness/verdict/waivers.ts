@@ -7,7 +7,7 @@ import type { SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { compareLogs } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
+import { changesDisk, isFault } from '../../world/actions/action-properties.ts'
 import { disturbs, isDisturbedForever } from '../../world/actions/active-faults.ts'
 import { addsMember, isMemberChange } from '../../world/actions/member-changes.ts'
 import { clusterVoters, holdMajority, raftVoters } from '../../world/voters.ts'
@@ -113,19 +113,14 @@ export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): rea
     waivers.push({ machine: 'a voter without a machine', cause: 'off' })
   if (waivers.length === 0) return []
   const causeOf = (name = '') => waivers.find(({ machine }) => machine === name)?.cause
-  const active = listActiveMembers(simulation)
-  const { leader } = clusterStatus(active)
+  const { leader } = clusterStatus(listActiveMembers(simulation))
   const working = voters.filter((name) => !causeOf(name))
-  const hasLog = active.some(({ machine, view }) => !causeOf(machine) && view.lastIndex > 0)
   // Discovery needs every initial member, and not only a majority.
   const isUnregistered = ({ machine }: Waiver) =>
     recordsOf(simulation, 'discovery.registered', machine).length === 0
   const isIncomplete =
     current.clusterId === null && simulation.scenario.discovery && waivers.some(isUnregistered)
-  // Until it leads, the others wait for the machine that has bootstrapped a cluster of etcd 0.4.
-  const founder = hasLog ? undefined : recordsOf(simulation, 'cluster.created').at(-1)
-  if (isIncomplete || causeOf((leader ?? founder)?.machine ?? '') || !canElect(simulation, working))
-    return waivers
+  if (isIncomplete || causeOf(leader?.machine) || !canElect(simulation, working)) return waivers
   const to = required.filter(
     (name) => !causeOf(name) && (voters.includes(name) || !members.includes(name)),
   )
@@ -181,10 +176,8 @@ export function findLastingChange(
 }
 
 function classifyChange(action: Action): WaiverCause | undefined {
-  if (action.kind === 'wipe' || hasProperty(action, 'edits-disk')) return 'wiped'
-  if (action.kind === 'crash' && action.disk === 'wiped') return 'wiped'
-  const isChanged = action.kind === 'upgrade' || ('change' in action && action.change)
-  return isChanged ? 'readdressed' : undefined
+  if (changesDisk(action)) return 'wiped'
+  return 'change' in action && action.change ? 'readdressed' : undefined
 }
 
 /**

@@ -174,3 +174,9 @@ export const isFinalHeal = (action: Action): boolean =>
 /** Returns true for the actions that can end a machine's etcd. */
 export const endsEtcd = (action: Action): boolean =>
   hasProperty(action, 'shutdown') || action.kind === 'kill' || action.kind === 'upgrade'
+
+/** Returns true for the actions that erase or edit a machine's disk. */
+export const changesDisk = (action: Action): boolean =>
+  action.kind === 'wipe' ||
+  hasProperty(action, 'edits-disk') ||
+  (action.kind === 'crash' && action.disk === 'wiped')

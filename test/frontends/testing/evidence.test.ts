@@ -456,8 +456,8 @@ describe('check', () => {
   longTest.each<readonly [string, Body, CheckOptions, RegExp]>([
     ['no time passes', () => undefined, {}, /had an effect. It made 30 runs/],
     [
-      'the test heals first',
-      (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
+      'the test stops the faults first',
+      (world) => world.apply({ 'stop-faults': true }).then(() => world.advance('1s')),
       {},
       /Received: 0 faults injected.*Faults need time/s,
     ],

@@ -186,8 +186,8 @@ describe('no vacuous pass:', () => {
       ['Did you mean "faults"?', () => simulate(1, untyped({ fault: [] }), () => 0)],
       ['List at least one', (world) => world.runApp(() => 0, { on: [] })],
       [
-        'Invalid option "on" of runApp: "a". Pass an array',
-        (world) => world.runApp(() => 0, untyped({ on: 'a' })),
+        'Invalid option "on" of runApp: 1. Pass',
+        (world) => world.runApp(() => 0, untyped({ on: 1 })),
       ],
       [
         "as in start('m1', app)",

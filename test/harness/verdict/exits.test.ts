@@ -140,3 +140,90 @@ describe('a member whose SRV lookup fails', () => {
     expect(findReason(ONE.replace('8s', '20s'), steps)).toContain('other.test: no such host')
   })
 })
+
+describe('a written cause excuses the exit', () => {
+  const V2 = 'etcd-version: "3.5"\ncluster: { size: 3, bootstrap: discovery }\nduration: 40s'
+  const SPARE = 'etcd-version: "3.4"\ncluster: { size: 3, spares: 1 }\nduration: 30s'
+  const PEERS = [1, 2, 3, 4].map((n) => `m${n}=http://10.10.10.${n}:2380`)
+  const bootJoiner = (at: string, peers = PEERS) =>
+    `{ at: ${at}, boot: { machine: m4, flags: [--initial-cluster-state=existing, "--initial-cluster=${peers}"] } }`
+  const ADD =
+    '{ at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1 } }'
+
+  longTest.each<[string, string, string[]]>([
+    [
+      'of a machine that has lost its disk and finds its own registration',
+      V2,
+      ['{ at: 20s, wipe: m2 }', '{ at: 21s, kill: m2 }'],
+    ],
+    [
+      'of a waiting machine that counts a peer twice, which has registered again after a lost response',
+      'etcd-version: "3.4"\ndiscovery: { service: public-2019 }\ncluster: { size: 3, bootstrap: discovery-v2, boot-at: [5s, 0s, 40s] }\nduration: 40s',
+      ['{ at: 5s, drop-response: { from: m1, method: PUT }, duration: 5s }'],
+    ],
+    [
+      'of a joiner whose addition has failed',
+      SPARE,
+      [
+        '{ at: 12s, etcdctl: { run: member add m4 --peer-urls=no-url, to: m1 }, allow-failure: true }',
+        bootJoiner('15s'),
+      ],
+    ],
+    [
+      'of a joiner that asks a peer which has missed its addition',
+      'etcd-version: "3.4"\ncluster: { size: 3, spares: 1, flags: [--strict-reconfig-check=false] }\nduration: 20s',
+      [
+        '{ at: 8s, partition: [[m1], [m2, m3]], duration: 20s }',
+        ADD.replace('to: m1', 'to: m2'),
+        bootJoiner('13s'),
+      ],
+    ],
+    [
+      'of a joiner whose member list a workload has changed',
+      SPARE,
+      [
+        '{ at: 8s, workload: { for: 10ms, mix: { membership: 1 }, min-members: 3 } }',
+        bootJoiner('15s'),
+      ],
+    ],
+    [
+      'of a joiner whose version no longer fits its cluster',
+      'etcd-version: "3.4"\ncluster: { size: 1, spares: 1 }\nduration: 1m',
+      [
+        '{ at: 6s, upgrade: { machine: m1, to: "3.5" } }',
+        '{ at: 40s, join: m2, allow-failure: true }',
+      ],
+    ],
+    [
+      'of a learner on which a new cluster is forced, because its promotion has failed',
+      'etcd-version: "3.6"\ncluster: { size: 1, spares: 1 }\nduration: 40s',
+      [
+        '{ at: 6s, join: { machine: m2, learner: true } }',
+        '{ at: 14s, crash: m1 }',
+        '{ at: 15s, etcdctl: { run: member promote $m2, to: m2 }, allow-failure: true }',
+        '{ at: 25s, reboot: { machine: m2, flags: [--force-new-cluster] } }',
+      ],
+    ],
+    [
+      'of a machine that a step has moved to a port which a failed update has not listed',
+      'cluster: 3\nduration: 20s',
+      [
+        '{ at: 8s, etcdctl: { run: member update abc --peer-urls=http://10.10.10.9:2380, to: m1 }, allow-failure: true }',
+        '{ at: 10s, reboot: { machine: m3, flags: ["--listen-peer-urls=http://10.10.10.9:2380"] } }',
+      ],
+    ],
+    [
+      'of a joiner whose only peer is still down after a full disk',
+      'etcd-version: "3.4"\ncluster: { size: 1, spares: 1, flags: [--snapshot-count=1] }\nduration: 17s',
+      [
+        '{ at: 6s, etcdctl: { run: member add m2 --learner --peer-urls=http://10.10.10.2:2380, to: m1 } }',
+        '{ at: 8s, full-disk: m1, duration: 1s }',
+        '{ at: 8.2s, put: { key: a, to: m1 }, allow-failure: true }',
+        '{ at: 8.5s, put: { key: a, to: m1 }, allow-failure: true }',
+        `{ at: 13s, boot: { machine: m2, flags: [--initial-cluster-state=existing, "--initial-cluster=${PEERS.slice(0, 2)}"] } }`,
+      ],
+    ],
+  ])('%s', (_, scenario, steps) => {
+    expect(findReason(scenario, steps)).toBeUndefined()
+  })
+})

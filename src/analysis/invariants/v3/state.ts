@@ -331,6 +331,8 @@ export interface V3State {
    */
   readonly floors: Map<string, SeenRevision>
   globalFloor: SeenRevision | undefined
+  /** By machine: the `bootstrapMode` of its latest etcd process. */
+  readonly bootstrapModes: Map<string, string>
   /**
    * By member key, and by cluster ID for the members that have yet to start: the era. It is 0 at first.
    * A disaster recovery begins another for the members that start on its data, and those that join them.
@@ -408,6 +410,7 @@ export const cloneV3State = (state: V3State): V3State => ({
   lastTerms: new Map(state.lastTerms),
   hashes: new Map(state.hashes),
   floors: new Map(state.floors),
+  bootstrapModes: new Map(state.bootstrapModes),
   eras: new Map(state.eras),
   eraFloors: new Map(state.eraFloors),
   recreatedClusters: new Set(state.recreatedClusters),

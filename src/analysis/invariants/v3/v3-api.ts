@@ -215,6 +215,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'raft.read-requested',
     'raft.confirmation-received',
     'action.applied',
+    'etcd.configured',
     'cluster.bootstrapped',
     'machine.paused',
     'machine.resumed',
@@ -232,6 +233,7 @@ export const v3Api: InvariantGroup<V3State> = {
     hashes: new Map(),
     floors: new Map(),
     globalFloor: undefined,
+    bootstrapModes: new Map(),
     eras: new Map(),
     eraFloors: new Map(),
     recreatedClusters: new Set(),
@@ -262,7 +264,8 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
     for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
   }
   if (machine === null || event.kind === 'action.applied') return undefined
-  if (event.kind === 'cluster.bootstrapped') {
+  if (event.kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
+  else if (event.kind === 'cluster.bootstrapped') {
     trackBootstrap(state, machine, event)
     trackRecovery(state, machine, event, record.seq)
   } else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
@@ -298,7 +301,7 @@ function trackBootstrap(
 
 /** A member that bootstraps a cluster from stored data was restored from a backup, or forced. */
 function trackRecovery(
-  { eras, shadows }: V3State,
+  { eras, bootstrapModes }: V3State,
   machine: string,
   {
     clusterId,
@@ -307,8 +310,8 @@ function trackRecovery(
   }: { clusterId: string; memberId: string; memberIds: readonly string[] },
   seq: number,
 ): void {
+  if (bootstrapModes.get(machine) !== 'restart') return
   const key = memberKey(machine, memberId)
-  if (shadows.get(key)?.settings.reason !== 'restart') return
   // The members of a restored cluster start one after another, and all belong to the era of the first.
   const begun = eras.get(clusterId)
   const isJoining =

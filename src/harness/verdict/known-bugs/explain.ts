@@ -131,8 +131,7 @@ function isStuckBecauseOf(
     (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
     run.machine(machine)?.power !== 'on' ||
     cutOff.includes(machine) ||
-    isDisturbedForever(run.world.activeFaults, machine, leader?.machine ?? 'operator') ||
-    recordsOf(run, 'etcd.configured', machine).length === 0
+    isDisturbedForever(run.world.activeFaults, machine, leader?.machine ?? 'operator')
   const lacksQuorum = (voters: Voters): boolean => {
     const others = voters.listMachines().filter((one) => !isVictim(one) && !isAbsent(one))
     const group = connectivity.findLargestGroup(others)

@@ -417,7 +417,7 @@ function findMembersThatNeverJoined(run: RunView): readonly string[] {
  * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
  * it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
  * if the leader compacts its log before a heartbeat has carried the next entries. In that state it
- * never campaigns, so it cannot replace a leader that is down, paused or cut off.
+ * never campaigns, so it cannot replace a leader that is lost or cut off.
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
@@ -427,7 +427,7 @@ function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
   )?.machine
   const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
   const isLeaderLost = !listActiveMembers(run).some(
-    ({ machine }) => machine === leader && !listCutOff(run).includes(machine),
+    ({ machine, view }) => view.role === 'leader' && !listCutOff(run).includes(machine),
   )
   return run.members().flatMap(({ machine, view }) => {
     if (view.role === 'snapshotting' && isLeaderLost) return [machine]
