@@ -157,10 +157,10 @@ describe('linearizability', () => {
 })
 
 test('a known bug names the step that has set it off, which fails `strict`', async () => {
-  const input: ScenarioInput = {
+  const input = {
     'etcd-version': '3.5',
     cluster: { size: 3, bootstrap: 'discovery' },
-  }
+  } as const
   const options = {
     seed: 1,
     runs: 12,
