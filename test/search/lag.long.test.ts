@@ -41,6 +41,15 @@ test('some lags stall one operation after another', () => {
   expect(new Set(counts)).toEqual(new Set([1, 3, 5]))
 })
 
+test('the leader lags only after it has been elected', () => {
+  const listStarts = (options: FaultOptions) =>
+    drawLags(options).flatMap(({ host, at }) => (host === 'leader' ? at : []))
+
+  expect(Math.min(...listStarts({}))).toBeGreaterThan(cluster.firstLeaderAt)
+  expect(Math.min(...listStarts({}))).toBeLessThan(seconds(5))
+  expect(listStarts({ within: '2s' })).toEqual([])
+})
+
 test('a slow defragmentation comes with the command that starts it', () => {
   for (const { steps } of drawLags())
     expect(steps.some(({ etcdctl }) => etcdctl)).toBe(steps[0]?.['slow-disk']?.file === 'defrag')

@@ -31,8 +31,8 @@ import {
   type RunWarning,
   withTypeScriptHint,
 } from '../engine/failure.ts'
+import { formatReason } from '../engine/format-failures.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { formatReason } from '../report/format-failures.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'
 import {

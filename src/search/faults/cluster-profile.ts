@@ -38,6 +38,8 @@ export interface ClusterProfile {
   readonly points: readonly InjectionPoint[]
   readonly lengthUs: Micros
   readonly electionUs: Micros
+  /** When the first leader is elected. Negative if that is before the origin, and infinite if never. */
+  readonly firstLeaderAt: Micros
   /** The machines on which etcd has run. */
   readonly machines: readonly string[]
   /** The cluster's members over time. */
@@ -88,10 +90,14 @@ export function profileCluster(
     const pattern = { kind: event.kind, ...(RARE_COMMAND.test(command) && { command }) }
     points.push({ at: t - origin, machine, pattern })
   }
+  const election = recordsOf(simulation, 'raft.became-leader').find(
+    ({ machine }) => !isDiscoveryHost(machine),
+  )
   return {
     points,
     lengthUs: end - origin,
     electionUs: starts[0]?.event.electionUs ?? seconds(1),
+    firstLeaderAt: (election?.t ?? Infinity) - origin,
     machines: names,
     ...profileMembers(simulation, origin),
     bareMachines: used.flatMap(({ name, bare }) => (bare ? name : [])),

@@ -96,14 +96,17 @@ const SLOW_LEADER = 'slow-leader'
 export function drawLag(space: FaultSpace, random: Random): readonly TimedFault[] {
   const choices = space.choices.filter(({ spec }) => spec.causesLag)
   if (choices.length === 0 || !random.chance(LAG_PERCENT)) return []
-  const { from, until, points, electionUs, maxDurationUs } = selectPeriod(space)
+  const { from, until, points, electionUs, maxDurationUs, firstLeaderAt } = selectPeriod(space)
   const { spec, host: machine } = random.pick(choices)
   // The lag starts while the cluster is busy, and has most of its work ahead.
   const point = points[random.between(0, Math.floor(points.length / 2))]?.at ?? from
-  const at = Math.max(from, point - (point % ms(1)))
-  const longestUs = Math.min(MAX_LAG_ELECTIONS * electionUs, until - at)
+  const busyAt = Math.max(from, point - (point % ms(1)))
+  const longestUs = Math.min(MAX_LAG_ELECTIONS * electionUs, until - busyAt)
   const durationUs = Math.min(random.duration(longestUs / 2, longestUs), maxDurationUs)
-  const host = random.chance(30) ? 'leader' : toPresentHost(space, machine, at)
+  const ledFrom = ms(Math.floor(firstLeaderAt / ms(1)) + 1)
+  const slowsLeader = random.chance(30) && ledFrom <= until
+  const at = slowsLeader ? Math.max(busyAt, ledFrom) : busyAt
+  const host = slowsLeader ? 'leader' : toPresentHost(space, machine, at)
   const [first, ...others] = createSteps(
     space,
     { spec, host },

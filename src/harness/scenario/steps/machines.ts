@@ -192,7 +192,12 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
 
 /** Steps that act on machines and their disks, clocks and processes. */
 export const MACHINE_STEPS = {
-  boot: defineInstantStep(bootStep('boot', 'Powers on machines that are off, or that are shutting down once they are off.')),
+  boot: defineInstantStep(
+    bootStep(
+      'boot',
+      'Powers on machines that are off, or that are shutting down once they are off.',
+    ),
+  ),
   stop: defineFaultStep(
     machineStep(
       'stop',

@@ -27,7 +27,9 @@ const minMembersSchema = z
   .int()
   .min(1)
   .optional()
-  .describe('Members that the cluster must have at the end. Default: 1.')
+  .describe(
+    'Members that the cluster must have at the end. `membership` operations remove any member, but leave this many of the initial ones. Default: 1.',
+  )
 
 const workload = z
   .strictObject({
@@ -63,7 +65,7 @@ const workload = z
       .array(joiner)
       .optional()
       .describe(
-        'Spare machines that membership operations add. Each boots once it is a member. After the last, they add and remove learners that never start, and the audit removes any that is left.',
+        'Spare machines that membership operations add. Each boots once it is a member. Its etcd exits if the members change meanwhile or if it is removed, so set `allow-etcd-failure`. After the last, they add and remove learners that never start, and the audit removes any that is left.',
       ),
   })
   .describe(

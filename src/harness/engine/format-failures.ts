@@ -2,8 +2,8 @@
 
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import type { RunFailure } from '../engine/failure.ts'
 import type { SourceLocation } from '../scenario/errors/issues.ts'
+import type { RunFailure } from './failure.ts'
 
 /** The parts of a failure that are printed. */
 export type PrintedFailure = Omit<RunFailure, 'signature'>
