@@ -85,7 +85,7 @@ export function recover(simulation: Simulation, check: RecoveryCheck): Simulatio
   // Ending the faults at once saves time, unless that would also end a lasting one of the test.
   if (fork.world.activeFaults.some(({ action }) => action.durationUs === undefined))
     outlastFaults(fork)
-  else schedule([{ heal: true, 'allow-failure': true }])
+  else schedule([{ 'stop-faults': true }])
   schedule(listRestarts(fork.scenario, check))
   // A replacement outlasts its fault, because the machine still has to join.
   const isSettled = () => !fork.awaitsProgress && fork.world.replacements.length === 0

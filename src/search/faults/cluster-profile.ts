@@ -55,8 +55,8 @@ export interface ClusterProfile {
   readonly bareMachines: readonly string[]
   /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
   readonly stoppedMachines: readonly string[]
-  /** True if steps send requests or change the members in the period, beside any calls of applications. */
-  readonly hasRequestSteps: boolean
+  /** When the user's steps send a request or change the members, beside any calls of applications. */
+  readonly requestTimes: readonly Micros[]
   readonly hasDiscovery: boolean
   readonly hasHostNames: boolean
   readonly takesSnapshots: boolean
@@ -90,6 +90,9 @@ export function profileCluster(
     const pattern = { kind: event.kind, ...(RARE_COMMAND.test(command) && { command }) }
     points.push({ at: t - origin, machine, pattern })
   }
+  const requests = (simulation.scenario.fuzz ? [] : simulation.steps).filter(({ actions }) =>
+    actions.some((one) => isRequestAction(one) || isMemberChange(one)),
+  )
   const election = recordsOf(simulation, 'raft.became-leader').find(
     ({ machine }) => !isDiscoveryHost(machine),
   )
@@ -106,12 +109,7 @@ export function profileCluster(
         recordsOf(simulation, 'machine.crashed', name).length > 0 ||
         recordsOf(simulation, 'process.exited', name).some(({ event }) => isEtcd(event.program)),
     ),
-    hasRequestSteps: simulation.steps.some(
-      ({ at, actions }) =>
-        at >= origin &&
-        at < end &&
-        actions.some((one) => isRequestAction(one) || isMemberChange(one)),
-    ),
+    requestTimes: requests.flatMap(({ at }) => (at >= origin && at < end ? at - origin : [])),
     hasDiscovery: discovery !== null,
     hasHostNames: used.some((machine) => (machine.names ?? []).length > 0),
     takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),

@@ -167,6 +167,9 @@ function groupPoints(points: readonly InjectionPoint[]): readonly (readonly Inje
   return [...groups.values()]
 }
 
+/** The percentage of the faults that start shortly before a request, if the user's steps send any. */
+const BEFORE_REQUEST_PERCENT = 40
+
 /**
  * Most faults wait for an event instead of a time. They then still hit it after an earlier fault,
  * another seed or shrinking has shifted it.
@@ -177,7 +180,14 @@ function drawStart(
   groups: readonly (readonly InjectionPoint[])[],
   previousAt: Micros | undefined,
 ): Start {
-  const { from, until, electionUs, hasDiscovery, machines } = period
+  const { from, until, electionUs, hasDiscovery, machines, requestTimes } = period
+  // The events of a request come too late for a fault that is to keep it from being served. What a
+  // test observes at its end is a target too.
+  const targets = requestTimes.filter((at) => at >= from && at <= until)
+  if (targets.length > 0 && random.chance(BEFORE_REQUEST_PERCENT)) {
+    const at = random.pick([...targets, until]) - random.duration(ms(1), electionUs)
+    return { at: Math.max(from, at - (at % ms(1))) }
+  }
   if (groups.length === 0 || random.chance(30))
     return { at: from + ms(random.between(0, Math.floor((until - from) / 1000))) }
   const wait = (at: Micros, pattern: InjectionPoint['pattern']): Start => {

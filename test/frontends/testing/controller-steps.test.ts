@@ -2,7 +2,9 @@
 
 import { expect, test } from 'vitest'
 import { simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { recordsOf } from '../../../src/harness/engine/run-view.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
+import { recover } from '../../../src/harness/verdict/recovery.ts'
 
 const PUT = { key: '/a', value: '1', to: 'm1', timeout: '2s' }
 const CURL = { url: 'http://10.10.10.2:2379/v3/watch', from: 'm1', method: 'POST', timeout: '2s' }
@@ -114,6 +116,17 @@ test.each([
     await world.advance('5s')
 
     expect(countEvents(world, 'machine.crashed')).toBe(0)
+  })
+})
+
+test('a fault that still waits for its event when the body ends does not hit the recovery check', async () => {
+  const faults = [{ at: '0s', when: { kind: 'kv.changed' }, crash: 'm1', duration: '1s' }]
+  await simulate(3, { seed: 1, faults }, async (world) => {
+    await world.advance('1s')
+    const recovered = recover(world.simulation, { audit: { audit: true }, serving: [] })
+
+    expect(recovered.world.startedWorkloads).toMatchObject([{ isFinished: true }])
+    expect(recordsOf(recovered, 'machine.crashed')).toEqual([])
   })
 })
 

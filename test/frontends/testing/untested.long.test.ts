@@ -41,6 +41,18 @@ describe('faults meet the requests of a body', () => {
     await expect(check(3, QUICK, body)).rejects.toThrow('the probe failed')
   })
 
+  test('that is the only one among long waits', async () => {
+    const body = async (world: World) => {
+      await world.advance('30m')
+      const etcdctl = { run: 'get /a --consistency=s', to: 'm1' }
+      assert((await world.apply({ etcdctl, 'allow-failure': true })).ok, 'the probe failed')
+      await world.advance('30m')
+    }
+    const options = { ...QUICK, faults: { kinds: ['crash'] } } as const
+
+    await expect(check(3, options, body)).rejects.toThrow('the probe failed')
+  })
+
   test('but not after `stop-faults`, whose requests do not count as untested', async () => {
     const { untested } = await check(3, QUICK, async (world) => {
       await world.advance('10s')

@@ -101,6 +101,20 @@ longTest("a failed call rejects with the gRPC status code and etcd's error messa
   `)
 })
 
+test('a client connects after a server has crashed in the middle of the handshake', async () => {
+  await simulate(1, { seed: 1, hosts: ['a'] }, async (world) => {
+    await world.apply({ hold: { from: 'm1', to: 'a' }, duration: '9s' })
+    const put = () => world.v3('m1', { timeout: '1m' }).put('/a', '1')
+    const app = world.runApp(put, { on: 'a', duration: '2m' })
+    await world.advance('5s')
+    await world.apply({ crash: 'm1', duration: '1s' })
+    await world.apply({ isolate: 'a', duration: '20s' })
+    await app
+
+    expect((await world.apply({ get: { key: '/a' } })).value).toBe('1')
+  })
+})
+
 async function readAll(changes: AsyncIterable<WatchEvent>): Promise<void> {
   for await (const { key } of changes) expect(key).toBe('a')
 }

@@ -188,7 +188,7 @@ export class AppNetwork {
     const isAbsent = state.hosts[to]?.mode === 'absent'
     this.scheduler.schedule({
       at: this.scheduler.now + (isAbsent ? NO_ROUTE_TIMEOUT_US : CONNECT_TIMEOUT_US),
-      isCancelled: () => socket.isClosed || socket.peer !== undefined,
+      isCancelled: () => socket.isClosed || socket.isEstablished,
       run: () => socket.fail(isAbsent ? 'EHOSTUNREACH' : 'ETIMEDOUT'),
     })
     if (to >= 0) this.sendSyn(socket, this.scheduler.now, 0)
@@ -230,7 +230,10 @@ export class AppNetwork {
       remote: local,
       isServer: true,
     })
-    server.accept(client)
+    server.accept(client, () => {
+      client.peer = undefined
+      this.sendSyn(client, this.scheduler.now, 1)
+    })
     // A hanging host accepts connections, but nothing reads from them.
     if (this.state.hosts[this.numberOf(remote.host)]?.mode !== 'hanging') accept(server)
     return true

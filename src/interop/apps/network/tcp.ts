@@ -71,6 +71,8 @@ export class TcpSocket {
   /** Set on a client's end if the client uses TLS. */
   tls: TlsHello | undefined
   isClosed = false
+  /** Set on a client's end once the server's part of the handshake has arrived. */
+  isEstablished = false
   lastActiveAt: SimTime
   /**
    * Set if a middlebox has forgotten the connection. The middlebox drops this socket's packets
@@ -84,6 +86,7 @@ export class TcpSocket {
   private hasEnded = false
   private hasPower = true
   private keepAlive: object | undefined
+  private onHandshakeLost: (() => void) | undefined
 
   constructor(
     scheduler: Scheduler,
@@ -105,8 +108,12 @@ export class TcpSocket {
     return !this.isClosed && (this.peer?.isClosed === true || this.forgottenUntil !== undefined)
   }
 
-  /** Completes the handshake, as the server. */
-  accept(client: TcpSocket): void {
+  /**
+   * Completes the handshake, as the server.
+   * @param onLost Called if this end is gone before its response has reached the client.
+   */
+  accept(client: TcpSocket, onLost: () => void): void {
+    this.onHandshakeLost = onLost
     this.peer = client
     client.peer = this
     this.send('accept')
@@ -147,6 +154,7 @@ export class TcpSocket {
 
   /** Closes the socket without notifying the peer. */
   closeSilently(): void {
+    if (this.outbox[0]?.kind === 'accept') this.onHandshakeLost?.()
     this.outbox = []
     this.markClosed()
   }
@@ -230,6 +238,7 @@ export class TcpSocket {
 
   private receive({ kind, chunks }: Segment): void {
     this.lastActiveAt = this.scheduler.now
+    this.isEstablished ||= kind === 'accept'
     if (kind === 'reset') this.fail('ECONNRESET')
     else if (this.isClosed) {
       if (kind !== 'fin') this.send('reset')

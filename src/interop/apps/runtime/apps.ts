@@ -85,7 +85,7 @@ export class RunningApp {
     if (process === undefined) return ['it is not running: its host is off, or a fault killed it']
     const calls = [...process.handles].flatMap((handle) => handle.describeCall?.() ?? [])
     if (process.isPaused) calls.push('it is paused')
-    if (calls.length > 0) return calls
+    if (calls.length > 0) return [...new Set(calls)]
     return process.hasRef
       ? ['no call is pending, but it has a timer or an open socket']
       : ['no call or timer is pending: it waits for something outside the simulation']
