@@ -5,6 +5,7 @@ import { simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import { recordsOf } from '../../../src/harness/engine/run-view.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
 import { recover } from '../../../src/harness/verdict/recovery.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const PUT = { key: '/a', value: '1', to: 'm1', timeout: '2s' }
 const CURL = { url: 'http://10.10.10.2:2379/v3/watch', from: 'm1', method: 'POST', timeout: '2s' }
@@ -90,7 +91,7 @@ test('a change of members says whether it has worked', async () => {
   })
 })
 
-test('a replacement that is healed before its removal does not try again', async () => {
+longTest('a replacement that is healed before its removal does not try again', async () => {
   await simulate(3, { seed: 1 }, async (world) => {
     await world.advance('6s')
     await world.apply({ crash: ['m1', 'm2'] })

@@ -3,7 +3,7 @@ import { listErrorExits } from '../../../src/harness/verdict/evidence/system.ts'
 import { findUnexplainedExit } from '../../../src/harness/verdict/exits.ts'
 import { Simulation } from '../../../src/index.ts'
 import { createSubject, parseText } from '../../search/subjects.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { describeLong, longTest } from '../../support/long-suite.ts'
 
 function finish(scenario: string, steps: readonly string[]): Simulation {
   const simulation = Simulation.start(parseText(`${scenario}\nsteps: [${steps.join()}]`))
@@ -141,7 +141,7 @@ describe('a member whose SRV lookup fails', () => {
   })
 })
 
-describe('a written cause excuses the exit', () => {
+describeLong('a written cause excuses the exit', () => {
   const V2 = 'etcd-version: "3.5"\ncluster: { size: 3, bootstrap: discovery }\nduration: 40s'
   const SPARE = 'etcd-version: "3.4"\ncluster: { size: 3, spares: 1 }\nduration: 30s'
   const PEERS = [1, 2, 3, 4].map((n) => `m${n}=http://10.10.10.${n}:2380`)
@@ -150,7 +150,7 @@ describe('a written cause excuses the exit', () => {
   const ADD =
     '{ at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1 } }'
 
-  longTest.each<[string, string, string[]]>([
+  test.each<[string, string, string[]]>([
     [
       'of a machine that has lost its disk and finds its own registration',
       V2,

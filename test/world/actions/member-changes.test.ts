@@ -68,13 +68,10 @@ duration: 15s`)
     expect(failures).toContainEqual(expect.stringContaining('can only promote a learner member".'))
   })
 
-  test('says that a timeout of zero has left no time for a request', () => {
-    const failures = listFailures(`
-cluster: { size: 1, spares: 1 }
-steps: [{ at: 5s, promote: { machine: m2, timeout: 0s } }]
-duration: 6s`)
+  test('is an error with a timeout of zero', () => {
+    const text = 'cluster: 3\nsteps: [{ at: 5s, promote: { machine: m2, timeout: 0s } }]'
 
-    expect(failures).toEqual([expect.stringContaining('after 0s: no request has been sent.')])
+    expect(() => parseText(text)).toThrow('No request can finish within 0s')
   })
 
   test('is an error on etcd 0.4', () => {
