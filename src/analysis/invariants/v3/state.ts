@@ -71,7 +71,7 @@ export interface Call {
    */
   readonly floor: SeenRevision | undefined
   readonly globalFloor: SeenRevision | undefined
-  /** The same from any member of the member's own era. */
+  /** The highest revision that a client had received from any member of this member's era; see `V3State.eras`. */
   readonly eraFloor: SeenRevision | undefined
   /** The number of ReadIndex requests that the member had made when the call arrived. */
   readonly readsBefore: number
@@ -370,7 +370,7 @@ export interface V3State {
   readonly reported: Set<string>
   /** The first violation which shows that the history is not linearizable. */
   anomaly: Violation | undefined
-  /** The same if each era has a history of its own. */
+  /** The first such violation that remains if each era is taken as a history of its own. */
   anomalyInEra: Violation | undefined
 }
 
