@@ -18,7 +18,7 @@ steps:
 duration: 15s
 `
 
-test.each(sampleCases(FAULT_KINDS, ['delay', 'crash']))('%s takes effect in a scenario', (kind) => {
+test.each(sampleCases(FAULT_KINDS, ['delay', 'pause']))('%s takes effect in a scenario', (kind) => {
   const { faults, run } = findCase(
     kind === 'dns' ? SCENARIO.replace('discovery', 'dns') : SCENARIO,
     { faults: { kinds: [kind], max: 1 } },
