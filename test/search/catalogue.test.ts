@@ -18,9 +18,15 @@ steps:
 duration: 15s
 `
 
+const VARIANTS: Readonly<Record<string, string>> = {
+  dns: SCENARIO.replace('discovery', 'dns'),
+  // Under auth, the operator needs a login to add the member again.
+  'replace-member': `${SCENARIO}credentials: root:secret`,
+}
+
 test.each(sampleCases(FAULT_KINDS, ['delay', 'pause']))('%s takes effect in a scenario', (kind) => {
   const { faults, run } = findCase(
-    kind === 'dns' ? SCENARIO.replace('discovery', 'dns') : SCENARIO,
+    VARIANTS[kind] ?? SCENARIO,
     { faults: { kinds: [kind], max: 1 } },
     (result) =>
       result.failsWithoutFaults || Boolean(result.run.evidence?.faults.generated.effective),
