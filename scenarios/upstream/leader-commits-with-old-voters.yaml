@@ -5,7 +5,8 @@ expected-failure: leader-commits-with-old-voters
 cluster: { size: 3, spares: 2 }
 steps:
   - { at: 8s, etcdctl: move-leader $m3 }
-  - { at: 14s, slow-disk: { machine: m3, by: 70s, file: database }, duration: 2s }
+  # The stall lasts well beyond the end, so that `confirm` reads the final state of real etcd during it.
+  - { at: 14s, slow-disk: { machine: m3, by: 2m, file: database }, duration: 2s }
   # The first write starts a commit of the database, and the second waits for it.
   - { at: 15s, etcdctl: { run: put /owner nobody, to: m1 } }
   - { at: 16s, etcdctl: { run: put /warm 1, to: m1 } }
