@@ -238,7 +238,7 @@ export class FaultCases implements Cases {
     const hasSequences = random.chance(isBusy ? 60 : 15) && placed.length === 0
     const sequences = hasSequences ? drawSequences(space, random) : []
     if (sequences.length > 0 && (space.options.max || random.chance(60))) return sequences
-    // A lag matters only if the other members make progress.
+    // A run with a lagging member gets fewer faults, because it falls behind only while the others make progress.
     const max = space.options.max ?? (isBusy && lag.length === 0 ? 8 : 3)
     const faults = drawClusterFaults(
       { ...space, options: { ...space.options, max } },

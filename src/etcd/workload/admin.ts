@@ -88,7 +88,7 @@ export const ABSENT_HOST = '192.0.2.1'
 const isAbsent = ({ peerUrls }: Message<'Member'>): boolean =>
   peerUrls.some((url) => hostOf(url) === ABSENT_HOST)
 
-/** A member ID follows from the peer URL and the current second, so each such learner gets another port. */
+/** Adds a learner that never starts. Its port is random, because etcd derives the member ID from the peer URL and the current second. */
 const addAbsentLearner = ({ random }: CallContext): Call =>
   rpc('etcdserverpb.Cluster/MemberAdd', {
     peerUrls: [`http://${ABSENT_HOST}:${random.between(1024, 65535)}`],

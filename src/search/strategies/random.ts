@@ -86,7 +86,7 @@ export function drawClusterFaults(
 /** The percentage of the runs without permanent faults in which a member lags. */
 const LAG_PERCENT = 40
 
-/** The longest such fault, in election timeouts. It spans several commands of an operator. */
+/** The longest time for which a member lags, in election timeouts. It spans several commands of an operator. */
 const MAX_LAG_ELECTIONS = 192
 
 /** The alias of a leader that lags, by which later faults find it after an election. */

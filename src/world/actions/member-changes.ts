@@ -194,7 +194,7 @@ export class MemberChanges {
     if (isHeal || event.kind === 'fault.healed') this.scheduleWake(1)
   }
 
-  /** Keeps the replacements that a step heals from repeating their removal. */
+  /** Stops each `replace-member` that this `heal` ends from sending `member remove` again. */
   private withdraw({ id }: Extract<Action, { readonly kind: 'heal' }>): void {
     for (const task of this.tasks) {
       const { action, phase } = task

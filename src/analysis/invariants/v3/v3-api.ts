@@ -299,7 +299,7 @@ function trackBootstrap(
   initialMembers.add(`${clusterId} ${memberId}`)
 }
 
-/** A member that bootstraps a cluster from stored data was restored from a backup, or forced. */
+/** Begins a new era if a member bootstraps a cluster from stored data, after `snapshot restore` or `--force-new-cluster`. */
 function trackRecovery(
   { eras, bootstrapModes }: V3State,
   machine: string,

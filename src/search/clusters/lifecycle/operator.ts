@@ -199,7 +199,7 @@ const promote: Command = {
       life.expectRejection(run, 'in sync with leader', to)
       return
     }
-    // A learner lets nobody log in.
+    // A learner rejects the Authenticate request, so etcdctl cannot log in through it.
     if (!setup.hasAuth)
       life.request({ get: { key, serializable: true, to: machine } }, { value: 'v' })
     life.expectRejection('put a 1', 'rpc not supported for learner', machine)

@@ -51,7 +51,7 @@ export function drawSetup(random: Random, choices: EvenChoices, version: EtcdVer
     hasAuth: hasV3Api && random.chance(25),
     /** True if the members advertise host names instead of addresses. */
     hasNames: hasV3Api && (method === 'dns' || random.chance(15)),
-    /** The value of `--proxy` on a machine beside the cluster. With `off`, it falls back to a proxy because the token is full. */
+    /** The value of `--proxy` on a machine beside the cluster. With `off`, its etcd still becomes a proxy, because it finds the discovery token full. */
     proxyMode:
       hasProxy && random.chance(30)
         ? random.pick(['on', 'on', bootstrap.hasToken ? 'off' : 'on', 'readonly'] as const)
