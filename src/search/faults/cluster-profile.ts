@@ -21,7 +21,11 @@ export interface InjectionPoint {
   readonly at: Micros
   readonly machine: string
   /** Matches the event. An entry that changes more than keys is matched by its command. */
-  readonly pattern: { readonly kind: string; readonly command?: string }
+  readonly pattern: {
+    readonly kind: string
+    readonly command?: string
+    readonly 'action.kind'?: string
+  }
 }
 
 /** An interval of the baseline, with the same time origin as `InjectionPoint.at`. */
@@ -55,8 +59,8 @@ export interface ClusterProfile {
   readonly bareMachines: readonly string[]
   /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
   readonly stoppedMachines: readonly string[]
-  /** When the user's steps send a request or change the members, beside any calls of applications. */
-  readonly requestTimes: readonly Micros[]
+  /** The user's steps that send a request or change the members, beside any calls of applications. */
+  readonly requests: readonly InjectionPoint[]
   readonly hasDiscovery: boolean
   readonly hasHostNames: boolean
   readonly takesSnapshots: boolean
@@ -90,9 +94,12 @@ export function profileCluster(
     const pattern = { kind: event.kind, ...(RARE_COMMAND.test(command) && { command }) }
     points.push({ at: t - origin, machine, pattern })
   }
-  const requests = (simulation.scenario.fuzz ? [] : simulation.steps).filter(({ actions }) =>
-    actions.some((one) => isRequestAction(one) || isMemberChange(one)),
-  )
+  const requests = (simulation.scenario.fuzz ? [] : simulation.steps).flatMap(({ at, actions }) => {
+    const request = actions.find((one) => isRequestAction(one) || isMemberChange(one))
+    if (request === undefined || at < origin || at >= end) return []
+    const pattern = { kind: 'action.applied', 'action.kind': request.kind }
+    return { at: at - origin, machine: 'operator', pattern }
+  })
   const election = recordsOf(simulation, 'raft.became-leader').find(
     ({ machine }) => !isDiscoveryHost(machine),
   )
@@ -109,7 +116,7 @@ export function profileCluster(
         recordsOf(simulation, 'machine.crashed', name).length > 0 ||
         recordsOf(simulation, 'process.exited', name).some(({ event }) => isEtcd(event.program)),
     ),
-    requestTimes: requests.flatMap(({ at }) => (at >= origin && at < end ? at - origin : [])),
+    requests,
     hasDiscovery: discovery !== null,
     hasHostNames: used.some((machine) => (machine.names ?? []).length > 0),
     takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),

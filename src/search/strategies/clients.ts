@@ -32,7 +32,7 @@ const CLUSTER_SHARE = { withoutCalls: 75, withSteps: 50, inVirtualTime: 20, inRe
 /** Draws the faults of one run of a test or a command. Their times count from its start. */
 export function drawFaults(space: FaultSpace, random: Random): FaultList {
   const { cluster, profile, isRealTime, options } = space
-  const inVirtualTime = CLUSTER_SHARE[cluster?.requestTimes.length ? 'withSteps' : 'inVirtualTime']
+  const inVirtualTime = CLUSTER_SHARE[cluster?.requests.length ? 'withSteps' : 'inVirtualTime']
   const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : inVirtualTime
   const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
   if (cluster === undefined) return drawClientFaults(space, random)

@@ -167,8 +167,8 @@ function groupPoints(points: readonly InjectionPoint[]): readonly (readonly Inje
   return [...groups.values()]
 }
 
-/** The percentage of the faults that start shortly before a request, if the user's steps send any. */
-const BEFORE_REQUEST_PERCENT = 40
+/** The percentage of the faults that start with a request or shortly before it, if the user's steps send any. */
+const AT_REQUEST_PERCENT = 50
 
 /**
  * Most faults wait for an event instead of a time. They then still hit it after an earlier fault,
@@ -180,12 +180,15 @@ function drawStart(
   groups: readonly (readonly InjectionPoint[])[],
   previousAt: Micros | undefined,
 ): Start {
-  const { from, until, electionUs, hasDiscovery, machines, requestTimes } = period
+  const { from, until, electionUs, hasDiscovery, machines, requests } = period
   // The events of a request come too late for a fault that is to keep it from being served. What a
   // test observes at its end is a target too.
-  const targets = requestTimes.filter((at) => at >= from && at <= until)
-  if (targets.length > 0 && random.chance(BEFORE_REQUEST_PERCENT)) {
-    const at = random.pick([...targets, until]) - random.duration(ms(1), electionUs)
+  const targets = requests.filter(({ at }) => at >= from && at <= until)
+  if (targets.length > 0 && random.chance(AT_REQUEST_PERCENT)) {
+    // A test that waits for a healthy cluster before its request outlasts a fault that starts earlier.
+    if (random.chance(50)) return waitForRequest(period, targets, random.pick(targets))
+    const at =
+      random.pick([...targets.map(({ at }) => at), until]) - random.duration(ms(1), electionUs)
     return { at: Math.max(from, at - (at % ms(1))) }
   }
   if (groups.length === 0 || random.chance(30))
@@ -207,6 +210,21 @@ function drawStart(
   return { ...wait(at, point.pattern), nth }
 }
 
+/** Starts a fault while a request is on its way. */
+function waitForRequest(
+  { from, until, electionUs }: Period,
+  requests: readonly InjectionPoint[],
+  request: InjectionPoint,
+): Start {
+  // A fault that is armed at the very time of a step would come after it.
+  const at = Math.max(from, ms(Math.ceil(request.at / ms(1)) - 1))
+  const { length: nth } = requests
+    .slice(0, requests.indexOf(request) + 1)
+    .filter((one) => one.at >= at && one.pattern['action.kind'] === request.pattern['action.kind'])
+  const withinUs = Math.max(1, Math.min(4 * electionUs, until - at))
+  return { at, when: request.pattern, nth, withinUs }
+}
+
 function drawHost(
   random: Random,
   { choices, cluster }: FaultSpace,
@@ -220,6 +238,7 @@ function drawHost(
   if (needsName || !['network', 'machine', 'etcd', 'registrant', 'resolver'].includes(spec.on))
     return host
   if (lag !== undefined && random.chance(50)) return lag.host === 'leader' ? SLOW_LEADER : lag.host
-  if (when !== undefined && random.chance(80)) return EVENT_MACHINE
+  const hasMachine = when !== undefined && !('action.kind' in when)
+  if (hasMachine && random.chance(80)) return EVENT_MACHINE
   return random.pick([host, host, host, 'leader', 'leader', 'follower'])
 }

@@ -68,8 +68,9 @@ const RULES: {
     state === 'up'
       ? always()
       : later(`no ${HOST_TRAFFIC[state]} reached ${host}${whileActive(core, [host])}`),
+  // `storage-down` kills the service's etcd, which needs an election even if nobody asks meanwhile.
   discovery: (_, { state }) =>
-    state === 'up'
+    state === 'up' || state === 'storage-down'
       ? always()
       : later('no machine contacted the discovery service while the fault was active'),
   'tamper-response': () => later('no request matched'),

@@ -176,7 +176,6 @@ function meetsPacket(fault: Fault, packet: CountedPacket, { hosts }: Network): b
       // A test application's requests are not simulated packets, so its dial counts instead.
       return to === host && (port !== undefined || packet.isRequest === true)
     case 'storage-down':
-      return true
     case 'up':
     case 'unknown-host':
       return false

@@ -162,6 +162,11 @@ describeLong('a written cause excuses the exit', () => {
       ['{ at: 5s, drop-response: { from: m1, method: PUT }, duration: 5s }'],
     ],
     [
+      'of a machine that asks a discovery service which has yet to recover its storage',
+      'etcd-version: "0.4"\ncluster: { size: 1, bootstrap: discovery, boot-at: 10s }\nduration: 15s',
+      ['{ at: 10.9s, discovery: storage-down, duration: 100ms }'],
+    ],
+    [
       'of a joiner whose addition has failed',
       SPARE,
       [

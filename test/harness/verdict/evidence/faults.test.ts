@@ -116,23 +116,24 @@ describe('a fault is reported unless it touches something', () => {
     expect(reasonsOf([fault, ...effective])).toEqual([])
   })
 
-  test.each(
-    sampleCases(['refusing', 'silent', 'hanging', 'storage-down', 'unknown-host'] as const),
-  )('discovery: %s', (state) => {
-    const input = {
-      'etcd-version': '3.5',
-      discovery: {},
-      cluster: { size: 3, bootstrap: 'discovery' },
-    } as const
-    const late = [
-      { at: '10s', discovery: state },
-      { at: '11s', reboot: 'm1' },
-    ]
-    expect(reasonsOf(late, input)).toEqual([
-      expect.stringContaining('no machine contacted the discovery service'),
-    ])
-    expect(reasonsOf([{ at: '0s', discovery: state }], input)).toEqual([])
-  })
+  test.each(sampleCases(['refusing', 'silent', 'hanging', 'unknown-host'] as const))(
+    'discovery: %s',
+    (state) => {
+      const input = {
+        'etcd-version': '3.5',
+        discovery: {},
+        cluster: { size: 3, bootstrap: 'discovery' },
+      } as const
+      const late = [
+        { at: '10s', discovery: state },
+        { at: '11s', reboot: 'm1' },
+      ]
+      expect(reasonsOf(late, input)).toEqual([
+        expect.stringContaining('no machine contacted the discovery service'),
+      ])
+      expect(reasonsOf([{ at: '0s', discovery: state }], input)).toEqual([])
+    },
+  )
 
   test('does not count what happens after the fault is healed', () => {
     const fault = { firewall: { port: 2380 }, duration: '500ms' }
