@@ -231,7 +231,7 @@ function checkNodeTest(project: string): void {
   writeFileSync(join(project, 'app.test.js'), NODE_TEST)
   const run = (command: string) => exec(project, 'sh', '-c', `! ${command}`)
   const [command] = /ETCDSIM_REPLAY=.*/.exec(run('node --test app.test.js')) ?? ['true']
-  assert.match(run(command), /status 200[\s\S]+Scenario: \{ seed: '1'/)
+  assert.match(run(command), /status 200[\s\S]+Scenario of this run: \{ seed: '1'/)
 }
 
 function checkJest(project: string): void {

@@ -261,7 +261,7 @@ const hooksPage = (): string =>
 const diagnosesPage = (): string =>
   page(
     'Diagnoses',
-    'The named conditions of a run. A [report](report.md) lists all that have held at some time, and a scenario can expect one with `diagnosis`. "The machine" is the one that suffers, which `on` names. A condition is a fact about the run, and need not be the cause of its failure. For causes and fixes, see [Troubleshooting](../troubleshooting/README.md).',
+    'The named conditions of a run. A [report](report.md) has a row among its events for each occurrence, and a scenario can expect one with `diagnosis`. `incomplete-cluster`, `quorum-lost` and `split-brain` last for some time, and have a row for their end. The others are events, whose repetitions on a machine count as one until a step acts on it or a fault ends. Before the first election, `quorum-lost` counts from the moment at which a member has bootstrapped, and not if it ends within a second. "The machine" is the one that suffers, which `on` names. A condition is a fact about the run, and need not be the cause of its failure. For causes and fixes, see [Troubleshooting](../troubleshooting/README.md).',
     table(
       ['Name', 'Definition'],
       Object.entries(DIAGNOSES).map(([name, text]) => [code(name), escapeText(text)]),

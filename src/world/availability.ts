@@ -1,7 +1,7 @@
 // Follows whether the cluster has a quorum and a leader. Both are read from the machines and the
 // network, and not from the members' opinion of them.
 
-import type { SimTime } from '../base/time.ts'
+import { type SimTime, seconds } from '../base/time.ts'
 import { hasProperty } from './actions/action-properties.ts'
 import { Connectivity } from './connectivity.ts'
 import type { Core } from './core.ts'
@@ -28,8 +28,11 @@ export interface Outage {
 const CHANGE_KIND =
   /^(fault\.|machine\.|member\.|standby\.|cluster\.(?!join-failed)|raft\.became-(leader|follower))/
 
+/** The members of a new cluster never start at quite the same time, and a shorter wait is no outage. */
+const MIN_BOOT_OUTAGE_US = seconds(1)
+
 export class Availability {
-  /** The outages since the cluster first had a leader, oldest first. */
+  /** The outages, oldest first. The wait for the cluster's first election is not one. */
   outages: readonly Outage[] = []
   private hasHadLeader = false
   private mayHaveChanged = false
@@ -51,17 +54,19 @@ export class Availability {
     if (!this.mayHaveChanged || membership.current.clusterId === null) return
     this.mayHaveChanged = false
     // The listed machines usually suffice, and there may be a thousand others.
-    const lacks =
+    const lack =
       findLack(core, membership, listMembersOf(core, membership.current.voters)) &&
       findLack(core, membership, listRunningMembers(core))
-    this.hasHadLeader ||= lacks === undefined
+    const minUs = this.hasHadLeader ? 1 : MIN_BOOT_OUTAGE_US
+    this.hasHadLeader ||= lack === undefined
+    const lacks = lack === 'leader' && !this.hasHadLeader ? undefined : lack
     const last = this.outages.at(-1)
     const open = last?.until === null ? last : undefined
-    if (!this.hasHadLeader || open?.lacks === lacks) return
+    if (open?.lacks === lacks) return
     const { now } = core
     this.outages = [
       ...this.outages.slice(0, open && -1),
-      ...(open === undefined || open.from === now ? [] : [{ ...open, until: now }]),
+      ...(open === undefined || now - open.from < minUs ? [] : [{ ...open, until: now }]),
       ...(lacks === undefined ? [] : [{ lacks, from: now, until: null }]),
     ]
   }

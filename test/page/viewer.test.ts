@@ -158,7 +158,7 @@ test('shows the report of a lesson, and opens a fuzz run at its failure', async 
   await goToEnd(page)
   const shown = await reportOf(page)
   const rows = events.flatMap(({ text, isMinor }) => (isMinor ? [] : text))
-  for (const text of [outcome, 'Diagnosis stale-token', ...rows]) expect(shown).toContain(text)
+  for (const text of [outcome, 'diagnosis stale-token', ...rows]) expect(shown).toContain(text)
 
   const [bug] = findBugs(['half-is-a-majority'])
   const found = bug && detectBug(bug, { maxRuns: 100 }).found

@@ -159,10 +159,12 @@ test.each(ETCD_VERSIONS)(
       for (const at of [Math.floor(lastStepAt / 2), lastStepAt]) {
         simulation.runUntil(at)
         const report = createReport(simulation)
-        const order = report.events.map(({ seq }) => seq)
+        // diagnoses.long.test.ts checks the diagnoses.
+        const rows = report.events.filter(({ actor }) => actor !== 'diagnosis')
+        const order = rows.map(({ seq }) => seq)
 
         expect(order, `seed ${seed}`).toEqual(order.toSorted((a, b) => a - b))
-        for (const row of report.events) {
+        for (const row of rows) {
           try {
             checkRow(row, simulation)
           } catch (cause) {

@@ -17,6 +17,7 @@ export interface HealthProblem {
    * - `stopped`: a step or a generated fault stopped or paused the member.
    * - `not-running`: etcd exited, or did not start.
    * - `not-started`: it is in the member list, but nothing has tried to start it.
+   * - `unclaimed`: no machine runs the member of an entry in the member list.
    * - `no-leader`, `lagging`: it follows no leader, or not the current one in its term.
    * - `starting`: it follows the leader, but does not serve clients yet.
    * - `cut-off`: the network drops its traffic to or from the leader.
@@ -30,6 +31,7 @@ export interface HealthProblem {
     | 'stopped'
     | 'not-running'
     | 'not-started'
+    | 'unclaimed'
     | 'no-leader'
     | 'lagging'
     | 'starting'
@@ -71,7 +73,7 @@ export function findHealthProblems(cluster: IntendedCluster): readonly HealthPro
   const strangers = status.missing
     .filter(({ name }) => !members.some(({ view }) => view.name === name))
     .filter((listed) => !cluster.hasMachine(listed))
-    .map(({ peerUrl }): HealthProblem => ({ kind: 'not-started', machine: hostOf(peerUrl) }))
+    .map(({ peerUrl }): HealthProblem => ({ kind: 'unclaimed', machine: hostOf(peerUrl) }))
   return [...own, ...strangers]
 }
 
@@ -109,6 +111,7 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   stopped: (names) => `etcd is down or paused on ${names}`,
   'not-running': (names) => `etcd is not running on ${names}`,
   'not-started': (names) => `etcd was never started on ${names}`,
+  unclaimed: (names) => `no etcd runs as the member that is listed at ${names}`,
   'no-leader': (names) => `etcd on ${names} follows no leader`,
   lagging: (names) => `etcd on ${names} does not follow the current leader`,
   starting: (names) => `etcd on ${names} does not serve clients yet`,

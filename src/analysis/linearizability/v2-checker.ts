@@ -6,6 +6,7 @@
 // to decide which write with an unknown outcome made each remaining change; indeterminate-writes.ts
 // and observed-values.ts prune it. v3-checker.ts needs no search at all.
 
+import { formatTime } from '../../base/text/format-time.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
 import {
@@ -208,7 +209,7 @@ function findRealTimeViolation({
     const later = completed
       .slice(position + 1)
       .find((candidate) => candidate.operation.endedAt < operation.calledAt)
-    const message = `${formatOperation(operation)} took effect at index ${index}, before ${later?.operation.id}, which had completed before it was sent.`
+    const message = `${formatOperation(operation)} took effect at index ${index}, before ${later && formatOperation(later.operation)}, which had completed before the first was sent.`
     const requests = later === undefined ? [operation.id] : [operation.id, later.operation.id]
     return {
       kind: 'violated',
@@ -236,7 +237,7 @@ function findWrongWatchEvent(
       if (write === undefined) continue
       const [actual, expected] = [formatV2Response(event), formatV2Response(write.response)]
       if (actual === expected) continue
-      const message = `${formatOperation(watch)} received ${actual}, but ${write.operation.id} returned ${expected}.`
+      const message = `${formatOperation(watch)} received ${actual}, but ${formatOperation(write.operation)} returned ${expected}.`
       const requests = [watch.id, write.operation.id]
       return {
         kind: 'violated',
@@ -458,6 +459,7 @@ class Search {
   }
 }
 
-function formatOperation({ id, method, url, body }: ClientOperation): string {
-  return `${id} (${method} ${url}${body === '' ? '' : ` ${body}`})`
+/** Names a request as the events of a report do: by its time and its contents. */
+function formatOperation({ method, url, body, calledAt }: ClientOperation): string {
+  return `${method} ${url}${body === '' ? '' : ` ${body}`} (sent at ${formatTime(calledAt, calledAt)})`
 }

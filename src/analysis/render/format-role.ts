@@ -9,7 +9,9 @@ export function formatRole({
 }: Pick<MemberView, 'role' | 'term' | 'isLearner'>): string {
   if (role === 'follower' && isLearner) return `learner in term ${formatTerm(term)}`
   if (role === 'proxy' || role === 'standby') return `a ${role}`
-  return role === 'discovering' || role === 'joining' ? role : `${role} in term ${formatTerm(term)}`
+  if (role === 'initialized') return 'still starting'
+  const hasTerm = !['discovering', 'joining', 'stopped'].includes(role)
+  return hasTerm ? `${role} in term ${formatTerm(term)}` : role
 }
 
 /** Describes a member whose backend is blocked, with the number of committed entries that wait. */

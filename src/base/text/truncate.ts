@@ -1,3 +1,12 @@
 /** Shortens a text to at most `length` characters. A shortened text ends with an ellipsis. */
 export const truncate = (text: string, length: number): string =>
   text.length > length ? `${text.slice(0, length - 1)}…` : text
+
+/**
+ * Shortens an error to at most `length` characters by leaving out its middle. Go wraps errors from
+ * the left, so the start says what has failed, and the end why.
+ */
+export function truncateError(text: string, length: number): string {
+  const head = Math.floor(length / 3)
+  return text.length > length ? `${text.slice(0, head)} … ${text.slice(head + 3 - length)}` : text
+}

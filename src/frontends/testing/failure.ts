@@ -238,7 +238,7 @@ function formatFailureReport(
     ),
     ...(note === undefined ? [] : [note]),
     ...(replay.drawn === undefined ? [] : [`Generated: ${formatLiteral(replay.drawn)}`]),
-    `Scenario: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
+    `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
   ]
   const baseName = toBaseName(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
@@ -293,7 +293,7 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
     [
       ...formatReport(run.report(), { troubleshootingPage: locateTroubleshootingPage() }),
       ...(note === undefined ? [] : [note]),
-      `Scenario: ${scenarioFile}`,
+      `Scenario of this run: ${scenarioFile}`,
       ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
       `Open in the browser: npx etcdsim playground ${trace}`,
       `Full run: npx etcdsim walk ${trace}`,

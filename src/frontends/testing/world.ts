@@ -388,7 +388,7 @@ export class World {
       return withMessage(error, [
         `The application on ${names} did not finish within ${formatDuration(limitUs)}. Pending:`,
         ...listPendingCalls(unfinished),
-        'A call can wait for ever on a dead connection, so give it a deadline. Otherwise give runApp a longer duration, or use world.start() for code that never finishes.',
+        'A call can wait for ever on a dead connection, so give it a deadline. If a fault has outlasted it, give runApp a longer duration, or set faults.maxDuration. Use world.start() for code that never finishes.',
       ])
     })
   }

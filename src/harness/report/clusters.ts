@@ -16,6 +16,7 @@ import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { MachineView, RunningMember } from '../../world/view.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { groupByText, type ReportSetting } from '../engine/diagnoses/settings.ts'
+import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 
 /** A member list that at least one running member has. */
@@ -302,9 +303,14 @@ function listRegistries(run: Simulation): readonly ReportRegistry[] {
     if (registry === undefined) return []
     const registrations = registry.entries
       .toSorted((a, b) => (a.url < b.url ? -1 : 1))
-      .map(({ url, ttlSeconds: ttl }) => {
+      .map(({ url, name, ttlSeconds: ttl }) => {
         const expiry = ttl === null ? '' : `, TTL ${formatElapsed(seconds(ttl))}`
-        return `${url} (-> ${traceRoute(run, 'operator', url).leadsTo}${expiry})`
+        const { leadsTo } = traceRoute(run, 'operator', url)
+        const author = recordsOf(run, 'discovery.registered').findLast(
+          ({ event }) => event.token === token && event.name === name && event.peerUrl === url,
+        )?.machine
+        const by = author === undefined || author === leadsTo ? '' : `, registered by ${author}`
+        return `${url} (-> ${leadsTo}${by}${expiry})`
       })
     const entries = [
       ...(registry.size === null ? [] : [`size ${registry.size}`]),

@@ -12,28 +12,30 @@ import { partitionPoint } from '../../base/sorted.ts'
 import { isRoutineLogLine } from '../../base/text/log-line.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { redactText } from '../../base/text/redact.ts'
-import { truncate } from '../../base/text/truncate.ts'
+import { truncateError } from '../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
+import { isByOperator } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { fieldOf } from '../../world/pattern.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
+import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { shortId } from './clusters.ts'
 import { describeRequest } from './requests.ts'
-import { type Row, RowWriter, type Topic, toPlainRow } from './rows.ts'
+import { describeDiagnosis, type Row, RowWriter, type Topic, toPlainRow } from './rows.ts'
 import type { Subject } from './subject.ts'
-import { findEntry } from './troubleshooting.ts'
+import { findEntry, type Message } from './troubleshooting.ts'
 import { type KeyChange, listKeyChanges } from './writes.ts'
 
 /** A row in the events of a report. */
 export interface ReportEvent {
-  /** The event's sequence number in the trace. 0 for a row about the client of a test. */
+  /** The event's sequence number in the trace. 0 for a diagnosis, and for a row about the client of a test. */
   readonly seq: number
   /** Virtual time, in microseconds. */
   readonly t: SimTime
-  /** A host, or `step`, `fault`, `boot` or `network`. */
+  /** A host, or `step`, `fault`, `boot`, `network` or `diagnosis`. */
   readonly actor: string
   /** What happened, as a phrase. */
   readonly text: string
@@ -56,15 +58,16 @@ export interface ClientRow {
   readonly text: string
 }
 
-type Group = Topic | ClientRow['kind'] | 'cited' | 'concerned' | 'cause' | 'write'
+type Group = Topic | ClientRow['kind'] | 'cited' | 'concerned' | 'cause' | 'write' | 'refusal'
 
 interface Candidate extends Omit<Row, 'topic'>, Pick<ReportEvent, 'repeats'> {
   readonly topic: Group
 }
 
-/** The number of rows that a report shows of each group. */
+/** The number of rows that a report shows of each group, and of each diagnosis. */
 const MAX_ROWS: Readonly<Record<Group, number>> = {
   step: 24,
+  diagnosis: 4,
   cited: 8,
   concerned: 6,
   cause: 2,
@@ -79,6 +82,7 @@ const MAX_ROWS: Readonly<Record<Group, number>> = {
   expiry: 3,
   dial: 2,
   message: 2,
+  refusal: 2,
   'etcd-log': 2,
   minor: 0,
   detail: 0,
@@ -102,31 +106,57 @@ const MAX_CAUSE_DEPTH = 200
 const MAX_ACTION_DEPTH = 12
 const MAX_TEXT_LENGTH = 400
 
+/** Returns the rows of a report, and the messages in those that are not minor, latest first. */
 export function listEvents(
   run: Simulation,
   subject: Subject,
-  clientRows: readonly ClientRow[],
-): readonly ReportEvent[] {
+  { clientRows, diagnoses }: { clientRows: readonly ClientRow[]; diagnoses: readonly Diagnosis[] },
+): { readonly events: readonly ReportEvent[]; readonly messages: readonly Message[] } {
   const { rows, skippedAt } = describeTrace(run, subject)
   const nameIds = createIdNamer(run.eventsOfKind(ID_KINDS, 'unrepeated'))
   const all = [
     ...rows.map((row) => (clientRows.length === 0 ? row : withDecimalLease(row))),
     ...clientRows.filter(({ at }) => at <= run.now).map(toCandidate),
   ].sort((a, b) => a.t - b.t)
-  const left = { ...MAX_ROWS }
-  const folded = demoteLogLines(foldRepetitions(all, skippedAt))
   const lastOf = ({ t, repeats }: Candidate) => repeats?.lastAt ?? t
+  const folded: Candidate[] = [
+    ...demoteLogLines(foldRepetitions(all, skippedAt), lastOf),
+    ...diagnoses.flatMap((diagnosis) => describeDiagnosis(run, diagnosis)),
+  ].sort((a, b) => a.t - b.t)
   const latestFirst = folded.toReversed().sort((a, b) => lastOf(b) - lastOf(a))
-  const shown = new Set(latestFirst.filter(({ topic }) => left[topic]-- > 0))
-  const minor = new Set(latestFirst.filter((row) => !shown.has(row)).slice(0, MAX_MINOR_ROWS))
-  const format = (text: string) => truncate(nameIds(redactText(text)), MAX_TEXT_LENGTH)
-  return folded
-    .filter((row) => shown.has(row) || minor.has(row))
+  const shown = selectShown(latestFirst)
+  const minor = new Set(latestFirst.filter((row) => !shown.includes(row)).slice(0, MAX_MINOR_ROWS))
+  const format = (text: string) => truncateError(nameIds(redactText(text)), MAX_TEXT_LENGTH)
+  const events = folded
+    .filter((row) => minor.has(row) || shown.includes(row))
     .map((row) => {
       const { seq, t, actor, text, quote, repeats } = row
       const optional = { ...(quote && { quote: format(quote) }), ...(repeats && { repeats }) }
       return { seq, t, actor, text: format(text), ...optional, isMinor: minor.has(row) }
     })
+  const messages = shown.map((row) => ({
+    machine: row.actor,
+    text: row.quote ?? '',
+    lastAt: row.repeats?.lastAt === null ? run.now : lastOf(row),
+    source: sourceOf(row),
+  }))
+  return { events, messages }
+}
+
+/** Keeps the latest rows of each group, and each application's latest call of each method. */
+function selectShown(latestFirst: readonly Candidate[]): readonly Candidate[] {
+  const counts = new Map<string | undefined, number>()
+  const countNext = (key: string | undefined) =>
+    counts.set(key, (counts.get(key) ?? 0) + 1).get(key) ?? 0
+  return latestFirst.filter(({ topic, pattern, actor, text }) => {
+    const isLatestOfMethod = topic === 'call' && countNext(`${actor} ${text.split(' ')[2]}`) === 1
+    return countNext(topic === 'diagnosis' ? pattern : topic) <= MAX_ROWS[topic] || isLatestOfMethod
+  })
+}
+
+function sourceOf({ actor, text, topic }: Candidate): Message['source'] {
+  if (topic === 'request') return 'success'
+  return actor === 'step' || topic === 'refusal' ? 'step' : text === 'logs' ? 'log' : 'exit'
 }
 
 const CLIENT_VERBS = {
@@ -181,7 +211,7 @@ function describeTrace(run: Simulation, subject: Subject) {
     }
     // What etcd logs while it handles a request that fails usually gives the reason.
     if (isWarning(event) && failedRequests.has(findAction(trace, record)?.seq))
-      row = { ...toPlainRow(record), topic: 'message' }
+      row = { ...toPlainRow(record), topic: 'refusal' }
     const change = changes.get(seq)
     if (change?.isUnacknowledged) row = describeUnacknowledged(record, change)
     else if (isCited) row = { ...(row ?? toPlainRow(record)), topic: 'cited' }
@@ -199,6 +229,7 @@ function describeTrace(run: Simulation, subject: Subject) {
   }
   if (nextSeq <= trace.length) skippedAt = lastAt
   collapseBoot(run, rows)
+  demoteAttempts(run, rows, records)
   mergeSteps(rows, records)
   dropWonCampaigns(rows, records)
   promoteCauses(trace, rows, records, writer.firstReports)
@@ -292,6 +323,24 @@ function collapseBoot(run: Simulation, rows: Map<number, Candidate>): void {
   rows.set(-last.seq, { seq: last.seq, t: last.t, actor: 'boot', text, topic: 'step' })
 }
 
+/** The commands inside a `join` or another change of members matter only if the change has not succeeded. */
+function demoteAttempts(
+  { trace, world }: Simulation,
+  rows: Map<number, Candidate>,
+  records: ReadonlyMap<number, TraceRecord>,
+): void {
+  let matters = world.pendingChanges.length > 0
+  for (const record of [...records.values()].reverse()) {
+    const { seq, event } = record
+    if (event.kind.startsWith('member-change.')) matters = event.kind === 'member-change.failed'
+    const row = rows.get(seq)
+    if (matters || row === undefined || !/request$|^refusal$/.test(row.topic)) continue
+    const cause = findAction(trace, record)?.event
+    if (cause?.kind === 'action.applied' && isByOperator(cause.action))
+      rows.set(seq, { ...row, topic: 'minor' })
+  }
+}
+
 /** Gives one row to a step that acts on several machines, and to the end of such a fault. */
 function mergeSteps(rows: Map<number, Candidate>, records: ReadonlyMap<number, TraceRecord>): void {
   const steps = new Map<string, { readonly row: Candidate; readonly machines: string[] }>()
@@ -383,18 +432,27 @@ function promoteCauses(
 }
 
 /**
- * Keeps one row for each message that etcd repeats. Several members often log about the same thing,
- * which then has the same entry on the troubleshooting page.
+ * Keeps one row for each message that etcd repeats: the one that was logged last. Several members often
+ * log about the same thing with changing errors, which then has one entry on the troubleshooting page.
  */
-function demoteLogLines(rows: readonly Candidate[]): readonly Candidate[] {
-  const seen = new Set<string | undefined>()
-  return rows.map((row) => {
-    const anchor = findEntry(row.quote ?? '')?.anchor
-    const isRare = (row.repeats?.count ?? 1) < MIN_LOG_REPEATS
-    if (row.topic === 'etcd-log' && (isRare || seen.has(anchor))) return { ...row, topic: 'minor' }
-    if (anchor !== undefined) seen.add(anchor)
-    return row
-  })
+function demoteLogLines(
+  rows: readonly Candidate[],
+  lastOf: (row: Candidate) => SimTime,
+): readonly Candidate[] {
+  const anchors = new Map(rows.map((row) => [row, findEntry(row.quote ?? '')?.anchor]))
+  const listAlike = (row: Candidate) => rows.filter((one) => anchors.get(one) === anchors.get(row))
+  const isRepeated = (row: Candidate) =>
+    listAlike(row)
+      .filter(({ actor }) => actor === row.actor)
+      .reduce((sum, { repeats }) => sum + (repeats?.count ?? 1), 0) >= MIN_LOG_REPEATS
+  const lines = rows.filter((row) => row.topic === 'etcd-log' && isRepeated(row))
+  const latestFirst = lines.toSorted((a, b) => lastOf(b) - lastOf(a))
+  const isShown = (row: Candidate) =>
+    row === latestFirst.find((one) => anchors.get(one) === anchors.get(row)) &&
+    listAlike(row).every(({ topic }) => topic === 'etcd-log')
+  return rows.map((row) =>
+    row.topic !== 'etcd-log' || isShown(row) ? row : { ...row, topic: 'minor' },
+  )
 }
 
 /** Replaces the repetitions of one event on one machine by their first occurrence. Steps stay. */

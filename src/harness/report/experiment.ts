@@ -88,25 +88,31 @@ function leaveOutEachStep(
     onProgress?.(`Running without step ${number} (${tried + 1} of ${candidates.length})`)
     const first = runWithout([number])
     // A step that only undoes the missing one, as a boot undoes a crash, has to go with it.
-    const numbers = [number, ...(first === undefined ? [] : listDisabledSteps(original, first))]
+    const disabled = first && !isSolved(first) ? listDisabledSteps(original, first) : []
+    const numbers = [number, ...disabled]
     const other = numbers.length === 1 ? first : runWithout(numbers)
     if (eventsLeft <= 0) break
     tried += 1
     if (other !== undefined && isSolved(other)) found.push(numbers)
   }
-  found.sort(([a = 0], [b = 0]) => a - b)
+  const deciding = found
+    .flatMap((numbers) => (numbers.length === 1 ? numbers : []))
+    .sort((a, b) => a - b)
+  const minimal = found
+    .filter((numbers) => numbers.length === 1 || !numbers.some((one) => deciding.includes(one)))
+    .sort(([a = 0], [b = 0]) => a - b)
   const result = hasFailed ? 'The run passes' : 'The cluster ends healthy'
   const problem = hasFailed ? 'The run still fails' : 'The cluster still ends unhealthy'
   const describe = (number: number) => `step ${number} (${describeStep(original, number)})`
   const untried = candidates.length - tried
   const lines = [
-    ...found.map((numbers) => `${result} without ${numbers.map(describe).join(' and ')}.`),
+    ...minimal.map((numbers) => `${result} without ${numbers.map(describe).join(' and ')}.`),
     ...(found.length === 0 && tried > 0
       ? [`${problem} with any one of ${formatCount(tried, 'step')} left out.`]
       : []),
     ...(untried === 0 ? [] : [`${formatCount(untried, 'step')} could not be tried in the budget.`]),
   ]
-  return { deciding: found.flatMap((numbers) => (numbers.length === 1 ? numbers : [])), lines }
+  return { deciding, lines }
 }
 
 /** Returns the numbers of the steps that have an effect only in the original run. */

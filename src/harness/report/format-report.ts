@@ -6,14 +6,13 @@ import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { ReportSetting } from '../engine/diagnoses/settings.ts'
 import { formatFailures } from '../engine/format-failures.ts'
-import { DIAGNOSES } from '../scenario/diagnoses.ts'
 import { type ReportCluster, shortId } from './clusters.ts'
 import type { ReportEvent } from './events.ts'
 import type { Report } from './report.ts'
 
 /** Options for `formatReport`. */
 export interface ReportStyle {
-  /** If true, prints every failure, event and link. Default: false. */
+  /** If true, prints every failure and event. Default: false. */
   readonly isVerbose?: boolean
   /** If true, prints the members and their logs even if all is well. Default: false. */
   readonly showsMembers?: boolean
@@ -23,7 +22,6 @@ export interface ReportStyle {
   readonly layout?: LineLayout
 }
 
-const MAX_LINKS = 2
 const MAX_REGISTRY_ENTRIES = 8
 /** A message that the report has already quoted is cut to this length. */
 const REPEATED_QUOTE_LENGTH = 44
@@ -53,25 +51,12 @@ export function formatFacts(report: Report, style: ReportStyle, printed = ''): r
   const hasFailed = report.failures.length > 0
   return [
     ...(hasFailed ? [] : outcome),
-    ...formatFindings(report, style),
+    ...report.notes.flatMap((note) => wrapSentence(style, note)),
     ...formatEvents(report, style, printed),
     ...(hasFailed ? outcome : []),
     ...formatState(report, style),
   ]
 }
-
-/** Formats the notes and the diagnoses. */
-export const formatFindings = (
-  { notes, diagnoses, at: end }: Report,
-  style: ReportStyle,
-): readonly string[] =>
-  [
-    ...notes,
-    ...diagnoses.map(({ name, machines, at, until }) => {
-      const over = until === undefined ? '' : `, over since ${formatTime(until, end)}`
-      return `Diagnosis ${name} on ${formatNameList(machines)}, first at ${formatTime(at, end)}${over}: ${DIAGNOSES[name]}`
-    }),
-  ].flatMap((text) => wrapSentence(style, text))
 
 /** Formats the member lists, the registries, the settings and the links. */
 export function formatState(report: Report, style: ReportStyle): string[] {
@@ -98,12 +83,11 @@ export function formatState(report: Report, style: ReportStyle): string[] {
       )
     }),
   ]
-  const links = report.links.slice(0, isVerbose ? undefined : MAX_LINKS)
   return [
     ...(isShown ? members : []),
     ...formatList('Settings', report.settings, style),
     // A wrapped link could not be opened.
-    ...links.map(({ anchor }) => `Troubleshooting: ${troubleshootingPage}#${anchor}`),
+    ...report.links.map(({ anchor }) => `Troubleshooting: ${troubleshootingPage}#${anchor}`),
   ]
 }
 

@@ -4,20 +4,18 @@
 // events.ts chooses the events, which rows.ts and requests.ts describe, subject.ts relates to the
 // failure and writes.ts to the requests that made them. clusters.ts and settings.ts describe the
 // state. engine/diagnoses/ evaluates the named conditions, and troubleshooting.ts links etcd's messages
-// to the documentation. format-report.ts produces the text.
+// and the state to the documentation. format-report.ts produces the text.
 //
 // Two files compare runs: outcome.ts for the what-ifs of the playground, and experiment.ts for
 // `walk --explain`.
 
-import { formatProblems } from '../../analysis/health/health-problems.ts'
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import { type Rule, requireArgument } from '../../base/arguments.ts'
 import { formatTime } from '../../base/text/format-time.ts'
-import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import { disturbs } from '../../world/actions/active-faults.ts'
-import { isHealthy } from '../engine/assertions/state.ts'
+import { describeHealth, isHealthy, isSplit } from '../engine/assertions/state.ts'
 import { bugNames } from '../engine/compile.ts'
 import { type Diagnosis, findDiagnoses } from '../engine/diagnoses/diagnoses.ts'
 import { listSettings, type ReportSetting } from '../engine/diagnoses/settings.ts'
@@ -31,7 +29,7 @@ import { describeClusters, type ReportCluster, type ReportRegistry } from './clu
 import { type ClientRow, listEvents, type ReportEvent } from './events.ts'
 import { listClusters } from './outcome.ts'
 import { findSubject } from './subject.ts'
-import { findEntry, type TroubleshootingEntry } from './troubleshooting.ts'
+import { chooseLinks, type TroubleshootingEntry } from './troubleshooting.ts'
 
 /** The facts of a run at its first failure, or else at its end. Plain JSON data. */
 export interface Report {
@@ -45,7 +43,7 @@ export interface Report {
   readonly isHealthy: boolean
   /** The state of the cluster in one sentence. */
   readonly outcome: string
-  /** The named conditions that have held, oldest first. Empty if the trace is incomplete. */
+  /** Each occurrence of a named condition, oldest first. `events` has rows for them. Empty if the trace is incomplete. */
   readonly diagnoses: readonly Diagnosis[]
   /** The events, oldest first. */
   readonly events: readonly ReportEvent[]
@@ -57,7 +55,7 @@ export interface Report {
   readonly registries: readonly ReportRegistry[]
   /** The settings that set machines apart, and those of the environment that are not the defaults. */
   readonly settings: readonly ReportSetting[]
-  /** The entries of the troubleshooting page for the messages in `failures` and `events`. */
+  /** The entries of the troubleshooting page for the state, and for the messages that still matter. */
   readonly links: readonly TroubleshootingEntry[]
 }
 
@@ -98,42 +96,24 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
   // An exit of etcd is judged at the end of the run, which also shows whether a restart has helped.
   const run = first && first.kind !== 'system' ? rewind(simulation, first.at) : simulation
   const failures = toRunFailures(facts, simulation)
-  const events = listEvents(run, findSubject(run, first), clientRows)
+  const diagnoses = findDiagnoses(run)
+  const { events, messages } = listEvents(run, findSubject(run, first), { clientRows, diagnoses })
   const { apart, ...state } = describeClusters(run)
   const bugs = [...new Set([...run.scenario.bugs, ...bugNames(run.options)])]
-  const latestFirst = events.filter(({ isMinor }) => !isMinor).reverse()
-  const logged = latestFirst.filter(({ text }) => text === 'logs')
-  const entriesOf = (rows: readonly ReportEvent[]) =>
-    rows.flatMap(({ quote = '' }) => findEntry(quote) ?? [])
-  // The first two links are for the latest error, and for the latest message that etcd repeats.
-  const errors = [
-    ...failures
-      .slice(0, 1)
-      .flatMap(({ message, received }) => findEntry(`${message} ${received}`) ?? []),
-    ...entriesOf(latestFirst.filter((row) => !logged.includes(row))),
-  ]
-  const links = [
-    ...errors.slice(0, 1),
-    ...entriesOf(logged).slice(0, 1),
-    ...errors,
-    ...entriesOf(logged),
-  ]
   return {
     at: run.now,
     failures,
     notes: listNotes(simulation, verdict, failures.length),
     isHealthy: isHealthy(run),
-    outcome: describeOutcome(run, first?.kind === 'invariant'),
-    diagnoses: findDiagnoses(run),
+    outcome: describeOutcome(run, first !== undefined),
+    diagnoses,
     events,
     ...state,
     settings: [
       ...listSettings(run, apart),
       ...(bugs.length === 0 ? [] : [{ subject: 'injected bugs', text: bugs.join(', ') }]),
     ],
-    links: links.filter(
-      (link, index) => links.findIndex((one) => one.anchor === link.anchor) === index,
-    ),
+    links: chooseLinks(run, failures[0], messages),
   }
 }
 
@@ -149,7 +129,7 @@ function listNotes(run: Simulation, verdict: Verdict | undefined, failureCount: 
   ]
 }
 
-function describeOutcome(run: Simulation, isViolated: boolean): string {
+function describeOutcome(run: Simulation, hasFailed: boolean): string {
   const at = `At ${formatTime(run.now, run.now)}`
   const problems = run.healthProblems()
   const led = listClusters(run).filter(({ leader }) => leader !== null)
@@ -161,20 +141,12 @@ function describeOutcome(run: Simulation, isViolated: boolean): string {
       members.some((a) => members.some((b) => disturbs(action, a, b))) ? formatAction(action) : [],
     )
     const under = faults.length === 0 ? '' : `, under these faults: ${faults.join('; ')}`
-    // A fault or a violation can make a cluster useless without changing the role of any member.
-    const health = isViolated || under ? '' : 'healthy, and '
+    // A cluster can be useless although every member has its role, as a fault or a failure shows.
+    const health = hasFailed || under ? '' : 'healthy, and '
     return `${at}, the cluster is ${health}led by ${led[0]?.leader}${under}.`
   }
-  const ids = new Set(run.members().flatMap(({ view }) => view.clusterId ?? []))
-  if (ids.size > 1) {
-    const groups = [...ids].map((id) =>
-      formatNameList(
-        run.members().flatMap(({ machine, view }) => (view.clusterId === id ? machine : [])),
-      ),
-    )
-    return `${at}, there are ${ids.size} clusters: ${groups.join('; ')}.`
-  }
-  if (outage === undefined) return `${at}, the cluster is not healthy: ${formatProblems(problems)}.`
+  if (isSplit(run)) return `${at}, ${describeHealth(run)}.`
+  if (outage === undefined) return `${at}, the cluster is not healthy: ${describeHealth(run)}.`
   const since = formatTime(outage.from, run.now)
   return outage.lacks === 'quorum'
     ? `${at}, the cluster has had no quorum since ${since}.`

@@ -6,7 +6,7 @@ import { hostOf } from '../../base/address.ts'
 import { formatTime } from '../../base/text/format-time.ts'
 import { summarizeJsonLogLine } from '../../base/text/log-line.ts'
 import { REDACTED } from '../../base/text/redact.ts'
-import { truncate } from '../../base/text/truncate.ts'
+import { truncate, truncateError } from '../../base/text/truncate.ts'
 import { ms } from '../../base/time.ts'
 import type { RequestAction } from '../../world/actions/action-properties.ts'
 import type { RunView } from '../engine/run-view.ts'
@@ -22,8 +22,8 @@ const ROUTINE_FIELDS = /"header":\{[^}]*\},?|,"(modified|created)Index":\d+/g
 
 const NEW_USER_PASSWORD = /(?<=\buser add \S+?:)\S+|(?<=\buser (add|passwd) .*<<< )\S+( \| \S+)?/
 
-const toLine = (text: string, length: number): string =>
-  truncate(text.trim().replace(/\s*\n\s*/g, ' | '), length)
+const toLine = (text: string, length: number, shorten = truncate): string =>
+  text.includes('\0') ? 'binary data' : shorten(text.trim().replace(/\s*\n\s*/g, ' | '), length)
 
 export function describeRequest(
   run: RunView,
@@ -49,7 +49,7 @@ export function describeRequest(
       ? formatConnectionFailure(failure)
       : exitCode !== null
         ? findCommandError(output)
-        : toLine(`${status} ${output}`, MAX_ARGUMENT_LENGTH)
+        : toLine(`${status} ${output}`, MAX_ARGUMENT_LENGTH, truncateError)
   return {
     topic: 'failed-request',
     text: `${request} fails${when}`,

@@ -6,17 +6,21 @@ import {
   formatMemberChangeEnd,
 } from '../../analysis/render/format-event.ts'
 import { formatTerm } from '../../base/term.ts'
+import { formatElapsed } from '../../base/text/format-time.ts'
 import { REMOVED_ERROR, summarizeLogLine } from '../../base/text/log-line.ts'
-import { truncate } from '../../base/text/truncate.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { truncateError } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty, isHarmful } from '../../world/actions/action-properties.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
+import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
 import { formatChangedSettings, readSettings } from '../engine/diagnoses/settings.ts'
 import { findEtcdError } from '../engine/etcd-errors.ts'
-import type { RecordOf } from '../engine/run-view.ts'
+import type { RecordOf, RunView } from '../engine/run-view.ts'
+import { DIAGNOSES } from '../scenario/diagnoses.ts'
 import { shortId } from './clusters.ts'
 import { findEntry } from './troubleshooting.ts'
 
@@ -26,6 +30,7 @@ import { findEntry } from './troubleshooting.ts'
  */
 export type Topic =
   | 'step'
+  | 'diagnosis'
   | 'request'
   | 'failed-request'
   | 'start'
@@ -231,11 +236,26 @@ export function toPlainRow({ seq, t, machine, event }: TraceRecord): Row {
     return { ...row, text: 'logs', quote: summarizeLogLine(event.text) }
   if ('body' in event) {
     const messages = 'grpcPreview' in event ? event.grpcPreview?.messages : undefined
-    const quote = truncate(messages ? JSON.stringify(messages) : event.body.trim(), MAX_BODY_LENGTH)
+    const quote = truncateError(
+      messages ? JSON.stringify(messages) : event.body.trim(),
+      MAX_BODY_LENGTH,
+    )
     return { ...row, text: formatEvent(event), quote }
   }
   const keys = 'keys' in event && event.keys.length > 0 ? `, with ${formatKeys(event.keys)}` : ''
   return { ...row, text: formatEvent(event) + keys }
+}
+
+/** Returns the row at which a condition began, and the row of its end if it has ended. */
+export function describeDiagnosis(run: RunView, { name, machines, at, until }: Diagnosis): Row[] {
+  const row = { seq: 0, actor: 'diagnosis', topic: 'diagnosis', pattern: name } as const
+  const subject = `${name} on ${formatNameList(machines)}`
+  const start = { ...row, t: at, text: `${subject}: ${DIAGNOSES[name]}` }
+  if (until === undefined) return [start]
+  const clusterAt = (t: SimTime) => run.world.membership.at(t)?.clusterId
+  const isReplaced = name === 'quorum-lost' && clusterAt(until) !== clusterAt(at)
+  const text = `${subject} ends after ${formatElapsed(until - at)}${isReplaced ? ', because another cluster takes over' : ''}`
+  return [start, { ...row, t: until, text }]
 }
 
 const MAX_BODY_LENGTH = 160

@@ -1,8 +1,15 @@
-import { TROUBLESHOOTING_HEADINGS } from './troubleshooting-headings.ts'
+// Chooses the entries of the troubleshooting page to which a report links.
+
+import type { HealthProblem } from '../../analysis/health/health-problems.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
+import { isHealthy, isSplit } from '../engine/assertions/state.ts'
+import type { RunFailure } from '../engine/failure.ts'
+import { type RunView, recordsOf } from '../engine/run-view.ts'
+import { SYMPTOM_HEADINGS, TROUBLESHOOTING_HEADINGS } from './troubleshooting-headings.ts'
 
 /** An entry of the troubleshooting page. */
 export interface TroubleshootingEntry {
-  /** The text of etcd's message, as the entry's heading has it. */
+  /** The text of etcd's message or the symptom, as the entry's heading has it. */
   readonly message: string
   /** The fragment that leads to the entry in docs/troubleshooting/README.md. */
   readonly anchor: string
@@ -15,3 +22,82 @@ const ENTRIES_BY_LENGTH = Object.entries(TROUBLESHOOTING_HEADINGS)
 /** Returns the entry with the longest message that occurs in a text. */
 export const findEntry = (text: string): TroubleshootingEntry | undefined =>
   ENTRIES_BY_LENGTH.find(({ message }) => text.includes(message))
+
+/** What a program has printed, in a row of a report. */
+export interface Message {
+  readonly machine: string
+  readonly text: string
+  readonly lastAt: SimTime
+  /** `step` is the error of a failed step, or what etcd has logged about it. `success` is another step's output. */
+  readonly source: 'success' | 'step' | 'exit' | 'log'
+}
+
+const MAX_MESSAGE_LINKS = 2
+const DATA_FAILURE = /^expectation (store|command|response) /
+const OTHER_DATA = 'The cluster works, but has other data than expected'
+/** After an election, the members need a moment to follow the new leader. */
+const RECENT_US = seconds(1)
+
+/**
+ * Links to the entries for the latest messages that still matter, and to the entry for the state.
+ * @param messages Latest first.
+ */
+export function chooseLinks(
+  run: RunView,
+  failure: RunFailure | undefined,
+  messages: readonly Message[],
+): readonly TroubleshootingEntry[] {
+  // What etcd has printed before it last opened its ports has not kept it from starting.
+  const isInTrouble = ({ machine, lastAt }: Message) =>
+    run.healthProblems()?.some((one) => one.machine === machine && one.kind !== 'stopped') &&
+    lastAt >= (recordsOf(run, 'server.listening', machine).at(-1)?.t ?? 0)
+  // In a healthy cluster, a step that has failed no longer matters once a later one has succeeded.
+  const resolvedAt = isHealthy(run)
+    ? messages.find(({ source }) => source === 'success')?.lastAt
+    : 0
+  const matters = (one: Message) =>
+    one.source === 'step' ? one.lastAt >= (resolvedAt ?? 0) : isInTrouble(one)
+  const textsOf = (source: Message['source']) =>
+    messages.flatMap((one) => (one.source === source && matters(one) ? one.text : []))
+  const ofFailure = failure === undefined ? [] : [`${failure.message} ${failure.received}`]
+  const [error, ...errors] = [...ofFailure, ...textsOf('exit'), ...textsOf('step')].flatMap(
+    (text) => findEntry(text) ?? [],
+  )
+  const [logged, ...others] = textsOf('log').flatMap((text) => findEntry(text) ?? [])
+  const entries = [error, logged, ...errors, ...others].filter((one) => one !== undefined)
+  const links = entries.filter(
+    ({ anchor }, index) => entries.findIndex((one) => one.anchor === anchor) === index,
+  )
+  const isOfData = links.length === 0 && DATA_FAILURE.test(failure?.signature ?? '')
+  const message = findSymptom(run) ?? (isOfData ? OTHER_DATA : undefined)
+  const symptom = message === undefined ? [] : [{ message, anchor: SYMPTOM_HEADINGS[message] }]
+  return [...links.slice(0, MAX_MESSAGE_LINKS), ...symptom]
+}
+
+/** Returns the heading for the state. An etcd that has exited has its own message instead. */
+function findSymptom(run: RunView): keyof typeof SYMPTOM_HEADINGS | undefined {
+  const problems = run.healthProblems()
+  if (problems === null)
+    return run.machines().some(({ power }) => power === 'on')
+      ? 'etcd never starts after a boot'
+      : undefined
+  const has = (...kinds: HealthProblem['kind'][]) =>
+    problems.some(({ kind }) => kinds.includes(kind))
+  const isBooted = ({ machine }: HealthProblem) => run.machine(machine)?.power === 'on'
+  const members = run.members().map(({ view }) => view)
+  const outage = run.world.availability.outages.at(-1)
+  if (problems.length === 0) return undefined
+  if (isSplit(run)) return 'There are two clusters'
+  if (has('blocked')) return 'A member is slow to apply'
+  if (outage?.until === null) return 'There is no leader'
+  if (problems.some((one) => one.kind === 'not-started' && isBooted(one)))
+    return 'etcd never starts after a boot'
+  if (has('not-running')) return undefined
+  if (members.length > 0 && members.every(({ role }) => role === 'discovering'))
+    return 'A new cluster waits for ever'
+  if (members.every(({ role }) => role !== 'leader')) return 'There is no leader'
+  const isElection = outage?.lacks === 'leader' && run.now - outage.until < RECENT_US
+  if (isElection && !has('cut-off')) return 'The leader changes again and again'
+  if (has('no-leader', 'lagging', 'cut-off')) return 'A member has no leader while the others work'
+  return has('not-started', 'unclaimed', 'starting', 'learner') ? 'A member never joins' : undefined
+}

@@ -11,6 +11,7 @@ import { changesDisk, endsEtcd, isFault, isHarmful } from '../../world/actions/a
 import { type Effect, isEffective } from '../../world/actions/effects.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -119,7 +120,9 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
   // A proxy gives up reading the registry.
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
-  [/cannot fetch cluster info|fail joining the cluster/, missedPeers],
+  [/fail joining the cluster/, missedPeers],
+  // A `member update` that has timed out may leave a listed URL at which nobody listens.
+  [/cannot fetch cluster info/, (history) => missedPeers(history) || history.hasOtherMembers],
   [/error validating peerURLs|incompatible with current running cluster/, joinedChangedCluster],
   // A step forces a new cluster on a learner, because its promotion has failed.
   [/removed all voters/, ({ hasOtherMembers }) => hasOtherMembers],
@@ -196,12 +199,21 @@ export function listDisturbances(simulation: Simulation): readonly Disturbance[]
     if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
     const endsAt = isFault(action) && !endsEtcd(action) ? findEnd(simulation, action, from) : from
     const until = endsAt + maxStallAfter(endsAt - from)
-    const recoveries = endsEtcd(action)
-      ? listHosts(action).map((host) => findRecovery(listening, host, from))
-      : []
+    // No event says when an application serves again.
+    const isOfApp = (host: string) =>
+      (action.kind === 'kill' && !isEtcd(action.program)) || !runsEtcd(simulation, host)
+    const recoveries = (endsEtcd(action) ? listHosts(action) : []).map((host) =>
+      isOfApp(host)
+        ? (isFault(action) ? findEnd(simulation, action, from) : from) + SETTLE_US
+        : findRecovery(listening, host, from),
+    )
     return { action, origin, from, until, recoveredAt: Math.max(until, ...recoveries) }
   })
 }
+
+const runsEtcd = (simulation: Simulation, host: string): boolean =>
+  simulation.world.membership.current.members.includes(host) ||
+  recordsOf(simulation, 'etcd.started', host).length > 0
 
 /** Returns a time by which a fault has ended. */
 function findEnd(simulation: Simulation, fault: Fault, from: SimTime): SimTime {

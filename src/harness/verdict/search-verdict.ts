@@ -266,7 +266,8 @@ function checkHistory(simulation: Simulation, allowed: readonly string[], isInte
   if (history.kind !== 'violated') return { found: [], isDropped: history.kind === 'unknown' }
   if (isIntended || simulation.violations().some(({ invariant }) => allowed.includes(invariant)))
     return { found: [], isDropped: true }
-  const { message, data } = history
+  const { data } = history
+  const message = `The history of the requests is not linearizable: ${history.message}`
   const assertion = { kind: 'linearizable', expected: true } as const
   const failure = { ...assertAtEnd(simulation, 'linearizable: true', assertion), message, data }
   return { found: [failure], isDropped: false }

@@ -55,7 +55,13 @@ export const differs = ({ simulated, real }: Row): boolean => simulated !== real
 export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonly Row[] {
   const mask = createMask(plan, run)
   const others = new Map(variant === plan ? [] : variant.subjects.map((one) => [one.key, one]))
-  const outcomes = [...run.responses].map(([subject, real]): Row => {
+  // A variant has no final probes of a member that it has lost. The row of that process shows the loss.
+  const isCompared = (subject: Subject | undefined) =>
+    subject?.kind !== 'request' ||
+    subject.label !== subject.action.id ||
+    variant.subjects.some(({ label }) => label === subject.label)
+  const responses = [...run.responses].filter(([subject]) => isCompared(subject))
+  const outcomes = responses.map(([subject, real]): Row => {
     const counterpart = others.get(subject.key) ?? subject
     const simulated = simulatedResponse(counterpart)
     return {
@@ -70,6 +76,7 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
   })
   const durations = run.measurements.flatMap((measurement) => {
     const { subject } = measurement
+    if (!isCompared(subject)) return []
     const planned = compareDuration(measurement, subject, plan)
     const other = subject && others.get(subject.key)
     const row = other === undefined ? planned : compareDuration(measurement, other, variant)

@@ -1,13 +1,13 @@
 import { type ButaneType, defineField, listType, stringType, structType } from './butane-type.ts'
 
-const TEXT: ButaneType = stringType()
-const INT: ButaneType = { kind: 'int' }
-const BOOL: ButaneType = { kind: 'bool' }
-const TEXTS = listType(TEXT)
+export const TEXT: ButaneType = stringType()
+export const INT: ButaneType = { kind: 'int' }
+export const BOOL: ButaneType = { kind: 'bool' }
+export const TEXTS = listType(TEXT)
 const REQUIRED = { presence: 'required' } as const
 const PLAIN = { presence: 'plain' } as const
 
-const RESOURCE = structType('Resource', [
+export const RESOURCE = structType('Resource', [
   defineField('compression', TEXT),
   defineField(
     'http_headers',

@@ -172,7 +172,7 @@ function validateFormat(struct: TypedStruct): string | undefined {
 const WITHOUT_FORMAT =
   'format cannot be empty when path, label, uuid, wipeFilesystem, options, or mountOptions is specified'
 
-function validateFilesystemLabel(struct: TypedStruct): string | undefined {
+export function validateFilesystemLabel(struct: TypedStruct): string | undefined {
   const label = stringField(struct, 'label')
   const format = stringField(struct, 'format')
   if (label === '') return undefined

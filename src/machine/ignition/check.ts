@@ -18,6 +18,7 @@ import {
   checkStorage,
 } from './check-storage.ts'
 import { errorAt, warningAt } from './entry.ts'
+import { isEnabled } from './files.ts'
 import { checkHash, checkResource, validateRequiredSource } from './resource.ts'
 import { parseUnitSections } from './unit-text.ts'
 
@@ -37,7 +38,10 @@ export function validateIgnitionConfig(
   return walkStructs(schema, config).flatMap((visited) => checkStruct(visited, minor))
 }
 
-function checkStruct({ type, struct, path }: StructNode, minor: number): readonly ButaneEntry[] {
+export function checkStruct(
+  { type, struct, path }: StructNode,
+  minor: number,
+): readonly ButaneEntry[] {
   switch (type.name) {
     case 'Config':
       return checkConflicts(struct)
@@ -164,14 +168,14 @@ const UNIT_SUFFIXES = new Set(
 )
 
 /** Returns the file extension including the dot, or an empty string. */
-const suffixOf = (name: string): string => /\.[^./]*$/.exec(name)?.[0] ?? ''
+export const suffixOf = (name: string): string => /\.[^./]*$/.exec(name)?.[0] ?? ''
 
 function checkUnit(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
   const name = stringField(struct, 'name')
   const isKnown = UNIT_SUFFIXES.has(suffixOf(name))
   const contents = stringField(struct, 'contents')
   const read = parseUnitSections(contents)
-  const isWanted = boolField(struct, 'enabled') && contents !== '' && read.kind === 'sections'
+  const isWanted = isEnabled(struct) && contents !== '' && read.kind === 'sections'
   const lacksInstall = isWanted && !read.sections.includes('Install')
   return [
     ...errorAt(path, ['name'], isKnown ? undefined : 'invalid systemd unit extension'),
@@ -183,7 +187,7 @@ function checkUnit(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[
 const withoutInstall = (name: string): string =>
   `unit ${goQuote(name)} is enabled, but has no install section so enable does nothing`
 
-function validateUnitContents(contents: string): string | undefined {
+export function validateUnitContents(contents: string): string | undefined {
   const read = parseUnitSections(contents)
   return read.kind === 'failed' ? `invalid unit content: ${read.problem}` : undefined
 }

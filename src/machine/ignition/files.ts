@@ -1,3 +1,4 @@
+import { cleanPath } from '../../base/go/path.ts'
 import {
   boolField,
   stringField,
@@ -20,7 +21,7 @@ const PRESET = '/etc/systemd/system-preset/20-ignition.preset'
  * finally the preset that enables units.
  *
  * A masked unit is an empty file, which reads the same as a symlink to /dev/null. Files with a
- * remote source are omitted.
+ * remote source are omitted. Spec 2 allows a path to repeat, and then the last write counts.
  *
  * Source: Ignition 2.17, internal/exec/stages/files/units.go, createUnits.
  */
@@ -30,19 +31,43 @@ export function ignitionFiles(config: TypedStruct): readonly IgnitionFile[] {
 }
 
 /** Returns the paths of the files and links under `storage`, including those with a remote source. */
-export const storagePaths = (config: TypedStruct): readonly string[] =>
-  ['files', 'links']
-    .flatMap((key) => structListField(structField(config, 'storage'), key))
-    .map((entry) => stringField(entry, 'path'))
+export function storagePaths(config: TypedStruct): readonly string[] {
+  const storage = structField(config, 'storage')
+  return ['files', 'links']
+    .flatMap((key) => structListField(storage, key))
+    .flatMap((node) => rootPath(storage, node) ?? [])
+}
+
+/**
+ * Returns the path of a node on the booted machine, or undefined if it is on another device. In
+ * spec 2, a path is relative to the filesystem that the node names.
+ */
+export function rootPath(storage: TypedStruct, node: TypedStruct): string | undefined {
+  const name = stringField(node, 'filesystem')
+  const path = cleanPath(stringField(node, 'path'))
+  if (name === '' || name === 'root') return path
+  const filesystems = structListField(storage, 'filesystems')
+  const filesystem = filesystems.findLast((one) => stringField(one, 'name') === name)
+  if (filesystem === undefined) return undefined
+  const device = stringField(structField(filesystem, 'mount'), 'device')
+  if (/\/by-(part)?label\/ROOT$/.test(device)) return path
+  return /^\/sysroot(\/.*)/.exec(cleanPath(stringField(filesystem, 'path') + path))?.[1]
+}
 
 function storedFiles(config: TypedStruct): readonly IgnitionFile[] {
-  return structListField(structField(config, 'storage'), 'files').flatMap((file) => {
+  const storage = structField(config, 'storage')
+  const written = new Map<string, string>()
+  for (const file of structListField(storage, 'files')) {
+    const path = rootPath(storage, file)
+    if (path === undefined) continue
     const contents = structField(file, 'contents')
     const source = stringField(contents, 'source')
     const compression = stringField(contents, 'compression')
     const content = source === '' ? '' : decodeDataUrl(source, compression)
-    return content === undefined ? [] : [{ path: stringField(file, 'path'), content }]
-  })
+    if (!boolField(file, 'append')) written.delete(path)
+    if (content !== undefined) written.set(path, (written.get(path) ?? '') + content)
+  }
+  return [...written].map(([path, content]) => ({ path, content }))
 }
 
 function unitFiles(unit: TypedStruct): readonly IgnitionFile[] {
@@ -57,18 +82,25 @@ function unitFiles(unit: TypedStruct): readonly IgnitionFile[] {
   return [...dropIns, ...unitFile, ...(boolField(unit, 'mask') ? [{ path, content: '' }] : [])]
 }
 
+/** Whether an entry enables its unit. `enable` exists only in spec 2, and cannot disable. */
+export const isEnabled = (unit: TypedStruct): boolean =>
+  boolField(unit, 'enable') || boolField(unit, 'enabled')
+
+/** Keeps the first decision about each unit, because systemd obeys the first matching line. */
 function presetFile(units: readonly TypedStruct[]): readonly IgnitionFile[] {
-  const lines = units
-    .filter((unit) => unit.fields.has('enabled'))
-    .map((unit) => presetLine(stringField(unit, 'name'), boolField(unit, 'enabled')))
-  const content = [...new Set(lines)].sort().map((line) => `${line}\n`)
+  const decided = units.filter((unit) => isEnabled(unit) || unit.fields.has('enabled'))
+  const names = decided.map((unit) => stringField(unit, 'name'))
+  const lines = decided
+    .filter((unit, position) => names.indexOf(stringField(unit, 'name')) === position)
+    .map((unit) => presetLine(stringField(unit, 'name'), isEnabled(unit)))
+  const content = lines.sort().map((line) => `${line}\n`)
   return lines.length === 0 ? [] : [{ path: PRESET, content: content.join('') }]
 }
 
 /** Formats a preset line. The instance `etcd@a.service` becomes `enable etcd@.service a`. */
-function presetLine(name: string, isEnabled: boolean): string {
-  const verb = isEnabled ? 'enable' : 'disable'
+function presetLine(name: string, enables: boolean): string {
+  const verb = enables ? 'enable' : 'disable'
   const [, template, instance, suffix] = /^([^@]+@)([^@]+)(\.[^.]+)$/.exec(name) ?? []
-  if (template === undefined || !isEnabled) return `${verb} ${name}`
+  if (template === undefined || !enables) return `${verb} ${name}`
   return `${verb} ${template}${suffix} ${instance}`
 }

@@ -22,6 +22,7 @@ import { findUnusedKeys } from './butane-unused.ts'
 import { validateIgnitionConfig } from './check.ts'
 import { findDuplicates } from './duplicates.ts'
 import { toIgnitionKey } from './json.ts'
+import { SPEC_2_VERSIONS, spec2Schema, validateSpec2 } from './spec2.ts'
 
 export type IgnitionParseResult =
   | {
@@ -42,7 +43,9 @@ export type IgnitionParseResult =
 /** The Butane schema generation for each minor version of Ignition spec 3. */
 const GENERATIONS: readonly SchemaGeneration[] = [1, 2, 3, 4, 5]
 
-export const SCHEMA_VERSIONS: readonly string[] = GENERATIONS.map((_, minor) => `3.${minor}.0`)
+const SPEC_3_VERSIONS = GENERATIONS.map((_, minor) => `3.${minor}.0`)
+
+export const SCHEMA_VERSIONS: readonly string[] = [...SPEC_2_VERSIONS, ...SPEC_3_VERSIONS]
 
 /** Returns the version of a config if it is well-formed, but not among `SCHEMA_VERSIONS`. */
 export function findVersionWithoutSchema(text: string): string | undefined {
@@ -54,47 +57,31 @@ export function findVersionWithoutSchema(text: string): string | undefined {
 }
 
 /**
- * Parses and validates an Ignition spec 3 config.
+ * Parses and validates an Ignition config by the types and rules of the version that it declares.
  *
- * Departure: a spec 2 config, which Flatcar converts, is read as spec 3.0, and fields unknown to
- * 3.0 are dropped. Type errors omit the name of the Go struct.
+ * Departure: type errors omit the name of the Go struct.
  * Source: Ignition 2.17, config/config.go, Parse; config/v3_4/config.go, Parse.
  */
-export function parseIgnition(original: string): IgnitionParseResult {
-  const syntaxError = validateGoJson(original)
+export function parseIgnition(text: string): IgnitionParseResult {
+  const syntaxError = validateGoJson(text)
   if (syntaxError !== undefined) {
-    return { kind: 'failed', problem: syntaxError, at: findJsonErrorOffset(original) }
+    return { kind: 'failed', problem: syntaxError, at: findJsonErrorOffset(text) }
   }
-  const text = upgradeSpec2(original)
   const value = JSON.parse(text) as Json
-  const minor = minorOf(versionOf(value))
-  const generation = GENERATIONS[minor]
-  if (generation === undefined) return failed('unsupported config version')
-  const schema = schemaForGeneration(BUTANE_SCHEMA, generation)
+  const spec = findSpec(versionOf(value))
+  if (spec === undefined) return failed('unsupported config version')
   // JSON is valid YAML, and the YAML parser provides source positions.
   const document = parseGoYaml(text, 'v3')
   if (document.kind === 'failed') return failed(document.problem)
   try {
-    const config = decodeStruct(value, withoutButane(schema), [])
-    return { kind: 'parsed', ...validate(document, schema, config, minor) }
+    const config = decodeStruct(value, withoutButane(spec.schema), [])
+    return { kind: 'parsed', ...validate(document, spec, config) }
   } catch (error) {
     if (!(error instanceof UnmarshalTypeError)) throw error
     const { path, message } = error
     const at = locateEntry(document, { kind: 'error', path, message }).index
     return { kind: 'failed', problem: message, at }
   }
-}
-
-/**
- * Renames `enable` to `enabled` in a spec 2 config. Offsets are preserved if a space follows the
- * colon.
- *
- * Source: coreos/ign-converter, translate/v23tov30, translateUnits.
- */
-function upgradeSpec2(text: string): string {
-  const version = versionOf(JSON.parse(text))
-  if (typeof version !== 'string' || !version.startsWith('2.')) return text
-  return text.replace(/"enable"(\s*): ?/g, '"enabled"$1:')
 }
 
 const failed = (problem: string): IgnitionParseResult => ({ kind: 'failed', problem, at: 0 })
@@ -118,10 +105,28 @@ function versionOf(value: Json): Json | undefined {
   return isMap(ignition) ? ignition.version : undefined
 }
 
-/** Returns the minor version of spec 3 (0 for spec 2), or -1 if the version is not supported. */
-function minorOf(version: Json | undefined): number {
-  if (typeof version === 'string' && /^2\.\d\.0$/.test(version)) return 0
-  return typeof version === 'string' ? SCHEMA_VERSIONS.indexOf(version) : -1
+/** The types and rules of one version. */
+interface Spec {
+  readonly schema: ButaneStruct
+  readonly check: (config: TypedStruct) => readonly ButaneEntry[]
+}
+
+function findSpec(version: Json | undefined): Spec | undefined {
+  if (typeof version !== 'string' || !SCHEMA_VERSIONS.includes(version)) return undefined
+  const minor = Number(version.split('.')[1])
+  const generation = GENERATIONS[SPEC_3_VERSIONS.indexOf(version)]
+  if (generation === undefined) {
+    const schema = spec2Schema(minor)
+    return { schema, check: (config) => validateSpec2(schema, config, minor) }
+  }
+  const schema = schemaForGeneration(BUTANE_SCHEMA, generation)
+  return {
+    schema,
+    check: (config) => [
+      ...findDuplicates(schema, config),
+      ...validateIgnitionConfig(schema, config, minor),
+    ],
+  }
 }
 
 /** A JSON value of the wrong type. Always caught in `parseIgnition`. */
@@ -159,6 +164,7 @@ function decodeStruct(value: Json, type: ButaneStruct, path: ButanePath): TypedS
   if (!isMap(value)) throw typeError(value, type, path)
   for (const field of type.fields) {
     const name = toIgnitionKey(field.name)
+    if (field.presence === 'plain' && field.type.kind === 'text' && value[name] === '') continue
     const typed = decodeValue(value[name] ?? null, field.type, [...path, name])
     if (typed !== undefined) fields.set(field.name, typed)
   }
@@ -205,19 +211,14 @@ const KINDS: ReadonlyMap<string, string> = new Map([
 
 function validate(
   document: GoYamlDocument,
-  schema: ButaneStruct,
+  { schema, check }: Spec,
   config: TypedStruct,
-  minor: number,
 ): { document: GoYamlDocument; config: TypedStruct; entries: readonly ButaneEntry[] } {
   const ignitionSchema = toIgnitionSchema(withoutButane(schema))
   const unused = findUnusedKeys(document, ignitionSchema, toIgnitionStruct(config)).filter(
     ({ path, isKey }) => isKey === true && path.join('.') !== 'ignition.version',
   )
-  const found = [
-    ...findDuplicates(schema, config),
-    ...validateIgnitionConfig(schema, config, minor),
-  ]
-  const entries = found.map((entry) => ({
+  const entries = check(config).map((entry) => ({
     ...entry,
     path: entry.path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step)),
   }))

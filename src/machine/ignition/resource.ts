@@ -38,15 +38,15 @@ export function validateRequiredSource(struct: TypedStruct): string | undefined 
  * Departure: S3 URLs (`s3:`, `arn:`) are not validated beyond their scheme.
  * Source: Ignition 2.17, config/v3_4/types/url.go, validateURL.
  */
-function validateSourceUrl(source: string): string | undefined {
+export function validateSourceUrl(source: string, schemes = SCHEMES): string | undefined {
   if (source === '') return undefined
   const parsed = parseUrl(source)
   if (parsed.kind === 'failed') return 'unable to parse url'
   const scheme = /^[A-Za-z][A-Za-z0-9+.-]*(?=:)/.exec(source)?.[0].toLowerCase() ?? ''
   if (scheme === 'data') return validateDataUrl(source)
-  return SCHEMES.has(scheme) ? undefined : 'invalid url scheme'
+  return schemes.includes(scheme) ? undefined : 'invalid url scheme'
 }
-const SCHEMES = new Set(['http', 'https', 'tftp', 'gs', 's3', 'arn'])
+const SCHEMES = ['http', 'https', 'tftp', 'gs', 's3', 'arn']
 
 function validateHeaders(struct: TypedStruct): string | undefined {
   if (structListField(struct, 'http_headers').length === 0) return undefined

@@ -4,7 +4,7 @@
 // `runIgnition` fetches the user-data, loads it and writes its files and units (files.ts). Ignition
 // JSON is parsed by read.ts. Butane YAML goes through butane.ts: decode, validate, translate. Both
 // produce a `TypedStruct` keyed by Butane's field names (butane-schema.ts), which check.ts
-// validates.
+// validates. spec2.ts has the types and rules of the older spec 2.
 //
 // Log lines and report entries are upstream's, verbatim. Our own, more helpful checks are in
 // ../lint.

@@ -16,7 +16,7 @@ export function describeButaneReport(report: string): Pick<Issue, 'code' | 'mess
 
 interface ReportMapping {
   readonly pattern: RegExp
-  readonly code: string
+  readonly code?: string
   /** Replaces Butane's message if that is unclear. */
   readonly message?: string
   readonly hint: string
@@ -71,6 +71,15 @@ const REPORT_MAPPINGS: readonly ReportMapping[] = [
     pattern: /^unreasonable mode/,
     code: 'MODE',
     hint: 'Write the mode in octal with a leading zero, such as 0644.',
+  },
+  {
+    pattern: /^permissions unset/,
+    code: 'MODE',
+    hint: 'Add "mode" in decimal, such as 420 for 0644.',
+  },
+  {
+    pattern: /^no filesystem specified|^the filesystem .* was not defined/,
+    hint: 'Set "filesystem" to "root", or to a name under storage.filesystems.',
   },
   {
     pattern: /^only one of the following/,

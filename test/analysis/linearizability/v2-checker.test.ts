@@ -168,7 +168,7 @@ test.each<readonly [string, readonly Line[], string]>([
       [20, 30, 'PUT /a value=y', set('y', 2, ['x', 1])],
       [40, 50, READ, got('x', 1)],
     ],
-    'r3 (GET http://10.0.0.1:2379/v2/keys/a?quorum=true) took effect at index 1, before r2,',
+    'GET http://10.0.0.1:2379/v2/keys/a?quorum=true (sent at 0.000s) took effect at index 1, before PUT',
   ],
   [
     'a write is lost',
@@ -192,7 +192,7 @@ test.each<readonly [string, readonly Line[], string]>([
       [0, 10, 'GET /a', got('x', 1)],
       [20, 30, 'PUT /a value=x', set('x', 1)],
     ],
-    'before r1, which had completed before it was sent',
+    'before GET http://10.0.0.1:2379/v2/keys/a (sent at 0.000s), which had completed',
   ],
   [
     'two writes have the same index',
@@ -362,7 +362,7 @@ describe('a leader change', () => {
     expect(runLeaderChange(() => true)).toMatchObject({
       kind: 'violated',
       message: expect.stringMatching(
-        /^r2 .* took effect at index 7, before r1, which had completed/,
+        /^GET .*at 17.507s\) took effect at index 7, before PUT .*at 12.500s\), which had completed/,
       ),
     })
   })

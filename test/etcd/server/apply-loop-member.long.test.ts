@@ -483,6 +483,16 @@ describe('stopping a blocked member', () => {
     })
   })
 
+  test.for(ALL)('a removed member exits only after the fsync of its WAL (%s)', (version) => {
+    const run = simulate(version, [
+      { at: '10s', 'slow-disk': { machine: 'm2', by: '9s', file: 'wal' }, duration: '3s' },
+      put(11, 'm3', '/a'),
+      etcdctl(15, 'm3', 'member remove $m2'),
+    ])
+
+    expect(timesOf(run, 'process.exited', { machine: 'm2', program: 'etcd' })[0]).toBe(20)
+  })
+
   test.for(MEASURED)(
     'after SIGKILL of all members, it replays the acknowledged writes from its WAL (%s, %s)',
     ([version, hold]) => {

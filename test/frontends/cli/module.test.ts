@@ -35,7 +35,7 @@ longTest.each([
   const { out } = await etcdsim('run', scenario, '--module', module)
 
   expect(out).toContain('was violated: It happened.')
-  expect(out.includes('Diagnosis quorum-lost')).toBe(isDiagnosed)
+  expect(out.includes('diagnosis  quorum-lost')).toBe(isDiagnosed)
 })
 
 longTest('the events before a violation without data show the history of its machine', async () => {

@@ -104,7 +104,7 @@ test('i shows the state of each machine at the current step', async () => {
   `)
   expect(screens[5]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
-      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; initialized in term 0,",
+      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; still starting, last i",
       "   m2 10.10.10.2  off, boot 0, no processes",
       "   m3 10.10.10.3  off, boot 0, no processes",
       "-- step 3 of 7 --",

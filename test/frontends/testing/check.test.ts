@@ -114,7 +114,7 @@ describe('check', () => {
       }
     })
 
-    expect(await messageOf(result)).toMatch(/^Scenario: .*when: .*crash: /m)
+    expect(await messageOf(result)).toMatch(/^Scenario of this run: .*when: .*crash: /m)
   })
 
   longTest('fails if the cluster does not recover, and so does the replay', async () => {
@@ -196,14 +196,16 @@ describe('check', () => {
       ],
     ] as const)('%s', async (_, options, body, expected) => {
       const message = await messageOf(check(1, { ...OPTIONS, ...options }, body))
-      const [, printed = ''] = /^Scenario: (.*)/m.exec(message) ?? []
+      const [, printed = ''] = /^Scenario of this run: (.*)/m.exec(message) ?? []
       const pasted = { cluster: 1, ...runInThisContext(`(${printed})`) }
       const { seed: _seed, ...unseeded } = OPTIONS
 
       const again = await messageOf(simulate(pasted, { ...unseeded, echo: false }, body))
 
       expect(printed).toMatch(expected)
-      expect(again).toMatch(/^Scenario: \{ seed: '\d+' \}, with the scenario's own steps$/m)
+      expect(again).toMatch(
+        /^Scenario of this run: \{ seed: '\d+' \}, with the scenario's own steps$/m,
+      )
       expect(again.split('\n')[0]).toBe(message.split('\n')[0])
       expect(timelineOf(again)).toBe(timelineOf(message) ?? 'no timeline')
       const yaml = `cluster: 1

@@ -82,6 +82,25 @@ describe('the requests that no fault has met', () => {
     )
   })
 
+  test.each(['kill', 'crash'] as const)(
+    'include those long after a %s of an application',
+    async (kind) => {
+      const faults = { within: '5s', max: 1, kinds: [kind] } as const
+      const { untested } = await check(
+        3,
+        { ...QUICK, runs: 5, hosts: ['a'], faults },
+        async (world) => {
+          const app = () => world.v3('m1').put('a', '1').then(Object, Object)
+          await world.runApp(app, { on: 'a', duration: '5m', allow: ['no-etcd'] })
+          await world.advance('2m')
+          await world.apply({ put: { key: 'b', value: '1' }, 'allow-failure': true })
+        },
+      )
+
+      expect(untested).toMatchObject([{ kind: 'requests' }])
+    },
+  )
+
   test('are found although earlier retries repeat the same call', async () => {
     const put = (world: World) => world.v3('m1', { timeout: '100ms' }).put('/a', '1')
     const retry = (world: World): Promise<unknown> => put(world).catch(() => retry(world))

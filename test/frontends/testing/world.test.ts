@@ -47,7 +47,7 @@ describe('a failed test saves', () => {
     )
 
     expect(message).toMatch(
-      /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\n {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Events.*\n(.*\n)+Scenario: \{ seed: '4' \}\n/,
+      /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\n {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Events.*\n(.*\n)+Scenario of this run: \{ seed: '4' \}\n/,
     )
     expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
     expect(message).toContain('npx etcdsim walk .etcdsim/assertion.ndjson')

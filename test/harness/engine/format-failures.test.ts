@@ -109,9 +109,9 @@ duration: 20s
     const machines = ['m1', 'm2', 'm3', 'm4', 'm5']
     const exits = facts.events.filter(({ quote }) => quote?.includes('has been registered'))
 
-    expect(facts.diagnoses.find(({ name }) => name === 'stale-token')?.machines.toSorted()).toEqual(
-      machines,
-    )
+    expect(
+      facts.diagnoses.flatMap((one) => (one.name === 'stale-token' ? one.machines : [])).sort(),
+    ).toEqual(machines)
     expect(exits.map(({ actor }) => actor).sort()).toEqual(machines)
     expect(facts.registries[0]?.entries).toContain('size 5')
   })

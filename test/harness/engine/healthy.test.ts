@@ -94,7 +94,7 @@ describe('healthy', () => {
   test('does not hold for two clusters', () => {
     const machines = [{ name: 'm4', 'private-ipv4': '10.10.10.4', etcd: { flags: [] } }]
     expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([
-      'healthy: false (etcd on m4 is outside the cluster of the rest)',
+      'healthy: false (there are 2 clusters: m1 to m3; m4)',
     ])
   })
 

@@ -59,8 +59,8 @@ function findMachines(name: string, text: string): string | undefined {
     parseScenario(`${setup}\n${duration}`, { file: 'a.yaml', read }),
   )
   simulation.runToEnd()
-  const found = findDiagnoses(simulation).find((one) => one.name === name)
-  return found?.machines.toSorted().join(' ')
+  const found = findDiagnoses(simulation).flatMap((one) => (one.name === name ? one.machines : []))
+  return [...new Set(found)].sort().join(' ') || undefined
 }
 
 test.each(Object.entries(CASES))('%s', (name, [scenario, machines, replaced, replacement]) => {

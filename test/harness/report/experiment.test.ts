@@ -49,6 +49,25 @@ duration: 18s
   ).toEqual(['The run passes without step 1 (power loss on m1, disk kept) and step 2 (boot m1).'])
 })
 
+test.each([
+  [
+    'slow-disk: { machine: m1, by: 2s, file: wal }, duration: 1s',
+    'etcdctl: put a 1',
+    'slow fdatasync',
+    2,
+  ],
+  ['crash: m1', 'boot: { machine: m1, flags: [--snapshot-count=7] }', 'restarting local member', 1],
+])('does not pair %s with %s if one is enough', (first, second, line, count) => {
+  const lines = linesOf(`
+cluster: 1
+steps: [{ at: 8s, ${first} }, { at: 8.5s, ${second} }]
+expect: [{ never: { journal: { contains: ${line} } } }]
+duration: 12s
+`)
+
+  expect(lines).toEqual(Array(count).fill(expect.not.stringContaining(' and step ')))
+})
+
 test('does not name a step without which the run fails in another way', () => {
   const { deciding } = runExperiment(
     run(`

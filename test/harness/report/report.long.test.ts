@@ -224,8 +224,10 @@ duration: 15s
         `cluster: 3\nsteps: [{ at: 8s, crash: [m1, m2], duration: ${end} }]\nduration: 20s`,
       )
 
-    expect(crash('2s')).toMatch(/quorum-lost on m1 to m3, first at 8.000s, over since 1\d\.\d+s:/)
-    expect(crash('1m')).toContain('quorum-lost on m1 to m3, first at 8.000s:')
+    expect(crash('2s')).toMatch(
+      /8.000s diagnosis quorum-lost on m1 to m3: .*s diagnosis quorum-lost on m1 to m3 ends after [\d.]+s\n/s,
+    )
+    expect(crash('1m')).not.toContain(' ends')
   })
 
   test('does not say that a quorum has returned if another cluster has replaced it', () => {
@@ -238,7 +240,7 @@ steps:
   - { at: 13s, boot: m1 }
 duration: 20s`)
 
-    expect(text).toMatch(/quorum-lost on m1 to m3, first at 10.000s:.*m1 becomes leader/s)
+    expect(text).toContain('s, because another cluster takes over')
   })
 
   test('has the log and the store of each member at a violation, and is not called healthy', () => {
@@ -315,6 +317,207 @@ duration: 12s
     expect(registries).toEqual([
       { token: FRESH_TOKEN, entries: ['size 1', 'http://10.10.10.1:2380 (-> m1)'] },
     ])
+  })
+})
+
+const linksOf = (text: string) =>
+  run(text)
+    .report()
+    .links.map(({ anchor }) => anchor)
+
+const TWO_OUTAGES = `
+etcd-version: "3.5"
+cluster: { size: 1, spares: 2 }
+steps: [{ at: 5s, join: [m2, m3] }, { at: 25s, crash: [m1, m3] }]
+expect: [{ at: 30s, healthy: true }]
+duration: 30s
+`
+
+const LATE_MAJORITY = 'etcd-version: "3.5"\ncluster: { size: 3, boot-at: [0s, 20s, 20s] }\n'
+
+// etcd-backup-restore issue 533
+const OTHER_SCHEME = `
+etcd-version: "3.5"
+cluster: { size: 1, spares: 1 }
+steps:
+  - { at: 6s, reboot: { machine: m1, flags: [--peer-auto-tls, "--listen-peer-urls=https://10.10.10.1:2380"] } }
+  - { at: 14s, etcdctl: "member add m2 --learner --peer-urls=http://10.10.10.2:2380" }
+  - { at: 15s, boot: { machine: m2, flags: [--peer-auto-tls, "--initial-cluster=m1=https://10.10.10.1:2380,m2=http://10.10.10.2:2380", --initial-cluster-state=existing] } }
+expect: [{ at: 20s, healthy: true }]
+duration: 20s
+`
+
+const NO_BOOTSTRAP_SETTING = `
+cluster:
+  size: 3
+  user-data: |
+    #cloud-config
+    coreos:
+      etcd: { addr: "$private_ipv4:4001", peer-addr: "$private_ipv4:7001" }
+      units: [{ name: etcd.service, command: start }]
+expect: [{ at: 15s, healthy: true }]
+duration: 15s
+`
+
+describe('a diagnosis', () => {
+  test('has a row for each occurrence, with the machines of that time', () => {
+    expect(printReport(TWO_OUTAGES).match(/\S+ diagnosis [^:\n]*/g)).toEqual([
+      '6.001s diagnosis quorum-lost on m1 and m2',
+      '13.182s diagnosis quorum-lost on m1 and m2 ends after 7.2s',
+      '25.000s diagnosis quorum-lost on m1 to m3',
+    ])
+  })
+
+  test('of a lost quorum covers a majority that has not started, but not an ordinary boot', () => {
+    expect(
+      printReport(`${LATE_MAJORITY}expect: [{ at: 15s, healthy: true }]\nduration: 20s`),
+    ).toContain('has had no quorum since 3.')
+    expect(run(`${LATE_MAJORITY}duration: 30s`).report().diagnoses).toMatchObject([
+      { name: 'quorum-lost', until: expect.any(Number) },
+    ])
+    expect(run('cluster: 3\nduration: 5s').report().diagnoses).toEqual([])
+  })
+
+  // etcd issue 2472
+  test('does not blame an earlier start for the registration of another machine', () => {
+    const text = printReport(`etcd-version: "3.5"
+cluster: { size: 3, bootstrap: discovery, flags: ["--initial-advertise-peer-urls=http://localhost:2380"] }
+duration: 10s`)
+
+    expect(text).not.toContain('earlier')
+    expect(text).toContain('http://localhost:2380 (-> the dialler itself, registered by m2)')
+  })
+
+  test('that recurs has one row, until a step acts on its machine', () => {
+    const count = (step: string) =>
+      run(`etcd-version: "3.5"
+cluster: { size: 1, spares: 1, bootstrap: discovery, flags: ["--discovery=https://discovery.etcd.io/<token>"] }
+steps: [{ at: 25s, ${step} }]
+duration: 30s`)
+        .report()
+        .diagnoses.filter(
+          ({ name, machines }) => name === 'token-placeholder' && machines[0] === 'm1',
+        ).length
+
+    expect([count('boot: m2'), count('reboot: m1')]).toEqual([1, 2])
+  })
+})
+
+describe('the links', () => {
+  test('follow the state, and not the retries of a join that has succeeded', () => {
+    expect(linksOf(TWO_OUTAGES)).toEqual(['there-is-no-leader'])
+    expect(printReport(TWO_OUTAGES)).not.toContain('unhealthy cluster')
+    expect(linksOf(NO_BOOTSTRAP_SETTING)).toEqual(['there-are-two-clusters'])
+  })
+
+  test('have the error of a join that has not succeeded', () => {
+    expect(
+      linksOf(`etcd-version: "3.5"
+cluster: { size: 3, spares: 1 }
+steps: [{ at: 8s, stop: follower }, { at: 12s, join: m4 }]
+duration: 18s`),
+    ).toContain('etcdserver-unhealthy-cluster')
+  })
+
+  test('leave out a failed step once a later one has succeeded, and point to the data', () => {
+    expect(
+      linksOf(`cluster: 1
+steps:
+  - { at: 4s, etcdctl: put a 1 --lease=1234, allow-failure: true }
+  - { at: 5s, etcdctl: put a 2 }
+expect: [{ at: 6s, store: { a: "1" }, on: m1 }]
+duration: 6s`),
+    ).toEqual(['the-cluster-works-but-has-other-data-than-expected'])
+  })
+
+  test('do not blame a member for the moment after an election', () => {
+    expect(
+      linksOf(`cluster: 3
+steps: [{ at: 8s, pause: leader, duration: 5s }]
+expect: [{ never: { event: { kind: raft.became-leader } }, since: 8s }]
+duration: 15s`),
+    ).toEqual(['the-leader-changes-again-and-again'])
+  })
+
+  test('leave out the error of a machine that has recovered from it', () => {
+    const links = (step: string) =>
+      linksOf(`cluster: 3
+steps:
+  - { at: 5s, reboot: { machine: m3, flags: [--election-timeout=100] } }
+  - { at: 8s, ${step} }
+  - { at: 12s, isolate: m3 }
+allow-etcd-failure: true
+duration: 16s`)
+
+    expect(links('reboot: m3')).toEqual([expect.stringMatching(/^should-be-at-least/)])
+    expect(links('reboot: { machine: m3, flags: [--election-timeout=1000] }')).toEqual([
+      'a-member-has-no-leader-while-the-others-work',
+    ])
+  })
+
+  test.each([
+    [
+      'cluster: 3\nsteps: [{ at: 5s, slow-disk: { machine: leader, by: 1m, file: database } }, { at: 6s, put: { key: a, value: b } }]',
+      'a-member-is-slow-to-apply',
+    ],
+    [
+      'etcd-version: "3.5"\ncluster: { size: 3, bootstrap: discovery, boot-at: [0s, 0s, never] }',
+      'a-new-cluster-waits-for-ever',
+    ],
+    [
+      'cluster: 1\nsteps: [{ at: 5s, etcdctl: "member add x --learner --peer-urls=http://10.9.9.9:2380" }]',
+      'a-member-never-joins',
+    ],
+  ])('of %s include %s', (text, anchor) => {
+    expect(linksOf(`${text}\nduration: 12s`)).toContain(anchor)
+  })
+})
+
+describe('the wording', () => {
+  test('keeps the end of a long error, which names the mismatch', () => {
+    expect(printReport(OTHER_SCHEME)).toMatch(
+      /error validating peerURLs .* … .*no match found for existing member .*"https:\/\/10.10.10.1:2380"/,
+    )
+  })
+
+  test('counts separate clusters in the first line, and gives the settings that they share', () => {
+    const text = printReport(NO_BOOTSTRAP_SETTING)
+
+    expect(text).toMatch(/^There are 3 clusters: m1; m2; m3\./)
+    expect(text).toMatch(/Settings\n m1 etcd 0.4 .*ETCD_PEER_ADDR=\S+; likewise m2 and m3/)
+  })
+
+  test('says in the first line that the output has differed', () => {
+    expect(
+      printReport(`cluster: 1
+steps: [{ at: 4s, etcdctl: put a 1, as: write }]
+expect: [{ by: 5s, response: write, output: stored }]
+duration: 5s`),
+    ).toMatch(/^The output of "write" was "OK", which is not as expected\./)
+  })
+
+  test('names a machine that lacks a setting of the others', () => {
+    const text = printReport(`cluster: 3
+steps: [{ at: 5s, reboot: { machine: m1, flags: [--snapshot-count=7] } }]
+duration: 12s`)
+
+    expect(text).toMatch(/Settings\n m1 --snapshot-count=7\n m2 and m3 no snapshot-count/)
+  })
+
+  test('does not deny that etcd runs on a machine at whose address an entry is unclaimed', () => {
+    const text = printReport(`cluster: 1
+steps: [{ at: 5s, etcdctl: "member add x --learner --peer-urls=http://10.10.10.1:2390" }]
+duration: 8s`)
+
+    expect(text).toContain('no etcd runs as the member that is listed at 10.10.10.1')
+  })
+
+  test('shows the latest of the warnings about a peer', () => {
+    expect(
+      printReport(
+        'etcd-version: "3.4"\ncluster: 3\nsteps: [{ at: 8s, isolate: m3 }]\nduration: 50s',
+      ),
+    ).toMatch(/health check for peer .*i\/o timeout/)
   })
 })
 

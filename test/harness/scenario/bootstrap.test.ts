@@ -168,7 +168,8 @@ describe('cluster.user-data', () => {
   test('the user-data of the cluster is diagnosed', () => {
     const text = declare('0.4', 'cluster: { size: 2, user-data: tab.cloud-config.yaml }')
     expect(runScenario(parse(text)).report().diagnoses).toMatchObject([
-      { name: 'invalid-cloud-config' },
+      { name: 'invalid-cloud-config', machines: ['m1'] },
+      { name: 'invalid-cloud-config', machines: ['m2'] },
     ])
   })
 

@@ -192,6 +192,15 @@ describeLong('a written cause excuses the exit', () => {
       ],
     ],
     [
+      'of a joiner whose only peer is listed at a URL from an update that has timed out',
+      'cluster: { size: 1, spares: 1 }\nduration: 40s',
+      [
+        '{ at: 5s, slow-disk: { machine: m1, by: 2s, file: wal }, duration: 1s }',
+        '{ at: 5.5s, etcdctl: { run: member update $m1 --peer-urls=http://10.10.10.1:3050, timeout: 1s }, allow-failure: true }',
+        '{ at: 30s, join: { machine: m2, learner: true }, allow-failure: true }',
+      ],
+    ],
+    [
       'of a joiner whose version no longer fits its cluster',
       'etcd-version: "3.4"\ncluster: { size: 1, spares: 1 }\nduration: 1m',
       [

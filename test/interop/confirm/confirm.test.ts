@@ -338,6 +338,17 @@ longTest('another seed explains the outcomes of a race, and no other', () => {
   expect(rows.filter(({ withOwnSeed }) => withOwnSeed !== undefined)).toHaveLength(1)
 })
 
+longTest(
+  'a run in which a member has exited is not held to the final probes of that member',
+  () => {
+    const [plan, variant] = [planSteps(), planSteps({ at: '6s', crash: 'm3' })]
+    const differsOn = (machine: string) =>
+      compare(plan, respond(plan, `keys on ${machine}`, 'other'), variant).some(differs)
+
+    expect(['m2', 'm3'].map(differsOn)).toEqual([true, false])
+  },
+)
+
 longTest('the phases of the timers vary without changing the leader', () => {
   const steps = [
     { at: '8s', select: { role: 'leader', as: 'head' } },

@@ -118,6 +118,21 @@ describe('a machine provisioned by Ignition', () => {
     expect(fromJson.lines('etcd-wrapper')).toContain('--listen-peer-urls=http://10.0.0.7:2380')
   })
 
+  test('starts etcd from a spec 2 config that lists its unit twice', () => {
+    const dropins = [{ name: '10-a.conf', contents: '[Service]\nEnvironment=ETCD_NAME=a\n' }]
+    const units = [
+      { name: 'etcd-member.service', enable: true },
+      { name: 'etcd-member.service', dropins },
+    ]
+    const { world, lines } = boot(
+      JSON.stringify({ ignition: { version: '2.0.0' }, systemd: { units } }),
+    )
+
+    world.runUntil(seconds(10))
+
+    expect(lines('etcd-wrapper')).toContain('ETCD_NAME=a')
+  })
+
   test('stops the boot on invalid Ignition JSON and logs the location', () => {
     const json = runButane(ON_EC2).stdout.replace('"enabled":true', '"enabled":"true"')
     const { world, notes, lines } = boot(json)

@@ -59,7 +59,7 @@ test.each([
   expect(codesOf(text)).toEqual([code])
 })
 
-test.each(['2.0.0', '3.5.0'])('says that Ignition %s is not checked', (version) => {
+test.each(['2.5.0', '3.5.0'])('says that Ignition %s is not checked', (version) => {
   const files = [{ filesystem: 'root', path: '/etc/motd', contents: { source: 'data:,hi' } }]
 
   expect(

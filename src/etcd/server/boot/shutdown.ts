@@ -196,7 +196,7 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
 
 /**
  * Stops Raft and returns true if the exit has to wait. The server empties its apply queue, waits for
- * the version monitor, and then commits the database for the last time.
+ * the version monitor and for an fsync of the WAL, and then commits the database for the last time.
  *
  * On a former leader, the monitor may be waiting for the `/version` response of an unresponsive peer,
  * a request that has no timeout before 3.6. Meanwhile a removed member serves serializable reads, and
@@ -205,7 +205,8 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured on 3.4 to 3.7.
  */
 function linger(server: Server, signal: 'SIGTERM' | 'SIGINT' | null, system: System): boolean {
-  const isBusy = () => server.monitor.inFlight !== null || isBackendBusy(server)
+  const isSyncing = (server.driver.stall?.ready?.upTo ?? null) !== null
+  const isBusy = () => isSyncing || server.monitor.inFlight !== null || isBackendBusy(server)
   if (!isBusy() && !server.database.isClosed) commitAndStop(server, system)
   if (!isBusy()) return false
   server.leaving = { kind: 'lingering', signal }

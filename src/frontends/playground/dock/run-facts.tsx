@@ -1,10 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import {
-  formatEventText,
-  formatFindings,
-  formatState,
-} from '../../../harness/report/format-report.ts'
+import { formatEventText, formatState } from '../../../harness/report/format-report.ts'
 import type { Report } from '../../../harness/report/report.ts'
 import { requestReport, seek } from '../player/player.ts'
 import type { RunSpec } from '../run-spec.ts'
@@ -40,9 +36,7 @@ function Facts({ report }: { report: Report }) {
   const current = events.findLast(({ t }) => t <= currentFrame.value.t)
   return (
     <>
-      {[report.outcome, ...formatFindings({ ...report, notes: [] }, {})].map((text) => (
-        <p key={text}>{text}</p>
-      ))}
+      <p>{report.outcome}</p>
       <ol class="journal">
         {events.map((event, position) => (
           <li key={position} aria-current={event === current ? 'step' : undefined}>

@@ -8,6 +8,7 @@ import {
 } from '../../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
+import { truncate, truncateError } from '../../../base/text/truncate.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { formatPattern } from '../../../world/pattern.ts'
 import type { CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
@@ -106,7 +107,12 @@ function observeRequest(
   if (failure !== null) return { actual, received, values: { failure } }
   if (request.result !== null && !matchesValue(assertion, request)) {
     const values = { value: request.result.value }
-    return { actual, received: formatFields(values, 'all'), values }
+    const other = describeMismatch(request, 'value', request.result.value ?? undefined)
+    return {
+      actual: hasFailed(request) ? actual : other,
+      received: formatFields(values, 'all'),
+      values,
+    }
   }
   const text = readOutput(request, offset)
   const [codeKey, code, expectedCode, textKey, matcher] =
@@ -120,8 +126,19 @@ function observeRequest(
     ...(isCodeWrong ? { [codeKey]: code } : {}),
     ...(isTextWrong ? { [textKey]: trimFinalNewline(text) } : {}),
   }
-  return { actual, received, values }
+  if (isCodeWrong || !isTextWrong || code === null) return { actual, received, values }
+  return { actual: describeMismatch(request, textKey, text), received, values }
 }
+
+/** Describes a request that has ended as expected, apart from one part of its result. */
+function describeMismatch(request: RequestOutcome, part: string, text: unknown): string {
+  const shown = typeof text === 'string' ? `"${formatExcerpt(text).slice(2)}"` : 'missing'
+  return `the ${part} of ${nameRequest(request)} was ${shown}, which is not as expected`
+}
+
+/** A name such as step-3 is not one that the user gave. */
+const nameRequest = ({ action }: RequestOutcome): string =>
+  /^step-\d+$/.test(action.id) ? formatAction(action) : `"${action.id}"`
 
 /** Formats the complete result of a request in the syntax of an expectation. */
 export function formatRequestResult(request: RequestOutcome, offset = 0): string {
@@ -139,8 +156,7 @@ export function formatRequestResult(request: RequestOutcome, offset = 0): string
 export function describeRequest(request: RequestOutcome, view: RunView): string {
   const { action, sentAt, endedAt, status, exitCode, failure } = request
   const { from } = action
-  // A name such as step-3 is not one that the user gave.
-  const subject = /^step-\d+$/.test(action.id) ? formatAction(action) : `"${action.id}"`
+  const subject = nameRequest(request)
   const text = readOutput(request)
   const isOff = view.machine(from)?.power === 'off'
   const off = isOff ? `; ${from}, which sends it, is powered off` : ''
@@ -152,22 +168,25 @@ export function describeRequest(request: RequestOutcome, view: RunView): string 
   if (exitCode !== null) {
     // etcdctl prints its error last.
     const shown = exitCode === 0 ? text : (text.trimEnd().split('\n').at(-1) ?? '')
-    return `${subject} exited with code ${exitCode} at ${at}${formatExcerpt(shown)}`
+    return `${subject} exited with code ${exitCode} at ${at}${formatExcerpt(shown, hasFailed(request))}`
   }
   if (isEmptyWatch(request)) return `${subject} ended at ${at} without having seen a change`
-  if (failure === null) return `${subject} returned ${status} at ${at}${formatExcerpt(text)}`
+  if (failure === null)
+    return `${subject} returned ${status} at ${at}${formatExcerpt(text, hasFailed(request))}`
   const failures = failure === 'refused' ? describeEtcdFailures(view) : ''
   const reason = `${describeTimeout(request, endedAt)}${off}${failures === '' ? '' : `; ${failures}`}`
   return `${subject} got no response: ${failure} at ${at}${reason}`
 }
 
-const MAX_BODY_LENGTH = 60
+const MAX_OUTPUT_LENGTH = 60
+const MAX_ERROR_LENGTH = 200
 
-/** Formats the start of `text` on one line, after a colon. Empty for blank text. */
-function formatExcerpt(text: string): string {
+/** Formats an output or an error on one line, after a colon. Empty for blank text. */
+function formatExcerpt(text: string, isError = false): string {
   const line = text.replace(/\s+/g, ' ').trim()
   if (line === '') return ''
-  return `: ${line.length > MAX_BODY_LENGTH ? `${line.slice(0, MAX_BODY_LENGTH)}...` : line}`
+  if (line.includes('\0')) return ': binary data'
+  return `: ${isError ? truncateError(line, MAX_ERROR_LENGTH) : truncate(line, MAX_OUTPUT_LENGTH)}`
 }
 
 /** The client's default timeout; see `client/v2-requests.ts`. */

@@ -6,6 +6,7 @@
 
 import { formatProblems } from '../../../analysis/health/health-problems.ts'
 import { formatRole } from '../../../analysis/render/format-role.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
@@ -159,7 +160,29 @@ export const isHealthy = (view: RunView): boolean => view.healthProblems()?.leng
 export function describeHealth(view: RunView): string {
   const problems = view.healthProblems()
   if (problems === null) return 'no etcd has been started'
-  return problems.length === 0 ? 'the cluster is healthy' : formatProblems(problems)
+  if (problems.length === 0) return 'the cluster is healthy'
+  const clusters = groupByCluster(view)
+  return clusters.length > 1
+    ? `there are ${clusters.length} clusters: ${clusters.map((one) => formatNameList(one)).join('; ')}`
+    : formatProblems(problems)
+}
+
+/** Returns true if the running members belong to more than one cluster. */
+export const isSplit = (view: RunView): boolean => groupByCluster(view).length > 1
+
+/** Returns the machines of each cluster. Equal flags or a copied disk give separate clusters equal IDs. */
+function groupByCluster(view: RunView): readonly string[][] {
+  const problems = view.healthProblems() ?? []
+  const groups = new Map<string, string[]>()
+  for (const { machine, view: own } of view.members()) {
+    if (own.clusterId === null) continue
+    const isApart = problems.some(
+      (one) => one.machine === machine && one.kind === 'separate-cluster',
+    )
+    const key = `${own.clusterId} ${isApart && own.members.length === 1 ? machine : ''}`
+    groups.set(key, [...(groups.get(key) ?? []), machine])
+  }
+  return [...groups.values()]
 }
 
 const isPaused = (view: RunView, machine: string): boolean => view.machine(machine)?.paused === true

@@ -1,9 +1,11 @@
 // The predicates of the named conditions, which scenario/diagnoses.ts defines.
 //
-// A predicate sees one event and what is known just before it, and returns the machines on which
-// its condition holds at that event. It states a fact, and does not claim that the fact is a cause.
+// A condition is either an event, such as a failed discovery, or a state that begins and ends, such
+// as a lost quorum. A predicate returns the machines on which its condition holds at that moment. It
+// states a fact, and does not claim that the fact is a cause.
 
 import { type SimTime, seconds } from '../../../base/time.ts'
+import { hasProperty } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
@@ -12,15 +14,15 @@ import type { RecordOf, RunView } from '../run-view.ts'
 import { readSettings } from './settings.ts'
 import { lintUserDataAt } from './user-data.ts'
 
-/** A named condition that has held at some time of a run. */
+/** One occurrence of a named condition. */
 export interface Diagnosis {
   /** The name, as the reference of diagnoses defines it. */
   readonly name: DiagnosisName
-  /** The machines on which it has held. */
+  /** The machines on which it began to hold at that time. */
   readonly machines: readonly string[]
-  /** When it first held, in microseconds since the start of the run. */
+  /** When it began, in microseconds since the start of the run. */
   readonly at: SimTime
-  /** Only for `quorum-lost`: when it last held, if it no longer does. */
+  /** When it ceased to hold on the last of these machines. Absent if it still holds, or is an event. */
   readonly until?: SimTime
 }
 
@@ -30,6 +32,8 @@ interface Process {
   clusterId?: string
   /** Since when it has waited for more registrations. */
   waitingSince?: SimTime
+  /** True if it has found `_state` under its token. */
+  hasFoundState?: boolean
 }
 
 /** The state of a run before an event. */
@@ -41,6 +45,8 @@ interface Past {
   readonly clusters: Map<string, readonly string[]>
   /** The machines in the order in which they first started etcd. */
   readonly started: Set<string>
+  /** The time of the last event. */
+  t: SimTime
 }
 
 type Predicate = (event: TraceEvent, machine: string, past: Past, t: SimTime) => boolean | string[]
@@ -62,16 +68,32 @@ const ADVERTISED_ADDRESS = /^(peer-)?addr$|advertise/
 const MISSING_HOST = /[=, ](\w+:\/\/)?:\d/
 const LONG_WAIT_US = seconds(30)
 
+const listRunning = ({ running }: Past, holds: (process: Process) => boolean): string[] =>
+  [...running].flatMap(([machine, process]) => (holds(process) ? machine : []))
+
+/** The conditions that last. `quorum-lost` is one too, but the world itself keeps its periods. */
+const STATES = {
+  'incomplete-cluster': (past, t) =>
+    listRunning(past, ({ waitingSince = t }) => waitingSince + LONG_WAIT_US <= t),
+  'split-brain': (past) => {
+    const split = [...past.clusters.values()]
+      .map((ids) => [...new Set(ids)].filter((id) => isRunning(id, past)))
+      .flatMap((ids) => (ids.length > 1 ? ids : []))
+    return listRunning(past, ({ clusterId = '' }) => split.includes(clusterId))
+  },
+} satisfies { readonly [N in DiagnosisName]?: (past: Past, t: SimTime) => string[] }
+
+/** The conditions that are events. */
 const PREDICATES: {
-  readonly [N in Exclude<DiagnosisName, 'quorum-lost' | 'incomplete-cluster'>]: Predicate
+  readonly [N in Exclude<DiagnosisName, 'quorum-lost' | keyof typeof STATES>]: Predicate
 } = {
   'already-registered': (event) => fails(event, 'previously-registered'),
   'dead-cluster': (event, _, past) =>
     fails(event, 'no-peer-listed') && clustersOf(event, past).length > 0,
-  'duplicate-name': (event, machine, { running }) => {
+  'duplicate-name': (event, machine, past) => {
     if (event.kind !== 'etcd.configured') return false
-    const others = [...running].flatMap(([other, { config }]) =>
-      other !== machine && config.name === event.name ? other : [],
+    const others = listRunning(past, ({ config }) => config.name === event.name).filter(
+      (other) => other !== machine,
     )
     return others.length > 0 && [...others, machine]
   },
@@ -95,25 +117,16 @@ const PREDICATES: {
     const isWaiting = process?.waitingSince !== undefined
     return isNew && ((isUnanswered && !isWaiting) || fails(event, 'service-unreachable'))
   },
-  'split-brain': (event, machine, past) => {
-    if (!('clusterId' in event)) return false
-    const others = clustersOf(event, past).filter((id) => id !== event.clusterId)
-    const members = [...past.running].flatMap(([name, { clusterId = '' }]) =>
-      others.includes(clusterId) ? name : [],
-    )
-    return members.length > 0 && [...members, machine]
-  },
   'stale-token': (event, _, past) =>
     fails(event, 'no-peer-listed', 'no-peer-answers', 'cluster-full', 'previously-registered') &&
     clustersOf(event, past).length > 0 &&
     !clustersOf(event, past).some((id) => isRunning(id, past)),
   'token-placeholder': (event) =>
     event.kind === 'etcd.configured' && event.discovery.includes('<token>'),
-  'token-state-without-cluster': (event, _, past) =>
+  'token-state-without-cluster': (event, machine, past) =>
     fails(event, 'no-peer-listed', 'no-peer-answers') &&
     clustersOf(event, past).length === 0 &&
-    'token' in event &&
-    past.run.registry(event.token)?.hasState === true,
+    past.running.get(machine)?.hasFoundState === true,
   'unreachable-peer-address': (event, machine, { started }) =>
     event.kind === 'dial.blocked' &&
     event.reason === 'no-route' &&
@@ -123,6 +136,8 @@ const PREDICATES: {
 }
 
 const KINDS = new Set<TraceEvent['kind']>([
+  'action.applied',
+  'fault.healed',
   'etcd.started',
   'etcd.configured',
   'process.exited',
@@ -133,6 +148,7 @@ const KINDS = new Set<TraceEvent['kind']>([
   'datasource.failed',
   'dial.blocked',
   'http.failed',
+  'discovery.state-found',
   'discovery.waiting',
   'discovery.failed',
   'cluster.created',
@@ -140,52 +156,81 @@ const KINDS = new Set<TraceEvent['kind']>([
   'cluster.id-learned',
 ])
 
-/** Returns the conditions that have held so far, oldest first. Empty if the trace is incomplete. */
+/**
+ * Returns the occurrences of the conditions so far, oldest first. An event that recurs on a machine is
+ * one occurrence, until a fault ends or a step acts on that machine. Empty if the trace is incomplete.
+ */
 export function findDiagnoses(run: RunView): readonly Diagnosis[] {
   if (!run.isTraceComplete) return []
-  const past: Past = { run, running: new Map(), clusters: new Map(), started: new Set() }
-  const found = new Map<DiagnosisName, Diagnosis>()
-  const add = (name: DiagnosisName, machines: readonly string[], at: SimTime): void => {
-    const earlier = found.get(name) ?? { machines: [], at }
-    const all = [...new Set([...earlier.machines, ...machines])]
-    found.set(name, { name, machines: all, at: Math.min(at, earlier.at) })
-  }
-  const addLongWaits = (now: SimTime): void => {
-    for (const [machine, { waitingSince = now }] of past.running) {
-      const at = waitingSince + LONG_WAIT_US
-      if (at <= now) add('incomplete-cluster', [machine], at)
-    }
-  }
+  const past: Past = { run, running: new Map(), clusters: new Map(), started: new Set(), t: 0 }
+  const found: Diagnosis[] = []
+  let recurring: readonly Diagnosis[] = []
   for (const record of run.eventsOfKind(KINDS, 'unrepeated')) {
     const { event, machine, t } = record
+    if ('action' in event) recurring = recurring.filter((one) => !isInterrupted(one, event))
     if (machine === null || isDiscoveryHost(machine)) continue
-    addLongWaits(t)
-    for (const [name, predicate] of Object.entries(PREDICATES)) {
+    for (const end of listEndsOfWaits(past, t)) updateStates(found, past, end)
+    for (const [name, predicate] of entriesOf(PREDICATES)) {
       const result = predicate(event, machine, past, t)
-      if (result !== false) add(name as DiagnosisName, result === true ? [machine] : result, t)
+      const machines = result === true ? [machine] : result || []
+      if (machines.every((one) => recurring.some(isOn(name, one)))) continue
+      found.push({ name, machines, at: t })
+      recurring = [...recurring, ...found.slice(-1)]
     }
     advance(past, machine, record)
+    updateStates(found, past, t)
   }
-  addLongWaits(run.now)
-  const losses = run.world.availability.outages.filter(({ lacks }) => lacks === 'quorum')
-  for (const { from } of losses)
-    add('quorum-lost', run.world.membership.at(from)?.members ?? [], from)
-  const { from = 0, until: end = null } = losses.at(-1) ?? {}
-  const clusterAt = (t: SimTime) => run.world.membership.at(t)?.clusterId
-  // A restored cluster ends the outage, but is not the one that has lost its quorum.
-  const until = end !== null && clusterAt(end) === clusterAt(from) ? end : null
-  return [...found.values()]
-    .map((one) => (one.name === 'quorum-lost' && until !== null ? { ...one, until } : one))
-    .sort((a, b) => a.at - b.at)
+  for (const end of listEndsOfWaits(past, run.now)) updateStates(found, past, end)
+  const { availability, membership } = run.world
+  for (const { lacks, from: at, until } of availability.outages) {
+    const machines = membership.at(at)?.members ?? []
+    if (lacks === 'quorum')
+      found.push({ name: 'quorum-lost', machines, at, ...(until && { until }) })
+  }
+  return found.sort((a, b) => a.at - b.at)
 }
 
-function advance({ running, clusters, started }: Past, machine: string, record: TraceRecord): void {
-  const { event, t } = record
+const entriesOf = <V>(table: { readonly [N in DiagnosisName]?: V }) =>
+  Object.entries(table) as [DiagnosisName, V][]
+
+const isOn = (name: DiagnosisName, machine: string) => (one: Diagnosis) =>
+  one.name === name && one.machines.includes(machine)
+
+function isInterrupted({ machines }: Diagnosis, event: TraceEvent): boolean {
+  if (event.kind !== 'action.applied' || event.action.kind === 'heal') return true
+  const { action } = event
+  return 'machine' in action && machines.includes(action.machine) && !hasProperty(action, 'traffic')
+}
+
+/** Returns the times after the last event, and up to `now`, at which a wait for registrations becomes long. */
+const listEndsOfWaits = (past: Past, now: SimTime): readonly SimTime[] =>
+  [...past.running.values()]
+    .map(({ waitingSince = Infinity }) => waitingSince + LONG_WAIT_US)
+    .filter((end) => end > past.t && end <= now)
+    .sort((a, b) => a - b)
+
+/** Ends the occurrences of states that no longer hold, and begins one for the newly affected machines. */
+function updateStates(found: Diagnosis[], past: Past, t: SimTime): void {
+  for (const [name, listAffected] of entriesOf<(past: Past, t: SimTime) => string[]>(STATES)) {
+    const affected = new Set(listAffected(past, t))
+    for (const [index, one] of found.entries()) {
+      if (one.name !== name || one.until !== undefined) continue
+      if (one.machines.filter((machine) => affected.delete(machine)).length === 0)
+        found[index] = { ...one, until: t }
+    }
+    if (affected.size > 0) found.push({ name, machines: [...affected], at: t })
+  }
+}
+
+function advance(past: Past, machine: string, { event, t }: TraceRecord): void {
+  const { running, clusters, started } = past
+  past.t = t
   const process = running.get(machine)
   if (event.kind === 'etcd.started') started.add(machine)
   if (event.kind === 'etcd.configured') running.set(machine, { config: event })
   if (event.kind.startsWith('machine.') || ('program' in event && isEtcd(event.program)))
     running.delete(machine)
+  if (event.kind === 'discovery.state-found' && process) process.hasFoundState = true
   if (event.kind === 'discovery.waiting' && process) process.waitingSince ??= t
   if ('clusterId' in event && process)
     running.set(machine, { config: process.config, clusterId: event.clusterId })

@@ -80,44 +80,50 @@ const isTuning = (name: string): boolean =>
     !IDENTITY_SETTING.test(name) &&
     !isBootstrapSetting(name))
 
-const formatLike = (peer: string | undefined, differences: string): string =>
-  `like ${peer} apart from its host name and address${differences && `, but ${differences}`}`
-
 const MAX_USER_DATA_ISSUES = 2
 
 /**
- * Lists the settings of the machines' last starts. Every machine shows those that tune it.
- * A machine that stands apart shows those in which it differs from a peer, and that peer shows
- * them too. If all machines stand apart, the first shows all of its settings.
+ * Lists the settings of the machines' last starts: their versions if these differ, and those that tune
+ * any of them. If machines stand apart, each is compared with one peer, which shows the settings in
+ * which they differ. It shows all if it stands apart too, or if one that does differs in nothing.
  */
 export function listSettings(run: RunView, apart: readonly string[]): readonly ReportSetting[] {
   const starts = readLastStarts(run)
-  const [peer] = [...starts.keys()].sort((a, b) => +apart.includes(a) - +apart.includes(b))
-  const reference = starts.get(peer ?? '') ?? new Map<string, string>()
-  const differs = (machine: string, own: Settings, name: string) =>
-    own.get(name) !== reference.get(name) &&
-    anonymize(run, machine, own, name) !== anonymize(run, peer ?? '', reference, name)
-  const differences = new Map(
-    [...starts].map(([machine, own]) => [
-      machine,
-      listNames(own, reference).filter(
-        (name) => (apart.includes(machine) || name === VERSION) && differs(machine, own, name),
-      ),
-    ]),
-  )
-  const isPeerApart = apart.includes(peer ?? '')
-  const lines = [...starts].map(([machine, own]) => {
-    const format = (names: readonly string[]) =>
-      formatSettings(
-        own,
-        listNames(own, ...starts.values()).filter((name) => names.includes(name)),
+  const [peer = ''] = [...starts.keys()].sort((a, b) => +apart.includes(a) - +apart.includes(b))
+  const reference = starts.get(peer) ?? new Map<string, string>()
+  const allNames = listNames(reference, ...starts.values())
+  const listDifferences = (machine: string) =>
+    allNames.filter((name) => {
+      const own = starts.get(machine) ?? reference
+      return (
+        own.get(name) !== reference.get(name) &&
+        anonymize(run, machine, own, name) !== anonymize(run, peer, reference, name)
       )
-    const differing =
-      machine === peer ? [...differences.values()].flat() : (differences.get(machine) ?? [])
-    if (machine !== peer && apart.includes(machine) && (isPeerApart || differing.length > 0))
-      return { machine, text: formatLike(peer, format(differing)) }
-    const isShown = (name: string) => (machine === peer && isPeerApart) || isTuning(name)
-    return { machine, text: format([...differing, ...[...own.keys()].filter(isShown)]) }
+    })
+  const compared = apart.filter((machine) => starts.has(machine)).map(listDifferences)
+  const showsAll = compared.some((names) => names.length === 0)
+  const differing = [
+    ...compared.flat(),
+    ...[...starts.keys()].flatMap(listDifferences).filter((name) => name === VERSION),
+  ]
+  const shown = allNames.filter(
+    (name) => differing.includes(name) || isTuning(name) || (showsAll && reference.has(name)),
+  )
+  const listShown = (machine: string) =>
+    listDifferences(machine).filter((one) => shown.includes(one))
+  const alike = [...starts.keys()].filter((one) => one !== peer && listShown(one).length === 0)
+  const lines = [...starts].flatMap(([machine, own]) => {
+    if (compared.length === 0) return { machine, text: formatSettings(own, shown) }
+    if (alike.includes(machine)) return []
+    if (machine !== peer) {
+      const differences = formatSettings(own, listShown(machine))
+      return {
+        machine,
+        text: `like ${peer} apart from its host name and address, but ${differences}`,
+      }
+    }
+    const others = `; likewise ${formatNameList(alike)}, apart from host names and addresses`
+    return { machine, text: formatSettings(own, shown) + (alike.length === 0 ? '' : others) }
   })
   const issues = apart.flatMap((machine) =>
     lintUserDataAt(run, machine, run.now)

@@ -224,7 +224,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Restores the latest backup of the disk of this machine, or of the machine in `of`.',
+        'Restores the latest backup of the disk of this machine, or of the machine in `of`. A member then forgets its later votes and entries, which can violate the invariants of Raft. To go back to a backup, use `snapshot restore`.',
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {
