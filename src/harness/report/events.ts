@@ -137,6 +137,7 @@ export function listEvents(
   const messages = shown.map((row) => ({
     machine: row.actor,
     text: row.quote ?? '',
+    firstAt: row.t,
     lastAt: row.repeats?.lastAt === null ? run.now : lastOf(row),
     source: sourceOf(row),
   }))

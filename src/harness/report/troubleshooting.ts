@@ -27,6 +27,7 @@ export const findEntry = (text: string): TroubleshootingEntry | undefined =>
 export interface Message {
   readonly machine: string
   readonly text: string
+  readonly firstAt: SimTime
   readonly lastAt: SimTime
   /** `step` is the error of a failed step, or what etcd has logged about it. `success` is another step's output. */
   readonly source: 'success' | 'step' | 'exit' | 'log'
@@ -44,7 +45,7 @@ const RECENT_US = seconds(1)
  */
 export function chooseLinks(
   run: RunView,
-  failure: RunFailure | undefined,
+  failures: readonly RunFailure[],
   messages: readonly Message[],
 ): readonly TroubleshootingEntry[] {
   // What etcd has printed before it last opened its ports has not kept it from starting.
@@ -55,11 +56,16 @@ export function chooseLinks(
   const resolvedAt = isHealthy(run)
     ? messages.find(({ source }) => source === 'success')?.lastAt
     : 0
+  const failedSteps = messages.filter(
+    ({ source, lastAt }) => source === 'step' && lastAt >= (resolvedAt ?? 0),
+  )
+  const isSinceFailedStep = ({ lastAt }: Message) =>
+    failedSteps.some(({ firstAt }) => lastAt >= firstAt)
   const matters = (one: Message) =>
-    one.source === 'step' ? one.lastAt >= (resolvedAt ?? 0) : isInTrouble(one)
+    one.source === 'step' ? failedSteps.includes(one) : isInTrouble(one) || isSinceFailedStep(one)
   const textsOf = (source: Message['source']) =>
     messages.flatMap((one) => (one.source === source && matters(one) ? one.text : []))
-  const ofFailure = failure === undefined ? [] : [`${failure.message} ${failure.received}`]
+  const ofFailure = failures.map(({ message, received }) => `${message} ${received}`)
   const [error, ...errors] = [...ofFailure, ...textsOf('exit'), ...textsOf('step')].flatMap(
     (text) => findEntry(text) ?? [],
   )
@@ -68,7 +74,7 @@ export function chooseLinks(
   const links = entries.filter(
     ({ anchor }, index) => entries.findIndex((one) => one.anchor === anchor) === index,
   )
-  const isOfData = links.length === 0 && DATA_FAILURE.test(failure?.signature ?? '')
+  const isOfData = links.length === 0 && DATA_FAILURE.test(failures[0]?.signature ?? '')
   const message = findSymptom(run) ?? (isOfData ? OTHER_DATA : undefined)
   const symptom = message === undefined ? [] : [{ message, anchor: SYMPTOM_HEADINGS[message] }]
   return [...links.slice(0, MAX_MESSAGE_LINKS), ...symptom]

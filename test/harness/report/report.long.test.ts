@@ -455,6 +455,14 @@ duration: 16s`)
     ])
   })
 
+  test('include what a healthy member logs while a step fails', () => {
+    const text = `cluster: { size: 1, flags: ["--listen-client-urls=https://0.0.0.0:2379", "--advertise-client-urls=https://10.10.10.1:2379", --auto-tls=false, --cert-file=a.pem, --key-file=a.key] }
+steps: [{ at: 5s, etcdctl: { run: "--endpoints=http://127.0.0.1:2379 endpoint health", from: m1 } }]
+duration: 12s`
+
+    expect(linksOf(text)).toEqual(['first-record-does-not-look-like-a-tls-handshake'])
+  })
+
   test.each([
     [
       'cluster: 3\nsteps: [{ at: 5s, slow-disk: { machine: leader, by: 1m, file: database } }, { at: 6s, put: { key: a, value: b } }]',
