@@ -30,18 +30,26 @@ narration:
     text: $head is the leader of three members. A majority (the quorum) is two.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [members]
   - step: 2
     text: An operator asks the cluster to add m4. The member list is changed through the log, so $head appends a configuration entry.
     when: { kind: action.applied, action.id: add }
-    replication: true
+    show: [logs, requests]
     clauses:
       - { text: appends a configuration entry, when: { kind: raft.appended, machine: head } }
   - step: 3
     text: $head replicates the entry to the existing followers, and waits for one of them to acknowledge it.
     when: { kind: raft.appended, machine: others }
-    replication: true
+    show: [logs, appends]
     clauses:
       - { text: replicates the entry }
+    what-ifs:
+      - label: $head loses power before it commits the entry
+        do: { at: 12s, when: { kind: raft.appended, machine: others }, crash: head }
+        text: A follower has the entry, so the next leader commits it, although the client times out. The quorum is now three, so that leader steps down.
+        clauses:
+          - { text: the next leader commits it, when: { kind: member.added, machine: others } }
+          - { text: steps down, when: { kind: journal.line, text: { contains: quorum is not active } } }
   - step: 4
     ask: m4 is not running yet. How many members will a quorum need once this entry is applied?
     choices:
@@ -54,24 +62,25 @@ narration:
         why: "A majority is enough: more than half of the listed members."
     text: The old quorum commits the entry. As each member applies it, its quorum becomes three of four, although m4 is not running yet.
     when: { kind: member.added, machine: head }
-    replication: true
+    show: [members]
     clauses:
       - { text: each member applies it, when: { kind: member.added, machine: others } }
   - step: 5
     text: m4 boots, with the setting to join instead of bootstrapping. It starts as a follower with an empty log.
     when: { kind: machine.powered-on, machine: m4 }
-    replication: true
+    show: [logs]
     clauses:
       - { text: starts as a follower, when: { kind: raft.became-follower, machine: m4 } }
   - step: 6
     text: The leader sends m4 the whole log. From it, m4 learns the member list, up to the entry that added m4 itself.
     when: { kind: raft.appended, machine: m4 }
-    replication: true
+    show: [members, appends]
     clauses:
       - { text: the entry that added m4 itself, when: { kind: member.added, machine: m4, peerUrl: "http://10.10.10.4:2380" } }
   - step: 7
     text: When $other fails, m4 completes the quorum, and a write succeeds.
     when: { kind: action.applied, action.kind: crash }
+    show: [requests]
     clauses:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: three-of-four, code: 0 } }
   - step: 8
@@ -84,6 +93,7 @@ narration:
         why: The quorum is three of four now, and only two members would be left.
     text: Then m4 fails too. Two members were a quorum before the change, but now a write times out.
     when: { kind: action.applied, action.kind: crash, action.machine: m4 }
+    show: [members, requests]
     clauses:
       - { text: a write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }
 takeaway: A membership change is a log entry. Once it is applied, the new member counts towards the quorum size, whether it is running or not.

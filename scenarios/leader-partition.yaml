@@ -10,11 +10,11 @@ steps:
   - { at: 10s, select: { role: leader, as: old } }
   - { at: 10s, select: { role: followers, as: others } }
   - { at: 10s, etcdctl: { run: put /owner alice, from: operator, to: old }, as: alice }
-  - { at: 15s, partition: [[old], [others]] }
+  - { at: 15s, partition: [[old], [others]], as: split }
   - { at: 15.1s, etcdctl: { run: put /owner bob, from: operator, to: old, timeout: 10s }, as: bob }
   - { at: 20s, select: { role: leader, as: new } }
   - { at: 20s, etcdctl: { run: put /owner carol, from: operator, to: new }, as: carol }
-  - { at: 25s, heal: true }
+  - { at: 25s, heal: split }
   - { at: 35s, etcdctl: { run: get /owner, from: operator, to: old }, as: read }
 expect:
   - { at: 14s, leader: old, followers: [others] }
@@ -36,71 +36,85 @@ narration:
     text: $old is the leader, and $others are followers. A client sets /owner to alice, and all three store it.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [logs, requests]
   - step: 2
     text: A network partition separates $old from the other two. Clients can still reach all three.
     when: { kind: action.applied, action.kind: partition }
+    show: []
     clauses:
       - { text: A network partition }
   - step: 3
-    ask: A client asks $old, which still leads, to set /owner to bob. Can $old commit that during the partition?
+    ask: A client asks $old, which reaches no follower, to set /owner to bob. Will $old append that to its log?
     choices:
       - text: "Yes"
-        why: Being the leader is not enough. $old reaches no follower, and one of three is no quorum.
-      - text: "No"
         correct: true
-        why: $old reaches no follower, and one copy of three is no quorum.
+        why: $old does not know of the partition yet. A leader appends first, and then waits for a quorum.
+      - text: "No"
+        why: A leader appends first, and only then finds out whether a quorum stores the entry.
     text: A client writes bob through $old, which appends it to its log. No follower receives it, so it stays uncommitted.
     when: { kind: action.applied, action.id: bob }
-    replication: true
+    show: [logs, requests]
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
     text: $others miss $old's heartbeats, and one of them starts an election.
     when: { kind: raft.became-pre-candidate, machine: others }
-    replication: true
+    show: [terms, votes]
     clauses:
       - { text: one of them starts an election, when: { kind: raft.became-candidate, machine: others } }
   - step: 4
     text: $new becomes the leader of a higher term. $old may still lead the old term, because it steps down only after its own timeout.
     when: { kind: raft.became-leader, machine: new }
-    replication: true
+    show: [terms]
     clauses:
       - { text: $new becomes the leader }
   - step: 5
     text: A client writes carol through $new. A quorum stores the entry, so it is committed.
     when: { kind: action.applied, action.id: carol }
-    replication: true
+    show: [logs, requests]
     clauses:
       - { text: it is committed, when: { kind: etcdctl.exited, id: carol, code: 0 } }
+    what-ifs:
+      - label: $new loses power
+        do: { at: 21s, crash: new }
+        text: After the partition, the other two elect a leader. $old cannot win, because it lacks carol. So it discards bob, and the read returns carol.
+        clauses:
+          - { text: elect a leader, when: { kind: raft.became-leader, machine: others } }
+          - { text: it discards bob, when: { kind: raft.truncated, machine: old } }
+          - { text: the read returns carol, when: { kind: etcdctl.exited, id: read, output: { contains: carol } } }
   - step: 6
     text: The write of bob times out. Its entry is still in $old's log, so the client cannot know whether it will be committed.
     when: { kind: http.responded, machine: operator }
+    show: [logs, requests]
     clauses:
       - { text: times out, when: { kind: etcdctl.exited, id: bob, code: 1 } }
   - step: 7
-    ask: The partition is about to heal. Will bob be committed then?
+    ask: The partition is about to heal. What will become of bob?
     choices:
-      - text: "Yes"
-        why: Only the log of the current leader counts, and $new has never received bob.
-      - text: "No"
+      - text: Committed before carol
+        why: $new has already committed other entries at that position.
+      - text: Committed after carol
+        why: An entry never moves, and $old does not send it to the new leader.
+      - text: Discarded
         correct: true
         why: $new has never received bob, and has committed another entry in its place.
     text: The partition heals, although TCP may take seconds to deliver messages again.
     when: { kind: action.applied, action.kind: heal }
-    replication: true
+    show: [logs]
     clauses:
       - { text: The partition heals }
   - step: 8
-    text: $old follows the new leader, which has another entry at the position (index) of bob. So $old discards bob, and copies the leader's entries.
+    text: $old follows the new leader, which has another entry at the position (index) of bob. So $old discards bob, and starts to copy the leader's entries.
     when: { kind: raft.became-follower, machine: old }
-    replication: true
+    show: [logs]
     clauses:
       - { text: follows the new leader }
       - { text: discards bob, when: { kind: raft.truncated, machine: old } }
-      - { text: copies the leader's entries, when: { kind: raft.appended, machine: old } }
+      - { text: copy the leader's entries, when: { kind: raft.appended, machine: old } }
   - step: 9
     text: All three logs match again. A read through $old returns carol.
     when: { kind: action.applied, action.id: read }
+    show: [logs, requests]
     clauses:
       - { text: returns carol, when: { kind: etcdctl.exited, id: read, code: 0 } }
 takeaway: A committed entry survives, because every later leader needs the vote of a member that has it. An uncommitted one may be overwritten.

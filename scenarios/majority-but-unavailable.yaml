@@ -40,7 +40,7 @@ narration:
   - step: 4
     text: $head and the third member are a majority (a quorum), so $head stays the leader and commits carol. Followers do not pass entries on, so $cut never receives it.
     when: { kind: action.applied, action.id: carol }
-    replication: true
+    show: [logs, appends, requests]
     clauses:
       - { text: commits carol, when: { kind: etcdctl.exited, id: carol, code: 0 } }
   - step: 5

@@ -40,104 +40,99 @@ expect:
   - { always: one-cluster-per-token }
 narration:
   - step: 1
-    text: Three machines boot with the same settings file (cloud-config). It lists no members, only a discovery URL with a unique token.
+    text: Three machines boot in turn with the same settings file (cloud-config). It lists no members, only a discovery URL with a unique token.
     when: { kind: machine.powered-on, machine: m1 }
+    show: [{ config: ["discovery:", peer-addr] }]
     claims: [coreos/sample-config]
     clauses:
       - { text: Three machines boot }
   - step: 2
-    text: m1 starts first, and registers its peer address at that URL. The other members (its peers) can reach it at this address.
+    text: m1 starts first, and registers its peer address at that URL. Other members (its peers) can reach it there.
     when: { kind: process.started, machine: m1, program: etcd }
+    show: [registry]
     claims: [coreos/reads-before-registering]
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: Only one machine per token can create the _state key, and m1 succeeds.
+    text: No _state key exists yet, so m1 creates it, bootstraps the cluster and becomes its leader, which puts all changes in order.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
-    claims: [coreos/leader-is-recorded]
+    show: [registry, members]
+    claims: [coreos/leader-is-recorded, coreos/first-machine-leads]
     clauses:
-      - { text: m1 succeeds, when: { kind: discovery.state-created, machine: m1 } }
-  - step: 3
-    text: So m1 bootstraps the cluster and becomes its leader, the member that puts all changes in order.
-    when: { kind: cluster.created, machine: m1 }
-    claims: [coreos/first-machine-leads]
-    clauses:
-      - { text: bootstraps the cluster }
+      - { text: m1 creates it, when: { kind: discovery.state-created, machine: m1 } }
+      - { text: bootstraps the cluster, when: { kind: cluster.created, machine: m1 } }
       - { text: becomes its leader, when: { kind: raft.became-leader, machine: m1 } }
+    what-ifs:
+      - label: m1 loses power before m2 boots
+        do: { at: 3s, crash: m1 }
+        text: m2 finds _state, so it may only join. It exits, because m1 does not answer, and no cluster runs.
+        clauses:
+          - { text: m2 finds _state, when: { kind: discovery.state-found, machine: m2 } }
+          - { text: exits, when: { kind: process.exited, machine: m2, code: 1 } }
   - step: 4
-    text: m2 registers its peer address too.
+    text: m2 registers too. _state already exists, so m2 must join. It reads the registered addresses, and finds m1.
     when: { kind: machine.powered-on, machine: m2 }
-    clauses:
-      - { text: m2 registers its peer address, when: { kind: discovery.registered, machine: m2 } }
-  - step: 4
-    text: The _state key already exists, so m2 must join.
-    when: { kind: http.requested, machine: m2, path: { contains: _state } }
-    clauses:
-      - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
-  - step: 4
-    text: m2 reads the registered addresses, and finds m1.
-    when: { kind: http.requested, machine: m2, method: GET }
+    show: [registry, members]
     claims: [coreos/second-machine-connects]
     clauses:
+      - { text: m2 registers too, when: { kind: discovery.registered, machine: m2 } }
+      - { text: _state already exists, when: { kind: discovery.state-found, machine: m2 } }
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    text: m2 asks to join.
+    text: m2 joins through m1, as a follower. The member list grows, and so does the majority (the quorum) that every change needs.
     when: { kind: http.requested, machine: m2, path: /join }
-    replication: true
-    clauses:
-      - { text: m2 asks to join }
-  - step: 5
-    text: m1 adds m2 with an entry in its log, the list of all changes.
-    when: { kind: raft.appended, machine: m1, command: "etcd:join" }
-    replication: true
-    clauses:
-      - { text: adds m2, when: { kind: member.added, machine: m1 } }
-  - step: 5
-    text: An entry is final (committed) once a majority of the members has it. Before this entry, m1 alone was a majority, so m2 has joined.
-    when: { kind: cluster.join-accepted, machine: m2 }
-    replication: true
-    clauses:
-      - { text: m2 has joined }
-  - step: 5
-    text: m2 becomes a follower, and copies the log from the leader.
-    when: { kind: raft.became-follower, machine: m2 }
-    replication: true
+    show: [registry, peers, members]
     claims: [coreos/second-machine-follows]
     clauses:
-      - { text: m2 becomes a follower }
-      - { text: copies the log, when: { kind: raft.appended, machine: m2 } }
+      - { text: m2 joins through m1, when: { kind: cluster.join-accepted, machine: m2 } }
+      - { text: as a follower, when: { kind: raft.became-follower, machine: m2 } }
+      - { text: The member list grows, when: { kind: member.added, machine: m2, peerMachine: m1 } }
   - step: 6
-    ask: m3 will ask to join next. Can m1 commit that entry alone too?
+    text: m3 registers, and reads the addresses of m1 and m2.
+    when: { kind: machine.powered-on, machine: m3 }
+    show: [registry, members]
+    clauses:
+      - { text: m3 registers, when: { kind: discovery.registered, machine: m3 } }
+      - { text: reads the addresses, when: { kind: discovery.peers-listed, machine: m3 } }
+  - step: 6
+    ask: m3 picks an address at random. Can it join through the follower m2?
     choices:
       - text: "Yes"
-        why: The cluster has two members now, and one of two is not a majority.
-      - text: "No"
         correct: true
-        why: The cluster has two members now, so a majority needs both.
-    text: m3 asks to join, and m1 copies the entry to m2 first. A majority (a quorum) is now two.
-    when: { kind: machine.powered-on, machine: m3 }
-    replication: true
+        why: Only the leader adds members, but every follower knows who leads.
+      - text: "No"
+        why: Only the leader adds members, but a follower sends the request on to it.
+    text: m3 tries one address. Either works, because a follower redirects it to the leader. m1 adds m3.
+    when: { kind: http.requested, machine: m3, path: /join }
+    show: [registry, peers, members]
     clauses:
-      - { text: copies the entry to m2, when: { kind: raft.appended, machine: m2, command: "etcd:join" } }
-  - step: 6
-    text: Both members have the entry, so m1 commits it, and m3 is a member.
-    when: { kind: member.added, machine: m1 }
-    replication: true
-    clauses:
-      - { text: m1 commits it }
-  - step: 6
-    text: m3 copies the log, and learns the member list from it.
-    when: { kind: raft.appended, machine: m3 }
-    replication: true
-    claims: [coreos/member-list-from-peer]
-    clauses:
-      - { text: learns the member list, when: { kind: member.added, machine: m3, peerUrl: "http://10.10.10.2:7001" } }
+      - { text: m1 adds m3, when: { kind: cluster.join-accepted, machine: m3 } }
+    what-ifs:
+      - label: The discovery service fails before m3 boots
+        do: { at: 7s, discovery: refusing }
+        text: m3 cannot register, so it exits. m1 and m2 still accept a write, because members do not need the service.
+        clauses:
+          - { text: it exits, when: { kind: process.exited, machine: m3, code: 1 } }
+          - { text: still accept a write, when: { kind: client.responded, id: write, status: 201 } }
   - step: 7
-    text: The cluster has one leader and two followers. A client on m2 writes a value, and one on m3 reads it.
-    when: { kind: action.applied, action.id: write }
+    text: The cluster is complete, with a leader and two followers.
+    when: { kind: raft.became-follower, machine: m3 }
+    show: [clusters]
     claims: [coreos/leader-and-two-followers]
     clauses:
-      - { text: writes a value, when: { kind: client.responded, id: write } }
-      - { text: reads it, when: { kind: client.responded, id: read } }
+      - { text: two followers }
+  - step: 8
+    text: Every machine had the same config, and etcd worked out its role. That config also suits the 30th machine of an auto-scaling group.
+    when: { kind: cluster.id-learned, machine: m3 }
+    show: [{ config: ["discovery:"] }]
+    clauses:
+      - { text: the same config }
+  - step: 9
+    text: m3 needed only one address. Raft, the algorithm by which the members agree, keeps the full member list, and sends it to m3.
+    when: { kind: member.added, machine: m3 }
+    show: [registry, members]
+    claims: [coreos/member-list-from-peer]
+    clauses:
+      - { text: sends it to m3, when: { kind: member.added, machine: m3, peerMachine: m2 } }
 takeaway: The discovery URL only introduces the peers. In etcd 0.4, the machine that creates _state leads, and the others join it.
 duration: 20s

@@ -25,16 +25,29 @@ narration:
     text: $head is the leader, and the others are followers. Each keeps a log, a numbered list of changes, which begins with etcd's setup (bootstrap).
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [logs]
   - step: 2
     text: A client sends $head a write. $head appends it to its log as a new entry, and does not respond yet.
     when: { kind: action.applied, action.id: write }
-    replication: true
+    show: [logs, requests]
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: head } }
+    what-ifs:
+      - label: $other loses power before the write
+        do: { at: 9.5s, crash: other }
+        text: The write still succeeds, because the leader and one follower are a quorum.
+        clauses:
+          - { text: The write still succeeds, when: { kind: etcdctl.exited, id: write, code: 0 } }
+      - label: Both followers lose power before the write
+        do: { at: 9.5s, crash: others }
+        text: $head appends the entry, but one copy of three is no quorum. The entry stays uncommitted, and the client times out.
+        clauses:
+          - { text: appends the entry, when: { kind: raft.appended, machine: head } }
+          - { text: the client times out, when: { kind: etcdctl.exited, id: write, code: 1 } }
   - step: 3
     text: $head copies (replicates) the entry to the followers. Each writes it to disk before it acknowledges it (ack).
     when: { kind: raft.appended, machine: others }
-    replication: true
+    show: [logs, appends]
     clauses:
       - { text: the followers }
   - step: 4
@@ -49,39 +62,40 @@ narration:
         why: Then one failed follower would stop all writes. A majority is enough.
     text: With one ack and $head's own copy, a quorum has the entry. It is now final (committed), and $head applies it to the key.
     when: { kind: raft.applied, machine: head }
-    replication: true
+    show: [logs, appends]
     clauses:
       - { text: It is now final (committed) }
   - step: 4
     text: Only now the client gets its response. The followers apply the entry when they learn of the commit.
     when: { kind: http.responded, machine: operator }
-    replication: true
+    show: [logs, requests]
     clauses:
       - { text: the client gets its response, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 5
     ask: The next client sends its write to $other, which is only a follower. What will $other do with it?
     choices:
+      - text: Forward it
+        correct: true
+        why: Only the leader decides the order of the entries, so every write goes through it.
       - text: Refuse it
         why: A client may use any member of etcd, and need not know the leader.
       - text: Append it
         why: Only the leader decides the order of the entries.
-      - text: Forward it
-        correct: true
-        why: Only the leader decides the order of the entries, so every write goes through it.
     text: $other forwards the write to the leader as a proposal, and the leader appends it.
     when: { kind: action.applied, action.id: forwarded }
-    replication: true
+    show: [logs, appends, requests]
     clauses:
       - { text: the leader appends it, when: { kind: raft.appended, machine: head } }
   - step: 5
     text: The entry is replicated and committed as before, and $other responds to the client.
     when: { kind: raft.appended, machine: others }
-    replication: true
+    show: [logs, requests]
     clauses:
       - { text: responds to the client, when: { kind: etcdctl.exited, id: forwarded, code: 0 } }
   - step: 6
     text: A read through $other returns the new value.
     when: { kind: action.applied, action.id: read }
+    show: [requests]
     clauses:
       - { text: returns the new value, when: { kind: etcdctl.exited, id: read, code: 0 } }
 takeaway: A write is committed once the leader that appended it has it on the disks of a quorum, a majority of the members.

@@ -41,7 +41,7 @@ narration:
   - step: 3
     text: $head appends a write to its log, but cannot commit it. $head steps down, and the client times out.
     when: { kind: action.applied, action.id: write }
-    replication: true
+    show: [logs, appends, requests]
     clauses:
       - { text: appends a write, when: { kind: raft.appended, machine: head } }
       - { text: steps down, when: { kind: raft.became-follower, machine: head } }
@@ -57,7 +57,7 @@ narration:
   - step: 6
     text: $head replicates its uncommitted entry, because $other accepts no later entry without it. The write that timed out is committed after all.
     when: { kind: raft.became-leader, machine: head }
-    replication: true
+    show: [logs, appends, requests]
     clauses:
       - { text: replicates its uncommitted entry, when: { kind: raft.appended, machine: other } }
       - { text: is committed after all, when: { kind: raft.applied, machine: head } }

@@ -26,57 +26,71 @@ narration:
     text: $old is the leader. Ten times a second, it tells its followers that it is alive (a heartbeat).
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [timers, heartbeats]
   - step: 2
     text: $old loses power, and the heartbeats stop. Each follower waits for its election timeout, about one to two seconds.
     when: { kind: action.applied, action.kind: crash }
+    show: [timers]
     clauses:
       - { text: $old loses power, when: { kind: machine.crashed, machine: old } }
+    what-ifs:
+      - label: A follower loses power too
+        do: { at: 10.5s, crash: follower }
+        text: The last member is no quorum, so nobody is elected until $old boots again. Then there is a leader.
+        clauses:
+          - { text: until $old boots again, when: { kind: machine.powered-on, machine: old } }
+          - { text: Then there is a leader, when: { kind: raft.became-leader } }
   - step: 3
     text: A follower times out, and becomes a pre-candidate. Before it starts a term, it asks whether it could win (a pre-vote).
     when: { kind: raft.became-pre-candidate }
-    replication: true
+    show: [timers, votes]
     clauses:
       - { text: becomes a pre-candidate }
   - step: 4
-    ask: Will the follower that times out first always become the leader?
+    ask: Could the other follower still become the leader?
     choices:
       - text: "Yes"
-        why: A member ignores a request for a second after a heartbeat, and refuses one whose log is behind its own.
-      - text: "No"
         correct: true
-        why: A member ignores a request for a second after a heartbeat, and refuses one whose log is behind its own.
+        why: Asking first wins nothing. A member ignores a request for a second after a heartbeat, and may then ask itself.
+      - text: "No"
+        why: Asking first wins nothing. A member ignores a request for a second after a heartbeat, and may then ask itself.
     text: A pre-candidate that gets a yes becomes a candidate. It starts the next term, and asks for real votes.
     when: { kind: raft.became-candidate }
-    replication: true
+    show: [terms, votes]
     clauses:
       - { text: becomes a candidate }
   - step: 5
     text: Two votes of three are a quorum, so $new becomes the leader. It begins its term with an empty entry (a no-op).
     when: { kind: raft.became-leader, machine: new }
-    replication: true
+    show: [votes, logs]
     clauses:
       - { text: $new becomes the leader }
       - { text: an empty entry, when: { kind: raft.appended, machine: new } }
   - step: 6
     text: Writes succeed again, now through $new.
     when: { kind: action.applied, action.id: meanwhile }
+    show: [requests]
     clauses:
       - { text: Writes succeed again, when: { kind: etcdctl.exited, id: meanwhile, code: 0 } }
   - step: 7
-    ask: $old was the leader when it lost power. Will it lead again when it boots?
+    ask: $old was the leader when it lost power. In which role will it boot?
     choices:
-      - text: "Yes"
-        why: Its votes were for a term that is over. Every member starts as a follower.
-      - text: "No"
+      - text: Leader
+        why: A member stores its term and its vote, but not its role.
+      - text: Candidate
+        why: A member campaigns only after its election timeout.
+      - text: Follower
         correct: true
-        why: Every member starts as a follower, and the others already have a leader in a higher term.
+        why: Every member starts as a follower, and waits to hear from a leader.
     text: $old boots, loads its log and its old term from its disk, and starts as a follower.
     when: { kind: machine.powered-on, machine: old, boot: 2 }
+    show: [terms]
     clauses:
       - { text: starts as a follower, when: { kind: raft.became-follower, machine: old } }
   - step: 8
     text: $old learns the higher term, and the new leader sends it the entries that it missed.
     when: { kind: raft.became-follower, machine: old }
+    show: [terms, logs, appends]
     clauses:
       - { text: the entries that it missed, when: { kind: raft.appended, machine: old } }
 takeaway: When the leader's heartbeats stop, the others elect a new leader, provided that they are a quorum and can reach each other.

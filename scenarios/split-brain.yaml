@@ -6,11 +6,11 @@ seed: "1"
 start: 2014-08-10T14:00:00Z
 cluster: { size: 5, boot-at: [0s, 2s, 4s, 30s, 110s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 20s, partition: [[m1, m2, m3], [m4, m5]] }
+  - { at: 20s, partition: [[m1, m2, m3], [m4, m5]], as: split }
   - { at: 54s, bug: assume-dead-means-new }
   - { at: 120s, put: { key: /owner, value: old, from: m1 }, as: old }
   - { at: 120s, put: { key: /owner, value: new, from: m5, redirects: 1 }, as: new }
-  - { at: 130s, heal: true }
+  - { at: 130s, heal: split }
   - { at: 140s, get: { key: /owner, from: m2 }, as: read-old }
   - { at: 140s, get: { key: /owner, from: m5 }, as: read-new }
 expect:
@@ -34,31 +34,44 @@ narration:
     text: m1, m2 and m3 form a cluster. Then a partition separates them from m4 and m5, which have not booted yet.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [clusters]
   - step: 2
     text: m4 boots with the same discovery URL. Behind the partition, its requests time out, exactly as if all members were down.
     when: { kind: machine.powered-on, machine: m4 }
+    show: [clusters, peers]
     clauses:
       - { text: its requests time out, when: { kind: http.failed, machine: m4 } }
+    what-ifs:
+      - label: The partition heals early
+        do: { at: 50s, heal: split }
+        text: m4 reaches a member and joins the first cluster, and so does m5. The bug needs peers that do not answer.
+        clauses:
+          - { text: joins the first cluster, when: { kind: cluster.join-accepted, machine: m4 } }
+          - { text: so does m5, when: { kind: member.added, machine: m1, peerMachine: m5 } }
   - step: 3
     text: etcd on m4 exits, which is correct, because the members are running.
     when: { kind: discovery.failed, machine: m4 }
+    show: [clusters, exits]
     claims: [coreos/no-second-cluster]
     clauses:
       - { text: etcd on m4 exits, when: { kind: process.exited, machine: m4 } }
   - step: 4
     text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug.
     when: { kind: action.applied, action.kind: bug }
+    show: [clusters, bug]
     clauses:
       - { text: we inject that bug }
   - step: 5
-    text: On its next start, m4 bootstraps a second cluster, and leads it. This split-brain violates two invariants, rules that every run checks.
+    text: On its next start, m4 bootstraps a second cluster, and leads it. This is a split-brain.
     when: { kind: cluster.created, machine: m4 }
+    show: [clusters, { violation: one-cluster-per-token }]
     clauses:
       - { text: bootstraps a second cluster }
       - { text: leads it, when: { kind: raft.became-leader, machine: m4 } }
   - step: 6
     text: m5 boots on the same side. It reaches only m4, and joins the second cluster.
     when: { kind: machine.powered-on, machine: m5 }
+    show: [clusters]
     clauses:
       - { text: joins the second cluster, when: { kind: raft.appended, machine: m5 } }
   - step: 7
@@ -68,25 +81,27 @@ narration:
         why: Each cluster has a leader and a majority of its own members.
       - text: One
         why: Neither cluster knows of the other, so nothing stops the second write.
-      - text: Both
+      - text: Two
         correct: true
         why: Each cluster counts only its own members, so each has a quorum.
     text: One client sets /owner to "old" in the first cluster, and another to "new" in the second. Both writes succeed.
     when: { kind: action.applied, action.id: old }
+    show: [clusters, requests]
     clauses:
       - { text: Both writes succeed, when: { kind: client.responded, id: new } }
   - step: 8
-    ask: The network is about to be repaired. Which value will /owner have then?
+    ask: Which value will /owner have once the network is repaired?
     choices:
-      - text: old
-        why: That holds only in the first cluster. The second does not list its members.
-      - text: new
-        why: That holds only in the second cluster. The first does not list its members.
-      - text: Both
+      - text: That of the larger cluster
+        why: The second cluster does not list the members of the first, so it is no minority.
+      - text: Each keeps its own
         correct: true
-        why: Neither cluster lists the members of the other, so they never compare their logs.
+        why: Neither cluster lists the members of the other, so they never compare their data.
+      - text: That of the later write
+        why: Only a leader puts writes in order, and these had two different leaders.
     text: The partition heals, but the clusters stay separate. /owner has two values.
     when: { kind: action.applied, action.kind: heal }
+    show: [clusters, { value: /owner }]
     clauses:
       - { text: /owner has two values, when: { kind: client.responded, id: read-new, body: { contains: new } } }
 takeaway: Seen from m4, a network partition looks exactly like a dead cluster. Bootstrapping again risks a split-brain, which outlasts the partition.

@@ -25,57 +25,69 @@ narration:
     text: m1 is the leader, and all three logs are the same. m2 has a long election timeout, so that m3 can ask first.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [logs]
   - step: 2
     text: m3 loses power, and will miss the next write.
     when: { kind: action.applied, action.kind: crash }
+    show: [logs]
     clauses:
       - { text: m3 loses power, when: { kind: machine.crashed, machine: m3 } }
   - step: 3
     text: "A client writes alice. The write is committed by one majority: m1 and m2."
     when: { kind: action.applied, action.id: write }
-    replication: true
+    show: [logs, requests, { majority: [m1, m2], label: majority with alice }]
     clauses:
       - { text: writes alice, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 4
     text: m1 loses power for good. The only majority that can still elect a leader is m2 and m3.
     when: { kind: action.applied, action.kind: crash }
+    show: [{ majority: [m1, m2], label: majority with alice }, { majority: [m2, m3], label: majority of voters }]
     clauses:
       - { text: m1 loses power, when: { kind: machine.crashed, machine: m1 } }
+    what-ifs:
+      - label: m2 loses power too
+        do: { at: 13.5s, crash: m2 }
+        text: Nobody runs that has alice, and no quorum is left to elect a leader. The read fails instead of missing alice.
+        clauses:
+          - { text: The read fails, when: { kind: etcdctl.exited, id: read, code: 1 } }
   - step: 5
     text: m3 boots with a stale log, which lacks alice. It times out, and asks for votes, with a pre-vote first.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }
-    replication: true
+    show: [logs]
     clauses:
       - { text: asks for votes, when: { kind: raft.became-pre-candidate, machine: m3 } }
   - step: 6
-    ask: m3 needs the vote of m2, which has no leader either. Will it get that vote?
+    ask: m3 is asking for votes. Who will be the next leader?
     choices:
-      - text: "Yes"
-        why: m2 first compares the last entries of the two logs, by term and then by position.
-      - text: "No"
+      - text: m2
         correct: true
-        why: m2 compares the last entries of the two logs, by term and then by position, and m3's is older.
+        why: A voter compares the last entries of the two logs, by term and then by position (index), and m2's is newer.
+      - text: m3
+        why: Asking first is not enough. m3 needs the vote of m2, which compares their logs.
+      - text: Nobody
+        why: Two of three are a quorum, and one of the two has the newer log.
     text: m2 is in both majorities, so it has alice. It refuses, because m3's log is behind its own.
     when: { kind: journal.line, machine: m2, text: { contains: rejected MsgPreVote } }
-    replication: true
+    show: [votes, last-entries, { majority: [m1, m2], label: majority with alice }, { majority: [m2, m3], label: majority of voters }]
     clauses:
       - { text: It refuses }
   - step: 7
     text: When m2's own request arrives, m3 votes for it, because m2's log is ahead of its own. m2 becomes the leader.
     when: { kind: raft.became-candidate, machine: m2 }
-    replication: true
+    show: [votes]
     clauses:
       - { text: m3 votes for it, when: { kind: raft.voted, machine: m3 } }
       - { text: m2 becomes the leader, when: { kind: raft.became-leader, machine: m2 } }
   - step: 8
     text: m2 copies the missing entries to m3.
     when: { kind: raft.appended, machine: m3 }
-    replication: true
+    show: [logs, appends]
     clauses:
       - { text: copies the missing entries to m3 }
   - step: 9
     text: A read through m3 returns alice.
     when: { kind: action.applied, action.id: read }
+    show: [requests]
     clauses:
       - { text: returns alice, when: { kind: etcdctl.exited, id: read, code: 0 } }
 takeaway: Any two majorities share a member. So every election needs the vote of a member that has each committed entry, and it refuses a candidate without it.

@@ -21,44 +21,65 @@ narration:
     text: m1, m2 and m3 form a cluster.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [registry, clusters]
   - step: 2
     text: All three lose power for good. Their peer addresses stay registered at the discovery URL.
     when: { kind: action.applied, action.kind: crash }
+    show: [registry]
     clauses:
       - { text: All three lose power, when: { kind: machine.crashed, machine: m3 } }
+    what-ifs:
+      - label: m1 boots
+        do: { at: 25s, boot: m1 }
+        text: "m4 still cannot join: m1 is one of three, and a join needs a quorum."
+        clauses:
+          - { text: m4 still cannot join, when: { kind: discovery.failed, machine: m4 } }
+      - label: m1 and m2 boot
+        do: { at: 22s, boot: [m1, m2] }
+        text: Two of three are a quorum, so they elect a leader. m4 joins the old cluster, although it was meant to start a new one.
+        clauses:
+          - { text: they elect a leader, when: { kind: raft.became-leader } }
+          - { text: m4 joins the old cluster, when: { kind: cluster.join-accepted, machine: m4 } }
   - step: 3
     text: m4 is meant to bootstrap a new cluster, but registers at the old cluster's discovery URL. This is a stale token.
     when: { kind: machine.powered-on, machine: m4 }
+    show: [registry]
     clauses:
       - { text: registers, when: { kind: discovery.registered, machine: m4 } }
   - step: 4
-    ask: The old machines are gone. Will m4 bootstrap a new cluster?
+    ask: The old machines are gone. What will m4 try to do?
     choices:
-      - text: "Yes"
-        why: Only the machine that creates the _state key may bootstrap, and m1 has created it.
-      - text: "No"
+      - text: Join them
         correct: true
         why: m1 has created the _state key, and nobody deletes it when the machines die.
+      - text: Bootstrap
+        why: Only the machine that creates the _state key may bootstrap, and m1 has created it.
+      - text: Delete their addresses
+        why: A machine writes only its own address.
     text: The _state key already exists, so m4 must join the old cluster instead of bootstrapping.
     when: { kind: http.responded, machine: m4, status: 412 }
+    show: [registry]
     clauses:
       - { text: already exists }
   - step: 5
     text: An old peer does not answer. m4 cannot tell whether it is down, or cut off by the network (a partition).
     when: { kind: http.failed, machine: m4 }
+    show: [peers]
     claims: [coreos/no-second-cluster]
     clauses:
       - { text: An old peer does not answer }
   - step: 6
     text: After three rounds of attempts, etcd exits. If the peers were running, bootstrapping would create a second cluster (a split-brain).
     when: { kind: discovery.failed, machine: m4 }
+    show: [peers, exits]
     claims: [coreos/stale-token, coreos/journal-has-clues]
     clauses:
       - { text: etcd exits, when: { kind: process.exited, machine: m4 } }
   - step: 7
     text: systemd, the machine's service manager, restarts etcd ten seconds after each exit, with the same result.
     when: { kind: process.started, machine: m4, program: etcd }
+    show: [exits]
     clauses:
-      - { text: the same result, when: { kind: discovery.failed, machine: m4 } }
+      - { text: the same result, when: { kind: process.exited, machine: m4 } }
 takeaway: A machine cannot tell a dead cluster from a partition, so etcd 0.4 never bootstraps twice with one token. Use a fresh token for each cluster.
 duration: 83s

@@ -18,31 +18,44 @@ narration:
     text: m1, m2 and m3 form a cluster. Each registers its peer address with a TTL (time to live) of 7 days.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [registry, ttls]
   - step: 2
-    text: m3 loses power for good. Its peer address stays registered.
+    text: m3 loses power for good.
     when: { kind: action.applied, action.kind: crash }
+    show: [registry, members]
     clauses:
       - { text: m3 loses power, when: { kind: machine.crashed, machine: m3 } }
+    what-ifs:
+      - label: m3 boots after ten minutes
+        do: { at: 11m, boot: m3 }
+        text: m3 is still a member, and follows again. It refreshes its address every 21 hours, so that does not expire.
+        clauses:
+          - { text: follows again, when: { kind: raft.became-follower, machine: m3 } }
+          - { text: refreshes its address, when: { kind: discovery.heartbeat-sent, machine: m3 } }
   - step: 3
-    text: After half an hour, the leader removes m3 from the member list. Only etcd 0.4 does that by itself.
+    ask: The leader will remove m3 from the member list. Will its address stay registered?
+    choices:
+      - text: "Yes"
+        correct: true
+        why: The member list is in the cluster, and the registry in another service. Nothing connects them.
+      - text: "No"
+        why: No member deletes the address of another from the registry.
+    text: After half an hour, the leader removes m3 from the member list, as only etcd 0.4 does. Its address stays registered.
     when: { kind: member.removed, machine: m1 }
+    show: [registry, members]
     clauses:
-      - { text: the leader removes m3 }
+      - { text: the leader removes m3, when: { kind: member.removed, machine: m2 } }
   - step: 4
     text: Every 21 hours, each running member registers again, which resets its TTL. m3 cannot, so its TTL runs down.
     when: { kind: discovery.heartbeat-sent, machine: m1 }
+    show: [registry, ttls]
     clauses:
-      - { text: each running member registers again, when: { kind: store.changed, machine: discovery } }
+      - { text: each running member registers again, when: { kind: discovery.heartbeat-sent, machine: m2 } }
+      - { text: resets its TTL, when: { kind: store.changed, machine: discovery } }
   - step: 5
-    ask: The _state key is older than m3's address, and nobody refreshes it either. Will it expire too?
-    choices:
-      - text: "Yes"
-        why: Only a key with a TTL expires, and _state has none.
-      - text: "No"
-        correct: true
-        why: _state has no TTL. It must keep a second cluster from bootstrapping for ever.
     text: After seven days, the address of m3 expires. The _state key has no TTL, so it remains.
     when: { kind: store.expired, machine: discovery }
+    show: [registry, ttls]
     claims: [coreos/ttl]
     clauses:
       - { text: the address of m3 expires }

@@ -38,10 +38,10 @@ duration: 40s
 `
 
 const SCREENSHOTS: readonly Screenshot[] = [
-  { name: 'playground-light', steps: 6 },
-  { name: 'playground-dark', steps: 6, isDark: true },
-  { name: 'playground/split-brain', hash: '#s=split-brain&w=raft', steps: 12 },
-  { name: 'playground/raft-uncommitted', hash: '#s=leader-partition', steps: 5 },
+  { name: 'playground-light', steps: 4 },
+  { name: 'playground-dark', steps: 8, isDark: true },
+  { name: 'playground/split-brain', hash: '#s=split-brain', steps: 10 },
+  { name: 'playground/raft-uncommitted', hash: '#s=leader-partition&w=raft', steps: 6 },
   { name: 'playground/failure', scenario: LOST_LEASE, steps: 0 },
   {
     name: 'playground/sandbox',
@@ -52,7 +52,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
     ])}`,
     steps: 0,
   },
-  { name: 'playground/phone', steps: 6, size: PHONE },
+  { name: 'playground/phone', steps: 5, size: PHONE },
 ]
 
 async function capture(browser: Browser, screenshot: Screenshot): Promise<void> {

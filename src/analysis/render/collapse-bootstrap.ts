@@ -49,7 +49,7 @@ const isRegistration = (row: CollapsibleRow): boolean =>
 /** Client activity, heartbeats, etcd exits and power-offs are never collapsed. */
 const endsCollapse = (row: CollapsibleRow): boolean =>
   row.isClient === true ||
-  (row.kind === 'arrow' ? row.isHeartbeat === true : row.lane === 'end' || row.attempt === 'end')
+  (row.kind === 'arrow' ? row.part === 'heartbeats' : row.lane === 'end' || row.attempt === 'end')
 
 const hasRole = ({ role }: MarkerRow): boolean => role !== undefined
 

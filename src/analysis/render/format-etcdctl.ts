@@ -195,3 +195,10 @@ function extractError(lines: readonly string[]): string {
   const text = (inner ?? line).replace(/^Error: /, '').replace(/(etcdserver|mvcc): /g, '')
   return text === 'context deadline exceeded' ? 'timeout' : text
 }
+
+/** Names a command that changes the members by its purpose, such as `the request to add m4`. */
+export function describeMemberRequest({ args }: { args: readonly string[] }): string | undefined {
+  const [group, verb = '', member = ''] = args.filter((arg) => !arg.startsWith('-'))
+  if (group !== 'member' || !['add', 'remove', 'promote', 'update'].includes(verb)) return undefined
+  return `the request to ${verb} ${/^\$?([\w-]*)/.exec(member)?.[1]}`
+}

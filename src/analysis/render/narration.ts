@@ -1,6 +1,8 @@
+import { parseDuration } from '../../base/text/duration.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { type EventPattern, matchesPattern, renameMachines } from '../../world/pattern.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
+import type { PicturePart } from './picture-parts.ts'
 
 /**
  * The text that accompanies a scenario in walkthroughs and the playground. Steps are in
@@ -35,13 +37,24 @@ export interface NarrationStep {
   readonly clauses?: readonly NarrationClause[]
   /** If true, the bootstrap rows under this step are collapsed into one line. Default: false. */
   readonly collapse?: boolean
-  /**
-   * If true, the walkthrough shows the votes of this step, how its log entries are appended,
-   * acknowledged and committed, and how they change the member lists. Default: false.
-   */
-  readonly replication?: boolean
+  /** What the picture has besides the machines. If absent, it has the whole state. */
+  readonly show?: readonly PicturePart[]
+  /** The changes that the playground offers from this step on. */
+  readonly whatIfs?: readonly WhatIf[]
   /** IDs of the documented claims that this step demonstrates, as listed in docs/claims.md. */
   readonly claims?: readonly string[]
+}
+
+/** A change to the run, and the reason for what follows. */
+export interface WhatIf {
+  /** The text of its button. */
+  readonly label: string
+  /** One more step of the scenario, as a file writes it. */
+  readonly do: { readonly at: string }
+  /** What follows, and why. */
+  readonly text: string
+  /** Parts of `text`, each tied to an event after the change. Never empty. */
+  readonly clauses: readonly NarrationClause[]
 }
 
 /** An answer to a question. */
@@ -54,7 +67,7 @@ export interface NarrationChoice {
 
 /** Says whether an answer is right, and why. */
 export const formatChoiceResult = ({ correct, why }: NarrationChoice): string =>
-  `${correct ? 'Right' : 'Wrong'}. ${why}`
+  `${correct ? '✓ Right' : '✗ Wrong'}. ${why}`
 
 /** A part of a step's text, with the event that it describes. */
 export interface NarrationClause {
@@ -109,7 +122,7 @@ export function narratedEventKinds({ steps }: Narration): ReadonlySet<string> {
  * the same position.
  */
 export function bindNarration(
-  narration: Narration,
+  narration: Pick<Narration, 'steps'>,
   events: Iterable<TraceRecord>,
 ): NarrationBindings {
   const all = [...events]
@@ -145,6 +158,18 @@ export function bindNarration(
   return { bound, unbound }
 }
 
+/** Matches the reason of a what-if to the events of the changed run, as if it were a narration. */
+export function bindWhatIf(whatIf: WhatIf, events: Iterable<TraceRecord>): NarrationBindings {
+  const { text, clauses } = whatIf
+  const from = parseDuration(whatIf.do.at) ?? 0
+  const later = [...events].filter(({ t, event }) => t >= from || isSelection(event))
+  const steps = clauses.slice(0, 1).map(({ when }) => ({ step: 1, text, when, clauses }))
+  return bindNarration({ steps }, later)
+}
+
+const isSelection = (event: TraceRecord['event']): boolean =>
+  event.kind === 'action.applied' && event.action.kind === 'select'
+
 /** Says why a step has no event, as the predicate of a sentence. */
 export function explainUnbound({ earlier, when }: UnboundStep): string {
   const event = when.kind
@@ -173,9 +198,17 @@ function replaceAliases(
     text: replaceIn(text),
     when: renameMachines(when, (name) => aliases.get(name) ?? name),
   })
+  const replacePart = (part: PicturePart): PicturePart =>
+    typeof part === 'object' && 'majority' in part
+      ? { ...part, majority: part.majority.flatMap((name) => aliases.get(name) ?? name) }
+      : part
   return steps.map((step) => ({
     ...step,
     ...replace(step),
+    ...(step.show && { show: step.show.map(replacePart) }),
+    ...(step.whatIfs && {
+      whatIfs: step.whatIfs.map((one) => ({ ...one, label: replaceIn(one.label) })),
+    }),
     ...(step.ask === undefined ? {} : { ask: replaceIn(step.ask) }),
     ...(step.choices && {
       choices: step.choices.map((one) => ({

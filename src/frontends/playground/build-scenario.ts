@@ -1,9 +1,9 @@
 import { SimError } from '../../base/errors.ts'
-import { type SimTime, seconds } from '../../base/time.ts'
+import type { SimTime } from '../../base/time.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
-import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
-import type { Scenario, ScenarioStep } from '../../harness/scenario/scenario.ts'
+import { MIN_RUN_AFTER_STEP_US, withAddedStep } from '../../harness/scenario/parse-steps.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { decodeDocument, encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
 import { mapTimes } from '../../harness/scenario/timing.ts'
 import { parseFuzzName } from '../../search/clusters/names.ts'
@@ -14,9 +14,6 @@ import { ADDED_STEPS_LABEL, type AddedStep, isWeekSkip, timeOf, WEEK_US } from '
 import { SCENARIO_FILE } from './documents.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { formatSandboxScenario, sandboxOf } from './sandbox.ts'
-
-/** A run continues for at least this long after an added step, so that its effects are visible. */
-const MIN_RUN_AFTER_STEP_US = seconds(30)
 
 /**
  * The most recently parsed trace. Every request from the page includes the text of the open trace,
@@ -102,28 +99,17 @@ function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   const { fuzz, ...fixed } = scenario
   let result: Scenario = fuzz === undefined ? fixed : { ...fixed, expectedFailure: null }
   for (const [position, step] of steps.entries()) {
-    const at = timeOf(step)
-    result = { ...result, endsAt: Math.max(result.endsAt, at + MIN_RUN_AFTER_STEP_US) }
     // An entry that has other keys besides `at` and `skip-week` is parsed as an ordinary step, so
     // that the parser reports the error.
-    if (isWeekSkip(step) && Object.keys(step).length === 2) result = delayByWeek(result, at)
-    else {
-      const all = [...result.steps, ...parseAddedStep(step, position, result)]
-      result = { ...result, steps: all.sort((a, b) => a.at - b.at) }
-    }
+    const isSkip = isWeekSkip(step) && Object.keys(step).length === 2
+    result = isSkip ? delayByWeek(result, timeOf(step)) : addStep(result, step, position)
   }
   return result
 }
 
-/** Parses a step and allows it to fail: the user is experimenting, and the page shows the result. */
-function parseAddedStep(
-  step: AddedStep,
-  position: number,
-  scenario: Scenario,
-): readonly ScenarioStep[] {
+function addStep(scenario: Scenario, step: AddedStep, position: number): Scenario {
   try {
-    const parsed = parseStepsText(JSON.stringify(step), '', { scenario, now: timeOf(step) })
-    return parsed.map(({ check: _, ...unchecked }) => unchecked)
+    return withAddedStep(scenario, step)
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
     const location = { file: ADDED_STEPS_LABEL, line: position + 1 }
@@ -131,5 +117,7 @@ function parseAddedStep(
   }
 }
 
-const delayByWeek = (scenario: Scenario, from: SimTime): Scenario =>
-  mapTimes(scenario, (at) => (at >= from ? at + WEEK_US : at))
+function delayByWeek(scenario: Scenario, from: SimTime): Scenario {
+  const endsAt = Math.max(scenario.endsAt, from + MIN_RUN_AFTER_STEP_US)
+  return mapTimes({ ...scenario, endsAt }, (at) => (at >= from ? at + WEEK_US : at))
+}

@@ -1,4 +1,5 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
+import { bindWhatIf } from '../../analysis/render/narration.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { type Issue, SimError, unlessInvalid } from '../../base/errors.ts'
@@ -52,6 +53,8 @@ export interface PlaygroundRun {
    * one of the two did not reach its end.
    */
   readonly differences: readonly string[] | null
+  /** The narration's reason for those differences, if the change is one of its what-ifs and the reason is true. */
+  readonly reason: string | null
   readonly etcdVersion: EtcdVersion
   readonly seed: string
   readonly fingerprint: string
@@ -247,6 +250,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       changedAt === 0 && source.scenario.narration.steps.length > 0 ? '' : narration.description,
     takeaway: changedAt === null && result.outcome !== 'failed' ? narration.takeaway : '',
     differences,
+    reason: findReason(source, steps),
     etcdVersion,
     seed,
     fingerprint,
@@ -282,6 +286,14 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         ? []
         : [{ file: SCENARIO_FILE, text, machines: [] }, ...collectUserData(scenario)],
   }
+}
+
+function findReason({ scenario, trace }: Pick<Run, 'scenario' | 'trace'>, steps: RunSpec['steps']) {
+  const whatIf = scenario.narration.steps
+    .flatMap(({ whatIfs = [] }) => whatIfs)
+    .find((one) => isSameJson([one.do], steps))
+  const { bound = [], unbound = [] } = whatIf ? bindWhatIf(whatIf, trace.unrepeated()) : {}
+  return (unbound.length === 0 && bound[0]?.text) || null
 }
 
 function findClusterSize({ registry, trace, scenario }: Run): string | null {

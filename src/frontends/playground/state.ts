@@ -139,21 +139,18 @@ export const highlightedFailures = computed(() =>
   currentRun.value.isLesson ? [] : currentRun.value.result.failures,
 )
 /**
- * The next question, if the cursor has not passed them all: its text and the frame at which it is
- * asked, which is the last one before its step. A run that opens at a failure has no questions.
+ * The questions, each with the frame at which it is asked, which is the last one before its step. A
+ * run that opens at a failure has none.
  */
-export const nextQuestion = computed(() => {
-  if (highlightedFailures.value.length > 0) return undefined
-  const { stops } = playback.value
-  return stops
-    .map(({ ask, choices, last }, position) => ({
-      ask,
-      choices,
-      last,
-      at: stops[position - 1]?.last ?? 0,
-    }))
-    .find(({ ask, last, at }) => ask !== '' && at >= cursor.value && at < last)
-})
+export const questions = computed(() =>
+  playback.value.stops
+    .map(({ ask, choices, first, last }) => ({ ask, choices, last, at: Math.max(0, first - 1) }))
+    .filter(
+      ({ ask, last, at }) => ask !== '' && at < last && highlightedFailures.value.length === 0,
+    ),
+)
+/** The next question, if the cursor has not passed them all. */
+export const nextQuestion = computed(() => questions.value.find(({ at }) => at >= cursor.value))
 /**
  * The index of the last frame of which the page may show anything. It depends only on the cursor,
  * so rewinding to a question hides its answer again.

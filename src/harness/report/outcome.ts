@@ -1,6 +1,7 @@
 // The outcome of a run as one value, and the difference between two outcomes in sentences.
 
 import { formatAction } from '../../analysis/render/format-action.ts'
+import { describeMemberRequest } from '../../analysis/render/format-etcdctl.ts'
 import { truncateValue } from '../../analysis/render/format-rpc.ts'
 import { findClientOperations } from '../../analysis/render/playback/client-operations.ts'
 import {
@@ -8,11 +9,12 @@ import {
   hasFailed,
   hasSucceeded,
   REQUEST_EVENT_KINDS,
+  type RequestOutcome,
 } from '../../analysis/requests/outcome.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
-import { type Micros, ms, type SimTime } from '../../base/time.ts'
+import { type Micros, minutes, ms, type SimTime, seconds } from '../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { Outage } from '../../world/availability.ts'
 import { addressOf } from '../../world/config.ts'
@@ -100,15 +102,40 @@ function listRequests(simulation: Simulation): readonly RequestSummary[] {
     const result = states.at(-1)?.text ?? ''
     const request = formatAction(action)
     const [, verb, target] = /^(write|read)s (.*)/.exec(call) ?? []
-    const subject = verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`
+    const change = action.kind === 'etcdctl' ? describeMemberRequest(action) : undefined
+    const subject =
+      change ?? (verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`)
     const summary = { id, request, subject, via, sentAt, endedAt, state, result } as const
     if (state !== 'failed') return summary
-    if (unacknowledged.some((write) => write.outcome.action.id === id))
+    if (
+      unacknowledged.some((write) => write.outcome.action.id === id) ||
+      (change !== undefined && isChangeApplied(simulation, outcome, outcomes))
+    )
       return { ...summary, isCommitted: true }
     return isUncommittedWrite(action, sentAt, changes)
       ? { ...summary, isCommitted: false }
       : summary
   })
+}
+
+/** Returns true if the members have changed at a time when no other request could have changed them. */
+function isChangeApplied(
+  { world: { membership } }: Simulation,
+  request: RequestOutcome,
+  outcomes: ReadonlyMap<string, RequestOutcome>,
+): boolean {
+  const rivals = [...outcomes.values()].filter(
+    (one) =>
+      one !== request &&
+      one.action.kind === 'etcdctl' &&
+      describeMemberRequest(one.action) !== undefined &&
+      (one.sentAt >= request.sentAt || !hasSucceeded(one)),
+  )
+  const until = Math.min(...rivals.map(({ sentAt }) => sentAt))
+  return (
+    Boolean(membership.at(request.sentAt)?.clusterId) &&
+    membership.history.some(({ since }) => since > request.sentAt && since < until)
+  )
 }
 
 /** Groups the running members by their leader. The largest cluster comes first. */
@@ -230,13 +257,17 @@ const sumOutages = ({ outages, endedAt }: RunOutcome, lacks: Outage['lacks']): M
     .filter((outage) => outage.lacks === lacks)
     .reduce((sum, { from, until }) => sum + (until ?? endedAt) - from, 0)
 
+/** Rounds to whole seconds, or to a larger unit from ten minutes on. */
+const formatSeconds = (us: Micros): string =>
+  us < minutes(10) ? `${Math.max(1, Math.round(us / seconds(1)))}s` : formatElapsed(us)
+
 function formatOutages(outcome: RunOutcome, lacks: Outage['lacks']): string {
   const sum = sumOutages(outcome, lacks)
   if (lacks === 'quorum')
-    return sum === 0 ? 'always had a quorum' : `had no quorum for ${formatElapsed(sum)}`
+    return sum === 0 ? 'always had a quorum' : `had no quorum for ${formatSeconds(sum)}`
   return sum === 0
     ? 'had a leader whenever it had a quorum'
-    : `had a quorum but no leader for ${formatElapsed(sum)}`
+    : `had a quorum but no leader for ${formatSeconds(sum)}`
 }
 
 const formatClusters = ({ clusters }: RunOutcome): string =>

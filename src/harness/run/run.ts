@@ -8,7 +8,12 @@
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { StateProperty } from '../../analysis/invariants/property.ts'
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
-import type { NarrationBindings } from '../../analysis/render/narration.ts'
+import {
+  bindWhatIf,
+  explainUnbound,
+  type NarrationBindings,
+} from '../../analysis/render/narration.ts'
+import { hasPart } from '../../analysis/render/picture-parts.ts'
 import { FUNCTION, type OptionRules, validateOptions } from '../../base/arguments.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
@@ -19,6 +24,7 @@ import type { Trace } from '../../world/trace/trace-store.ts'
 import { bugNames } from '../engine/compile.ts'
 import type { ExpectationResult } from '../engine/expectation-monitor.ts'
 import {
+  type FailureFacts,
   listExpectedViolations,
   type RunFailure,
   type RunWarning,
@@ -32,6 +38,7 @@ import {
   type SimulationOptions,
 } from '../engine/simulation-options.ts'
 import { createFailureReport, type Report } from '../report/report.ts'
+import { withAddedStep } from '../scenario/parse-steps.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import {
   type Decision,
@@ -91,7 +98,7 @@ export interface Run {
    */
   readonly narration: NarrationBindings | null
   /**
-   * The Raft messages for the narration steps that show replication. The first call repeats the run.
+   * The Raft messages for the narration steps that show some. The first call repeats the run.
    * Empty if there is no such step, and for a saved run.
    * @internal
    */
@@ -198,7 +205,9 @@ export function evaluateRun(
     },
     endState: () => snapshot,
     narratedMessages() {
-      const isNeeded = scenario.narration.steps.some(({ replication }) => replication === true)
+      const isNeeded = scenario.narration.steps.some(({ show }) =>
+        hasPart(show, 'heartbeats', 'votes', 'appends', 'last-entries'),
+      )
       messages ??= isNeeded ? replayRaftMessages(scenario, options, snapshot) : []
       return messages
     },
@@ -208,6 +217,27 @@ export function evaluateRun(
     totals: countChecks(parts),
     warnings,
   }
+}
+
+/** Like `runScenario`, but also runs the what-ifs of the narration, and fails if a reason is not true. */
+export function runWithWhatIfs(scenario: Scenario, options: SimulationOptions): Run {
+  const simulation = Simulation.start(scenario, options)
+  const end = simulation.runToEnd()
+  const whatIfs = scenario.narration.steps.flatMap((step) => step.whatIfs ?? [])
+  const otherFailures = whatIfs.flatMap((whatIf) => {
+    const changed = Simulation.start(withAddedStep(scenario, whatIf.do), options)
+    changed.runToEnd()
+    return bindWhatIf(whatIf, changed.trace.unrepeated()).unbound.map(
+      (unbound): FailureFacts => ({
+        kind: 'narration',
+        name: `what-if ${whatIf.label}`,
+        message: `In the what-if "${whatIf.label}", "${unbound.text}" ${explainUnbound(unbound)}.`,
+        at: simulation.now,
+        location: null,
+      }),
+    )
+  })
+  return evaluateRun(simulation, end, decideVerdict(simulation, { end, otherFailures }))
 }
 
 /** Leaves out the results of the built-in invariants. */

@@ -4,10 +4,10 @@
 import type { StateProperty } from '../../analysis/invariants/property.ts'
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { LayeredSet } from '../../base/layered-set.ts'
-import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
+import { formatDuration, MAX_DURATION_US, parseDuration } from '../../base/text/duration.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
-import type { SimTime } from '../../base/time.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { canFail, isRequestAction } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
@@ -205,6 +205,22 @@ export function parseStepsText(
   const { steps, errors } = resolveEntries(toPlainValue(document), scope)
   if (errors.length === 0) return steps
   throw new SimError(locateIssues(source, document, errors))
+}
+
+/** A run continues for at least this long after an added step, so that its effects are visible. */
+export const MIN_RUN_AFTER_STEP_US = seconds(30)
+
+/**
+ * Returns the scenario with one more step, which may fail: whoever adds it is experimenting.
+ *
+ * @throws {SimError} the codes of `parseStepsText`.
+ */
+export function withAddedStep(scenario: Scenario, step: { readonly at: string }): Scenario {
+  const now = parseDuration(step.at) ?? 0
+  const added = parseStepsText(JSON.stringify(step), '', { scenario, now })
+  const steps = [...scenario.steps, ...added.map(({ check: _, ...unchecked }) => unchecked)]
+  const endsAt = Math.max(scenario.endsAt, now + MIN_RUN_AFTER_STEP_US)
+  return { ...scenario, steps: steps.sort((a, b) => a.at - b.at), endsAt }
 }
 
 /** Replaces the default wording for empty input, which is about a scenario file. */

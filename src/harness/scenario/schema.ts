@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { CLAIMS } from '../../analysis/render/claims.ts'
+import { type PartName, PICTURE_PARTS } from '../../analysis/render/picture-parts.ts'
 import { DEFAULT_ETCD_VERSION, ETCD_VERSIONS } from '../../base/version.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import { CONNECTION_FAILURES, EVENT_KINDS } from '../../world/trace/event-schema.ts'
@@ -463,6 +464,38 @@ const choice = z.strictObject({
   ),
 })
 
+const picturePart = z.union([
+  z.enum(Object.keys(PICTURE_PARTS) as PartName[]),
+  z.strictObject({
+    config: z
+      .array(stringSchema)
+      .min(1)
+      .describe('Shows the lines of the user-data that contain one of these words.'),
+  }),
+  z.strictObject({
+    value: stringSchema.describe('Shows the value that the last committed put gave this key.'),
+  }),
+  z.strictObject({
+    majority: z.array(stringSchema).min(1).describe('Outlines these machines or aliases.'),
+    label: stringSchema.describe('The text of that outline.'),
+  }),
+  z.strictObject({
+    violation: stringSchema.describe(
+      'Shows the violation of this invariant, once it has occurred.',
+    ),
+  }),
+])
+
+const whatIf = z.strictObject({
+  label: stringSchema.describe('The text of the button.'),
+  do: stepSchema.describe('The step that is added to the run, with its time in `at`.'),
+  text: stringSchema.describe('What follows, and why.'),
+  clauses: z
+    .array(clause.required())
+    .min(1)
+    .describe('Parts of the text, in order, each with an event that must occur after the step.'),
+})
+
 const narrationStep = z.strictObject({
   step: z
     .int()
@@ -487,11 +520,21 @@ const narrationStep = z.strictObject({
     .boolean()
     .optional()
     .describe('Collapses the cluster bootstrap events of this step into one line.'),
-  replication: z
-    .boolean()
+  show: z
+    .array(picturePart)
     .optional()
     .describe(
-      'Shows the Raft messages with which a leader is elected and log entries are replicated in this step, each once and at its time of arrival, and when the entries are committed. If any step has this key, every step also shows the last heartbeat that a member receives before it campaigns, and one that brings it a later term. Other heartbeats are left out, and a saved trace has no Raft messages.',
+      `What the playground draws besides the machines, and \`walk\` prints. Default: the whole state. A part is ${Object.entries(
+        PICTURE_PARTS,
+      )
+        .map(([name, text]) => `\`${name}\` (${text})`)
+        .join(', ')}, or a mapping with one of the keys below. A saved trace has no Raft messages.`,
+    ),
+  'what-ifs': z
+    .array(whatIf)
+    .optional()
+    .describe(
+      'The changes that the playground offers from this paragraph on, in place of its usual faults. `etcdsim run` checks their clauses.',
     ),
   claims: z
     .array(z.enum(CLAIMS.map(({ id }) => id)))

@@ -63,7 +63,11 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
     expandHint: options.expandHint === undefined ? '--all' : options.expandHint,
     machines: [
       ...serviceMachines(scenario),
-      ...scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),
+      ...scenario.machines.map((machine) => ({
+        name: machine.name,
+        ip: addressOf(machine),
+        userData: machine.userData,
+      })),
     ],
     discovery: scenario.discovery !== null,
     differences: options.differences ?? [],

@@ -236,7 +236,8 @@ function createRegistry(seed: string): StreamRegistry {
       hint: 'Use a non-empty string, for example seed: "1".',
     })
   }
-  const source = seedrandom(seed)
+  // seedrandom repeats a short key, so "11" would give the numbers of "1" without a terminator.
+  const source = seedrandom(/^(.+)\1+$/s.test(seed) ? `${seed}\0` : seed)
   const seedLeft = source.int32()
   return { seedLeft, seedRight: source.int32(), numbers: new Map(), names: [] }
 }

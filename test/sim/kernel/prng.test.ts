@@ -272,3 +272,9 @@ describe('a clone', () => {
     )
   })
 })
+
+test('a seed that repeats a shorter one gives other numbers', () => {
+  const firsts = ['1', '11', '111', '12', '1212'].map((one) => drawMany(new Prng(one), 'a', 1)[0])
+
+  expect(new Set(firsts).size).toBe(5)
+})

@@ -1,12 +1,13 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import { findClaims } from '../claims.ts'
 import {
   type BoundStep,
   bindNarration,
   type Narration,
   type NarrationChoice,
+  type WhatIf,
 } from '../narration.ts'
+import type { PicturePart } from '../picture-parts.ts'
 import { joinKeyEvents, type KeyEvent } from './key-events.ts'
 
 /** A playback caption. `seq` is the event at which it appears. */
@@ -20,8 +21,9 @@ export interface Caption {
   /** A question that the reader answers before event `seq` is shown; may be empty. */
   readonly ask: string
   readonly choices: readonly NarrationChoice[]
-  /** How etcd differs from its documentation at this step; may be empty. */
-  readonly note: string
+  /** What the picture has besides the machines, or null for the whole state. */
+  readonly show: readonly PicturePart[] | null
+  readonly whatIfs: readonly WhatIf[]
   /** Parts of the text that are each tied to a separate event, in order. */
   readonly clauses: readonly CaptionClause[]
   /**
@@ -71,7 +73,8 @@ export function createCaptions(
         text: step.text,
         ask: step.ask ?? '',
         choices: step.choices ?? [],
-        note: findCorrection(step),
+        show: step.show ?? null,
+        whatIfs: step.whatIfs ?? [],
         clauses,
         isCollapsed: step.collapse === true,
       }
@@ -81,20 +84,13 @@ export function createCaptions(
 }
 
 /** The fields of a caption that has only a text. */
-export const PLAIN_CAPTION = { ask: '', choices: [], note: '', clauses: [], isCollapsed: false }
-
-/** A longer correction does not fit under the caption, together with the claim that it answers. */
-const MAX_CORRECTION_LENGTH = 90
-
-function findCorrection({ claims }: BoundStep): string {
-  const claim = findClaims(claims).find(
-    ({ verdict, actual }) => verdict !== 'yes' && actual.length <= MAX_CORRECTION_LENGTH,
-  )
-  if (claim === undefined) return ''
-  const [said, actual] = [claim.statement.replace(/\.$/, ''), claim.actual].map(
-    (text) => text.charAt(0).toLowerCase() + text.slice(1),
-  )
-  return `The ${claim.guide === 'coreos' ? 'CoreOS' : 'Flatcar'} guide says that ${said}; in fact, ${actual}`
+export const PLAIN_CAPTION = {
+  ask: '',
+  choices: [],
+  show: null,
+  whatIfs: [],
+  clauses: [],
+  isCollapsed: false,
 }
 
 function toCaptionClauses({ clauses = [], clauseSeqs }: BoundStep): readonly CaptionClause[] {

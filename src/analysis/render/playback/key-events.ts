@@ -13,7 +13,7 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import { collectOutcomes, hasFailed, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
-import { describeEtcdctlCall, formatEtcdctlExit } from '../format-etcdctl.ts'
+import { describeEtcdctlCall, describeMemberRequest, formatEtcdctlExit } from '../format-etcdctl.ts'
 import {
   formatConnectionFailure,
   formatDiscoveryFailure,
@@ -49,6 +49,8 @@ interface ScanState {
   readonly learners: Learners
   /** For each current candidate, the event at which it started campaigning. */
   readonly campaigns: Map<string, TraceRecord>
+  /** The term in which the running etcd of a machine last became the leader. */
+  readonly leaders: Map<string, number>
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
@@ -74,6 +76,7 @@ export function findKeyEvents(
     machines,
     learners: new Learners(),
     campaigns: new Map(),
+    leaders: new Map(),
     emitted: new Set(),
     outcomes: collectOutcomes(events),
     sent: new Map(),
@@ -166,17 +169,24 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       return undefined
     case 'raft.became-leader':
       state.campaigns.delete(machine)
+      state.leaders.set(machine, event.term)
       return campaign === undefined
         ? `${machine} becomes leader.`
         : `${machine} requests votes, wins a quorum and becomes leader.`
     case 'raft.became-follower':
       state.campaigns.delete(machine)
+      // Only the check of the quorum makes a leader step down within its own term.
+      if (state.leaders.get(machine) === event.term && state.leaders.delete(machine))
+        return `${machine} steps down, because it does not hear from a quorum.`
       return `${machine} becomes a ${state.learners.has(event.memberId) ? 'learner, which does not vote' : 'follower'}.`
     case 'member.learner-added':
     case 'member.promoted':
       return state.learners.observe(event)
         ? `${event.peerMachine || event.peerId} is promoted from learner to voter.`
         : undefined
+    case 'etcd.configured':
+      state.leaders.delete(machine)
+      return undefined
     case 'machine.powered-on':
       state.isOn.set(machine, true)
       endFaults(state, (fault) => isPowerCut(fault) && fault.machine === machine)
@@ -237,6 +247,11 @@ function describeMemberEvent(
       if (action?.kind !== 'etcdctl') return undefined
       const call = describeEtcdctlCall(action)
       const result = formatEtcdctlExit(call, event)
+      const change = describeMemberRequest(action)
+      if (change !== undefined) {
+        const failure = /timeout|timed out/.test(result) ? 'times out' : 'is refused'
+        return `${capitalize(change)} ${event.code === 0 ? 'succeeds' : failure}.`
+      }
       return (
         describeLateResult(state, event.id, call, result) ??
         `A client ${result.startsWith('etcdctl') ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
@@ -372,8 +387,12 @@ function describeAction(action: AppliedAction): string {
       }
       return `The network is partitioned: ${formatSides(action.groups)}.`
     }
-    case 'etcdctl':
-      return `A client runs ${formatAction(action).replace(/ on operator$/, '')}.`
+    case 'etcdctl': {
+      const change = describeMemberRequest(action)
+      const { description, value } = describeEtcdctlCall(action)
+      const call = `${description}${value && `: ${value}`}`.replace(/^etcdctl/, 'runs $&')
+      return `A client ${change === undefined ? call : `sends ${change}`}, and waits.`
+    }
     default: {
       const phrase = formatAction(action)
       return startsWithName(phrase, action) ? `${phrase}.` : toSentence(phrase)

@@ -9,6 +9,7 @@
 // If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
 // `client-operations.ts` prepares the rest of the Raft view. `raft-state.ts` looks
 // up a frame's state, and `raft-logs.ts` selects the clusters and log entries that a frame shows.
+// `arrows.ts` selects the messages for a paragraph that says what it shows.
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -114,6 +115,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     events: all,
     changedSeq: changed?.seq ?? Number.POSITIVE_INFINITY,
     hasRaftView: raft !== undefined,
+    hasConclusion: narration.steps.length > 0,
   })
   const lanes = Object.fromEntries(machines.map(({ name }) => [name, buildLane(name, frames)]))
   const leading = Object.values(lanes).flatMap((lane) =>

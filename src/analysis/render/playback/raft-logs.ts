@@ -67,6 +67,25 @@ export function groupByCluster(
 export const hasLog = (member: ObservedMember | undefined): member is ObservedMember =>
   member !== undefined && (member.isRunning || member.log.length > 0)
 
+/**
+ * Says whether an entry of a member's log is committed. That is a fact about the cluster, of which a
+ * member may not have heard yet, or which it has forgotten in a restart.
+ */
+export function findCommitState(
+  member: ObservedMember,
+  index: number,
+  peers: readonly ObservedMember[],
+): 'committed' | 'not known to be committed' | 'uncommitted' {
+  if (index <= member.commitIndex) return 'committed'
+  const term = entryAt(member, index)?.term
+  const isKnown = (peer: ObservedMember) =>
+    index <= peer.commitIndex && term !== undefined && entryAt(peer, index)?.term === term
+  return peers.some(isKnown) ? 'not known to be committed' : 'uncommitted'
+}
+
+export const entryAt = (member: ObservedMember | undefined, index: number) =>
+  member?.log.find((item) => item.index <= index && index <= item.last)
+
 /** The log indexes of a column. Only the column of the bootstrap has more than one. */
 export interface LogColumn {
   readonly first: number

@@ -3,6 +3,7 @@
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { classifyExchange } from '../format-http.ts'
+import { hasPart } from '../picture-parts.ts'
 import type { Caption } from './captions.ts'
 import { type Frame, frameIndexOf } from './frames.ts'
 
@@ -17,7 +18,7 @@ export interface PlaybackStep extends Omit<Caption, 'seq'> {
   readonly first: number
   /** The index of the step's last frame, at which playback pauses. Never less than `first`. */
   readonly last: number
-  /** The view in which the step is shown. */
+  /** The view that has the whole state of the step. */
   readonly view: StageView
 }
 
@@ -31,6 +32,8 @@ export interface StepSource {
    */
   readonly changedSeq: number
   readonly hasRaftView: boolean
+  /** True if a takeaway or the result of a what-if follows the last step. */
+  readonly hasConclusion: boolean
 }
 
 /** Raft frames that follow each other more closely than this belong to one exchange. */
@@ -52,16 +55,17 @@ export function createSteps(source: StepSource) {
     // Before a change, a step must not go on to a heartbeat that may belong to the changed run.
     const isNextNarrated = (captions[position + 1]?.seq ?? 0) < source.changedSeq
     const isSummary = caption.isCollapsed && view === 'raft' && isNextNarrated
-    const end =
+    const limit = starts[position + 1] ?? all.length
+    const ownEnd =
       caption.endSeq !== null
-        ? findEndOfInstant(
-            all,
-            frameIndexOf(all, caption.endSeq),
-            view === 'raft' ? starts[position + 1] : 0,
-          )
+        ? findOwnEnd(all, frameIndexOf(all, caption.endSeq), limit, caption.show ? 'picture' : view)
         : position === captions.length - 1
           ? all.length - 1
           : (starts[position] ?? 0) + countOwnFrames(range, isSummary) - 1
+    const heartbeat = hasPart(caption.show ?? [], 'heartbeats')
+      ? all.findIndex(({ source }, at) => at >= ownEnd && at < limit && source === 'heartbeat')
+      : -1
+    const end = Math.max(ownEnd, heartbeat)
     // A step that has no frames of its own shows the last frame of the previous step.
     const first = end > last ? last + 1 : Math.max(0, last)
     last = Math.max(first, end)
@@ -71,13 +75,49 @@ export function createSteps(source: StepSource) {
       frames[last] = { ...shown, message: null }
     return { ...caption, first, last, view }
   })
+  return addPauses(stops, frames, source.hasConclusion)
+}
+
+/**
+ * Gives each question, and the conclusion, a frame that it shares with no caption, by repeating the
+ * frame before it. A lesson that summarizes its boot in a picture opens on that picture.
+ */
+function addPauses(steps: readonly PlaybackStep[], all: readonly Frame[], hasConclusion: boolean) {
+  const [opening] = steps
+  let next = opening?.isCollapsed && opening.show ? opening.last : 0
+  const frames = next > 0 ? all.slice(next, next + 1) : []
+  const stops = steps.map((step, position) => {
+    if (position > 0 && step.ask !== '') frames.push(...frames.slice(-1))
+    const own = all.slice(next, step.last + 1)
+    const first = position === 0 ? 0 : frames.length - Number(own.length === 0)
+    frames.push(...own)
+    next = Math.max(next, step.last + 1)
+    return { ...step, first, last: frames.length - 1 }
+  })
+  const rest = all.slice(next)
+  frames.push(...(rest.length === 0 && hasConclusion ? frames.slice(-1) : rest))
   return { stops, frames }
 }
 
-/** Returns the last frame before `limit` that has the time of this one, and so all its effects on the logs. */
-function findEndOfInstant(frames: readonly Frame[], at: number, limit = frames.length): number {
+/**
+ * Returns the last frame of a step whose last event is in frame `at`. The effects of that event on the
+ * logs follow at the same instant, and so may the next request, which a picture leaves to the next step.
+ */
+function findOwnEnd(
+  frames: readonly Frame[],
+  at: number,
+  limit: number,
+  view: StageView | 'picture',
+): number {
+  const { t, seq = 0 } = frames[at] ?? {}
+  const isEffect = ({ t: time, message }: Frame) =>
+    time === t && (view === 'raft' || !message || message.isInferred || message.seq <= seq)
+  if (view === 'cluster') return at
   let end = at
-  while (end + 1 < limit && frames[end + 1]?.t === frames[at]?.t) end += 1
+  for (const frame of frames.slice(at + 1, limit)) {
+    if (!isEffect(frame)) break
+    end += 1
+  }
   return end
 }
 

@@ -24,7 +24,7 @@ export interface WalkOptions {
   readonly discovery: boolean
   /** See `WalkthroughOptions.differences`. */
   readonly differences?: readonly string[]
-  /** Drawn in the steps that show replication. Default: none. */
+  /** Drawn in the steps that show them. Default: none. */
   readonly raftMessages?: readonly ObservedMessage[]
   /** The log of a test's applications, from a saved trace. Default: none. */
   readonly applicationLog?: readonly ApplicationLogRow[]
@@ -37,6 +37,7 @@ export interface WalkOptions {
 export interface WalkMachine {
   readonly name: string
   readonly ip: string
+  readonly userData?: string | null
 }
 
 /** The data shown in the footer. */

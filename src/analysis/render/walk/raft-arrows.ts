@@ -1,12 +1,14 @@
 // The arrows for Raft messages. The trace does not record these messages, so they come from a
 // `RaftObserver`. Each arrow carries the time at which its message arrives or is lost.
 
-import { ms, type SimTime } from '../../../base/time.ts'
+import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { describeStaleLog } from '../picture-parts.ts'
+import { findPartOf } from '../playback/arrows.ts'
 import { isPeriodic } from '../playback/raft-state.ts'
 import { formatIndexes, type IndexRange } from './replication-rows.ts'
-import type { ArrowRow } from './row.ts'
+import type { ArrowRow, MarkerRow } from './row.ts'
 
 /**
  * Returns arrows, in order of time, for elections, forwarded proposals, appends that carry entries,
@@ -15,13 +17,13 @@ import type { ArrowRow } from './row.ts'
  * may resend a part of the previous append before the response to that append arrives. An append
  * names its term if the receiver is already in a later one.
  *
- * A heartbeat is drawn only if it explains a change of role: the last one that a member receives
- * before it campaigns, and one that brings it a later term.
+ * Every heartbeat that arrives gets an arrow, and a request for a vote is followed by the comparison
+ * of the logs if the candidate's is behind.
  */
 export function createRaftArrows(
   messages: readonly ObservedMessage[],
   events: readonly TraceRecord[],
-): readonly ArrowRow[] {
+): readonly (ArrowRow | MarkerRow)[] {
   const terms = events.flatMap(({ t, machine, event }) =>
     'term' in event && /^raft\.(became-|term-started)/.test(event.kind)
       ? { t, machine, term: event.term }
@@ -48,24 +50,12 @@ export function createRaftArrows(
     return mayIgnore && !hasResponse(message, messages) ? `${type}? (ignored)` : `${type}?`
   }
   const byArrival = messages.toSorted((a, b) => a.arrivesAt - b.arrivesAt)
-  const heartbeats = byArrival.filter(
-    ({ type, response, fate }) => type === 'heartbeat' && response === null && fate === 'delivered',
-  )
-  /** The heartbeats to draw, each with the time of its row. */
-  const causes = new Map<ObservedMessage, SimTime>()
-  for (const { t, machine, event } of roles) {
-    const last = heartbeats.findLast(({ to, arrivesAt }) => to === machine && arrivesAt <= t)
-    if (last === undefined) continue
-    if (event.kind.endsWith('candidate')) causes.set(last, causes.get(last) ?? last.arrivesAt)
-    // At the time of its effect, it falls in the narration step that this effect starts.
-    else if (termLead(last) > 0 && t - last.arrivesAt < ms(1)) causes.set(last, t)
-  }
   /** For each link, the last indexes of the drawn appends that have not been acknowledged. */
   const unacknowledged = new Map<string, readonly number[]>()
   /** For each link and term, the entries of the last drawn append that was delivered. */
   const delivered = new Map<string, IndexRange>()
   const drawn = new Set<string>()
-  const arrows: ArrowRow[] = []
+  const arrows: (ArrowRow | MarkerRow)[] = []
   const drawOnce = (message: ObservedMessage, text: string, round = 0): boolean => {
     const { from, to, fields, fate } = message
     const key = [from, to, fields.term, fate, text, round].join(' ')
@@ -82,8 +72,11 @@ export function createRaftArrows(
     if (isBallot(type)) {
       // A message that arrives after its campaign has ended, as after a partition, is left out.
       const campaign = findCampaign(response === null ? from : to, message.arrivesAt)
-      if (campaign !== undefined)
-        drawOnce(message, formatBallot(message), fate === 'delivered' ? campaign.seq : 0)
+      const round = fate === 'delivered' ? campaign?.seq : 0
+      if (campaign !== undefined && drawOnce(message, formatBallot(message), round))
+        arrows.push(...compareLogs(message, events))
+    } else if (findPartOf(message) === 'heartbeats') {
+      if (fate === 'delivered') arrows.push(toArrow(message, 'heartbeat'))
     } else if (acknowledged !== null && response === 'rejected') {
       if (awaited.length > 0) drawOnce(message, 'reject')
     } else if (acknowledged !== null) {
@@ -105,9 +98,26 @@ export function createRaftArrows(
       }
     }
   }
-  for (const [message, t] of causes)
-    arrows.push({ ...toArrow(message, 'heartbeat'), t, isHeartbeat: true })
-  return arrows.sort((a, b) => a.t - b.t)
+  return arrows
+}
+
+/** Returns a row if a request for a vote arrives whose log is behind that of the voter. */
+function compareLogs(request: ObservedMessage, events: readonly TraceRecord[]): MarkerRow[] {
+  const { to, arrivesAt: t, fields, response, fate } = request
+  const own = events.findLast(
+    (one) => one.machine === to && one.t < t && one.event.kind === 'raft.appended',
+  )?.event
+  if (response !== null || fate !== 'delivered' || own?.kind !== 'raft.appended') return []
+  const text = describeStaleLog({ term: Number(fields.logTerm), index: Number(fields.index) }, own)
+  const row = {
+    kind: 'marker',
+    t,
+    actor: to,
+    sign: '·',
+    style: 'plain',
+    part: 'last-entries',
+  } as const
+  return text === undefined ? [] : [{ ...row, label: [text] }]
 }
 
 export const isBallot = (type: ObservedMessage['type']): boolean =>
@@ -124,10 +134,8 @@ function hasResponse(request: ObservedMessage, messages: readonly ObservedMessag
   return next !== undefined && next.response !== null
 }
 
-function toArrow(
-  { type, arrivesAt, from, to, response, fate }: ObservedMessage,
-  text: string,
-): ArrowRow {
+function toArrow(message: ObservedMessage, text: string): ArrowRow {
+  const { arrivesAt, from, to, response, fate } = message
   const isFailed = fate !== 'delivered'
   const actor = response === null ? from : to
   const style = isFailed ? 'fault' : 'plain'
@@ -140,6 +148,6 @@ function toArrow(
     label: [text],
     style,
     isFailed,
-    isBallot: isBallot(type),
+    part: findPartOf(message) ?? 'appends',
   }
 }

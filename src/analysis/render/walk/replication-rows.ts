@@ -1,9 +1,10 @@
-// The markers that show how log entries are appended, committed and applied, for narration steps
-// with `replication: true`. `raft-arrows.ts` adds the messages between the members.
+// The markers for the paragraphs that show `logs`, `members` or `votes`: how entries are appended,
+// committed and applied, and what they do to the member lists. `raft-arrows.ts` adds the messages between the members.
 
 import { hostOf } from '../../../base/address.ts'
 import type { RaftAppended } from '../../../etcd/shared/event.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
+import type { PartName } from '../picture-parts.ts'
 import type { MarkerRow } from './row.ts'
 
 /** The entries that one member appends, or applies, at one instant. */
@@ -72,6 +73,10 @@ export class ReplicationRows {
           this.memberLists.delete(machine)
         }
         return []
+      case 'raft.voted': {
+        const text = `votes for ${event.peerMachine || event.peerId}`
+        return event.peerId === event.memberId ? [] : [marker(recorded, machine, text, 'votes')]
+      }
       case 'raft.snapshot-restored':
         this.restored.add(machine)
         return []
@@ -81,11 +86,8 @@ export class ReplicationRows {
         ]
       case 'raft.appended':
         return this.appendRows(recorded, machine, event)
-      case 'raft.applied': {
-        // The row of a membership change at the same instant also covers the applied entries.
-        const change = this.lastChanges.get(rangeKey('change', recorded))
-        return (change?.seq ?? 0) > recorded.seq ? [] : this.applyRows(recorded, machine)
-      }
+      case 'raft.applied':
+        return this.applyRows(recorded, machine)
       case 'member.added': {
         const host = this.machines.get(event.peerUrl) ?? hostOf(event.peerUrl)
         return this.changeRows(recorded, machine, { member: event.peerId, host })
@@ -133,17 +135,10 @@ export class ReplicationRows {
     if (host === null) members.delete(member)
     else members.set(member, host)
     if (this.lastChanges.get(rangeKey('change', recorded)) !== recorded) return []
-    const applied = this.applyRows(recorded, machine)
-    if (this.restored.has(machine)) return applied
+    if (this.restored.has(machine)) return []
     const names = [...members.values()].sort().join(', ')
     const quorum = this.hasLearners ? '' : `; quorum ${Math.floor(members.size / 2) + 1}`
-    const row = marker(recorded, machine, `members ${names}${quorum}`)
-    const [entries] = applied[0]?.label ?? []
-    return [
-      entries === undefined
-        ? row
-        : { ...row, label: [`${entries}: ${row.label[0]}`, row.label[0]] },
-    ]
+    return [marker(recorded, machine, `members ${names}${quorum}`, 'members')]
   }
 
   private takeRange(kind: string, recorded: TraceRecord): IndexRange | undefined {
@@ -173,8 +168,14 @@ export const formatIndexes = ({ first, last }: IndexRange): string =>
 const formatEntries = (range: IndexRange): string =>
   `${range.first === range.last ? 'entry' : 'entries'} ${formatIndexes(range)}`
 
-const marker = ({ t }: TraceRecord, actor: string, text: string): MarkerRow => ({
+const marker = (
+  { t }: TraceRecord,
+  actor: string,
+  text: string,
+  part: PartName = 'logs',
+): MarkerRow => ({
   kind: 'marker',
+  part,
   t,
   actor,
   sign: '·',

@@ -3,6 +3,7 @@ import type { Style } from '../ansi.ts'
 import type { Label } from '../label.ts'
 import type { LaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
+import type { PartName } from '../picture-parts.ts'
 
 /** The host that sends requests from outside the scenario's machines. */
 export const OPERATOR = 'operator'
@@ -21,6 +22,8 @@ export interface MarkerRow extends LaneMarker {
   readonly t: SimTime
   /** The machine whose lane shows the marker. */
   readonly actor: string
+  /** Present if only a paragraph that shows this part has the row. */
+  readonly part?: PartName
   /** True if the row describes a client on that machine. */
   readonly isClient?: boolean
 }
@@ -55,10 +58,8 @@ export interface ArrowRow {
   readonly style: Style
   /** True if the request registers a peer address at the discovery URL. */
   readonly isRegistration?: boolean
-  /** True for a heartbeat that explains a change of role. It is shown in any step. */
-  readonly isHeartbeat?: boolean
-  /** True for a request for a vote or pre-vote, and for its response. */
-  readonly isBallot?: boolean
+  /** Present for a Raft message, which only a paragraph that shows this part has. */
+  readonly part?: PartName
   /** True if a client sent the request. */
   readonly isClient?: boolean
   /** True if the request failed or the message was lost. */

@@ -33,9 +33,11 @@ import type { Label } from '../label.ts'
 import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
 import { createIdNamer } from '../member-ids.ts'
 import type { BoundStep } from '../narration.ts'
+import { hasPart, type PicturePart } from '../picture-parts.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 import { type ApplicationLogRow, createApplicationRows, findCaller } from './application-rows.ts'
+import { PictureFilter } from './picture-filter.ts'
 import { createRaftArrows } from './raft-arrows.ts'
 import { ReplicationRows } from './replication-rows.ts'
 import { type ArrowRow, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
@@ -78,8 +80,8 @@ interface RowState {
   readonly shownTerms: ReadonlySet<number>
   /** See `findLastCampaigns`. */
   readonly lastCampaigns: ReadonlySet<number>
-  /** True during a narration step that shows replication. */
-  isReplicationShown: boolean
+  /** What the current narration step shows, if it says so. */
+  show: readonly PicturePart[] | undefined
 }
 
 /** Further rows are only counted, except for a failed test, whose last rows matter most. */
@@ -91,13 +93,10 @@ const SLOW_THRESHOLD_US = seconds(1)
 /** A role that lasts less than this gets no row. */
 const PASSING_ROLE_US = 1000
 
-/** The event kinds that are already shown by the replication rows. */
-const ENTRY_KINDS: ReadonlySet<string> = new Set(['raft.appended', 'store.changed'])
-
 /**
  * Builds the rows of a walkthrough. Each narration step precedes the event that it matched, and
- * each violation follows the event at which it was detected. `raftMessages` are drawn in the steps
- * that show replication, and heartbeats in any step. With `showsVotes`, so are votes.
+ * each violation follows the event at which it was detected. A step with `show` has only the rows of
+ * those parts, which may include `raftMessages`. With `showsVotes`, every step has the votes.
  */
 export function buildWalkRows(
   events: readonly TraceRecord[],
@@ -127,26 +126,24 @@ export function buildWalkRows(
     lastMarkers: new Map(),
     shownTerms: findFollowedTerms(events),
     lastCampaigns: findLastCampaigns(events),
-    isReplicationShown: false,
+    show: undefined,
   }
-  const replication = steps.some((step) => step.replication)
-    ? new ReplicationRows(events)
-    : undefined
+  const replication = steps.some((step) => step.show) ? new ReplicationRows(events) : undefined
+  const filter = new PictureFilter({ showsAll: showsRepeats, showsVotes })
   const stepsBySeq = groupBySeq(steps)
   const narrated = new Set(steps.flatMap(({ seq, clauseSeqs }) => [seq, ...clauseSeqs]))
   const violationsBySeq = groupBySeq(violations)
+  const leftOut = new Set<(typeof violations)[number]>()
   const maxRows = applicationLog.length > 0 ? Number.POSITIVE_INFINITY : MAX_ROWS
   let omitted = 0
-  const add = (row: WalkRow | undefined): void => {
+  const add = (given: WalkRow | undefined): void => {
+    const row = given && filter.apply(given)
     if (row !== undefined && rows.length < maxRows) rows.push(row)
     else if (row !== undefined) omitted += 1
   }
   const pendingArrows = createRaftArrows(raftMessages, events).toReversed()
   const addArrowsBefore = (time: SimTime): void => {
-    while ((pendingArrows.at(-1)?.t ?? time) < time) {
-      const row = pendingArrows.pop()
-      if (state.isReplicationShown || row?.isHeartbeat || (showsVotes && row?.isBallot)) add(row)
-    }
+    while ((pendingArrows.at(-1)?.t ?? time) < time) add(pendingArrows.pop())
   }
   const pendingLog = createApplicationRows(applicationLog).toReversed()
   const addLogBefore = (time: SimTime): void => {
@@ -157,21 +154,25 @@ export function buildWalkRows(
     addArrowsBefore(recorded.t)
     for (const step of stepsBySeq.get(recorded.seq) ?? []) {
       rows.push({ kind: 'step', step })
-      state.isReplicationShown = step.replication === true
+      state.show = step.show
+      filter.startStep(step)
+      // A paragraph may be about a violation that an earlier one has left out.
+      const named = step.show
+        ? [...leftOut].filter((one) => filter.hasViolation(one.invariant))
+        : []
+      for (const violation of named)
+        if (leftOut.delete(violation)) rows.push(violationRow(violation))
     }
     // A message that arrives at the time of an event belongs to the step that this event starts.
     // A journal line may precede the event that it reports.
     if (recorded.event.kind !== 'journal.line') addArrowsBefore(recorded.t + 1)
     const details = replication?.next(recorded) ?? []
-    const isDetailed =
-      state.isReplicationShown && recorded.machine !== null && !isDiscoveryHost(recorded.machine)
-    const own = toRow(state, recorded)
-    const isNarrated =
-      narrated.has(recorded.seq) && !(isDetailed && ENTRY_KINDS.has(recorded.event.kind))
-    add(own ?? (isNarrated ? narratedRow(recorded) : undefined))
-    if (isDetailed) details.forEach(add)
+    const isNarrated = narrated.has(recorded.seq) && state.show === undefined
+    add(toRow(state, recorded) ?? (isNarrated ? narratedRow(recorded) : undefined))
+    if (!isDiscoveryHost(recorded.machine)) details.forEach(add)
     for (const violation of violationsBySeq.get(recorded.seq) ?? [])
-      rows.push(violationRow(violation))
+      if (filter.hasViolation(violation.invariant)) rows.push(violationRow(violation))
+      else leftOut.add(violation)
   }
   addLogBefore(Number.POSITIVE_INFINITY)
   addArrowsBefore(Number.POSITIVE_INFINITY)
@@ -346,11 +347,12 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
 }
 
 /**
- * Returns true for a query to a peer, which is too common to show. The exception, while replication
- * is shown, is the `/members` request with which a joining 3.x member gets its member list.
+ * Returns true for a query to a peer, which is too common to show. The exception, while member
+ * lists are shown, is the `/members` request with which a joining 3.x member gets its member list.
  */
-const isHiddenQuery = ({ isReplicationShown }: RowState, request: HttpRequested): boolean =>
-  classifyExchange(request) === 'peer-query' && !(isReplicationShown && request.path === '/members')
+const isHiddenQuery = ({ show }: RowState, request: HttpRequested): boolean =>
+  classifyExchange(request) === 'peer-query' &&
+  !(hasPart(show, 'members') && request.path === '/members')
 
 function arrow(
   route: Pick<ArrowRow, 't' | 'actor' | 'from' | 'to'>,

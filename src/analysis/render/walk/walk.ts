@@ -3,12 +3,13 @@
 //
 // `rows.ts`, `replication-rows.ts`, `raft-arrows.ts` and `application-rows.ts` turn a run into
 // `WalkRow`s, which the Mermaid diagrams also use. `lanes.ts` draws them, or `text-rows.ts` if the
-// lanes do not fit. `title.ts` and `footer.ts` add the rest.
+// lanes do not fit. `picture-filter.ts` keeps the rows that a paragraph shows. `title.ts` and `footer.ts` add the rest.
 //
 // The parent folder holds the shared parts (`format-*.ts` for wording, `line.ts` for terminal
 // layout) and the journal and reachability views. All renderers are pure functions;
 // `harness/view` supplies their input.
 
+import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findClaims, formatClaim } from '../claims.ts'
@@ -16,6 +17,7 @@ import { collapseBootstrap } from '../collapse-bootstrap.ts'
 import { collapseRetries } from '../collapse-retries.ts'
 import { type LineLayout, wrapText } from '../line.ts'
 import { type BoundStep, bindNarration, formatChoiceResult, type Narration } from '../narration.ts'
+import { hasPart, listParts, selectConfigLines } from '../picture-parts.ts'
 import { mergeKeyEvents } from '../playback/captions.ts'
 import { findKeyEvents } from '../playback/key-events.ts'
 import { renderFooter, renderNextCommands } from './footer.ts'
@@ -106,9 +108,11 @@ export function renderWalkSections(
   const body = (lanes === undefined ? shown : abbreviateAddresses(shown, machines)).flatMap(
     (row): readonly WalkthroughBlock[] => {
       if (row.kind !== 'step') return [{ kind: 'row', t: row.t, lines: renderRow(drawing, row) }]
-      const { step, seq, clauseSeqs } = row.step
-      const [t, until] = [timeOf.get(seq) ?? 0, timeOf.get(clauseSeqs.at(-1) ?? 0)]
-      const lines = stepLines(layout, row.step, options.explain)
+      const { step, seq, clauseSeqs, show } = row.step
+      const t = timeOf.get(seq) ?? 0
+      // No event marks a heartbeat.
+      const until = hasPart(show, 'heartbeats') ? undefined : timeOf.get(clauseSeqs.at(-1) ?? 0)
+      const lines = stepLines(layout, row.step, options)
       return [...renderQuestion(layout, row.step, t), { kind: 'step', step, t, until, lines }]
     },
   )
@@ -189,16 +193,21 @@ function renderQuestion(layout: LineLayout, { ask, choices = [] }: BoundStep, t:
 
 function stepLines(
   layout: LineLayout,
-  { step, text: stepText, claims }: BoundStep,
-  isExplained: boolean,
+  { step, text: stepText, claims, show = [] }: BoundStep,
+  { explain: isExplained, machines }: WalkOptions,
 ): readonly string[] {
   const first = `${String(step).padStart(2)} `
   const heading = wrapText(layout, { first, indent: STEP_INDENT, text: stepText, style: 'heading' })
   const notes = isExplained
     ? findClaims(claims).flatMap((claim) => Object.entries(formatClaim(claim)))
     : []
+  const exhibits = [
+    ...selectConfigLines(show, machines.find(({ userData }) => userData)?.userData ?? ''),
+    ...listParts(show, 'majority').map((one) => `[${formatNameList(one.majority)}] ${one.label}`),
+  ]
   return [
     ...heading,
+    ...exhibits.flatMap((text) => wrapText(layout, { indent: STEP_INDENT + 2, text })),
     ...notes.flatMap(([label, text]) =>
       wrapText(layout, { first: `    ${label}`, indent: STEP_INDENT + 12, text }),
     ),

@@ -1,7 +1,7 @@
 import { assertDefined } from '../../../base/assert.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
-import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
+import { formatReproCommand, runWithWhatIfs } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
 import { collectCoverage } from '../../../search/coverage.ts'
@@ -126,7 +126,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
       cases ??= new (await import('./cases.ts')).JobCases(settings)
       found = cases.run({ ...task, scenario }, extensions)
     }
-    const run = found?.run ?? runScenario(scenario, { ...extensions, seed: task.seed })
+    const run = found?.run ?? runWithWhatIfs(scenario, { ...extensions, seed: task.seed })
     const seconds = (performance.now() - startedAt) / 1000
     const report = createRunReport(run, bare, {
       determinism: settings.checkDeterminism

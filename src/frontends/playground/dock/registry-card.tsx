@@ -74,7 +74,7 @@ export function RegistryCard({ card, registry, t, service, size }: RegistryCardP
 export const addressOf = (value: string): string => value.replace(/^.*?https?:\/\//, '')
 
 /** Formats a remaining TTL, rounded to one unit. */
-function formatTtl(remainingUs: number): string {
+export function formatTtl(remainingUs: number): string {
   const left = Math.max(0, remainingUs / hours(1))
   if (left > 47) return `TTL ${Math.round(left / 24)} days`
   return left > 1 ? `TTL ${Math.round(left)} h` : `TTL ${Math.round(left * 60)} min`

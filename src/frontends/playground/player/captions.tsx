@@ -9,6 +9,7 @@ import { currentFailure } from '../report/failures.ts'
 import { ViewAsOffer } from '../stage/view-as.tsx'
 import {
   activeTab,
+  baselineRun,
   currentFrame,
   currentRun,
   cursor,
@@ -18,7 +19,6 @@ import {
   formatTime,
   isBusy,
   isDockOpen,
-  isInCourse,
   loadingScenario,
   nextQuestion,
   openDialog,
@@ -28,7 +28,7 @@ import {
   type Tab,
 } from '../state.ts'
 import { suggestFaults } from './fault-menu.ts'
-import { injectFault, load, nextStep, previousStep } from './player.ts'
+import { injectFault, load, nextStep, previousStep, runWhatIf } from './player.ts'
 import { Transport } from './transport.tsx'
 
 /** Shows the current caption and the playback controls, or the fault menu while it is open. */
@@ -120,7 +120,7 @@ function showTab(tab: Tab): void {
 
 function Caption() {
   if (loadingScenario.value !== null) {
-    return <CaptionText text={`Simulating ${loadingScenario.value} …`} note="" />
+    return <CaptionText text={`Simulating ${loadingScenario.value} …`} />
   }
   const { title, description } = currentRun.value
   const stop = playback.value.stops[stepIndex.value]
@@ -129,11 +129,20 @@ function Caption() {
   // The first frame shows the scenario's description.
   const isStart = cursor.value === 0 && (description !== '' || stop?.ask !== '')
   if (stop === undefined || isStart) {
-    return <CaptionText text={description === '' ? title : description} note="" />
+    return <CaptionText text={description === '' ? title : description} />
   }
-  const { text: caption, note, clauses } = stop
+  if (cursor.value > stop.last && hasCallout()) return null
+  const { text: caption, clauses } = stop
   const clause = clauses.findLast(({ seq }) => seq <= currentFrame.value.seq)?.text
-  return <CaptionText text={caption} clause={clause} note={note} />
+  return <CaptionText text={caption} clause={clause} />
+}
+
+function hasCallout(): boolean {
+  const { takeaway, differences } = currentRun.value
+  const isEnd = cursor.value === playback.value.frames.length - 1
+  return (
+    nextQuestion.value?.at === cursor.value || (isEnd && (takeaway !== '' || differences !== null))
+  )
 }
 
 /** The Compare tab lists the others. */
@@ -141,7 +150,7 @@ const MAX_DIFFERENCES = 2
 
 /** Shows the question of this frame or, in the last frame, the takeaway or the answer to a what-if. */
 function Callout() {
-  const { takeaway, differences, isTruncated } = currentRun.value
+  const { takeaway, differences, reason, isTruncated } = currentRun.value
   const question = nextQuestion.value
   const callout = (label: string, content: ComponentChildren) => (
     <div class="callout" data-testid="callout">
@@ -168,11 +177,12 @@ function Callout() {
       </>,
     )
   if (differences === null) return null
-  const more = differences.length - MAX_DIFFERENCES
+  const shown = reason === null ? differences.slice(0, MAX_DIFFERENCES) : [reason]
+  const more = differences.length - (reason === null ? shown.length : 0)
   return callout(
     'What changed',
     <>
-      {differences.slice(0, MAX_DIFFERENCES).map((text) => (
+      {shown.map((text) => (
         <p key={text} class="answer">
           {text}
         </p>
@@ -197,6 +207,7 @@ function Question({ ask, choices }: Pick<PlaybackStep, 'ask' | 'choices'>) {
           <button
             type="button"
             key={choice.text}
+            class={chosen.value !== choice ? undefined : choice.correct ? 'right' : 'wrong'}
             aria-pressed={chosen.value === choice}
             onClick={() => (chosen.value = choice)}
           >
@@ -213,10 +224,9 @@ interface CaptionTextProps {
   readonly text: string
   /** The part of `text` that describes the current frame. It is highlighted. */
   readonly clause?: string | undefined
-  readonly note: string
 }
 
-function CaptionText({ text, clause, note }: CaptionTextProps) {
+function CaptionText({ text, clause }: CaptionTextProps) {
   const [before = '', after = ''] = clause === undefined ? [text] : splitAt(text, clause)
   // The highlight is wider than its text, and would hide punctuation that it did not include.
   const [punctuation = ''] = /^\S*/.exec(after) ?? []
@@ -228,7 +238,6 @@ function CaptionText({ text, clause, note }: CaptionTextProps) {
         {clause !== undefined && <mark key={clause}>{clause + punctuation}</mark>}
         {after.slice(punctuation.length)}
       </p>
-      {note !== '' && <p class="correction">{note}</p>}
       <ViewAsOffer />
     </>
   )
@@ -239,35 +248,50 @@ function splitAt(text: string, part: string): readonly [string, string] {
   return begin < 0 ? [text, ''] : [text.slice(0, begin), text.slice(begin + part.length)]
 }
 
+/** Offers the what-ifs of a lesson that has any, from their steps on, and otherwise the usual faults. */
 function FaultMenu() {
-  const choices = suggestFaults(currentRun.value, {
-    ...currentFrame.value,
-    focus: focusedMachine.value,
-  })
+  const { playback } = baselineRun.value ?? currentRun.value
+  const { t } = currentFrame.value
+  const hasWhatIfs = playback.stops.some(({ whatIfs }) => whatIfs.length > 0)
+  const offered = playback.stops.flatMap(({ first, whatIfs }) =>
+    (playback.frames[first]?.t ?? 0) <= t ? whatIfs : [],
+  )
+  const choices = hasWhatIfs
+    ? offered.map((whatIf) => ({
+        label: whatIf.label,
+        step: null,
+        inject: () => runWhatIf(whatIf),
+      }))
+    : suggestFaults(currentRun.value, { ...currentFrame.value, focus: focusedMachine.value }).map(
+        (step) => ({ label: formatStep(step), step, inject: () => injectFault(step) }),
+      )
+  const prompt = !hasWhatIfs
+    ? 'Choose a fault to inject.'
+    : offered.length > 0
+      ? 'What if …'
+      : 'This lesson offers a what-if at a later step.'
   return (
     <div>
       <p class="caption" tabIndex={-1}>
-        {isBusy.value ? 'Running …' : 'Choose a fault to inject.'}
+        {isBusy.value ? 'Running …' : prompt}
       </p>
       <p class="faults">
-        {choices.map((choice) => (
+        {choices.map(({ label, step, inject }) => (
           <button
             type="button"
-            key={formatStep(choice)}
+            key={label}
             disabled={isBusy.value}
-            onPointerEnter={() => (faultPreview.value = choice)}
-            onFocus={() => (faultPreview.value = choice)}
+            onPointerEnter={() => (faultPreview.value = step)}
+            onFocus={() => (faultPreview.value = step)}
             onPointerLeave={() => (faultPreview.value = faultPreview.value && null)}
-            onClick={() => void injectFault(choice)}
+            onClick={() => void inject()}
           >
-            {formatStep(choice)}
+            {label}
           </button>
         ))}
-        {!isInCourse.value && (
-          <button type="button" class="more" onClick={() => showTab('network')}>
-            More faults
-          </button>
-        )}
+        <button type="button" class="more" onClick={() => showTab('network')}>
+          More faults
+        </button>
       </p>
     </div>
   )

@@ -1,3 +1,6 @@
+import type { WhatIf } from '../../../analysis/render/narration.ts'
+import { hasPart } from '../../../analysis/render/picture-parts.ts'
+import type { PlaybackStep } from '../../../analysis/render/playback/steps.ts'
 import type { Issue } from '../../../base/errors.ts'
 import { isSameJson } from '../../../base/json.ts'
 import type { Report } from '../../../harness/report/report.ts'
@@ -36,6 +39,7 @@ import {
   knownUntil,
   loadingScenario,
   playback,
+  questions,
   runSpec,
   selectedMachine,
   selectedSeq,
@@ -102,13 +106,13 @@ function advance(mayAnimate: boolean, onRest: () => void): void {
   const step = [...stops, ...closing].find(({ last }) => last > cursor.value)
   seek(cursor.value)
   if (step === undefined) return
-  const end = nextViolationIndex(step.last) ?? step.last
+  const question = questions.value.find(({ at }) => at > cursor.value && at < step.last)
+  // A step with a picture says itself which violation it is about.
+  const end = question?.at ?? (step.show ? undefined : nextViolationIndex(step.last)) ?? step.last
   const isAnimated =
     mayAnimate && !step.isCollapsed && !matchMedia('(prefers-reduced-motion: reduce)').matches
   isPlaying.value = true
-  const path = isAnimated
-    ? framesUpTo(end, hasRaftView.value && (chosenView.value ?? step.view) === 'raft')
-    : [end]
+  const path = isAnimated ? framesUpTo(end, hasRaftView.value && showsRaft(step)) : [end]
   const frameMs = Math.max(40, Math.min(FRAME_MS, MAX_STEP_MS / path.length))
   const stride = Math.ceil((path.length * frameMs) / MAX_STEP_MS - 0.01)
   const show = (position: number): void => {
@@ -118,6 +122,11 @@ function advance(mayAnimate: boolean, onRest: () => void): void {
   }
   show(0)
 }
+
+const showsRaft = ({ show, view }: PlaybackStep): boolean =>
+  show && chosenView.value === null
+    ? hasPart(show, 'votes', 'appends', 'timers', 'heartbeats')
+    : (chosenView.value ?? view) === 'raft'
 
 /**
  * Returns the indexes of the frames to animate. The cluster view skips the frames that only the
@@ -141,8 +150,14 @@ function nextViolationIndex(end: number): number | undefined {
   return later.length === 0 ? undefined : Math.min(...later)
 }
 
-/** Seeks to the end of the previous step, or to the first frame. */
-export const previousStep = (): void => seek(playback.value.stops[stepIndex.value - 1]?.last ?? 0)
+/** Seeks to the end of the previous step, to a question after it, or to the first frame. */
+export function previousStep(): void {
+  const pauses = [
+    ...playback.value.stops.map(({ last }) => last),
+    ...questions.value.map(({ at }) => at),
+  ]
+  seek(Math.max(0, ...pauses.filter((at) => at < cursor.value)))
+}
 
 let worker: Promise<Worker> | undefined
 let count = 0
@@ -333,6 +348,14 @@ export async function injectFault(step: UntimedStep, t = injectionTime.value): P
     isWeekSkip(step)
       ? frames.findLastIndex((frame) => frame.t <= t + WEEK_US)
       : frames.findIndex((frame) => frame.t > t),
+  )
+}
+
+/** Reruns the scenario with a what-if of its narration in place of any added steps, and seeks to it. */
+export async function runWhatIf({ do: step }: WhatIf): Promise<void> {
+  isDockOpen.value = false
+  await load({ ...runSpec.value, steps: [step] }, ({ playback: { frames } }) =>
+    frames.findIndex(({ t }) => t >= timeOf(step)),
   )
 }
 

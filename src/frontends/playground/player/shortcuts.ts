@@ -1,7 +1,7 @@
 import { copyLink } from '../header.tsx'
 import { isReportShown } from '../report/report.tsx'
 import { inspect } from '../stage/raft/inspector.tsx'
-import { chooseView, messagesInFlight, stageView } from '../stage/raft/state.ts'
+import { chooseNextView, messagesInFlight } from '../stage/raft/state.ts'
 import {
   activeTab,
   currentRun,
@@ -31,7 +31,7 @@ const KEYS: Readonly<Record<string, () => void>> = {
   Home: () => seek(0),
   End: () => seekUpToQuestion(Number.POSITIVE_INFINITY),
   b: () => (faultPreview.value === undefined ? openFaultMenu() : closeFaultMenu()),
-  v: () => chooseView(stageView.value === 'raft' ? 'cluster' : 'raft'),
+  v: chooseNextView,
   m: () => inspect(messagesInFlight.value[0]),
   '/': () => (openDialog.value = 'scenarios'),
   l: () => void toggleViewpoint(focusedMachine.value),

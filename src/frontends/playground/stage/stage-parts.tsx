@@ -43,7 +43,7 @@ export function MachineButton({
   }
   return (
     <g
-      class={`machine ${actor.state}`}
+      class={`machine ${actor.state} ${findAbsence(name, actor) ?? ''}`}
       transform={`translate(${centre.x} ${centre.y})`}
       data-testid={name}
       role="button"
@@ -60,6 +60,29 @@ export function MachineButton({
     </g>
   )
 }
+
+/** Says why a machine runs no etcd, unless it is booting or paused. */
+export function findAbsence(name: string, { status }: Participant) {
+  if (status === 'etcd exited') return 'exited'
+  if (status !== 'off' && status !== 'no power') return undefined
+  const hasBooted = playback.value.boots[name]?.some((t) => t < currentFrame.value.t)
+  return hasBooted ? 'dead' : 'not-booted'
+}
+
+/** Defines the fill of a partition. */
+export const HatchPattern = () => (
+  <defs>
+    <pattern
+      id="hatch"
+      width="8"
+      height="8"
+      patternUnits="userSpaceOnUse"
+      patternTransform="rotate(45)"
+    >
+      <path class="hatch" d="M0 0V8" />
+    </pattern>
+  </defs>
+)
 
 /** Moves focus between machines with the arrow keys. */
 function moveFocusBetweenMachines(event: KeyboardEvent): void {

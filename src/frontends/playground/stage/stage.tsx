@@ -26,25 +26,30 @@ import {
 } from './layout.ts'
 import { shownMachines, viewpoint } from './machine-view.ts'
 import { Message } from './message.tsx'
+import { Picture } from './picture/picture.tsx'
 import { RaftStage } from './raft/raft-stage.tsx'
-import { stageView } from './raft/state.ts'
+import { pictureStep, stageView } from './raft/state.ts'
 import {
   type BlockedLink,
   describeFrame,
   findBlockedLinks,
   formatMachineNote,
+  HatchPattern,
   isolatedGroupsWithPreview,
   MachineButton,
   participantWithPreview,
 } from './stage-parts.tsx'
 
-/** Draws the current frame in the cluster view or the Raft view. */
+/** Draws the current frame as the picture of its step, or else in the cluster view or the Raft view. */
 export function Stage() {
   const [element, size] = useSize<HTMLDivElement>()
   const View = stageView.value === 'raft' ? RaftStage : ClusterStage
+  const step = pictureStep.value
   return (
     <div class="stage" ref={element}>
-      {size.value !== null && loadingScenario.value === null && <View {...size.value} />}
+      {size.value !== null &&
+        loadingScenario.value === null &&
+        (step ? <Picture {...size.value} step={step} /> : <View {...size.value} />)}
     </div>
   )
 }
@@ -93,17 +98,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
   const violation = isStill ? undefined : violations.value.at(-1)
   return (
     <svg width={width} height={height} role="group" aria-label={describeFrame(shown)}>
-      <defs>
-        <pattern
-          id="hatch"
-          width="8"
-          height="8"
-          patternUnits="userSpaceOnUse"
-          patternTransform="rotate(45)"
-        >
-          <path class="hatch" d="M0 0V8" />
-        </pattern>
-      </defs>
+      <HatchPattern />
       {layout.card !== null && (
         <RegistryCard
           card={layout.card}

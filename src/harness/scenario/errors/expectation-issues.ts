@@ -152,7 +152,7 @@ export const EXPECTATION_ISSUES = {
     hint: (d) =>
       d.name === 'invariant.violated'
         ? 'Violations are not events. Write `violated: NAME` instead of "event".'
-        : withSuggestion(d, `Use a kind such as ${d.known.slice(0, 6).join(', ')}.`),
+        : withSuggestion(d, `Use a kind such as ${listRelatedKinds(d).join(', ')}.`),
   }),
   SCENARIO_UNKNOWN_FIELD: defineIssue<UnknownName & { kind: string }>({
     message: (d) => `${d.kind} events have no field "${d.name}".`,
@@ -172,3 +172,9 @@ export const EXPECTATION_ISSUES = {
       'Use a string, a number, true, false, null, `{ contains: text }` or `{ matches: "^m[12]$" }`.',
   }),
 } as const
+
+/** Returns the kinds of event in the same group as an unknown one, such as `raft.`, or else the first few. */
+function listRelatedKinds({ name, known }: UnknownName): readonly string[] {
+  const related = known.filter((kind) => kind.split('.')[0] === name.split('.')[0])
+  return related.length > 0 ? related : known.slice(0, 6)
+}

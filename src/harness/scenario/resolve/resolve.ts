@@ -6,7 +6,8 @@
 // `ResolveContext` (`context.ts`). They record errors in it and continue with a placeholder value
 // instead of throwing, so that one pass reports every error.
 
-import type { NarrationClause, NarrationStep } from '../../../analysis/render/narration.ts'
+import type { NarrationClause, NarrationStep, WhatIf } from '../../../analysis/render/narration.ts'
+import type { PicturePart } from '../../../analysis/render/picture-parts.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
@@ -57,6 +58,7 @@ import {
   resolveDuration,
   resolveDurationRange,
   validateHostName,
+  validateMachineName,
   warnIfOtherRelease,
 } from './context.ts'
 import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './discovery.ts'
@@ -64,7 +66,7 @@ import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveEventPattern } from './patterns.ts'
 import { resolveProperties } from './properties.ts'
-import { resolveSteps } from './steps.ts'
+import { resolveStepActions, resolveSteps } from './steps.ts'
 import { resolveTrigger } from './triggers.ts'
 
 /** The date of the CoreOS discovery documents that the built-in scenarios follow. */
@@ -343,8 +345,10 @@ function resolveNarration(
   title: string,
 ): Scenario['narration'] {
   const steps = (shape.narration ?? []).map((written, index): NarrationStep => {
-    const { step, text, clauses, ask, choices, claims } = written
+    const { step, text, clauses, ask, choices, claims, show, 'what-ifs': whatIfs } = written
     const path = ['narration', index]
+    for (const [at, part] of (show ?? []).entries())
+      validatePart(context, [...path, 'show', at], part)
     const when = resolveNarratedEvent(context, [...path, 'when'], written.when)
     if (choices && (ask === undefined || choices.filter(({ correct }) => correct).length !== 1))
       context.errors.push(createIssue('SCENARIO_BAD_CHOICES', [...path, 'choices'], {}))
@@ -360,12 +364,44 @@ function resolveNarration(
         choices: choices.map((one) => ({ ...one, correct: one.correct === true })),
       }),
       ...(written.collapse && { collapse: true }),
-      ...(written.replication && { replication: true }),
+      ...(show && { show }),
+      ...(whatIfs && {
+        whatIfs: whatIfs.map((one, at) => resolveWhatIf(context, [...path, 'what-ifs', at], one)),
+      }),
       ...(claims && { claims }),
     }
   })
   const { source = '', description = '', takeaway = '' } = shape
   return { title, source, description, takeaway, steps }
+}
+
+function validatePart(context: NarrationContext, path: DocumentPath, part: PicturePart): void {
+  if (typeof part === 'string') return
+  for (const [at, name] of 'majority' in part ? part.majority.entries() : []) {
+    const namePath = [...path, 'majority', at]
+    validateMachineName(context, namePath, name)
+    if (isMachineRole(name))
+      context.errors.push(
+        createIssue('SCENARIO_ROLE_NOT_ALLOWED', namePath, { role: name, key: 'narration' }),
+      )
+  }
+  const known = context.known.invariants
+  if ('violation' in part && !known.includes(part.violation)) {
+    const data = { name: part.violation, known }
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_INVARIANT', [...path, 'violation'], data))
+  }
+}
+
+type WhatIfShape = NonNullable<NonNullable<ScenarioShape['narration']>[number]['what-ifs']>[number]
+
+/** The step stays as it is written, because the playground adds it to a run as it adds any other. */
+function resolveWhatIf(context: NarrationContext, path: DocumentPath, shape: WhatIfShape): WhatIf {
+  const { label, text, do: step } = shape
+  const at = formatDuration(resolveDuration(context, [...path, 'do', 'at'], step.at))
+  resolveStepActions(context, [...path, 'do'], step, 'what-if')
+  const when = { kind: '' }
+  const clauses = resolveClauses(context, [...path, 'clauses'], shape.clauses, { text, when })
+  return { label, do: { ...step, at }, text, clauses }
 }
 
 /** Accepts aliases but not roles, which cannot identify the machine of a past event. */

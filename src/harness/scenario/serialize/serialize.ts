@@ -122,7 +122,8 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
           clauses = [],
           claims = [],
           collapse,
-          replication,
+          show,
+          whatIfs = [],
         }) => ({
           step,
           ...(ask === undefined ? {} : { ask }),
@@ -134,7 +135,8 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
             clauses.map((clause) => ({ text: clause.text, when: { ...clause.when } })),
           ),
           ...(collapse ? { collapse } : {}),
-          ...(replication ? { replication } : {}),
+          // The parts and what-ifs of a scenario are still as a file writes them.
+          ...({ ...(show && { show }), ...unlessEmptyList('what-ifs', whatIfs) } as object),
           ...unlessEmptyList('claims', [...claims]),
         }),
       ),

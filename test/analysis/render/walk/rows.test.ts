@@ -121,7 +121,9 @@ test('generated captions describe a fault and its end without its ID', () => {
 longTest('draws each Raft message at its real time, so a commit follows an acknowledgement', () => {
   const rows = rowsOf({
     steps: [{ at: '12s', etcdctl: { run: 'put /a 1', to: 'leader', from: 'operator' } }],
-    narration: [{ step: 1, text: 'Write.', when: { kind: 'etcdctl.started' }, replication: true }],
+    narration: [
+      { step: 1, text: 'Write.', when: { kind: 'etcdctl.started' }, show: ['logs', 'appends'] },
+    ],
   })
   const verbs = rows.flatMap((row) => /: (append|ack|commits) /.exec(row)?.[1] ?? [])
 

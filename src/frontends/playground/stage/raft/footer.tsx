@@ -1,3 +1,4 @@
+import { findCommitState } from '../../../../analysis/render/playback/raft-logs.ts'
 import { banner, violations } from '../../state.ts'
 import type { RaftLayout } from './layout.ts'
 import { members } from './state.ts'
@@ -23,10 +24,24 @@ function Legend({ layout: { width, margin, isPhone, logX, charWidth } }: { layou
   const hasOverwritten = [...members.value.values()].some(
     ({ overwritten }) => overwritten.length > 0,
   )
+  const all = [...members.value.values()]
+  const hasUnknown = all.some(
+    (member) =>
+      findCommitState(member, member.commitIndex + 1, all) === 'not known to be committed',
+  )
   const cell = <rect class="cell" y="-10" width="16" height="12" rx="3" />
   const items = [
     { name: isPhone ? 'committed' : 'committed (colour: term)', look: 'term-2', symbol: cell },
     { name: 'uncommitted', look: 'uncommitted', symbol: cell },
+    ...(hasUnknown
+      ? [
+          {
+            name: 'not known to be committed',
+            look: 'not-known-to-be-committed term-2',
+            symbol: cell,
+          },
+        ]
+      : []),
     ...(hasOverwritten
       ? [
           {

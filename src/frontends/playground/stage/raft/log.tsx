@@ -1,4 +1,9 @@
-import { hasLog, type LogColumn } from '../../../../analysis/render/playback/raft-logs.ts'
+import {
+  entryAt,
+  findCommitState,
+  hasLog,
+  type LogColumn,
+} from '../../../../analysis/render/playback/raft-logs.ts'
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { RaftEntryView } from '../../../../sim/host/raft-view.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
@@ -15,6 +20,9 @@ interface ColumnProps {
 const GAP = 6
 /** The number of colours that terms cycle through. */
 const TERM_COLOURS = 4
+
+/** Returns the class that tints the entries of a term. */
+export const colourOf = (term: number): string => `term-${term % TERM_COLOURS}`
 
 interface HeaderProps extends ColumnProps {
   readonly y: number
@@ -63,9 +71,6 @@ interface LogProps extends ColumnProps {
   readonly showsMembers: boolean
 }
 
-const entryAt = (member: ObservedMember | undefined, index: number) =>
-  member?.log.find((item) => item.index <= index && index <= item.last)
-
 /**
  * Draws the newest entries of a member's log, with the member's indexes and member list below them.
  */
@@ -92,7 +97,7 @@ export function Log({ layout, name, columns, peers, showsMembers }: LogProps) {
               <Cell
                 layout={layout}
                 content={first === last ? describeEntry(index, entry) : describeBootstrap(index)}
-                isCommitted={index <= member.commitIndex}
+                state={first === last ? findCommitState(member, index, peers) : 'committed'}
                 isNew={
                   isCompared && entry?.term !== entryAt(before, index)?.term && entry !== undefined
                 }
@@ -137,7 +142,7 @@ function describeEntry(index: number, entry: RaftEntryView | undefined): CellCon
     value: label,
     detail: `term ${term}`,
     description: `Entry ${index}, term ${term}, ${command}`,
-    colour: `term-${term % TERM_COLOURS}`,
+    colour: colourOf(term),
   }
 }
 
@@ -146,29 +151,37 @@ const describeBootstrap = (last: number): CellContent => ({
   value: 'bootstrap',
   detail: last === 1 ? '1 entry' : `${last} entries`,
   description: `Entries 1 to ${last}, the initial members and the first leader's own entries`,
-  colour: 'term-0',
+  colour: '',
 })
 
 interface CellProps {
   readonly layout: RaftLayout
   readonly content: CellContent
-  readonly isCommitted: boolean
+  readonly state: ReturnType<typeof findCommitState>
   /** Whether the member appended the entry during the current step. */
   readonly isNew: boolean
 }
 
-function Cell({ layout: { cell, charWidth }, content, isCommitted, isNew }: CellProps) {
+function Cell({ layout: { cell, charWidth }, content, state, isNew }: CellProps) {
   const { kind, value, detail, description, colour } = content
   const [width, { height }] = [cell.width - GAP, cell]
-  const state = isCommitted ? 'committed' : 'uncommitted'
+  // A value is in a larger type than `charWidth` allows for, and is condensed to fit.
+  const text = truncate(value, width, charWidth)
+  const textLength = text.length * charWidth * 1.3 > width ? width - 8 : undefined
   const label = `${description}, ${state}`
   return (
-    <g class={`entry ${state} ${colour}`} role="img" aria-label={label}>
+    <g class={`entry ${state.replaceAll(' ', '-')} ${colour}`} role="img" aria-label={label}>
       <title>{label}</title>
       {isNew && <rect class="halo" y={-height / 2} width={width} height={height} rx="6" />}
       <rect class="cell" y={-height / 2} width={width} height={height} rx="6" />
-      <text class={`value ${kind}`} x={width / 2} y={height > 48 ? -4 : -2}>
-        {truncate(value, width, charWidth)}
+      <text
+        class={`value ${kind}`}
+        x={width / 2}
+        y={height > 48 ? -4 : -2}
+        textLength={textLength}
+        lengthAdjust="spacingAndGlyphs"
+      >
+        {text}
       </text>
       <text class="term" x={width / 2} y={height > 48 ? 17 : height > 36 ? 14 : 11}>
         {detail}

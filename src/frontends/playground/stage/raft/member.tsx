@@ -48,12 +48,12 @@ export function Member({ layout, name, ip }: MemberProps) {
         <tspan class="role">{truncate(actor.status, room, charWidth + 1)}</tspan>
         {isPhone && member !== undefined && (
           <tspan class="quiet" dx="6">
-            {[member.votes === 0 && term, formatVotes(name, member)].filter(Boolean).join(' · ')}
+            {[member.votes === 0 && term, formatVotes(member)].filter(Boolean).join(' · ')}
           </tspan>
         )}
       </text>
       {!isPhone &&
-        (member === undefined ? [note] : [term, formatVotes(name, member)])
+        (member === undefined ? [note] : [term, formatVotes(member)])
           .filter(Boolean)
           .map((line, at) => (
             <text key={line} class="start quiet tiny" x={x} y={y + 19 + at * 17}>
@@ -67,14 +67,10 @@ export function Member({ layout, name, ip }: MemberProps) {
   )
 }
 
-function formatVotes(name: string, member: ObservedMember): string {
-  const { role, term, votes, votedFor } = member
+function formatVotes(member: ObservedMember): string {
+  const { role, votes, votedFor } = member
   if (votes > 0) return `${formatCount(votes, 'vote')}, needs ${quorumOf(member)}`
-  if (role !== 'leader') return votedFor === '' ? '' : `voted ${votedFor}`
-  const voters = [...members.value.values()].filter(
-    (other) => other.term === term && other.votedFor === name,
-  )
-  return voters.length < quorumOf(member) ? '' : `won ${voters.length} votes`
+  return role === 'leader' || votedFor === '' ? '' : `voted ${votedFor}`
 }
 
 /** One dot for each voter, of which one is filled for each vote that has been granted. */
@@ -91,7 +87,13 @@ function VoteTally({ x, y, member }: { x: number; y: number; member: ObservedMem
 }
 
 /** A ring around the machine, which shrinks until the election timeout. */
-function ElectionTimer({ box, timer }: { box: number; timer: { from: number; to: number } }) {
+export function ElectionTimer({
+  box,
+  timer,
+}: {
+  box: number
+  timer: { from: number; to: number }
+}) {
   const left = Math.max(0, (timer.to - currentFrame.value.t) / (timer.to - timer.from))
   const [half, r] = [box / 2 + 7, 18]
   const side = 2 * (half - r)

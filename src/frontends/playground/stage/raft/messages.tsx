@@ -1,3 +1,4 @@
+import { labelMessage } from '../../../../analysis/render/playback/arrows.ts'
 import { isPeriodic } from '../../../../analysis/render/playback/raft-state.ts'
 import type { ObservedMessage } from '../../../../world/raft-history.ts'
 import { cursor, isPlaying, playback } from '../../state.ts'
@@ -79,26 +80,6 @@ function findOtherMessage({ rows, clientY, isPhone, groups }: RaftLayout): reado
   )
   if (typeof fromY !== 'number' || typeof toY !== 'number') return []
   return [{ ends: [fromY, toY], isResponse: request !== null, isLost, labels: label }]
-}
-
-function labelMessage(message: ObservedMessage): readonly string[] {
-  const { type, name, response, acknowledged, entries } = message
-  if (type === 'other') return [name.replace(/^Msg/, '')]
-  if (response === 'rejected') return [`${type} rejected`, type === 'append' ? 'reject' : 'no']
-  if (response !== null) {
-    // The response to an append of an old term acknowledges nothing, and only reports the term.
-    if (acknowledged === 0) return [`term ${message.fields.term}`]
-    if (acknowledged !== null) return [`ack ${acknowledged}`, 'ack']
-    return type === 'vote' || type === 'pre-vote'
-      ? [`${type} granted`, 'yes']
-      : [`${type} ack`, 'ack']
-  }
-  if (type === 'vote' || type === 'pre-vote') return [`request ${type}`, `${type}?`]
-  if (type !== 'append') return [type]
-  const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
-  if (first === undefined) return [`commit ${message.fields.commit}`, 'commit']
-  const range = first === last ? `${first}` : `${first}–${last}`
-  return [`append ${range}`, 'append']
 }
 
 function Line({ points, isLost }: { points: readonly Point[]; isLost: boolean }) {

@@ -18,17 +18,35 @@ const currentStep = computed(() => playback.value.stops[stepIndex.value])
  */
 export const hasRaftView = computed(() => playback.value.raft !== null)
 
-export const stageView = computed(() =>
-  hasRaftView.value ? (chosenView.value ?? currentStep.value?.view ?? 'cluster') : 'cluster',
+/** The current step, if the stage shows its own picture instead of a view of the whole state. */
+export const pictureStep = computed(() =>
+  chosenView.value === null && hasRaftView.value && currentStep.value?.show
+    ? currentStep.value
+    : null,
 )
 
+/** Null while the stage shows the picture of a step. */
+export const stageView = computed(() => {
+  if (pictureStep.value !== null) return null
+  return hasRaftView.value ? (chosenView.value ?? currentStep.value?.view ?? 'cluster') : 'cluster'
+})
+
 /**
- * Switches the stage to a view. Choosing the current step's default view clears the choice, so that
- * each step uses its default again.
+ * Switches the stage to a view. Choosing the current step's default view, or in a step with a picture
+ * the same view again, clears the choice, so that each step uses its default again.
  */
 export function chooseView(view: StageView): void {
-  if (hasRaftView.value) chosenView.value = view === currentStep.value?.view ? null : view
+  const { show, view: usual } = currentStep.value ?? {}
+  if (hasRaftView.value) chosenView.value = view === (show ? chosenView.value : usual) ? null : view
 }
+
+/** Switches to the other view, or from a step's picture through both views and back. */
+export const chooseNextView = (): void =>
+  chooseView(
+    stageView.value === 'raft' || (stageView.value === 'cluster' && currentStep.value?.show)
+      ? 'cluster'
+      : 'raft',
+  )
 
 /**
  * The frame before the current step. The Raft view compares the current frame with this one to
@@ -39,7 +57,7 @@ export const frameBeforeStep = computed(() => {
   return step === undefined || step.isCollapsed ? undefined : playback.value.frames[step.first - 1]
 })
 
-function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember> {
+export function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember> {
   const { raft } = playback.value
   if (raft === null || frame === undefined) return new Map()
   return new Map(

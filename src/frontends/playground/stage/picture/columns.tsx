@@ -1,0 +1,265 @@
+// The machines of a picture, each with the parts below it.
+
+import { formatLastEntry, hasPart, listParts } from '../../../../analysis/render/picture-parts.ts'
+import { entryAt, findCommitState, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
+import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { formatCount } from '../../../../base/text/format-count.ts'
+import { seconds } from '../../../../base/time.ts'
+import type { ObservedMember } from '../../../../world/raft-history.ts'
+import { currentRun, cursor, playback } from '../../state.ts'
+import { truncate } from '../raft/layout.ts'
+import { colourOf } from '../raft/log.tsx'
+import { ElectionTimer } from '../raft/member.tsx'
+import { membersBeforeStep } from '../raft/state.ts'
+import { findAbsence, MachineButton, participantWithPreview } from '../stage-parts.tsx'
+import { findLastEntry, readValue } from './content.ts'
+import { Arrow, CHAR, Lines, type PartProps, Pill, wrapLabel } from './exhibits.tsx'
+import { BOX, ENTRY, listAdjacent } from './layout.ts'
+
+interface ColumnProps extends PartProps {
+  readonly name: string
+}
+
+interface MemberProps extends ColumnProps {
+  readonly member: ObservedMember
+}
+
+const ABSENCES = { 'not-booted': 'not booted', dead: 'no power', exited: 'etcd exited' }
+
+export function Column(props: ColumnProps) {
+  const { name, layout, content } = props
+  const { top, xOf, isNarrow } = layout
+  const { show, members } = content
+  const actor = participantWithPreview(name)
+  if (actor === undefined) return null
+  const absence = findAbsence(name, actor)
+  const status = absence === undefined ? actor.status : ABSENCES[absence]
+  const member = members.get(name)
+  const running = actor.term === null ? undefined : member
+  const half = BOX / 2
+  const centre = { x: xOf(name), y: top.machines + half }
+  const lines = wrapLabel(layout, status, layout.cell).map((line) =>
+    truncate(line, layout.cell + 20, CHAR),
+  )
+  return (
+    <>
+      <MachineButton name={name} actor={actor} note={status} centre={centre}>
+        {running?.timer && hasPart(show, 'timers') && (
+          <ElectionTimer box={BOX} timer={running.timer} />
+        )}
+        <rect class="box" x={-half} y={-half} width={BOX} height={BOX} rx="20" />
+        {absence === 'dead' && <path class="cross" d="M-32 -32L32 32M32 -32L-32 32" />}
+        <text class="name" y="10">
+          {truncate(name, BOX, 16)}
+        </text>
+        <text class="role" y={top.status - centre.y + 27}>
+          <Lines lines={lines} x={0} />
+        </text>
+      </MachineButton>
+      <g transform={`translate(${centre.x} 0)`}>
+        {running?.timer && hasPart(show, 'timers') && (
+          <text class={isNarrow ? 'small' : ''} y={top.timers + 18}>
+            timeout in {(Math.max(0, running.timer.to - content.frame.t) / seconds(1)).toFixed(1)} s
+          </text>
+        )}
+        {running && hasPart(show, 'terms') && <text y={top.terms + 18}>term {actor.term}</text>}
+        {running && top.exits > top.votes && <Votes {...props} member={running} />}
+        {hasPart(show, 'exits') && <Exits {...props} />}
+        {running && hasPart(show, 'members') && <MemberList {...props} member={running} />}
+        {hasLog(member) && <Log {...props} member={member} />}
+        {running && hasPart(show, 'last-entries') && <LastEntryLabel {...props} member={running} />}
+      </g>
+    </>
+  )
+}
+
+/**
+ * A candidate and a leader have one dot for each voter. A leader won as soon as it had a quorum. The
+ * votes of a term are left out once a member asks for pre-votes for the next.
+ */
+function Votes({ layout: { top }, content, name, member }: MemberProps) {
+  const { state, status } = content.frame.actors[name] ?? {}
+  const isOver = Object.values(content.frame.actors).some(
+    (other) => other.status === 'pre-candidate' && (other.term ?? 0) >= member.term,
+  )
+  if (isOver && state !== 'candidate') return null
+  if (state !== 'leader' && state !== 'candidate')
+    return member.votedFor === '' ? null : (
+      <text y={top.votes + 18}>voted for {member.votedFor}</text>
+    )
+  const count = state === 'leader' ? quorumOf(member) : Math.max(1, member.votes)
+  const text = formatCount(count, status === 'pre-candidate' ? 'pre-vote' : 'vote')
+  return (
+    <>
+      <text y={top.votes + 18}>{state === 'leader' ? `won with ${text}` : text}</text>
+      {member.voters.map((voter, position) => (
+        <circle
+          key={voter}
+          class={position < count ? 'vote won' : 'vote'}
+          cx={(position - (member.voters.length - 1) / 2) * 24}
+          cy={top.votes + 38}
+          r="8"
+        />
+      ))}
+    </>
+  )
+}
+
+/** Counts the exits of etcd so far. Once it has been restarted, an arrow leads back to the machine. */
+function Exits({ layout, name }: ColumnProps) {
+  const { top, xOf } = layout
+  const hasExited = playback.value.frames
+    .slice(0, cursor.value + 1)
+    .map(({ actors }) => actors[name]?.status === ABSENCES.exited)
+  const count = hasExited.filter((isDown, at) => isDown && !hasExited[at - 1]).length
+  if (count === 0) return null
+  const isRestarted = count > 1 || !hasExited.at(-1)
+  const [low, y] = [top.machines - 6, top.machines - 52]
+  const loop = [
+    { x: 30, y: low },
+    { x: 30, y },
+    { x: -30, y },
+    { x: -30, y: low },
+  ]
+  return (
+    <>
+      <text class="fault" y={top.exits + 18}>
+        {formatCount(count, 'exit')}
+      </text>
+      {isRestarted && (
+        <g transform={`translate(${-xOf(name)} 0)`}>
+          <Arrow
+            points={loop.map((point) => ({ ...point, x: point.x + xOf(name) }))}
+            label={{ text: 'restarted', x: xOf(name), y: y - 6, layout }}
+          />
+        </g>
+      )}
+    </>
+  )
+}
+
+function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
+  const format = ({ voters, learners, commitIndex }: ObservedMember) =>
+    // A joining member does not know the others until it has committed entries.
+    commitIndex === 0 ? '' : [...voters.toSorted(), ...learners.map((one) => `(${one})`)].join(' ')
+  const [list, old] = [format(member), membersBeforeStep.value.get(name)]
+  if (list === '') return null
+  const fits = (text: string) => text.length * CHAR + 8 <= cell - 28
+  const text = fits(`members: ${list}`) ? `members: ${list}` : list
+  const width = Math.min(cell - 28, text.length * CHAR + 24)
+  const isNew = membersBeforeStep.value.size > 0 && list !== (old && format(old))
+  return (
+    <g class={isNew ? 'row new' : 'row'}>
+      <rect x={-width / 2} y={top.members + 2} width={width} height="38" rx="8" />
+      <text
+        class="members"
+        y={top.members + 27}
+        textLength={fits(text) ? undefined : width - 8}
+        lengthAdjust="spacingAndGlyphs"
+      >
+        {text}
+      </text>
+    </g>
+  )
+}
+
+/** Draws the newest entries from top to bottom, so that equal indexes are side by side. */
+function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
+  const width = Math.min(280, cell - 36)
+  const peers = [...content.members.values()]
+  const old = membersBeforeStep.value.get(name)
+  return (
+    <g class={member.isRunning ? 'log' : 'log stopped'} role="group" aria-label={`Log of ${name}`}>
+      {content.columns.map(({ first, last }, position) => {
+        const entry = entryAt(member, Math.min(last, member.lastIndex))
+        if (entry === undefined || first > member.lastIndex) return null
+        const isBootstrap = first < last
+        const state = isBootstrap ? 'committed' : findCommitState(member, first, peers)
+        const label = isBootstrap ? 'bootstrap' : entry.label
+        const isNew = content.before && entry.term !== entryAt(old, entry.index)?.term
+        const replaced = member.overwritten.findLast(({ index }) => index === first)
+        const isReplacedNow = replaced && entryAt(old, first)?.term === replaced.term
+        const box = { x: -width / 2, y: 3, width, height: ENTRY - 8, rx: 8 }
+        return (
+          <g
+            key={first}
+            class={`entry ${state.replaceAll(' ', '-')} ${isBootstrap ? '' : colourOf(entry.term)}`}
+            transform={`translate(0 ${top.logs + position * ENTRY})`}
+            role="img"
+            aria-label={`${label}, ${state}`}
+          >
+            {isNew && <rect class="halo" {...box} />}
+            <rect class="cell" {...box} />
+            <text y={state === 'committed' ? 33 : 24}>
+              {isReplacedNow && <tspan class="fault expired">{replaced.label}</tspan>}
+              <tspan class={isBootstrap ? 'quiet' : 'role'} dx={isReplacedNow ? 12 : 0}>
+                {truncate(label, width, 12)}
+                {state === 'committed' && !isBootstrap && ' ✓'}
+              </tspan>
+              {state !== 'committed' && (
+                <tspan class="small" x="0" dy="18">
+                  {width < 200 ? state.replace('known to be', 'known as') : state}
+                </tspan>
+              )}
+            </text>
+          </g>
+        )
+      })}
+    </g>
+  )
+}
+
+function LastEntryLabel({ layout: { top }, member }: MemberProps) {
+  const entry = findLastEntry(member)
+  return (
+    <text y={top['last-entries'] + 20}>
+      <tspan class="small quiet">last entry</tspan>
+      <tspan class="role" x="0" dy="24">
+        {entry && formatLastEntry(entry)}
+      </tspan>
+    </text>
+  )
+}
+
+/** Says why a voter has refused a candidate, if the reason is the candidate's log. */
+export function Comparison({ layout, content: { comparison, show } }: PartProps) {
+  if (!comparison?.text || !hasPart(show, 'last-entries')) return null
+  const x = (layout.xOf(comparison.from) + layout.xOf(comparison.to)) / 2
+  return <Pill layout={layout} text={comparison.text} x={x} y={layout.top['last-entries'] + 74} />
+}
+
+/** Draws the value of a key once for the members of a cluster that agree on it. */
+export function Values({ layout: { top, xOf }, content }: PartProps) {
+  const { show, clusters, members, machines } = content
+  const [{ value: key } = { value: undefined }] = listParts(show, 'value')
+  if (key === undefined) return null
+  const valueOn = (name: string) => {
+    const member = members.get(name)
+    return member?.isRunning ? readValue(currentRun.value, name, key, member) : undefined
+  }
+  const groups = clusters.flatMap((cluster) =>
+    [...new Set(cluster.map(valueOn))].flatMap((value) =>
+      value === undefined
+        ? []
+        : listAdjacent(
+            cluster.filter((name) => valueOn(name) === value),
+            machines,
+          ).map((run) => ({ value, run })),
+    ),
+  )
+  return (
+    <>
+      {groups.map(({ value, run }) => {
+        const x = (xOf(run[0] ?? '') + xOf(run.at(-1) ?? '')) / 2
+        return (
+          <text key={x} class="key-value" x={x} y={top.value + 22}>
+            <tspan class="code quiet">{key}</tspan>
+            <tspan class={value === '' ? 'large quiet' : 'large'} x={x} dy="46">
+              {value || 'not set'}
+            </tspan>
+          </text>
+        )
+      })}
+    </>
+  )
+}

@@ -1,0 +1,162 @@
+// Reads from a frame what the parts of a picture say about it.
+
+import {
+  describeStaleLog,
+  hasPart,
+  type LastEntry,
+  listParts,
+  type PicturePart,
+  selectConfigLines,
+} from '../../../../analysis/render/picture-parts.ts'
+import { listArrows } from '../../../../analysis/render/playback/arrows.ts'
+import type { Frame } from '../../../../analysis/render/playback/frames.ts'
+import { findIsolatedGroups } from '../../../../analysis/render/playback/partitions.ts'
+import {
+  chooseColumns,
+  entryAt,
+  groupByCluster,
+  hasLog,
+} from '../../../../analysis/render/playback/raft-logs.ts'
+import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
+import { NO_OP_ENTRY } from '../../../../sim/host/raft-view.ts'
+import type { ObservedMember } from '../../../../world/raft-history.ts'
+import type { PlaygroundRun } from '../../play.ts'
+import { membersIn } from '../raft/state.ts'
+import { findBlockedLinks } from '../stage-parts.tsx'
+import { stackArrows } from './layout.ts'
+
+export type Content = ReturnType<typeof readContent>
+
+/** The number of entries of a log that a picture has. */
+const MAX_ENTRIES = 3
+
+/** @param cursor The index of `frame`. */
+export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: number, frame: Frame) {
+  const { playback, documents } = run
+  const show = step.show ?? []
+  const machines = run.machines.map(({ name }) => name)
+  const members = membersIn(frame)
+  const before = playback.frames[step.first - 1]
+  const changes = playback.raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
+  const clusters = groupByCluster(machines, members, changes)
+    .map((group) => group.machines.filter((name) => hasLog(members.get(name))))
+    .filter(({ length }) => length > 0)
+  const twoWay = frame.partitions.filter(({ isOneWay }) => !isOneWay)
+  const cut = { ...frame, isolatedGroups: findIsolatedGroups(twoWay, frame.actors) }
+  const blocked = findBlockedLinks(cut, machines).map(({ from, to }) => ({
+    from,
+    to,
+    label: 'packets dropped',
+    isLost: true,
+    isRefusal: false,
+  }))
+  const arrows = stackArrows([...listArrows(playback, step, cursor), ...blocked], machines)
+  const refusal = arrows.find(({ isRefusal }) => isRefusal)
+  const [voter, candidate] = [refusal?.from, refusal?.to].map((name) =>
+    findLastEntry(members.get(name ?? '')),
+  )
+  const userData = documents.find((one) => one.machines.length > 0)
+  return {
+    show,
+    frame,
+    cut,
+    before,
+    machines,
+    members,
+    clusters,
+    arrows,
+    banner: findBanner(run, show, frame),
+    config: { lines: selectConfigLines(show, userData?.text ?? ''), users: userData?.machines },
+    requests: hasPart(show, 'requests') ? listRequests(run, frame, before) : [],
+    columns: hasPart(show, 'logs') ? listColumns([...members.values()]) : [],
+    comparison: refusal && {
+      ...refusal,
+      text: voter && candidate && describeStaleLog(candidate, voter),
+    },
+    outlines: listOutlines(show, clusters, members),
+  }
+}
+
+export function findLastEntry(member: ObservedMember | undefined): LastEntry | undefined {
+  const { term } = entryAt(member, member?.lastIndex ?? 0) ?? {}
+  return member && term !== undefined ? { term, index: member.lastIndex } : undefined
+}
+
+function findBanner({ playback }: PlaygroundRun, show: readonly PicturePart[], { seq }: Frame) {
+  const named = listParts(show, 'violation').map(({ violation }) => violation)
+  const violation = playback.violations.find(
+    (one) => one.seq <= seq && named.includes(one.invariant),
+  )
+  const bug = playback.bugs.findLast((one) => one.seq <= seq && hasPart(show, 'bug'))
+  if (violation !== undefined) return { look: 'violation', text: violation.short }
+  return bug && { look: 'bug', text: `injected bug: ${bug.name}` }
+}
+
+/** Returns the requests that have begun or ended during the step, the latest one for each machine. */
+function listRequests({ playback }: PlaygroundRun, { seq }: Frame, before: Frame | undefined) {
+  const current = (playback.raft?.operations ?? []).flatMap(({ request, via, states }) => {
+    const state = states.findLast((one) => one.seq <= seq)
+    return state !== undefined && state.seq > (before?.seq ?? 0) ? { request, via, state } : []
+  })
+  return [...new Map(current.map((one) => [one.via, one])).values()]
+}
+
+/** Leaves out the entries that etcd appends for itself, apart from a leader's first, and the bootstrap of a short log. */
+function listColumns(members: readonly ObservedMember[]) {
+  const isTaught = (index: number) =>
+    members.some((member) => {
+      const { kind, label } = entryAt(member, index) ?? {}
+      return kind === 'data' || kind === 'config' || label === NO_OP_ENTRY.label
+    })
+  const [bootstrap, ...others] = chooseColumns(members, Infinity).filter(
+    ({ first }) => first === 1 || isTaught(first),
+  )
+  return others.length > 1 || !bootstrap ? others.slice(-MAX_ENTRIES) : [bootstrap, ...others]
+}
+
+interface Outline {
+  readonly machines: readonly string[]
+  readonly label: string
+  /** Outlines of different layers may overlap. */
+  readonly layer: number
+  readonly look: 'cluster' | 'split' | 'majority'
+}
+
+function listOutlines(
+  show: readonly PicturePart[],
+  clusters: readonly (readonly string[])[],
+  members: ReadonlyMap<string, ObservedMember>,
+): readonly Outline[] {
+  const look = clusters.length > 1 ? 'split' : 'cluster'
+  const ofClusters = clusters.flatMap((machines, position): Outline | [] => {
+    const name = clusters.length > 1 ? `cluster ${position + 1}` : 'cluster'
+    const [newest] = machines
+      .flatMap((machine) => members.get(machine) ?? [])
+      .sort((a, b) => b.commitIndex - a.commitIndex)
+    if (!hasPart(show, 'members') || newest === undefined)
+      return hasPart(show, 'clusters') ? { machines, label: name, layer: 0, look } : []
+    const label = `${name}: quorum ${quorumOf(newest)} of ${newest.voters.length}`
+    return { machines: [...newest.voters, ...newest.learners], label, layer: 0, look }
+  })
+  const majorities = listParts(show, 'majority').map(
+    ({ majority: machines, label }, layer): Outline => ({
+      machines,
+      label,
+      layer,
+      look: 'majority',
+    }),
+  )
+  return [...ofClusters, ...majorities]
+}
+
+/** Returns the value that a member's last committed put of a key has written. Empty if there is none. */
+export function readValue(run: PlaygroundRun, machine: string, key: string, now: ObservedMember) {
+  const states = run.playback.raft?.members[machine] ?? []
+  const { command = '' } =
+    states
+      .slice(0, states.indexOf(now) + 1)
+      .flatMap(({ log, commitIndex }) => log.filter(({ index }) => index <= commitIndex))
+      .findLast((entry) => entry.kind === 'data' && entry.command.split(' ')[1] === key) ?? {}
+  return command.split(' ').slice(2).join(' ')
+}

@@ -1,0 +1,134 @@
+// The picture of a paragraph that says what it shows: a row of machines, and only those parts.
+//
+// `content.ts` reads the parts from the frame, and `layout.ts` places them. `exhibits.tsx` draws what is
+// above the machines, and `columns.tsx` each machine with what is below it.
+
+import { hasPart, listParts } from '../../../../analysis/render/picture-parts.ts'
+import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
+import type { Size } from '../../size.ts'
+import { currentFrame, currentRun, cursor, isPlaying } from '../../state.ts'
+import { describeFrame, HatchPattern, isolatedGroupsWithPreview } from '../stage-parts.tsx'
+import { Column, Comparison, Values } from './columns.tsx'
+import { type Content, readContent } from './content.ts'
+import { Arrows, Config, LINE, Lines, Registry, Requests, wrapLabel } from './exhibits.tsx'
+import {
+  type BandHeights,
+  BOX,
+  ENTRY,
+  LEVEL,
+  layoutPicture,
+  listAdjacent,
+  type PictureLayout,
+} from './layout.ts'
+
+export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep }) {
+  const run = currentRun.value
+  const content = readContent(run, step, cursor.value, currentFrame.value)
+  const { show, machines, banner, frame } = content
+  // The step's last frame has room too, so that the picture stays in place while the step plays.
+  const last = readContent(run, step, step.last, run.playback.frames[step.last] ?? frame)
+  const minCell = hasPart(show, 'logs', 'last-entries', 'votes') ? 196 : 128
+  const heights = [measure(content), measure(last)]
+  const wide = layoutPicture(size, machines, minCell, ...heights)
+  const twoLines = { status: 62, outlines: content.outlines.length > 0 && 62 }
+  const layout = wide.isNarrow ? layoutPicture(size, machines, minCell, ...heights, twoLines) : wide
+  const props = { layout, content }
+  return (
+    <svg
+      class={isPlaying.value ? 'picture plays' : 'picture'}
+      {...size}
+      viewBox={`0 0 ${layout.width} ${layout.height}`}
+      role="group"
+      aria-label={describeFrame(frame)}
+    >
+      <HatchPattern />
+      {banner && (
+        <g class={banner.look}>
+          <text class="fault" x={layout.width / 2} y={layout.top.banner + 24}>
+            {banner.text}
+          </text>
+        </g>
+      )}
+      <Outlines {...props} />
+      {content.config.lines.length > 0 && <Config {...props} />}
+      {hasPart(show, 'registry') && <Registry {...props} />}
+      <Requests {...props} />
+      {machines.map((name) => (
+        <Column key={name} name={name} {...props} />
+      ))}
+      <Arrows {...props} />
+      <Comparison {...props} />
+      <Values {...props} />
+    </svg>
+  )
+}
+
+function measure(content: Content): BandHeights {
+  const { show, arrows, config, columns, outlines, cut } = content
+  const levels = Math.max(0, ...arrows.map(({ level }) => level + 1))
+  const hasCard = config.lines.length > 0 || hasPart(show, 'registry')
+  return {
+    banner: content.banner !== undefined && 44,
+    config: config.lines.length > 0 && 52 + 30 * config.lines.length,
+    registry: hasPart(show, 'registry') && (hasPart(show, 'ttls') ? 118 : 96),
+    requests: content.requests.length > 0 && 80,
+    arrows:
+      Math.max(hasCard ? 2 : 0, levels) * LEVEL + (hasPart(show, 'exits') && !hasCard ? 64 : 32),
+    machines: BOX + (hasPart(show, 'timers') ? 8 : 0),
+    status: 38,
+    timers: hasPart(show, 'timers') && 28,
+    terms: hasPart(show, 'terms') && 28,
+    votes: hasPart(show, 'votes') && !hasPart(show, 'last-entries') && 54,
+    exits: hasPart(show, 'exits') && 30,
+    members: hasPart(show, 'members') && 48,
+    logs: columns.length * ENTRY,
+    'last-entries': hasPart(show, 'last-entries') && (content.comparison ? 96 : 54),
+    value: listParts(show, 'value').length > 0 && 84,
+    outlines: outlines.length > 0 && 40,
+    partitions: cut.isolatedGroups.length > 0 && 34,
+  }
+}
+
+/** Draws the partitions, and the outlines of clusters and majorities. */
+function Outlines({ layout, content }: { layout: PictureLayout; content: Content }) {
+  const { xOf, cell, top, bottom } = layout
+  const partitions = isolatedGroupsWithPreview(content.cut).map(
+    (machines) => ({ machines, label: 'partitioned', layer: 1, look: 'partition' }) as const,
+  )
+  return (
+    <>
+      {[...partitions, ...content.outlines].flatMap(({ machines, label, layer, look }) =>
+        listAdjacent(machines, content.machines).map((run, position) => {
+          const reach = Math.min(cell / 2 - 9, 180) + 6 * layer
+          const [left, right] = [xOf(run[0] ?? '') - reach, xOf(run.at(-1) ?? '') + reach]
+          const y = top.machines - 14 - 6 * layer
+          // A majority has its label under the machine that it does not share.
+          const x = look === 'majority' ? xOf(run.at(-layer) ?? '') : (left + right) / 2
+          const end = look === 'partition' ? bottom : top.partitions
+          const lines = wrapLabel(layout, label, look === 'majority' ? cell : right - left)
+          return (
+            <g key={`${label} ${run}`} class={`outline layer-${layer}`}>
+              <rect
+                class={look}
+                x={left}
+                y={y}
+                width={right - left}
+                height={end - y - 6 + 6 * layer}
+                rx="22"
+              />
+              {position === 0 && (
+                <text
+                  class={look === 'split' ? 'fault' : 'role'}
+                  x={x}
+                  y={end - (look === 'partition' ? 12 : 18) - LINE * (lines.length - 1)}
+                >
+                  <Lines lines={lines} x={x} />
+                </text>
+              )}
+            </g>
+          )
+        }),
+      )}
+    </>
+  )
+}
