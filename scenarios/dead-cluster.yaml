@@ -1,5 +1,5 @@
 title: Reusing the discovery URL of a dead cluster
-description: A cluster is gone, and its discovery URL lists no peer addresses. It looks fresh. Can it be reused?
+description: A week after this cluster dies, its discovery URL will list no peer addresses, and look fresh. Can it be reused?
 source: CoreOS cluster discovery, "Existing Clusters"
 etcd-version: "0.4"
 seed: "1"

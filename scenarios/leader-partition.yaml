@@ -91,10 +91,10 @@ narration:
   - step: 7
     ask: The partition is about to heal. What will become of bob?
     choices:
-      - text: Committed before carol
+      - text: Committed
         why: $new has already committed other entries at that position.
-      - text: Committed after carol
-        why: An entry never moves, and $old does not send it to the new leader.
+      - text: Left uncommitted
+        why: The log of $old must match that of its leader before it can grow.
       - text: Discarded
         correct: true
         why: $new has never received bob, and has committed another entry in its place.
@@ -104,7 +104,7 @@ narration:
     clauses:
       - { text: The partition heals }
   - step: 8
-    text: $old follows the new leader, which has another entry at the position (index) of bob. So $old discards bob, and starts to copy the leader's entries.
+    text: $old follows the new leader, which has another entry at the index of bob. So $old discards bob, and starts to copy the leader's entries.
     when: { kind: raft.became-follower, machine: old }
     show: [logs]
     clauses:

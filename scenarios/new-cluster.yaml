@@ -101,7 +101,7 @@ narration:
         correct: true
         why: Only the leader adds members, but every follower knows who leads.
       - text: "No"
-        why: Only the leader adds members, but a follower sends the request on to it.
+        why: Only the leader adds members, but a follower tells m3 which member that is.
     text: m3 tries one address. Either works, because a follower redirects it to the leader. m1 adds m3.
     when: { kind: http.requested, machine: m3, path: /join }
     show: [registry, peers, members]

@@ -92,12 +92,12 @@ narration:
   - step: 8
     ask: Which value will /owner have once the network is repaired?
     choices:
-      - text: That of the larger cluster
+      - text: The larger cluster's
         why: The second cluster does not list the members of the first, so it is no minority.
-      - text: Each keeps its own
+      - text: Each cluster's own
         correct: true
         why: Neither cluster lists the members of the other, so they never compare their data.
-      - text: That of the later write
+      - text: The later write's
         why: Only a leader puts writes in order, and these had two different leaders.
     text: The partition heals, but the clusters stay separate. /owner has two values.
     when: { kind: action.applied, action.kind: heal }

@@ -11,7 +11,7 @@ steps:
   - { at: 10s, crash: m3 }
   - { at: 11s, etcdctl: { run: put /owner alice, to: m1, from: operator }, as: write }
   - { at: 13s, crash: m1 }
-  - { at: 13s, when: { kind: raft.became-pre-candidate, machine: m2 }, boot: { machine: m3, flags: [--election-timeout=1000] } }
+  - { at: 13s, when: { kind: raft.became-pre-candidate }, boot: { machine: m3, flags: [--election-timeout=1000] } }
   - { at: 36s, etcdctl: { run: get /owner, to: m3, from: operator }, as: read }
 expect:
   - { at: 12s, response: write, output: OK }

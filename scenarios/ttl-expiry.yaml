@@ -33,13 +33,13 @@ narration:
           - { text: follows again, when: { kind: raft.became-follower, machine: m3 } }
           - { text: refreshes its address, when: { kind: discovery.heartbeat-sent, machine: m3 } }
   - step: 3
-    ask: The leader will remove m3 from the member list. Will its address stay registered?
+    ask: The leader will remove m3 from the member list. Will it delete m3's address too?
     choices:
       - text: "Yes"
+        why: A member writes only its own address in the registry.
+      - text: "No"
         correct: true
         why: The member list is in the cluster, and the registry in another service. Nothing connects them.
-      - text: "No"
-        why: No member deletes the address of another from the registry.
     text: After half an hour, the leader removes m3 from the member list, as only etcd 0.4 does. Its address stays registered.
     when: { kind: member.removed, machine: m1 }
     show: [registry, members]

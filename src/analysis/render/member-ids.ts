@@ -1,7 +1,12 @@
+import { isLoopbackAddress } from '../../base/address.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 
 /** The kinds of event that say which machine has a member ID. */
 export const ID_KINDS: ReadonlySet<string> = new Set(['raft.became-follower', 'member.added'])
+
+/** Returns the machine of the peer in an event, or '' if it is unknown. A loopback URL leads to whoever reads it. */
+export const findPeerMachine = (event: { peerMachine: string; peerUrl?: string }): string =>
+  isLoopbackAddress(event.peerUrl ?? '') ? '' : event.peerMachine
 
 /**
  * Returns a function that adds the machine's name after each member ID in a text. gRPC messages
@@ -13,7 +18,7 @@ export function createIdNamer(records: Iterable<TraceRecord>): (text: string) =>
     if (!ID_KINDS.has(event.kind)) continue
     const [id, owner] =
       event.kind === 'member.added'
-        ? [event.peerId, event.peerMachine]
+        ? [event.peerId, findPeerMachine(event)]
         : ['memberId' in event ? event.memberId : '', machine]
     if (!owner || !/^[\da-f]+$/.test(id)) continue
     for (const form of [id, String(BigInt(`0x${id}`))])

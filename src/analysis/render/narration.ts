@@ -200,7 +200,10 @@ function replaceAliases(
   })
   const replacePart = (part: PicturePart): PicturePart =>
     typeof part === 'object' && 'majority' in part
-      ? { ...part, majority: part.majority.flatMap((name) => aliases.get(name) ?? name) }
+      ? {
+          majority: part.majority.flatMap((name) => aliases.get(name) ?? name),
+          label: replaceIn(part.label),
+        }
       : part
   return steps.map((step) => ({
     ...step,

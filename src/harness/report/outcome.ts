@@ -185,11 +185,14 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
     ...(hasStores ? [...new Set(keys)].sort() : [])
       .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
       .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
-    ...compare(
-      'At the end, the member list has ',
-      ({ listed }) => formatNameList(listed) || 'nobody',
-      'it has ',
-    ),
+    // Each of several clusters has its own member list.
+    ...(Math.max(countLeaders(original), countLeaders(outcome)) > 1
+      ? []
+      : compare(
+          'At the end, the member list has ',
+          ({ listed }) => formatNameList(listed) || 'nobody',
+          'it has ',
+        )),
     ...compare('At the end, ', formatClusters),
     ...describeOwnExits(outcome, original, 'exited'),
     ...describeOwnExits(original, outcome, 'did not exit'),
@@ -200,6 +203,9 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
     }),
   ]
 }
+
+export const countLeaders = ({ clusters }: RunOutcome): number =>
+  clusters.filter(({ leader }) => leader !== null).length
 
 /** That the trace can rule out a commit in only one of the runs is no difference. */
 const isAlike = (a: RequestSummary, b: RequestSummary): boolean =>
@@ -263,11 +269,16 @@ const formatSeconds = (us: Micros): string =>
 
 function formatOutages(outcome: RunOutcome, lacks: Outage['lacks']): string {
   const sum = sumOutages(outcome, lacks)
-  if (lacks === 'quorum')
-    return sum === 0 ? 'always had a quorum' : `had no quorum for ${formatSeconds(sum)}`
+  const last = outcome.outages.at(-1)
+  // The length of an outage that lasts depends on when the run ends.
+  const length =
+    last?.lacks === lacks && last.until === null
+      ? `from ${formatSeconds(last.from)} on`
+      : `for ${formatSeconds(sum)}`
+  if (lacks === 'quorum') return sum === 0 ? 'always had a quorum' : `had no quorum ${length}`
   return sum === 0
     ? 'had a leader whenever it had a quorum'
-    : `had a quorum but no leader for ${formatSeconds(sum)}`
+    : `had a quorum but no leader ${length}`
 }
 
 const formatClusters = ({ clusters }: RunOutcome): string =>
@@ -277,4 +288,4 @@ const formatClusters = ({ clusters }: RunOutcome): string =>
       if (leader === null) return `${others} ${members.length > 1 ? 'have' : 'has'} no leader`
       return others === '' ? `${leader} leads alone` : `${leader} leads ${others}`
     })
-    .join(', and ') || 'no member is running'
+    .join(', and ') || 'no cluster is running'

@@ -5,6 +5,7 @@ import {
   formatExitStatus,
   formatMemberChangeEnd,
 } from '../../analysis/render/format-event.ts'
+import { findPeerMachine } from '../../analysis/render/member-ids.ts'
 import { formatTerm } from '../../base/term.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { REMOVED_ERROR, summarizeLogLine } from '../../base/text/log-line.ts'
@@ -266,8 +267,10 @@ function formatKeys(keys: readonly string[]): string {
   return `the key${keys.length === 1 ? '' : 's'} ${keys.slice(0, MAX_KEYS).join(', ')}${more}`
 }
 
-const formatPeer = ({ peerId, peerMachine }: { peerId: string; peerMachine: string }): string =>
-  `member ${shortId(peerId)}${peerMachine === '' ? '' : ` (${peerMachine})`}`
+function formatPeer(event: { peerId: string; peerMachine: string; peerUrl?: string }): string {
+  const machine = findPeerMachine(event)
+  return `member ${shortId(event.peerId)}${machine === '' ? '' : ` (${machine})`}`
+}
 
 function describeOther(event: TraceEvent): Description | undefined {
   const membership = (text: string) => ({ topic: 'membership', text }) as const

@@ -10,7 +10,7 @@ import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { rewind } from '../engine/rewind.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { describeDifference, type RunOutcome, readOutcome } from './outcome.ts'
+import { countLeaders, describeDifference, type RunOutcome, readOutcome } from './outcome.ts'
 
 /** Each obstacle costs a repetition of the run up to its request. */
 const MAX_OBSTACLES = 4
@@ -57,9 +57,6 @@ function describeOtherRequests(original: RunOutcome, { requests }: RunOutcome): 
       : `${capitalize(subject)} went to ${other} instead of ${via}, because the scenario chooses that machine by its role.`
   })
 }
-
-const countLeaders = ({ clusters }: RunOutcome): number =>
-  clusters.filter(({ leader }) => leader !== null).length
 
 function formatRegistry(simulation: Simulation): string {
   const hosts = simulation.registry()?.entries.map(({ url }) => hostOf(url))

@@ -153,6 +153,7 @@ describe('run', () => {
       `    Source:   ${path}:6:10`,
       '       6 | expect: [{ by: 3s, leader: m1 }]',
       expect.stringMatching(/^ {2}At 3\.000s, no machine /),
+      '  Troubleshooting: docs/troubleshooting/README.md#etcd-never-starts-after-a-boot',
       `  Reproduce: etcdsim run '${path}' --seed 7`,
       '',
     ])
@@ -390,7 +391,7 @@ test('prints the walkthrough title before running the scenario', async () => {
     columns: undefined,
   })
 
-  expect(written[0]).toMatch(/^Three machines bootstrap a cluster [^│]* 7 steps\n[^│]*\n$/)
+  expect(written[0]).toMatch(/^Three machines bootstrap a cluster [^│]* 9 steps\n[^│]*\n$/)
   expect(written.join('')).toMatch(/ try next {5}lesson 2 of \d+: npm start -- walk stale-token\n/)
 })
 

@@ -28,6 +28,7 @@ describe('reporters', () => {
         source: "   5 | duration: 5s\\n   6 | expect: [{ by: 3s, leader: m1 }]\\n     |          ^"
         details:
           - "At 3.000s, no machine runs a member."
+          - "Troubleshooting: docs/troubleshooting/README.md#etcd-never-starts-after-a-boot"
         fingerprint: "HASH"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
@@ -78,6 +79,7 @@ describe('reporters', () => {
         Source:   bad.yaml:6:10
            6 | expect: [{ by: 3s, leader: m1 }]
       At 3.000s, no machine runs a member.
+      Troubleshooting: docs/troubleshooting/README.md#etcd-never-starts-after-a-boot
       Reproduce: etcdsim run bad.yaml --seed 1</failure>
           </testcase>
         </testsuite>
@@ -97,8 +99,9 @@ describe('reporters', () => {
           Source:   bad.yaml:6:10
              6 | expect: [{ by: 3s, leader: m1 }]
         At 3.000s, no machine runs a member.
+        Troubleshooting: docs/troubleshooting/README.md#etcd-never-starts-after-a-boot
         Reproduce: etcdsim run bad.yaml --seed 1
-      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::No etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AAt 3.000s, no machine runs a member.%0AReproduce: etcdsim run bad.yaml --seed 1
+      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::No etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AAt 3.000s, no machine runs a member.%0ATroubleshooting: docs/troubleshooting/README.md#etcd-never-starts-after-a-boot%0AReproduce: etcdsim run bad.yaml --seed 1
       "
     `)
   })

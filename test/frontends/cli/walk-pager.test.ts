@@ -43,20 +43,20 @@ test('Enter shows the next step and q quits', async () => {
   expect(screens).toHaveLength(3)
   expect(screens[2]).toMatchInlineSnapshot(`
     "Three machines bootstrap a cluster through a discovery URL
-    etcd 0.4 · seed 1 · 7 steps
+    etcd 0.4 · seed 1 · 9 steps
              discovery         m1 .1           m2 .2           m3 .3
-     1  Three machines boot with the same settings file (cloud-config). It lists no
-        members, only a discovery URL with a unique token.
-       0.000s    │               ┊ power on      ┊               ┊
-     2  m1 starts first, and registers its peer address at that URL. The other
-        members (its peers) can reach it at this address.
+        (its peers) can reach it there.
        1.032s    │               ● up            ┊               ┊
        1.033s    │◀─── PUT .1 ───│               ┊               ┊
        1.036s    │─ registered ─▶│               ┊               ┊
-     3  Only one machine per token can create the _state key, and m1 succeeds.
+     3  No _state key exists yet, so m1 creates it, bootstraps the cluster and
+        becomes its leader, which puts all changes in order.
        1.036s    │◀─ PUT _state ─│               ┊               ┊
        1.039s    │─── created ──▶│               ┊               ┊
-    -- step 3 of 7: m1 initialized, m2 off, m3 off --
+       1.039s    │               ● bootstraps cluster            ┊
+       1.041s    │               ◆ LEADER        ┊               ┊
+       1.041s    │               · members m1; quorum 1          ┊
+    -- step 3 of 9: m1 leader, m2 off, m3 off --
     Enter next step  b back  j/k one line  o all lines  i machines  q quit"
   `)
 })
@@ -64,15 +64,15 @@ test('Enter shows the next step and q quits', async () => {
 test('without arguments, etcdsim pauses in a terminal', async () => {
   const [screen] = splitScreens(await walkWithKeys(undefined, 'q'))
 
-  expect(screen).toContain('-- step 1 of 7')
+  expect(screen).toContain('-- step 1 of 9')
 })
 
 test('a number answers a question, and shows why that is right or wrong', async () => {
   const screens = splitScreens(await walkWithKeys('first-election', ...'\r\r\r12q'))
 
   expect(screens[3]).not.toMatch(/Right|Wrong/)
-  expect(screens[4]).toContain('[1]: Wrong. Then every member could elect itself')
-  expect(screens[5]).toContain('[2]: Right. No other candidate')
+  expect(screens[4]).toContain('[1]: ✗ Wrong. Then every member could elect itself')
+  expect(screens[5]).toContain('[2]: ✓ Right. No other candidate')
 })
 
 longTest('--without gives a lesson captions and an answer, and no verdict', async () => {
@@ -96,18 +96,18 @@ test('i shows the state of each machine at the current step', async () => {
   expect(screens[4]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
       "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
-      "   m2 10.10.10.2  off, boot 0, no processes",
+      "   m2 10.10.10.2  on, boot 1, running init, etcd, fleetd; joining, last index 0,",
       "   m3 10.10.10.3  off, boot 0, no processes",
-      "-- step 3 of 7 --",
+      "-- step 4 of 9 --",
       "Enter next step  b back  j/k one line  o all lines  i machines  q quit",
     ]
   `)
   expect(screens[5]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
-      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; still starting, last i",
+      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
       "   m2 10.10.10.2  off, boot 0, no processes",
       "   m3 10.10.10.3  off, boot 0, no processes",
-      "-- step 3 of 7 --",
+      "-- step 3 of 9 --",
       "Enter next step  b back  j/k one line  o all lines  i machines  q quit",
     ]
   `)

@@ -101,7 +101,7 @@ longTest('keeps the frames before a fault and generates captions after it', () =
 
   expect(upTo(after)).toEqual(upTo(before))
   expect(
-    after.stops.filter(({ step }) => step === 7 || step === 8).map(({ text }) => text),
+    after.stops.filter(({ step }) => step === 10 || step === 11).map(({ text }) => text),
   ).toEqual(['m1 loses power.', 'm3 requests votes, wins a quorum and becomes leader.'])
 })
 

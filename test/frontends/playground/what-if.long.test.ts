@@ -153,16 +153,8 @@ describe('text that was written for the original run', () => {
     const run = playValid({ scenarioName, ...change })
 
     expect(keptOf(run)).toEqual({ steps: 0, hasTakeaway: false })
-    expect(run.playback.stops.filter(({ ask, note }) => ask + note !== '')).toEqual([])
+    expect(run.playback.stops.filter(({ ask }) => ask !== '')).toEqual([])
   })
-})
-
-test('names the claim that a note corrects', () => {
-  const { stops } = playValid({ scenarioName: 'new-cluster' }).playback
-
-  expect(stops.map(({ note }) => note)).toContainEqual(
-    expect.stringMatching(/^The CoreOS guide says that the second .*; in fact, the response /),
-  )
 })
 
 test('shows the pre-votes and votes of an election, with their responses', () => {

@@ -27,7 +27,7 @@ duration: 20s
       'The write of "a": 1 at 8s was not committed, and its client got only an error (timeout). In the original run, it succeeded.',
       'At the end, the key a is missing on m1. In the original run, a is "1" on m1 to m3.',
       'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
-      'The cluster had no quorum for 13s. In the original run, it always had a quorum.',
+      'The cluster had no quorum from 7s on. In the original run, it always had a quorum.',
     ])
   })
 

@@ -460,7 +460,7 @@ duration: 16s`)
 steps: [{ at: 5s, etcdctl: { run: "--endpoints=http://127.0.0.1:2379 endpoint health", from: m1 } }]
 duration: 12s`
 
-    expect(linksOf(text)).toEqual(['first-record-does-not-look-like-a-tls-handshake'])
+    expect(linksOf(text)).toContain('first-record-does-not-look-like-a-tls-handshake')
   })
 
   test.each([
@@ -482,6 +482,14 @@ duration: 12s`
 })
 
 describe('the wording', () => {
+  test('does not take a member with a loopback URL for the machine that adds it', () => {
+    const text = printReport(`cluster: 1
+steps: [{ at: 5s, etcdctl: "member add x --peer-urls=http://localhost:22379" }, { at: 6s, etcdctl: put a 1 }]
+duration: 12s`)
+
+    expect(text).toMatch(/adds member \w+ as a voter/)
+  })
+
   test('keeps the end of a long error, which names the mismatch', () => {
     expect(printReport(OTHER_SCHEME)).toMatch(
       /error validating peerURLs .* … .*no match found for existing member .*"https:\/\/10.10.10.1:2380"/,

@@ -31,9 +31,9 @@ test.each<[string, object]>([
   expect(() => parsePropertyAssertions(property, assertions, scenario(input))).toThrow(message)
 })
 
-test.each(['replication', 'collapse'])('`%s: false` in a narration is the default', (key) => {
+test('`collapse: false` in a narration is the default', () => {
   const narrate = (more: string) =>
     parse(`narration: [{ step: 1, text: A, when: { kind: raft.became-leader }${more} }]`).narration
 
-  expect(narrate(`, ${key}: false`)).toEqual(narrate(''))
+  expect(narrate(', collapse: false')).toEqual(narrate(''))
 })

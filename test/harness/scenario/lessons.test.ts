@@ -38,14 +38,15 @@ test('the next scenario crosses lesson boundaries and is undefined after the las
   expect(findNextScenario('my-own')).toBeUndefined()
 })
 
-test.each([
-  ['tutorials/walkthroughs.md', /(\d+) \| `([\w-]+)`/g, COURSE.length],
-  ['guide/lab.md', /(?<=[|,] )(\d+) `([\w-]+)`/g, COURSE.indexOf('add-a-member') + 1],
-])('%s numbers the lessons as the course does', (page, pattern, count) => {
-  const listed = [...readFileSync(`docs/${page}`, 'utf8').matchAll(pattern)]
+test('the tutorial numbers the lessons as the course does, and the lab sheet has their order', () => {
+  const list = (page: string, pattern: RegExp) =>
+    readFileSync(`docs/${page}`, 'utf8').match(pattern)
 
-  expect(listed.map(([, number, name]) => `${number} ${name}`)).toEqual(
-    COURSE.slice(0, count).map((name, index) => `${index + 1} ${name}`),
+  expect(list('tutorials/walkthroughs.md', /\d+ \| `[\w-]+/g)).toEqual(
+    COURSE.map((name, index) => `${index + 1} | \`${name}`),
+  )
+  expect(list('guide/lab.md', /(?<=(?:\d \||`,) `)[\w-]+/g)).toEqual(
+    COURSE.slice(0, COURSE.indexOf('add-a-member') + 1),
   )
 })
 

@@ -19,12 +19,13 @@ function playScenario(name: string, { isObserved = false } = {}) {
 test('assigns consecutive frames to the narration steps', () => {
   const { stops, frames } = playScenario('new-cluster')
 
-  expect(new Set(stops.map(({ step }) => step))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]))
+  expect(new Set(stops.map(({ step }) => step))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7, 8, 9]))
   expect(stops[0]?.first).toBe(0)
-  expect(stops.slice(1).map(({ first }) => first - 1)).toEqual(
+  // A question and the takeaway each have a frame of their own.
+  expect(stops.slice(1).map(({ first, ask }) => first - (ask === '' ? 1 : 2))).toEqual(
     stops.slice(0, -1).map(({ last }) => last),
   )
-  expect(stops.at(-1)?.last).toBe(frames.length - 1)
+  expect(stops.at(-1)?.last).toBeLessThan(frames.length - 1)
 })
 
 test('ends step 4 with the response of the discovery service to m2', () => {

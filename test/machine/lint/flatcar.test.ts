@@ -40,6 +40,7 @@ test.each([
   ['', ['SCENARIO_V2_OFF']],
   [', env: { ETCD_ENABLE_V2: "true" }', []],
   [', flags: [--enable-v2]', []],
+  [', flags: [--proxy=on]', []],
 ])('warns about a v2 write unless the v2 API is enabled: %s', (options, codes) => {
   const text = `title: A write
 etcd-version: "3.4"

@@ -184,6 +184,8 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       return state.learners.observe(event)
         ? `${event.peerMachine || event.peerId} is promoted from learner to voter.`
         : undefined
+    case 'raft.truncated':
+      return `${machine} discards entries that conflict with the log of its leader.`
     case 'etcd.configured':
       state.leaders.delete(machine)
       return undefined

@@ -248,15 +248,19 @@ function splitAt(text: string, part: string): readonly [string, string] {
   return begin < 0 ? [text, ''] : [text.slice(0, begin), text.slice(begin + part.length)]
 }
 
-/** Offers the what-ifs of a lesson that has any, from their steps on, and otherwise the usual faults. */
+/** Offers a lesson's what-ifs from their steps on, and the usual faults otherwise or on request. */
 function FaultMenu() {
-  const { playback } = baselineRun.value ?? currentRun.value
+  const wantsOthers = useSignal(false)
   const { t } = currentFrame.value
-  const hasWhatIfs = playback.stops.some(({ whatIfs }) => whatIfs.length > 0)
-  const offered = playback.stops.flatMap(({ first, whatIfs }) =>
-    (playback.frames[first]?.t ?? 0) <= t ? whatIfs : [],
+  const { stops, frames } = (baselineRun.value ?? currentRun.value).playback
+  const offered = stops.flatMap(({ first, whatIfs }) =>
+    (frames[first]?.t ?? 0) <= t ? whatIfs : [],
   )
-  const choices = hasWhatIfs
+  const isOfLesson =
+    offered.length > 0 &&
+    !wantsOthers.value &&
+    (runSpec.value.steps.length === 0 || currentRun.value.reason !== null)
+  const choices = isOfLesson
     ? offered.map((whatIf) => ({
         label: whatIf.label,
         step: null,
@@ -265,11 +269,7 @@ function FaultMenu() {
     : suggestFaults(currentRun.value, { ...currentFrame.value, focus: focusedMachine.value }).map(
         (step) => ({ label: formatStep(step), step, inject: () => injectFault(step) }),
       )
-  const prompt = !hasWhatIfs
-    ? 'Choose a fault to inject.'
-    : offered.length > 0
-      ? 'What if …'
-      : 'This lesson offers a what-if at a later step.'
+  const prompt = isOfLesson ? 'What if …' : 'Choose a fault to inject.'
   return (
     <div>
       <p class="caption" tabIndex={-1}>
@@ -289,8 +289,12 @@ function FaultMenu() {
             {label}
           </button>
         ))}
-        <button type="button" class="more" onClick={() => showTab('network')}>
-          More faults
+        <button
+          type="button"
+          class="more"
+          onClick={() => (isOfLesson ? (wantsOthers.value = true) : showTab('network'))}
+        >
+          {isOfLesson ? 'Other faults' : 'More faults'}
         </button>
       </p>
     </div>

@@ -229,4 +229,6 @@ function getV2Url(action: Action): string {
 }
 
 const enablesV2 = ({ env, args }: Pick<StartAction, 'env' | 'args'>): boolean =>
-  env.ETCD_ENABLE_V2 === 'true' || args.some((arg) => /^--?enable-v2(=true)?$/.test(arg))
+  env.ETCD_ENABLE_V2 === 'true' ||
+  /^(on|readonly)$/.test(env.ETCD_PROXY ?? '') ||
+  args.some((arg) => /^--?(enable-v2(=true)?|proxy(=on|=readonly)?)$/.test(arg))

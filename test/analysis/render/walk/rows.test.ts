@@ -20,7 +20,7 @@ function rowsOf(input: Partial<ScenarioInput>): readonly string[] {
   )
 }
 
-const addMember = (flags: string, replication?: true): Partial<ScenarioInput> => ({
+const addMember = (flags: string, isDetailed?: true): Partial<ScenarioInput> => ({
   cluster: 1,
   steps: [{ at: '12s', etcdctl: `member add m2 --peer-urls=http://10.10.10.2:2380${flags}` }],
   narration: [
@@ -28,16 +28,17 @@ const addMember = (flags: string, replication?: true): Partial<ScenarioInput> =>
       step: 1,
       text: 'Add.',
       when: { kind: 'etcdctl.started' },
-      ...(replication && { replication }),
+      ...(isDetailed && { show: ['requests', 'logs', 'members'] }),
     },
   ],
 })
 
 test('shows a configuration entry and the new quorum only in a step that asks for them', () => {
-  expect(rowsOf(addMember('', true)).slice(-5, -1)).toEqual([
+  expect(rowsOf(addMember('', true)).slice(-6, -1)).toEqual([
     'operator -> m1: member add',
     expect.stringMatching(/^m1: appends configuration entry \d+$/),
-    expect.stringMatching(/^m1: commits entry \d+: members 10.10.10.2, m1; quorum 2$/),
+    'm1: members 10.10.10.2, m1; quorum 2',
+    expect.stringMatching(/^m1: commits entry \d+$/),
     'm1 -> operator: OK',
   ])
   expect(rowsOf(addMember('')).join()).not.toMatch(/entry|quorum/)
@@ -45,7 +46,7 @@ test('shows a configuration entry and the new quorum only in a step that asks fo
 
 test('states no quorum if there is a learner', () => {
   expect(rowsOf(addMember(' --learner', true))).toContainEqual(
-    expect.stringMatching(/: members 10.10.10.2, m1$/),
+    expect.stringMatching(/^m1: members 10.10.10.2, m1$/),
   )
 })
 
@@ -95,7 +96,7 @@ test('generated captions keep the case of names', () => {
   expect(findKeyEvents(trace, new Set(['m1'])).map(({ text }) => text)).toEqual(
     expect.arrayContaining([
       'A client reads /job: key not found.',
-      'A client runs etcdctl get /job on m1.',
+      'A client reads /job, and waits.',
       'etcd 3.7 is installed on m1.',
       'Pause m1.',
     ]),
@@ -168,7 +169,7 @@ longTest(
       renderWalkthrough(finished, { expandHint }).filter((line) => pattern.test(line)).length
 
     expect([count(/✗─.*timeout/, '--all'), count(/m4 fails [69] more times/, '--all')]).toEqual([
-      3, 2,
+      3, 1,
     ])
     expect([count(/✗─.*timeout/, null), count(/more times/, null)]).toEqual([18, 0])
   },
