@@ -269,6 +269,10 @@ function FaultMenu() {
     : suggestFaults(currentRun.value, { ...currentFrame.value, focus: focusedMachine.value }).map(
         (step) => ({ label: formatStep(step), step, inject: () => injectFault(step) }),
       )
+  function showMore(): void {
+    if (isOfLesson) wantsOthers.value = true
+    else showTab('network')
+  }
   const prompt = isOfLesson ? 'What if …' : 'Choose a fault to inject.'
   return (
     <div>
@@ -289,11 +293,7 @@ function FaultMenu() {
             {label}
           </button>
         ))}
-        <button
-          type="button"
-          class="more"
-          onClick={() => (isOfLesson ? (wantsOthers.value = true) : showTab('network'))}
-        >
+        <button type="button" class="more" onClick={showMore}>
           {isOfLesson ? 'Other faults' : 'More faults'}
         </button>
       </p>
