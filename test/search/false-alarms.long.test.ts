@@ -73,3 +73,7 @@ test('a member need not catch up while its leaders take turns', () => {
 
   expect(run.violations).toEqual([])
 })
+
+test('a watcher need not catch up while its member is paused', () => {
+  expect(runCase('paused-before-watcher-catches-up').run.violations).toEqual([])
+})

@@ -230,23 +230,27 @@ const useExpiringLease: OperationGenerator = (random) => {
  * forwarded to it must end, and `lease-never-early` holds the next leader to its renewals.
  */
 const loseLeaderDuringCalls: OperationGenerator = (random) => {
-  const leases = ['first', 'second', 'third']
+  const [leases, ttl] = [['first', 'second', 'third'], 12]
   const call = (offset: number, run: string) => ({
     at: at(offset),
     etcdctl: { run, to: 'other', timeout: '5m' },
   })
-  const lostAt = random.pick([1, 11.7, 11.9])
+  const lostAt = random.pick([1, ttl - 0.3, ttl - 0.1])
   const sentAt = lostAt + random.pick([0, 0.5, 1])
   const calls = [
     ...['put b 1', 'get b', 'lease timetolive $first', 'lease keep-alive --once $first'].map(
       (run) => ({ ...call(sentAt, run), 'allow-failure': true }),
     ),
-    ...leases.map((lease) => call(lostAt + 6, `lease keep-alive --once $${lease}`)),
+    // A lease that nobody has renewed within its TTL may have ended.
+    ...leases.map((lease) => ({
+      ...call(lostAt + 6, `lease keep-alive --once $${lease}`),
+      'allow-failure': lostAt + 6 > ttl,
+    })),
   ]
   return {
     steps: [
       { at: at(0), select: { role: 'follower', as: 'other' } },
-      ...leases.map((as) => ({ at: at(0), etcdctl: 'lease grant 12', as })),
+      ...leases.map((as) => ({ at: at(0), etcdctl: `lease grant ${ttl}`, as })),
       { at: at(lostAt), ...takeOut(random, 'leader', random.pick([4, 10])) },
       ...calls,
       call(lostAt + 16, 'lease list'),

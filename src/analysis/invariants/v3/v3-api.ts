@@ -403,15 +403,16 @@ const endsCall = ({ method }: Call, { kind }: ApiEvent): boolean =>
 
 function check(context: Context, call: Call | undefined, event: ApiEvent): void {
   const { shadow, now } = context
-  if (event.kind === 'api.running') {
-    if (now >= shadow.activeAt + DEADLINE_CHECK_INTERVAL_US) checkWatchDeadlines(context)
-    return
-  }
-  trackLeadership(context)
   // Check deadlines only at the member's first event after virtual time has advanced, because the
   // member has then finished all work that was due earlier. A paused member has not, although it
   // reports a connection that a fault has closed.
   const hasCaughtUp = now > shadow.activeAt && !shadow.isPaused
+  if (event.kind === 'api.running') {
+    const isDue = now >= shadow.activeAt + DEADLINE_CHECK_INTERVAL_US
+    if (hasCaughtUp && isDue) checkWatchDeadlines(context)
+    return
+  }
+  trackLeadership(context)
   if (hasCaughtUp && now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US) {
     shadow.deadlinesCheckedAt = now
     checkWatchDeadlines(context)

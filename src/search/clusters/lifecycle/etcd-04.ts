@@ -161,10 +161,16 @@ const start: Command = {
   },
 }
 
-/** A running member that is removed stands by, and joins again because there is room. */
+/**
+ * A running member that is removed stands by, and joins again because there is room. One that has
+ * joined by a snapshot could lose data then: see the known upstream bug `snapshot-installed-again`.
+ */
 const remove: Command = {
   isAbout: (life, member) =>
-    member.state === 'down' || (life.standby === undefined && isDispensable(life, member)),
+    member.state === 'down' ||
+    (life.standby === undefined &&
+      isDispensable(life, member) &&
+      !life.joinedBySnapshot.has(member.machine)),
   write(life, member) {
     const { machine } = member
     const start = life.now

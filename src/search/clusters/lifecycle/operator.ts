@@ -280,7 +280,8 @@ const remove: Command = {
     }
     life.wait(ELECTION)
     life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
-    if (!staysOn) life.do({ crash: machine })
+    // The power goes later by the time that the removal has taken.
+    if (!staysOn) life.do({ crash: machine }, BOOT)
   },
 }
 
@@ -327,11 +328,14 @@ const moveLeader: Command = {
   },
 }
 
-/** Powers off every other machine that runs, as disaster recovery requires, and leaves one member. */
+/**
+ * Powers off every other machine that has been a member, as disaster recovery requires, and leaves one
+ * member. The machines of an earlier recovery still run if a fault has kept that from taking place.
+ */
 function loseOthers(life: Life, survivor: Member): void {
-  const former = life.formerMembers.flatMap(({ member, isOn }) => (isOn ? member.machine : []))
-  const others = [...life.running, ...former].filter((name) => name !== survivor.machine)
-  if (others.length > 0) life.do({ crash: others })
+  const former = life.formerMembers.map(({ member }) => member.machine)
+  const others = [...life.listed, ...former].filter((name) => name !== survivor.machine)
+  if (others.length > 0) life.do({ crash: [...new Set(others)], 'allow-failure': true })
   for (const member of life.members) if (member !== survivor) life.retire(member)
   for (const one of life.formerMembers) one.isOn = false
 }
