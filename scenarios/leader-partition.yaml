@@ -106,7 +106,7 @@ narration:
   - step: 8
     text: $old follows the new leader, which has another entry at the index of bob. So $old discards bob, and starts to copy the leader's entries.
     when: { kind: raft.became-follower, machine: old }
-    show: [logs]
+    show: [logs, appends]
     clauses:
       - { text: follows the new leader }
       - { text: discards bob, when: { kind: raft.truncated, machine: old } }

@@ -117,13 +117,13 @@ longTest('reboot-leader draws its election, including the pre-vote that is ignor
   const labels = text.match(/(pre-)?vote(\? \(ignored\)|\?| yes| no)(?= [─│]|$)/gm)
 
   expect(labels).toEqual(['pre-vote? (ignored)', 'pre-vote?', 'pre-vote yes', 'vote?', 'vote yes'])
-  // The last heartbeat to each follower, and the one that tells the old leader of the new term.
+  // Only the first paragraph shows heartbeats, and one for each follower.
   expect(
     text
       .match(/^ +\S+s .*heartbeat/gm)
       ?.map(Number.parseFloat)
       .map(Math.floor),
-  ).toEqual([9, 9, 17])
+  ).toEqual([3, 3])
 })
 
 longTest('omits the takeaway after a run that it was not written for', () => {
