@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findAxeViolations } from './axe.ts'
-import { goToEnd, openPage, settled, startBrowser } from './browser.ts'
+import { goToEnd, goToStep, openPage, settled, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -40,6 +40,14 @@ test.each([
   violations.push(...(await findAxeViolations(page)))
 
   expect(violations).toEqual([])
+})
+
+test("has no axe accessibility violations on a lesson's picture", async () => {
+  const { page } = await openPage(browser, '#s=leader-partition', { viewport: DESKTOP })
+  await goToStep(page, 3)
+  await page.locator('.stage .picture').waitFor()
+
+  expect(await findAxeViolations(page)).toEqual([])
 })
 
 test('has no horizontal overflow or small touch targets on a phone', async () => {

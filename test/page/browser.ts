@@ -90,9 +90,12 @@ export const goToStep = (page: Page, step: number): Promise<void> =>
 /** Goes to the last frame, through any questions. The End key stops at the next one. */
 export const goToEnd = (page: Page): Promise<void> => page.evaluate('etcdsim.seek(Infinity)')
 
-/** Opens the panel behind "More faults", which the lessons of the course do not offer. */
-export const showMoreFaults = (page: Page): Promise<void> =>
-  page.evaluate("void (etcdsim.activeTab.value = 'network')")
+/** Goes from the open fault menu to the Network panel, past a lesson's what-ifs if it offers any. */
+export async function showMoreFaults(page: Page): Promise<void> {
+  const button = page.getByRole('button', { name: /^(Other|More) faults$/ })
+  if ((await button.textContent()) === 'Other faults') await button.click()
+  await button.click()
+}
 
 /** Returns the current run's fingerprint and frame index. */
 export const shownRun = (page: Page): Promise<{ fingerprint: string; cursor: number }> =>

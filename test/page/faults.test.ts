@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { goToEnd, openPage, settled, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, goToStep, openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -16,6 +16,7 @@ test('previews, injects, compares and undoes a fault', async () => {
   const m1 = page.getByTestId('m1')
 
   await page.keyboard.press('b')
+  await page.getByRole('button', { name: 'Other faults' }).click()
   await page.getByRole('button', { name: 'm1 loses power' }).hover()
   expect(await m1.getAttribute('aria-label')).toContain('no power')
 
@@ -44,18 +45,34 @@ test('removes a crashed machine from the discovery registry after its 7-day TTL'
   const { page } = await openPage(browser)
   await goToEnd(page)
   const press = async (fault: string): Promise<void> => {
-    await page.keyboard.press('b')
     await page.getByRole('button', { name: fault }).click()
     await settled(page)
   }
 
+  await page.keyboard.press('b')
+  await page.getByRole('button', { name: 'Other faults' }).click()
   await press('m1 loses power')
+  await page.keyboard.press('b')
   await press('7 days pass')
   await page.keyboard.press('ArrowRight')
   await page.getByRole('tab', { name: 'Registry' }).click()
 
   expect(await page.getByTestId('state').textContent()).toContain('"value": "started"')
   expect(await page.getByTestId('registry').textContent()).not.toContain('10.10.10.1:')
+})
+
+test("ends a lesson's what-if with the reason that its author gives", async () => {
+  const { page, errors } = await openPage(browser, '#s=stale-token')
+  await goToStep(page, 2)
+  await page.getByRole('button', { name: 'Inject a fault' }).click()
+  await page.getByRole('button', { name: 'm1 boots', exact: true }).click()
+  await settled(page)
+  await goToEnd(page)
+
+  expect(await page.locator('.callout .answer').allTextContents()).toEqual([
+    'm4 still cannot join: m1 is one of three, and a join needs a quorum.',
+  ])
+  expect(errors).toEqual([])
 })
 
 test('reports a user-data error with its line number and boots with the corrected file', async () => {

@@ -26,7 +26,9 @@ function fingerprintOf(...args: string[]): string {
   return runs[0].stats.fingerprint
 }
 
-const caption = (page: Page): Promise<string | null> => page.getByTestId('caption').textContent()
+/** Empty in the last frame, where the conclusion replaces the caption. */
+const caption = async (page: Page): Promise<string> =>
+  (await page.getByTestId('caption').allTextContents()).join('')
 
 /** Injects a fault by clicking its button. */
 async function injectFault(page: Page, fault: string): Promise<void> {
@@ -69,7 +71,7 @@ test('fails to bootstrap with a stale token a week after the cluster died', asyn
     await injectFault(page, `${name} loses its disk`)
     await injectFault(page, `${name} boots`)
   }
-  const captions: (string | null)[] = []
+  const captions: string[] = []
   for (let step = 0; step < 6; step += 1) {
     captions.push(await caption(page))
     await page.keyboard.press('ArrowRight')

@@ -85,7 +85,7 @@ test('folds similar journal lines until they are asked for', async () => {
 })
 
 test('crosses out an expired address on the stage, and omits it from the registry', async () => {
-  const { page } = await openPage(browser, '#s=ttl-expiry', { viewport: PROJECTOR })
+  const { page } = await openPage(browser, '#s=ttl-expiry&w=cluster', { viewport: PROJECTOR })
   await goToEnd(page)
   await page.getByRole('button', { name: 'Side panel' }).click()
   await page.getByRole('tab', { name: 'Registry' }).click()
@@ -96,7 +96,7 @@ test('crosses out an expired address on the stage, and omits it from the registr
 })
 
 test('gives a candidate one dot for each voter, and says how many votes it needs', async () => {
-  const { page } = await openPage(browser, '#s=add-a-member')
+  const { page } = await openPage(browser, '#s=add-a-member&w=raft')
   await goToEnd(page)
   const candidate = page.locator('.machine.candidate').first()
 

@@ -23,7 +23,9 @@ test('shows the narration of new-cluster step by step, with the same fingerprint
   const scenario = loadScenario('scenarios/new-cluster.yaml')
   const captions: (string | null)[] = []
 
-  for (let step = 0; step < scenario.narration.steps.length; step += 1) {
+  for (const { ask } of scenario.narration.steps) {
+    // A question has a frame of its own.
+    if (ask) await page.keyboard.press('ArrowRight')
     await page.keyboard.press('ArrowRight')
     captions.push(await page.getByTestId('caption').textContent())
   }
@@ -37,8 +39,9 @@ test('shows the narration of new-cluster step by step, with the same fingerprint
 
 test('restores the run, frame and tab from a link', async () => {
   const { page } = await openPage(browser)
-  await goToStep(page, 7)
+  await goToStep(page, 5)
   await page.getByRole('button', { name: 'Inject a fault' }).click()
+  await page.getByRole('button', { name: 'Other faults' }).click()
   await page.getByRole('button', { name: 'm2 is partitioned' }).click()
   await settled(page)
   await page.keyboard.press('ArrowRight')

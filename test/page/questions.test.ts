@@ -15,7 +15,7 @@ async function openLesson(name: string) {
   const { page, errors } = await openPage(browser, `#s=${name}`)
   const stops = await page.evaluate<Playback['stops']>('etcdsim.currentRun.value.playback.stops')
   const asking = stops.findIndex(({ ask }) => ask !== '')
-  return { page, errors, stops, asking, questionFrame: stops[asking - 1]?.last ?? 0 }
+  return { page, errors, stops, asking, questionFrame: (stops[asking - 1]?.last ?? 0) + 1 }
 }
 
 /** Page script: all text and attribute values of the page. */
@@ -56,8 +56,8 @@ test('has nothing after a question in the page until the reader goes on', async 
   expect(await page.getByTestId('callout').textContent()).toContain(stops[asking]?.ask)
   expect(await page.getByTestId('reason').textContent()).toBe('')
   for (const [name, reason] of [
-    ['Yes', /^Wrong\. Only the machine/],
-    ['No', /^Right\. m1 has created/],
+    ['Bootstrap', /^✗ Wrong\. Only the machine/],
+    ['Join them', /^✓ Right\. m1 has created/],
   ] as const) {
     await page.getByRole('button', { name, exact: true }).click()
     expect(await page.getByTestId('reason').textContent()).toMatch(reason)

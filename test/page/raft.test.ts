@@ -45,7 +45,7 @@ async function pressUntil(page: Page, key: string, selector: string): Promise<vo
 const BOB = '.entry[aria-label*="put /owner bob"]'
 
 test("shows the old leader's uncommitted entry, the election, and the entry overwritten", async () => {
-  const { page, errors } = await openPage(browser, '#s=leader-partition')
+  const { page, errors } = await openPage(browser, '#s=leader-partition&w=raft')
   const stage = page.locator('.stage')
 
   await pressUntil(page, 'ArrowRight', BOB)
@@ -61,7 +61,7 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   expect(await page.locator('.registry-card').count()).toBe(0)
 
   await pressUntil(page, '.', '.machine.candidate:has-text("1 vote, needs 2")')
-  await pressUntil(page, '.', '.machine.leader:has-text("won 2 votes")')
+  await pressUntil(page, '.', '.machine.leader:has-text("term 3")')
 
   await pressUntil(page, 'ArrowRight', '.overwritten[role=img]')
   await page.keyboard.press('ArrowRight')
@@ -85,12 +85,12 @@ test('shows both clusters of a split brain and the banner on a phone, without sc
 })
 
 test('shows one quorum while the members agree, and their lists while they do not', async () => {
-  const { page } = await openPage(browser)
+  const { page } = await openPage(browser, '#s=new-cluster&w=raft')
   const lists = () => page.locator('.members').allTextContents()
 
-  await goToStep(page, 8)
+  await goToStep(page, 3)
   expect(await lists()).toEqual(['quorum 1 of 1'])
-  await goToStep(page, 13)
+  await goToStep(page, 7)
   expect(await lists()).toEqual([
     'members m1 m2 m3 · quorum 2 of 3',
     'members m1 m2 · quorum 2 of 2',
@@ -205,7 +205,7 @@ test.each([
   ['light', DESKTOP],
   ['dark', PHONE],
 ] as const)('has no axe violations in the Raft view: %s, %o', async (colorScheme, viewport) => {
-  const { page } = await openPage(browser, '#s=leader-partition', { colorScheme, viewport })
+  const { page } = await openPage(browser, '#s=leader-partition&w=raft', { colorScheme, viewport })
   await pressUntil(page, 'ArrowRight', BOB)
   const violations = [...(await findAxeViolations(page))]
 
@@ -224,5 +224,7 @@ test('ends a split brain with both reads, the omitted entries and a legible full
 
   expect.soft(await page.locator('.operation .role').allTextContents()).toEqual(['✓ old', '✓ new'])
   expect.soft(await indexes.textContent()).toMatch(/\d…$/)
+  // The takeaway has replaced the last caption.
+  await goToStep(page, 8)
   expect.soft(await page.locator('.caption mark').textContent()).toBe('/owner has two values.')
 })

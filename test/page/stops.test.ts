@@ -16,23 +16,24 @@ const [LAPTOP, PHONE] = [
 ]
 
 test.each([
-  ['new-cluster-v3-discovery', 3, 'client: timeout', PHONE],
+  ['new-cluster-v3-discovery', 3, /a client writes.*timeout/, PHONE],
   ['add-a-member', 8, 'quorum 3 of 4', PHONE],
   ['first-election', 3, 'request vote', LAPTOP],
   ['one-write', 6, 'proposal', LAPTOP],
-  ['one-write', 3, 'append 9', PHONE],
+  ['one-write', 3, /uncommitted.*append/, PHONE],
   ['reboot-leader', 1, 'heartbeat', PHONE],
   ['reboot-leader', 4, 'pre-vote granted', LAPTOP],
   ['stale-log', 6, 'pre-vote rejected', LAPTOP],
-  ['leader-partition', 5, 'vote granted', LAPTOP],
+  ['leader-partition', 5, /m1leaderterm 2.*m2leaderterm 3/, LAPTOP],
+  ['leader-partition&w=raft', 5, 'vote granted', LAPTOP],
   ['split-brain', 3, /^(?!.*bug).*exited/, PHONE],
   ['split-brain', 4, 'bug: assume-dead-means-new', PHONE],
   ['stale-token', 1, /^(?!.*entry).*follower/, LAPTOP],
   ['stale-token', 4, '_state exists', PHONE],
   ['split-brain', 5, /^(?!.*timeout).*two clusters/, PHONE],
   ['split-brain', 7, /owner: old.*OK.*owner: new.*OK/, LAPTOP],
-  ['new-cluster-v2-discovery', 1, 'size 3', LAPTOP],
-  ['new-cluster-v3-discovery', 1, 'size 3', PHONE],
+  ['new-cluster-v2-discovery', 2, 'size 3', LAPTOP],
+  ['new-cluster-v3-discovery', 2, 'size 3', PHONE],
 ])('%s stops in step %i on a picture with "%s"', async (name, step, text, viewport) => {
   const { page } = await openPage(browser, `#s=${name}`, { viewport })
   await goToStep(page, step)
@@ -51,16 +52,25 @@ test.each([
   await page.context().close()
 })
 
-/** Page script that lists, for every stop, the labels of the stage that are below 14 px or outside it. */
+/** The most labels that the stage may have at a stop. */
+const MAX_LABELS = 17
+
+/**
+ * Page script that lists the stops with too many labels and, for every stop, the labels that are below
+ * 14 px on the screen or outside the stage.
+ */
 const POOR_LABELS = `(async () => {
   const found = []
   for (const { last } of etcdsim.currentRun.value.playback.stops) {
     etcdsim.seek(last)
     for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame)
     const stage = document.querySelector('.stage').getBoundingClientRect()
-    for (const text of document.querySelectorAll('.stage text')) {
+    const texts = document.querySelectorAll('.stage text')
+    if (texts.length > ${MAX_LABELS}) found.push(texts.length + ' labels in frame ' + last)
+    for (const text of texts) {
       const { right, bottom } = text.getBoundingClientRect()
-      const isSmall = parseFloat(getComputedStyle(text).fontSize) < 14
+      const { a, b } = text.getScreenCTM()
+      const isSmall = parseFloat(getComputedStyle(text).fontSize) * Math.hypot(a, b) < 14
       if (isSmall || right > stage.right || bottom > stage.bottom) found.push(text.textContent)
     }
   }

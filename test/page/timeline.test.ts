@@ -79,20 +79,25 @@ function registryKeys(simulation: Simulation): readonly string[] {
   return [...(hasState ? ['_state'] : []), ...addresses].sort()
 }
 
-test.each(['new-cluster', 'reboot-leader'])(
+test.each([
+  ['new-cluster', 'm1, off, boots at 0 s', false],
+  // A lesson whose first paragraph is collapsed opens after the boot.
+  ['reboot-leader', 'm1, leader, term 2', true],
+])(
   'matches the simulator in roles, registry and journal at every step: %s',
-  async (name) => {
+  async (name, opening, hasJournal) => {
     const { page } = await openPage(browser, `#s=${name}&w=cluster`)
     const scenario = scenarioOf(name)
     const { startUs } = scenario
     const run = runScenario(scenario)
     const simulation = Simulation.start(scenario)
     const hasTerms = await page.evaluate<boolean>('etcdsim.currentRun.value.playback.hasTerms')
-    expect(await page.getByTestId('m1').getAttribute('aria-label')).toBe('m1, off, boots at 0 s')
-    expect(await page.locator('.journal li').count()).toBe(0)
+    expect(await page.getByTestId('m1').getAttribute('aria-label')).toBe(opening)
+    expect((await page.locator('.journal li').count()) > 0).toBe(hasJournal)
 
-    for (const { step } of scenario.narration.steps) {
-      await press(page, 'ArrowRight')
+    for (const { step, ask } of scenario.narration.steps) {
+      // A question has a frame of its own.
+      await press(page, 'ArrowRight', ask ? 2 : 1)
       const { t, seq, focus } = await currentFrame(page)
       simulation.runUntil(t)
 
@@ -182,7 +187,7 @@ test('renders a frame identically however it is reached', async () => {
 
 test('keeps the original run when a fault is injected, and restores it on undo', async () => {
   const { page } = await openPage(browser)
-  await goToStep(page, 11)
+  await goToStep(page, 5)
   const before = { ...(await shownRun(page)), html: await pageHtml(page) }
   const { t } = await currentFrame(page)
   const lastOf = (signal: string): Promise<unknown> =>
@@ -190,6 +195,7 @@ test('keeps the original run when a fault is injected, and restores it on undo',
   const last = await lastOf('currentRun')
 
   await press(page, 'b')
+  await page.getByRole('button', { name: 'Other faults' }).click()
   await page.getByRole('button', { name: 'm2 is partitioned' }).click()
   await settled(page)
 
@@ -293,8 +299,9 @@ test('shows the same registry as a GET of the discovery URL, including TTLs and 
   await page.getByRole('tab', { name: 'Registry' }).click()
   const counts: number[] = []
 
-  for (const { step } of simulation.scenario.narration.steps) {
-    await page.getByRole('button', { name: /^(Next step|Find out)/ }).click()
+  for (const { step, ask } of simulation.scenario.narration.steps) {
+    await page.getByRole('button', { name: /^Next step/ }).click()
+    if (ask) await page.getByRole('button', { name: /^Find out/ }).click()
     const { t } = await currentFrame(page)
     simulation.runUntil(t)
     const shown = sorted((await page.getByTestId('registry').textContent()) ?? '')

@@ -31,7 +31,8 @@ test('two-worlds follows split-brain, looks the same as m4, and answers only aft
     expect(await areWorldsEqual(page)).toBe(step === 0)
     await press(page, 'As m4')
     expect(await areWorldsEqual(page)).toBe(true)
-    expect(await textOf(page)).not.toMatch(/m5|owner|Takeaway|split-brain/)
+    // The header's hidden clock follows the brand, as in "etcdsim5.138 s".
+    expect(await textOf(page)).not.toMatch(/(?<!etcdsi)m5|owner|Takeaway|split-brain/)
     await page.keyboard.press(step < 4 ? 'ArrowRight' : 'End')
   }
   expect(await textOf(page)).toContain('What should m4 do then?')
