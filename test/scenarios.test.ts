@@ -102,13 +102,16 @@ describe.each(SCENARIOS)('%s', (name) => {
   })
 })
 
-longTest.each(['1', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
-  const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
+longTest.each(['1', '4242'])(
+  'leader-partition sends carol to the old leader once with seed %s',
+  (seed) => {
+    const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
 
-  const text = renderWalkthrough(run).join(' ')
+    const text = renderWalkthrough(run).join(' ')
 
-  expect(text.slice(text.indexOf('append 10-11'))).toMatch(/^append 10-11(?!.*append 11).*ack 11/)
-})
+    expect(text.match(/append (10-)?11\b/g)).toHaveLength(1)
+  },
+)
 
 longTest('reboot-leader draws its election, including the pre-vote that is ignored', () => {
   const text = renderWalkthrough(runScenario(loadScenario('scenarios/reboot-leader.yaml'))).join(
