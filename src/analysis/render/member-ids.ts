@@ -4,9 +4,17 @@ import type { TraceRecord } from '../../world/trace-record.ts'
 /** The kinds of event that say which machine has a member ID. */
 export const ID_KINDS: ReadonlySet<string> = new Set(['raft.became-follower', 'member.added'])
 
-/** Returns the machine of the peer in an event, or '' if it is unknown. A loopback URL leads to whoever reads it. */
-export const findPeerMachine = (event: { peerMachine: string; peerUrl?: string }): string =>
-  isLoopbackAddress(event.peerUrl ?? '') ? '' : event.peerMachine
+/** An event of a member about itself or a peer. */
+export interface PeerEvent {
+  readonly memberId: string
+  readonly peerId: string
+  readonly peerMachine: string
+  readonly peerUrl?: string
+}
+
+/** Returns the machine of the peer, or '' if it is unknown. A peer's loopback URL leads to whoever reads it. */
+export const findPeerMachine = ({ memberId, peerId, peerMachine, peerUrl = '' }: PeerEvent) =>
+  peerId !== memberId && isLoopbackAddress(peerUrl) ? '' : peerMachine
 
 /**
  * Returns a function that adds the machine's name after each member ID in a text. gRPC messages

@@ -5,7 +5,7 @@ import {
   formatExitStatus,
   formatMemberChangeEnd,
 } from '../../analysis/render/format-event.ts'
-import { findPeerMachine } from '../../analysis/render/member-ids.ts'
+import { findPeerMachine, type PeerEvent } from '../../analysis/render/member-ids.ts'
 import { formatTerm } from '../../base/term.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { REMOVED_ERROR, summarizeLogLine } from '../../base/text/log-line.ts'
@@ -267,7 +267,7 @@ function formatKeys(keys: readonly string[]): string {
   return `the key${keys.length === 1 ? '' : 's'} ${keys.slice(0, MAX_KEYS).join(', ')}${more}`
 }
 
-function formatPeer(event: { peerId: string; peerMachine: string; peerUrl?: string }): string {
+function formatPeer(event: PeerEvent): string {
   const machine = findPeerMachine(event)
   return `member ${shortId(event.peerId)}${machine === '' ? '' : ` (${machine})`}`
 }
