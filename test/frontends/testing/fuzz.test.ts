@@ -83,7 +83,7 @@ describe('the tutorial: a removed member is never elected', () => {
       for (let seed = 1; seed <= 60 && !message.includes('never-elected was violated'); seed += 1)
         message = await search(seed)
 
-      const file = /Scenario: (.*shrunk.yaml)/.exec(message)?.[1] ?? ''
+      const file = /Scenario of this run: (.*shrunk.yaml)/.exec(message)?.[1] ?? ''
       const { code, out } = await etcdsim('run', file, '--module', 'removed-stays.ts', '--verbose')
       expect([code, out]).toEqual([
         1,
@@ -103,7 +103,7 @@ longTest(
 
     // The leader of the discovery service comes first, but is hidden from the invariant.
     expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
-    const shrunk = readFileSync(/Scenario: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
+    const shrunk = readFileSync(/Scenario of this run: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
     expect(shrunk).not.toMatch(/crash|isolate|partition/)
     const walked = await etcdsim('walk', /etcdsim walk (\S+)/.exec(message)?.[1] ?? '')
     expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
@@ -305,9 +305,7 @@ describe('the command', () => {
     writeFileSync('late.yaml', 'cluster: { size: 1, bootstrap: discovery }\nduration: 22s\n')
     const module = writeModule('unused.mjs', 'member.removed')
     const searchPart = (args: string) =>
-      etcdsim(
-        ...`fuzz late.yaml --kind discovery --after 20s --module ${module} ${args}`.split(' '),
-      )
+      etcdsim(...`fuzz late.yaml --kind dns --after 20s --module ${module} ${args}`.split(' '))
 
     expect(await searchPart('--seed 1')).toMatchObject({ code: 0 })
     for (const shard of [1, 2]) {

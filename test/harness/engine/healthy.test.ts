@@ -74,12 +74,12 @@ describe('healthy', () => {
       [
         'a member that was added but not started',
         [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.4:2380' }],
-        'healthy: false (etcd was never started on 10.10.10.4)',
+        'healthy: false (no etcd runs as the member that is listed at 10.10.10.4)',
       ],
       [
         'a second entry for the address of a member',
         [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.3:2390' }],
-        'healthy: false (etcd was never started on 10.10.10.3)',
+        'healthy: false (no etcd runs as the member that is listed at 10.10.10.3)',
       ],
       [
         'a lost quorum',
