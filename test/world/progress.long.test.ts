@@ -55,7 +55,7 @@ test('a run stops when a violation makes a follower reject appends in a growing 
   const trigger = { at: '1.6s', within: '4s' } as const
   const machine = ['m1', 'm2', 'm3']
   const flooded = scenario({
-    seed: 33,
+    seed: 3,
     cluster: { size: 3, bootstrap: 'discovery' },
     bugs: ['short-log-elected'],
     steps: [

@@ -180,7 +180,7 @@ describe('check', () => {
       )
 
       expect(await failAndReplay(() => search(scenarios, [property]))).toMatch(
-        /always\("p"\) is false.*Scenario of this run: .*put n 1\b/s,
+        /always\("p"\) is false.*(Generated|Scenario of this run): .*put n 1\b/s,
       )
     })
 

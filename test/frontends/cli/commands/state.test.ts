@@ -94,7 +94,8 @@ longTest('wraps the report in a narrow terminal', async () => {
   const args = ['inspect', 'state', 'leader-partition', '--at', '16.4s', '--color', 'never']
   const { out } = await runCli(args, terminal)
 
-  expect(out.split('\n').every((line) => line.length <= 44)).toBe(true)
+  // A link stays on one line, so that it can be opened.
+  expect(out.match(/^(?!Troubleshooting).{45,}/gm)).toBeNull()
   expect(out.replace(/\s+/g, ' ')).toBe(await factsAt('leader-partition', '--at', '16.4s'))
 })
 
