@@ -90,6 +90,7 @@ function findObstacle(run: Simulation, at: SimTime, machine: string): string | u
     ({ from, until }) => from <= at && at < (until ?? Infinity),
   )
   if (outage?.lacks === 'quorum') {
+    if (runningVoters.length === 0) return 'no member was running'
     const group = connectivity.findLargestGroup(runningVoters)
     const count = holdMajority(group, voters) ? 'no majority' : `only ${group.length}`
     return `${count} of the ${voters.count} members could work together`

@@ -64,7 +64,7 @@ test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
         // The answer is derived from the members, and the frames from the trace.
         const leaders = findAtEnd(run, 'leader')
         if (leaders.join() !== findAtEnd(original, 'leader').join())
-          check(answer).toMatch(/At the end, (m\d|no member)/)
+          check(answer).toMatch(/At the end, (m\d|no cluster)/)
         for (const [, name] of answer
           .replace(/In the original run.*?\.( |$)/g, '')
           .matchAll(/(m\d) leads/g))

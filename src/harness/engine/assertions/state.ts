@@ -162,9 +162,8 @@ export function describeHealth(view: RunView): string {
   if (problems === null) return 'no etcd has been started'
   if (problems.length === 0) return 'the cluster is healthy'
   const clusters = groupByCluster(view)
-  return clusters.length > 1
-    ? `there are ${clusters.length} clusters: ${clusters.map((one) => formatNameList(one)).join('; ')}`
-    : formatProblems(problems)
+  const summary = `there are ${clusters.length} clusters: ${clusters.map((one) => formatNameList(one)).join('; ')}`
+  return clusters.length > 1 ? summary : formatProblems(problems)
 }
 
 /** Returns true if the running members belong to more than one cluster. */
