@@ -77,7 +77,7 @@ narration:
     what-ifs:
       - label: $new loses power
         do: { at: 21s, crash: new }
-        text: After the partition, the other two elect a leader. $old cannot win, because it lacks carol. So it discards bob, and the read returns carol.
+        text: Once the partition heals, the other two elect a leader. $old cannot win, because it lacks carol. So it discards bob, and the read returns carol.
         clauses:
           - { text: elect a leader, when: { kind: raft.became-leader, machine: others } }
           - { text: it discards bob, when: { kind: raft.truncated, machine: old } }

@@ -47,7 +47,7 @@ narration:
     what-ifs:
       - label: m2 loses power too
         do: { at: 13.5s, crash: m2 }
-        text: Nobody runs that has alice, and no quorum is left to elect a leader. The read fails instead of missing alice.
+        text: Both members that have alice are down, so no quorum can elect a leader. The read fails instead of missing alice.
         clauses:
           - { text: The read fails, when: { kind: etcdctl.exited, id: read, code: 1 } }
   - step: 5
