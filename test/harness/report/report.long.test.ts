@@ -456,7 +456,8 @@ duration: 16s`)
   })
 
   test('include what a healthy member logs while a step fails', () => {
-    const text = `cluster: { size: 1, flags: ["--listen-client-urls=https://0.0.0.0:2379", "--advertise-client-urls=https://10.10.10.1:2379", --auto-tls=false, --cert-file=a.pem, --key-file=a.key] }
+    const text = `etcd-version: "3.4"
+cluster: { size: 1, flags: ["--listen-client-urls=https://0.0.0.0:2379", "--advertise-client-urls=https://10.10.10.1:2379", --auto-tls=false, --cert-file=a.pem, --key-file=a.key] }
 steps: [{ at: 5s, etcdctl: { run: "--endpoints=http://127.0.0.1:2379 endpoint health", from: m1 } }]
 duration: 12s`
 
