@@ -103,9 +103,12 @@ const PROPERTIES = {
 
 export const ACTION_KINDS: readonly string[] = Object.keys(PROPERTIES)
 
+/** The table's own keys, so that a missing row is a type error only at the table. */
+type ListedKind = keyof typeof PROPERTIES
+
 type KindWith<P extends ActionProperty> = {
-  [K in Action['kind']]: P extends (typeof PROPERTIES)[K][number] ? K : never
-}[Action['kind']]
+  [K in ListedKind]: P extends (typeof PROPERTIES)[K][number] ? K : never
+}[ListedKind]
 
 /** The actions that have a property. */
 type ActionWith<P extends ActionProperty> = Extract<Action, { readonly kind: KindWith<P> }>
@@ -116,7 +119,7 @@ export function hasProperty<P extends ActionProperty>(
   action: Action,
   property: P,
 ): action is ActionWith<P> {
-  const properties: readonly ActionProperty[] = PROPERTIES[action.kind]
+  const properties: readonly ActionProperty[] = PROPERTIES[action.kind as ListedKind]
   return properties.includes(property)
 }
 

@@ -23,6 +23,7 @@ import {
 import { getOrCreateLink } from '../../sim/network/state.ts'
 import type { Core } from '../core.ts'
 import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
+import type { DiskFault } from '../processes/process-disk.ts'
 import type { Action, ActiveFault, Fault } from './action.ts'
 import { isFault, isHarmful } from './action-properties.ts'
 import { activateFault, deactivateFaults, isPauseOn } from './active-faults.ts'
@@ -70,6 +71,9 @@ const onHost = ({ host }: { readonly host: string }) => [host]
 const onVia = ({ from }: { readonly from: string }) => [from]
 const onBoth = ({ from, to }: { readonly from: string; readonly to: string }) => [from, to]
 const noHosts = () => []
+
+/** `ProcessDisk` reads disk faults directly from `core.faults`. */
+const DISK_FAULT: FaultHandler<DiskFault> = { hosts: onMachine, start() {}, heal() {} }
 
 /** The effects of link faults are implemented in `network/link-faults.ts`. */
 const LINK_FAULT: FaultHandler<Of<LinkFault['kind']>> = {
@@ -158,9 +162,8 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
     hosts: onMachine,
     apply: (core, { machine }) => wipeDisk(core, core.machineByName(machine)),
   },
-  // `ProcessDisk` reads these two faults directly from `core.faults`.
-  'slow-disk': { hosts: onMachine, start() {}, heal() {} },
-  'full-disk': { hosts: onMachine, start() {}, heal() {} },
+  'slow-disk': DISK_FAULT,
+  'full-disk': DISK_FAULT,
   'corrupt-disk': {
     hosts: onMachine,
     apply(core, { machine }) {

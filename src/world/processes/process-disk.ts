@@ -11,13 +11,23 @@ import type { Process } from './processes.ts'
 /** A process, and the program whose files it accesses. */
 type DiskUser = Pick<Process, 'id' | 'program'>
 
-type DiskFaultKind = 'slow-disk' | 'full-disk'
-type DiskFault<K extends DiskFaultKind> = Extract<Fault, { readonly kind: K }> & {
-  readonly machine: string
-}
+/** The faults whose kind ends in `-disk`. */
+export type DiskFault = Extract<Fault, { readonly kind: `${string}-disk` }>
 
-const slowsFile = (fault: DiskFault<'slow-disk'>, file: DiskFile): boolean =>
-  fault.file === undefined ? file === 'wal' || file === 'database' : fault.file === file
+const isDiskFault = (fault: Fault): fault is DiskFault => fault.kind.endsWith('-disk')
+
+/** The creation of any file, or the fsync of this one. */
+type Operation = 'create' | DiskFile
+
+/** Returns true if a fault makes the creation of a file fail, or delays an fsync by its `byUs`. */
+function affects(fault: DiskFault, operation: Operation): boolean {
+  switch (fault.kind) {
+    case 'full-disk':
+      return operation === 'create'
+    case 'slow-disk':
+      return fault.file ? operation === fault.file : operation === 'wal' || operation === 'database'
+  }
+}
 
 /** A process's view of its machine's disk. */
 export class ProcessDisk implements Disk {
@@ -78,7 +88,7 @@ export class ProcessDisk implements Disk {
   }
 
   get isFull(): boolean {
-    return this.meetFaults('full-disk').length > 0
+    return this.meetFaults('create').length > 0
   }
 
   flush(): void {
@@ -98,18 +108,13 @@ export class ProcessDisk implements Disk {
 
   beginFsync(file: DiskFile): Micros {
     if (this.core.faults.length === 0) return 0
-    const faults = this.meetFaults('slow-disk', (fault) => slowsFile(fault, file))
-    return faults.reduce((sumUs, { byUs }) => sumUs + byUs, 0)
+    return this.meetFaults(file).reduce((sumUs, one) => sumUs + ('byUs' in one ? one.byUs : 0), 0)
   }
 
-  /** Returns this disk's active faults of one kind, and counts an operation for each. */
-  private meetFaults<K extends DiskFaultKind>(
-    kind: K,
-    applies: (fault: DiskFault<K>) => boolean = () => true,
-  ): readonly DiskFault<K>[] {
-    const isOfKind = (fault: Fault): fault is DiskFault<K> => fault.kind === kind
-    const isMet = (fault: Fault): fault is DiskFault<K> =>
-      isOfKind(fault) && fault.machine === this.machine.name && applies(fault)
+  /** Returns this disk's active faults that affect an operation, and counts it for each. */
+  private meetFaults(operation: Operation): readonly DiskFault[] {
+    const isMet = (fault: Fault): fault is DiskFault =>
+      isDiskFault(fault) && fault.machine === this.machine.name && affects(fault, operation)
     this.core.effects.countActive(isMet)
     return this.core.faults.map(({ action }) => action).filter(isMet)
   }
