@@ -12,6 +12,7 @@ import {
   expandIdVariables,
   parseMemberReference,
 } from '../../etcd/etcdctl/id-variables.ts'
+import { isAvailable } from '../../etcd/etcdctl/versions.ts'
 import { getLifetime } from '../../world/actions/action-properties.ts'
 import type { Plan, PlannedRequest } from './plan.ts'
 import { type Command, ignoreFileError, type Sandbox, type SandboxProcess } from './sandbox.ts'
@@ -155,7 +156,9 @@ export class Clients {
       if (reference === undefined) continue
       const login = args.filter((one) => /^--(user|password)=/.test(one))
       // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on. 3.6 can do without.
-      const local = request.version >= '3.6' ? ['--consistency=s'] : []
+      const local = isAvailable('member list --consistency', request.version)
+        ? ['--consistency=s']
+        : []
       const list = await this.etcdctl(request, lookup, ['member', 'list', ...local, ...login])
       if (list.status !== 0)
         return { ...list, caveat: `\`member list\` failed, so $${reference.machine} has no ID` }

@@ -6,7 +6,7 @@
 // real runs and draws the conclusion.
 
 import type { SimTime } from '../../base/time.ts'
-import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, V3_VERSIONS } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -36,10 +36,11 @@ export function prepare(
   if ('reason' in plan) return plan
   const installations = new Map<EtcdVersion, Installation>()
   const releases = new Set<string>()
+  // Any release with the v2 API can serve v2 discovery.
+  const v2Servers = V3_VERSIONS.filter((version) => capabilitiesOf(version).hasV2Api)
   for (const { version, host, label } of plan.subjects) {
     const isService = isDiscoveryHost(plan.hosts[host]?.name ?? null)
-    // Any release with the v2 API can serve v2 discovery.
-    const accepted = isService && !isV3Registry(scenario.discovery) ? ['3.4', '3.5'] : [version]
+    const accepted = isService && !isV3Registry(scenario.discovery) ? v2Servers : [version]
     const candidates = available.filter((one) => accepted.includes(one.version))
     const found = candidates.find((one) => one.version === version) ?? candidates[0]
     if (found === undefined) {
