@@ -14,11 +14,11 @@ import {
   signatureOf,
   toRunFailures,
 } from '../../harness/engine/failure.ts'
-import { formatCause, formatFailure, formatFailures } from '../../harness/engine/format-failures.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
 import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import type { ClientRow } from '../../harness/report/events.ts'
+import { formatCause, formatFailure, formatFailures } from '../../harness/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../harness/report/format-report.ts'
 import { createFailureReport, type Report } from '../../harness/report/report.ts'
 import { listKeyChanges } from '../../harness/report/writes.ts'

@@ -30,8 +30,8 @@ import {
   markIfIdle,
 } from '../../harness/engine/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/engine/failure.ts'
-import { formatFailures } from '../../harness/engine/format-failures.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { formatFailures } from '../../harness/report/format-failures.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {
   parseAssertions,

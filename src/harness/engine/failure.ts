@@ -162,3 +162,16 @@ export function withTypeScriptHint(failure: FailureFacts): FailureFacts {
   })
   return hint === undefined ? failure : { ...failure, hint }
 }
+
+/** The parts of a failure that are printed. */
+export type PrintedFailure = Omit<RunFailure, 'signature'>
+
+export const formatLocation = ({ file, line, column }: SourceLocation): string =>
+  `${file}:${line}:${column}`
+
+/** Formats a failure on one line: `file:line:column: message hint`. */
+export function formatReason({ kind, name, location, message, hint }: PrintedFailure): string {
+  const where = location === null ? '' : `${formatLocation(location)}: `
+  const text = kind === 'expectation' ? `Expected { ${name} }, but ${message}` : message
+  return `${where}${text}${hint === undefined ? '' : ` ${hint}`}`
+}

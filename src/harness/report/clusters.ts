@@ -15,9 +15,9 @@ import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { MachineView, RunningMember } from '../../world/view.ts'
 import { readKeys } from '../engine/cluster-view.ts'
-import { groupByText, type ReportSetting } from '../engine/diagnoses/settings.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { groupByText, type ReportSetting } from './settings.ts'
 
 /** A member list that at least one running member has. */
 export interface ReportCluster {

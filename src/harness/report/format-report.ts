@@ -4,11 +4,11 @@ import { formatTime } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { ReportSetting } from '../engine/diagnoses/settings.ts'
-import { formatFailures } from '../engine/format-failures.ts'
 import { type ReportCluster, shortId } from './clusters.ts'
 import type { ReportEvent } from './events.ts'
+import { formatFailures } from './format-failures.ts'
 import type { Report } from './report.ts'
+import type { ReportSetting } from './settings.ts'
 
 /** Options for `formatReport`. */
 export interface ReportStyle {

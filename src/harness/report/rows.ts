@@ -18,11 +18,12 @@ import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
-import { formatChangedSettings, readSettings } from '../engine/diagnoses/settings.ts'
 import { findEtcdError } from '../engine/etcd-errors.ts'
 import type { RecordOf, RunView } from '../engine/run-view.ts'
+import { readSettings } from '../engine/start-settings.ts'
 import { DIAGNOSES } from '../scenario/diagnoses.ts'
 import { shortId } from './clusters.ts'
+import { formatChangedSettings } from './settings.ts'
 import { findEntry } from './troubleshooting.ts'
 
 /**

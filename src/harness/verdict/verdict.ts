@@ -27,11 +27,11 @@ import {
   type FailureFacts,
   failureNameOf,
   formatCheckName,
+  formatReason,
   listExpectedViolations,
   type RunWarning,
   withTypeScriptHint,
 } from '../engine/failure.ts'
-import { formatReason } from '../engine/format-failures.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { formatReason } from '../../../harness/engine/format-failures.ts'
+import { formatReason } from '../../../harness/engine/failure.ts'
 import { runScenario } from '../../../harness/run/run.ts'
 import { differs, type Row } from '../../../interop/confirm/compare.ts'
 import {

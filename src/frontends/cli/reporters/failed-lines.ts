@@ -1,4 +1,4 @@
-import { formatFailure } from '../../../harness/engine/format-failures.ts'
+import { formatFailure } from '../../../harness/report/format-failures.ts'
 import { withProgramName } from '../program-name.ts'
 import { formatSeedList } from '../seed-range.ts'
 import type { JobInfo } from './reporter.ts'

@@ -1,6 +1,6 @@
 import { formatIssue } from '../../../base/errors.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
-import { formatCause } from '../../../harness/engine/format-failures.ts'
+import { formatCause } from '../../../harness/report/format-failures.ts'
 import { withProgramName } from '../program-name.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'

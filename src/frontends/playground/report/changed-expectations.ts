@@ -1,7 +1,7 @@
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
-import { formatCause } from '../../../harness/engine/format-failures.ts'
+import { formatCause } from '../../../harness/report/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
 
 /** Something that a lesson expects and a changed run does not do. */

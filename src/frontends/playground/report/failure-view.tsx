@@ -1,5 +1,5 @@
 import type { RunFailure } from '../../../harness/engine/failure.ts'
-import { formatCause } from '../../../harness/engine/format-failures.ts'
+import { formatCause } from '../../../harness/report/format-failures.ts'
 import {
   activeTab,
   currentRun,

@@ -11,7 +11,7 @@ import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
 import type { DiagnosisName } from '../../scenario/diagnoses.ts'
 import type { RecordOf, RunView } from '../run-view.ts'
-import { readSettings } from './settings.ts'
+import { readSettings } from '../start-settings.ts'
 import { lintUserDataAt } from './user-data.ts'
 
 /** One occurrence of a named condition. */

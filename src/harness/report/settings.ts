@@ -1,18 +1,18 @@
 // The settings of a report: the flags and variables that set a machine apart from its peers or from
 // its previous start, and the properties of the simulated environment that are not the defaults.
 
-import { flagOfArgument, flagOfVariable } from '../../../base/text/flag-variable.ts'
-import { formatNameList } from '../../../base/text/name-list.ts'
-import { redactText } from '../../../base/text/redact.ts'
-import { V3_VERSIONS } from '../../../base/version.ts'
-import { flagsOf } from '../../../etcd/server/options/flag-table.ts'
-import { isBootstrapSetting } from '../../../etcd/shared/member-flags.ts'
-import { FLAGS as FLAGS_04 } from '../../../etcd/v04/options/flag-table.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { formatFields } from '../../scenario/serialize/assertions.ts'
-import { toNetworkInput } from '../../scenario/serialize/serialize.ts'
-import type { RecordOf, RunView } from '../run-view.ts'
-import { lintUserDataAt } from './user-data.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { redactText } from '../../base/text/redact.ts'
+import { V3_VERSIONS } from '../../base/version.ts'
+import { flagsOf } from '../../etcd/server/options/flag-table.ts'
+import { isBootstrapSetting } from '../../etcd/shared/member-flags.ts'
+import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { lintUserDataAt } from '../engine/diagnoses/user-data.ts'
+import type { RecordOf, RunView } from '../engine/run-view.ts'
+import { PROXY_VARIABLE, readSettings, type Settings, VERSION } from '../engine/start-settings.ts'
+import { formatFields } from '../scenario/serialize/assertions.ts'
+import { toNetworkInput } from '../scenario/serialize/serialize.ts'
 
 /** A line of the settings. */
 export interface ReportSetting {
@@ -20,33 +20,6 @@ export interface ReportSetting {
   readonly subject: string
   /** The settings as they were written, or a problem of the user-data. */
   readonly text: string
-}
-
-/** The text of each setting as it was written, by the name of its flag or variable. */
-type Settings = ReadonlyMap<string, string>
-
-/** The only variables without the prefix ETCD_ that etcd reads. */
-const PROXY_VARIABLE = /_proxy$/i
-const VERSION = 'etcd version'
-
-/** Returns the version, flags and variables of a start. */
-export function readSettings(start: RecordOf<'etcd.started'>['event']): Settings {
-  const settings = new Map([[VERSION, `etcd ${start.etcdVersion}`]])
-  const add = (name: string, text: string) =>
-    settings.set(name, settings.has(name) ? `${settings.get(name)} ${text}` : text)
-  let flag = ''
-  for (const arg of start.args) {
-    // A repeated flag replaces the earlier one. An argument without a dash is the value of its flag.
-    settings.delete(flagOfArgument(arg))
-    flag = flagOfArgument(arg) || flag
-    add(flag || arg, arg)
-  }
-  for (const text of start.env) {
-    const [name = ''] = text.split('=', 1)
-    if (name.startsWith('ETCD_')) add(flagOfVariable(name), text)
-    else if (PROXY_VARIABLE.test(name)) add(name, text)
-  }
-  return settings
 }
 
 const formatSettings = (settings: Settings, names: readonly string[]): string => {

@@ -2,11 +2,7 @@
 
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import type { SourceLocation } from '../scenario/errors/issues.ts'
-import type { RunFailure } from './failure.ts'
-
-/** The parts of a failure that are printed. */
-export type PrintedFailure = Omit<RunFailure, 'signature'>
+import { formatLocation, type PrintedFailure, type RunFailure } from '../engine/failure.ts'
 
 /** The number of failures after the first that get a line each. */
 const MAX_FURTHER = 2
@@ -105,13 +101,3 @@ const label = (name: string, text: string | undefined): readonly string[] =>
   text
     ?.split('\n')
     .map((line, index) => (index === 0 ? `${name}:` : '').padEnd(LABEL_WIDTH) + line) ?? []
-
-const formatLocation = ({ file, line, column }: SourceLocation): string =>
-  `${file}:${line}:${column}`
-
-/** Formats a failure on one line: `file:line:column: message hint`. */
-export function formatReason({ kind, name, location, message, hint }: PrintedFailure): string {
-  const where = location === null ? '' : `${formatLocation(location)}: `
-  const text = kind === 'expectation' ? `Expected { ${name} }, but ${message}` : message
-  return `${where}${text}${hint === undefined ? '' : ` ${hint}`}`
-}
