@@ -63,9 +63,13 @@ function plainContents(plain: Plain) {
 
 function perform(log: RaftLog, plain: Plain, operation: Operation, term: number): void {
   if (operation.kind === 'append') {
-    const before = log.lastIndex
     fill(log, operation.count, term)
-    plain.entries.push(...entriesAfter(log, before, operation.count))
+    for (let added = 0; added < operation.count; added += 1)
+      plain.entries.push({
+        index: plain.startIndex + plain.entries.length + 1,
+        term,
+        command: WORK,
+      })
   } else if (operation.kind !== 'fork') {
     const kept = Math.floor((plain.entries.length * operation.part) / 4)
     const index = plain.startIndex + kept
