@@ -67,17 +67,22 @@ const anyValue = fc.oneof(
 /** A scenario or a report comes from the library, so only the whole of it is replaced. */
 const isOpaque = (value: object): boolean => 'endsAt' in value || 'diagnoses' in value
 
-/** Generates copies of a value in which one part, or the whole, is replaced. */
-function mutate(value: unknown): fc.Arbitrary<unknown> {
+function listParts(value: unknown): readonly [string, unknown][] {
   const isContainer = Array.isArray(value) || (value?.constructor === Object && !isOpaque(value))
-  const entries = isContainer ? Object.entries(value as object) : []
-  const withPart = entries.map(([key, part]) =>
-    mutate(part).map((other) =>
-      Object.assign(Array.isArray(value) ? [...value] : { ...Object(value) }, { [key]: other }),
+  return isContainer ? Object.entries(value as object) : []
+}
+
+const withPart = (value: unknown, key: string, part: unknown): unknown =>
+  Object.assign(Array.isArray(value) ? [...value] : { ...Object(value) }, { [key]: part })
+
+/** Generates copies of a value in which one part, or the whole, is replaced. */
+const mutate = (value: unknown): fc.Arbitrary<unknown> =>
+  fc.oneof(
+    anyValue,
+    ...listParts(value).map(([key, part]) =>
+      mutate(part).map((other) => withPart(value, key, other)),
     ),
   )
-  return fc.oneof(anyValue, ...withPart)
-}
 
 type Calls = Readonly<Record<string, readonly unknown[]>>
 
@@ -251,16 +256,15 @@ function fuzzFewSeeds(options: testing.FuzzSearchOptions = {}) {
   return testing.fuzz(usesDefault ? { ...options, runs: 1 } : options)
 }
 
-test('functions', () => {
-  const library = {
-    ...main,
-    ...node,
-    ...testing,
-    start: main.Simulation.start,
-    fuzz: fuzzFewSeeds,
-  }
-  return assertProperty(callsOf(FUNCTIONS), 300, (one) => call(library, one))
-})
+const LIBRARY = {
+  ...main,
+  ...node,
+  ...testing,
+  start: main.Simulation.start,
+  fuzz: fuzzFewSeeds,
+}
+
+test('functions', () => assertProperty(callsOf(FUNCTIONS), 300, (one) => call(LIBRARY, one)))
 
 test('methods of Simulation', () => {
   const started = main.Simulation.start(main.scenario({ cluster: 1, duration: '6s' }))
@@ -289,3 +293,36 @@ test('methods of the v3 client', () =>
       ),
     ),
   ))
+
+/** Lists the copies of a value in which one boolean has become a string. */
+function replaceEachBoolean(value: unknown): readonly unknown[] {
+  if (typeof value === 'boolean') return ['yes']
+  return listParts(value).flatMap(([key, part]) =>
+    replaceEachBoolean(part).map((other) => withPart(value, key, other)),
+  )
+}
+
+async function expectBooleansChecked(target: object, calls: Calls): Promise<void> {
+  for (const [name, valid] of Object.entries(calls)) {
+    for (const args of replaceEachBoolean(valid)) {
+      const invoke = async () => Reflect.apply(Reflect.get(target, name), target, Object(args))
+      await expect(invoke, name).rejects.toMatchObject({
+        issues: [{ hint: expect.stringContaining('true or false') }],
+      })
+    }
+  }
+}
+
+// The properties above allow a call to succeed, because a replaced value may be valid.
+test('rejects a string in place of each boolean', async () => {
+  await expectBooleansChecked(LIBRARY, FUNCTIONS)
+  await expectBooleansChecked(SIMULATION.fork(), SIMULATION_METHODS)
+  await testing.simulate(1, { seed: 1, echo: false, name: 'arguments' }, async (world) => {
+    await expectBooleansChecked(world, WORLD_METHODS)
+    await world.runApp(async () => {
+      const client = world.v3('m1')
+      await expectBooleansChecked(client, CLIENT_METHODS)
+      await client.get('a')
+    })
+  })
+})

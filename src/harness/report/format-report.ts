@@ -1,5 +1,13 @@
 import { type LineLayout, wrapText } from '../../analysis/render/line.ts'
-import { listOf, OBJECT, objectWith, requireArgument, STRING } from '../../base/arguments.ts'
+import {
+  BOOLEAN,
+  listOf,
+  OBJECT,
+  objectWith,
+  requireArgument,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { formatTime } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
@@ -26,6 +34,7 @@ const MAX_REGISTRY_ENTRIES = 8
 /** A message that the report has already quoted is cut to this length. */
 const REPEATED_QUOTE_LENGTH = 44
 
+const SWITCHES = { isVerbose: BOOLEAN, showsMembers: BOOLEAN }
 const REPORT = objectWith({ outcome: STRING, events: listOf(OBJECT), clusters: listOf(OBJECT) })
 
 /**
@@ -35,7 +44,9 @@ const REPORT = objectWith({ outcome: STRING, events: listOf(OBJECT), clusters: l
 export function formatReport(report: Report, style: ReportStyle = {}): readonly string[] {
   requireArgument('report of formatReport', report, REPORT)
   requireArgument('style of formatReport', style, OBJECT)
-  const failures = formatFailures(report.failures, style.isVerbose)
+  const { isVerbose, showsMembers } = style
+  validateOptions('formatReport', { isVerbose, showsMembers }, SWITCHES)
+  const failures = formatFailures(report.failures, isVerbose)
   return [
     ...failures.flatMap((line) => wrap(style, /^ *(?:\w+: +)?/.exec(line)?.[0] ?? '', line)),
     ...formatFacts(report, style, failures.join('\n')),
