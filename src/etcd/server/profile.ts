@@ -456,3 +456,7 @@ export function profileOf({ etcdVersion }: Pick<System, 'etcdVersion'>): ServerP
   assert(etcdVersion !== '0.4', 'only etcd 3.x has a server profile')
   return PROFILES[etcdVersion]
 }
+
+/** Returns true if a release can wait for ever for the version of a peer. */
+export const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
+  etcdVersion !== '0.4' && !profileOf({ etcdVersion }).limitsVersionRequests

@@ -4,7 +4,7 @@
 import { unescape as decodeQuery } from 'node:querystring'
 import { readOutput } from '../../analysis/requests/outcome.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
-import { profileOf } from '../../etcd/server/profile.ts'
+import { lacksVersionTimeout } from '../../etcd/server/profile.ts'
 import type { Response } from './clients.ts'
 import { findExitReason } from './exit-reason.ts'
 import { formatTime, type Plan, type PlannedRequest, type Subject } from './plan.ts'
@@ -93,7 +93,7 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
  */
 function describeBlockedExit(subject: Subject, plan: Plan, run: RealRun): string | undefined {
   const mayBeBlocked =
-    !profileOf({ etcdVersion: subject.version }).limitsVersionRequests &&
+    lacksVersionTimeout(subject.version) &&
     run.deposed.has(subject) &&
     run.responses.get(subject)?.status === 'running' &&
     plan.operations.some((one) => silencesHost(one) && one.at <= (subject.endedAt ?? plan.endsAt))

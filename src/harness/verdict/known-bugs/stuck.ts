@@ -3,10 +3,10 @@
 
 import { REMOVED_TERM } from '../../../base/term.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
-import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
-import { profileOf } from '../../../etcd/server/profile.ts'
+import { lacksVersionTimeout, profileOf } from '../../../etcd/server/profile.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import { compareLogs, type MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
@@ -23,9 +23,6 @@ import {
   recordsOf,
 } from '../../engine/run-view.ts'
 import { between, type KnownBugRule, listCutOff } from './rule.ts'
-
-const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
-  hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
   {
