@@ -48,8 +48,8 @@ function renderUnboundStep(layout: LineLayout, unbound: UnboundStep): readonly s
 }
 
 /**
- * Lists the violated invariants by name, and counts the others. An invariant that had nothing to
- * check is not counted as passed.
+ * Lists the violated invariants by name. The others are not counted, because a new invariant would
+ * then change every golden file.
  */
 function renderChecks(
   layout: LineLayout,
@@ -57,8 +57,7 @@ function renderChecks(
 ): readonly string[] {
   const failed = expectations.filter((holds) => !holds).length
   const violated = checks.filter(({ holds }) => !holds)
-  const held = checks.filter(({ holds, checked }) => holds && checked > 0).length
-  const idle = checks.length - violated.length - held
+  const held = expectations.length - failed
   const faults = [
     ...(failed === 0 ? [] : [`${formatCount(failed, 'expectation')} failed`]),
     ...violated.map(({ name }) =>
@@ -67,17 +66,13 @@ function renderChecks(
   ]
   const items = [
     ...faults.map((text) => ({ text: `✗ ${text}`, style: 'fault' as const })),
-    ...formatHeld(expectations.length - failed, 'expectation'),
-    ...formatHeld(held, 'invariant'),
-    ...(idle === 0
+    ...(held === 0 ? [] : [{ text: `✓ ${formatCount(held, 'expectation')} held` }]),
+    ...(checks.length === violated.length
       ? []
-      : [{ text: `${held === 0 ? formatCount(idle, 'invariant') : idle} not exercised` }]),
+      : [{ text: `✓ no ${violated.length === 0 ? '' : 'other '}invariant violated` }]),
   ]
   return packItems(layout, { first: ' checks', indent: INDENT, items })
 }
-
-const formatHeld = (count: number, noun: string): readonly { readonly text: string }[] =>
-  count === 0 ? [] : [{ text: `✓ ${formatCount(count, noun)} held` }]
 
 function renderRegistry(layout: LineLayout, { started, entries }: WalkRegistry): readonly string[] {
   const items = entries.map(({ url, ttlSeconds }) => ({

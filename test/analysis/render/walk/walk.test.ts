@@ -55,7 +55,7 @@ test('renders lanes with narration steps as headings', () => {
        9.215s    │               │               │               ○ FOLLOWER term 0
 
      checks       ✗ 1 expectation failed   ✗ one-bootstrap-per-token
-                  ✓ 2 expectations held   ✓ 2 invariants held   1 not exercised
+                  ✓ 2 expectations held   ✓ no other invariant violated
      discovery    .1 TTL 7d   .2 TTL 7d   .3 TTL 7d   _state created
      fingerprint  0123456789abcdef after 12.000s
      try next     etcdsim walk stale-token
@@ -133,8 +133,7 @@ test('prints one line per event on a narrow terminal', () => {
      checks       x 1 expectation failed
                   x one-bootstrap-per-token
                   + 2 expectations held
-                  + 2 invariants held
-                  1 not exercised
+                  + no other invariant violated
      discovery    .1 TTL 7d   .2 TTL 7d
                   .3 TTL 7d   _state created
      fingerprint  0123456789abcdef after 12.000s
@@ -173,7 +172,7 @@ test('shows a violation, an explanation and an unmatched step', () => {
      narration    ✗ step 9 never happened: no event machine.wiped on "m1"
                   ("Nothing.")
      checks       ✗ 1 expectation failed   ✗ one-bootstrap-per-token
-                  ✓ 2 expectations held   ✓ 2 invariants held   1 not exercised
+                  ✓ 2 expectations held   ✓ no other invariant violated
      discovery    .1 TTL 7d   .2 TTL 7d   .3 TTL 7d   _state created
 
     At 12.000s, there are 2 clusters: m1; m2.
