@@ -351,6 +351,7 @@ function withKeyRange<T extends object>(key: string, options: T & KeyRangeOption
   requireArgument('key', key, STRING)
   requireArgument('fields', options, OBJECT)
   const { prefix = false, ...fields } = options
+  requireArgument('option "prefix"', prefix, BOOLEAN)
   if (!prefix) return { ...fields, key }
   // In etcd, "\0" is the smallest key, and as a range end it means no upper bound.
   return key === ''
