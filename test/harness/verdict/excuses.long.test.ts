@@ -2,14 +2,25 @@
 // condition. The other conditions have theirs in exits.test.ts, known-bugs.test.ts, and
 // recovery.test.ts and false-alarms.long.test.ts in test/search/.
 
+import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { assertDefined } from '../../../src/base/assert.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { eventually } from '../../../src/frontends/testing/testing.ts'
+import { eventually, simulate } from '../../../src/frontends/testing/testing.ts'
 import { loadScenario } from '../../../src/harness/files/load-scenario.ts'
 import { observeBaseline } from '../../../src/harness/verdict/baseline.ts'
-import { explainStuckCluster } from '../../../src/harness/verdict/known-bugs/explain.ts'
-import { decideCase } from '../../../src/harness/verdict/search-verdict.ts'
+import {
+  explainFailure,
+  explainStuckCluster,
+  listVictims,
+} from '../../../src/harness/verdict/known-bugs/explain.ts'
+import { decideCase, setClientsAside } from '../../../src/harness/verdict/search-verdict.ts'
+import {
+  listUnhealthyWaivers,
+  listWaivers,
+  waiveRecovery,
+} from '../../../src/harness/verdict/waivers.ts'
 import { Simulation } from '../../../src/index.ts'
 import { documentFromText } from '../../../src/search/document.ts'
 import { runGeneratedBaseline } from '../../../src/search/generated.ts'
@@ -88,6 +99,16 @@ describe('the model of a generated scenario', () => {
     'cluster: 3\nsteps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }, { at: 12s, crash: m3 }]\nduration: 15s'
   const LOST_REMOVAL =
     '[{ at: 9s, firewall: { to: m1, port: 2379, action: reject }, duration: 8s }, { at: 9s, kill: m1 }]'
+
+  test('needs no waiver for a member that it leaves off, and warns of none that it needs', () => {
+    const model = { isHealthy: false, changes: [] }
+    const simulation = finish(`${THREE}\nsteps: [{ at: 4s, crash: m3 }]`)
+    const stuck = runPredicted(THREE, '[{ at: 6s, crash: [m2, m3] }]', ['m1', 'm2', 'm3'])
+
+    expect(decideCase(simulation, { ...observeBaseline(simulation), model }).exemptions).toEqual([])
+    expect(stuck.verdict.kind).toBe('expected-failure')
+    expect(stuck.warnings.map(({ kind }) => kind)).not.toContain('waived-recovery')
+  })
 
   test('fails a run that ends with other members', () => {
     expect(runPredicted(THREE, '[]', ['m1', 'm2']).failures).toMatchObject([
@@ -181,4 +202,267 @@ duration: 2m21s`),
   test('not if the cluster would lack a majority even with its victim', () => {
     expect(explainAfter('crash: [m1, m2]')).toBeUndefined()
   })
+})
+
+function finish(text: string): Simulation {
+  const simulation = Simulation.start(parseText(text))
+  simulation.runToEnd()
+  return simulation
+}
+
+/** Returns the scenario of a known bug without its claims, and with some fields replaced. */
+function vary(bug: string, fields = '{}'): string {
+  const input = parse(readFileSync(`scenarios/upstream/${bug}.yaml`, 'utf8'))
+  const claims = { 'expected-failure': undefined, expect: undefined, narration: undefined }
+  return JSON.stringify({ ...input, ...claims, ...parse(fields) })
+}
+
+describe('a history that is not linearizable is excused', () => {
+  const STALE_READ = `cluster: 1
+steps:
+  - { at: 5s, backup-disk: m1 }
+  - { at: 6s, put: { key: a, value: v } }
+  - { at: 7s, crash: m1, duration: 1s }
+  - { at: 7.5s, restore-disk: m1 }
+  - { at: 13s, get: { key: a }, allow-failure: true }
+duration: 14s`
+  const LOSS = 'committed-entries-durable'
+
+  test.each([
+    ['', 1],
+    [`expected-failure: expectation`, 0],
+    ['expect: [{ at: 14s, linearizable: false }]', 0],
+    [`expect: [{ at: 14s, violated: ${LOSS} }]`, 0],
+  ])('only if its scenario says so: %s', (claim, count) => {
+    const simulation = finish(`${STALE_READ}\n${claim}`)
+
+    expect(decideCase(simulation, undefined, { isSearch: true }).found).toHaveLength(count)
+  })
+
+  test('if the baseline has one too, or the test allows a violation', () => {
+    const simulation = finish(STALE_READ)
+    const baseline = observeBaseline(finish('cluster: 1\nduration: 5s'))
+    const options = { isSearch: true, allowViolations: [LOSS] }
+
+    expect(decideCase(simulation, baseline).found).toHaveLength(1)
+    expect(decideCase(simulation, { ...baseline, isLinearizable: false }).found).toEqual([])
+    expect(decideCase(simulation, baseline, options).found).toEqual([])
+    expect(decideCase(simulation, undefined, options).found).toEqual([])
+  })
+})
+
+describe('a cluster that a known bug has left stuck', () => {
+  const BUG = 'wal-without-members'
+
+  test('explains an `eventually` that stays false', () => {
+    const simulation = finish(vary(BUG, 'properties: [{ eventually: { healthy: true } }]'))
+
+    expect(decideCase(simulation, undefined).failures).toMatchObject([{ knownBug: BUG }])
+  })
+
+  test('sets aside the clients of a test, even if a `sometimes` was never true', () => {
+    const simulation = finish(vary(BUG, 'properties: [{ sometimes: { healthy: true } }]'))
+    const baseline = observeBaseline(finish('cluster: 1\nduration: 5s'))
+
+    expect(setClientsAside(simulation, baseline)?.exemptions).toMatchObject([{ bug: BUG }])
+  })
+
+  test('does not fail a strict search that also needs a waiver', () => {
+    const { run } = runWith(
+      'etcd-version: "3.5"\ncluster: { size: 5, bootstrap: discovery }\nstrict: true\nduration: 10s',
+      '[{ at: 0s, when: { kind: discovery.registered, machine: m1 }, crash: m1, duration: 1s }, { at: 9s, crash: m2 }]',
+    )
+
+    expect(run.verdict.kind).toBe('expected-failure')
+  })
+})
+
+describe('the victims of a known bug', () => {
+  test.each([
+    [
+      'registered-but-never-started',
+      'misses the response to its registration',
+      'm1',
+      'steps: [{ at: 0s, drop-response: { from: m1, method: PUT } }]',
+    ],
+    [
+      'wal-without-members',
+      'has rejected its --auth-token',
+      'm1',
+      'cluster: { size: 1, flags: [--auth-token=wrong] }\nsteps: [{ at: 5s, reboot: { machine: m1, flags: [--auth-token=simple] } }]',
+    ],
+    [
+      'token-state-without-cluster',
+      'is killed when it has created _state',
+      'm1',
+      'steps: [{ at: 0s, when: { kind: discovery.state-created }, crash: { machine: m1, disk: unsynced-lost }, duration: 1s }]',
+    ],
+    [
+      'added-but-never-joined',
+      'loses power when its join is accepted',
+      'm2',
+      'steps: [{ at: 0s, when: { kind: cluster.join-accepted }, crash: { machine: m2, disk: unsynced-lost }, duration: 1s }]',
+    ],
+    [
+      'stuck-snapshotting',
+      'is cut off long before the next snapshot',
+      'm3',
+      'cluster: { size: 3, boot-at: [0s, 2s, 14s], flags: [-snapshot-count=20] }\nsteps: [{ at: 18s, isolate: m3, duration: 11s }]',
+    ],
+    ['snapshot-from-deposed-leader', 'has stayed on the outdated snapshot', 'm3', '{}'],
+    ['vote-lost-by-restart', 'has applied an entry of the second leader', 'm1', '{}'],
+    [
+      'removed-member-hangs',
+      'was alone in applying its own removal',
+      'm1',
+      'cluster: { size: 1, bootstrap: discovery }\nduration: 10s\nsteps: [{ at: 6s, curl: { url: "http://10.10.10.1:7001/v2/admin/machines/m1", method: DELETE } }]',
+    ],
+  ])('%s: a machine that %s', (bug, _, machine, fields) => {
+    expect(listVictims(finish(vary(bug, fields)), bug)).toContain(machine)
+  })
+
+  const REMOVAL = 'removed-before-commit-spread'
+  const readFixture = (name: string) =>
+    readFileSync(`test/fixtures/known-bugs/${name}.yaml`, 'utf8')
+
+  test(`${REMOVAL}: a machine that cannot join`, () => {
+    expect(listVictims(finish(readFixture('removal-blocks-joiner')), REMOVAL)).toContain('m3')
+  })
+
+  test(`${REMOVAL}: the removed member, while it runs again`, () => {
+    const simulation = Simulation.start(parseText(readFixture('removed-member-restarts')))
+    simulation.runUntil('20s')
+    const isBack = () =>
+      simulation.members().some(({ machine, view }) => machine === 'm1' && view.appliedIndex > 0)
+    while (!isBack() && simulation.now < seconds(40)) simulation.runUntil(simulation.now + ms(100))
+
+    expect(isBack()).toBe(true)
+    expect(listVictims(simulation, REMOVAL)).toContain('m1')
+  })
+})
+
+describe('the consequences of a known bug', () => {
+  /** Returns the bug that would explain a failure at the end of a run. */
+  const explain = (run: Simulation, kind: 'invariant' | 'limit', name: string, machine = 'm3') =>
+    explainFailure(run, {
+      kind,
+      name,
+      message: '',
+      at: run.now,
+      location: null,
+      data: { machines: [machine] },
+    }).knownBug
+
+  test('a split brain explains the history, the outage, later comparisons and a flood', () => {
+    const bug = 'leader-commits-with-old-voters'
+    const simulation = finish(vary(bug, 'expect: [{ at: 84s, linearizable: true }]'))
+    const { failures } = decideCase(simulation, undefined)
+    const { knownBug, ...history } = assertDefined(
+      failures.find(({ kind }) => kind === 'expectation'),
+      'the history is not linearizable',
+    )
+
+    expect(knownBug).toBe(bug)
+    // Without its data, the failure cannot take its cause from a violation.
+    expect(explainFailure(simulation, { ...history, data: {} }).knownBug).toBe(bug)
+    expect(listVictims(simulation, bug)).toHaveLength(5)
+    expect(explain(simulation, 'invariant', 'kv-matches-model')).toBe(bug)
+    expect(explain(simulation, 'limit', 'maxEvents')).toBe(bug)
+    expect(explain(simulation, 'invariant', 'ttl-expires')).toBeUndefined()
+  })
+
+  test('a history has the cause of the violation that shows the same anomaly', () => {
+    const bug = 'txn-read-splits-members'
+    const simulation = finish(vary(bug))
+    for (const to of ['m1', 'm2', 'm1']) {
+      simulation.apply({ etcdctl: { run: 'get a', to } })
+      simulation.runUntil(simulation.now + ms(500))
+    }
+
+    expect(decideCase(simulation, undefined, { isSearch: true }).failures).toContainEqual(
+      expect.objectContaining({ name: 'linearizable: true', knownBug: bug }),
+    )
+  })
+
+  test('an outdated snapshot explains a rollback of its receiver only', () => {
+    const bug = 'snapshot-from-deposed-leader'
+    const simulation = finish(vary(bug))
+
+    expect(explain(simulation, 'invariant', 'indexes-increase', 'm3')).toBe(bug)
+    expect(explain(simulation, 'invariant', 'indexes-increase', 'm2')).toBeUndefined()
+  })
+})
+
+describe('the machines that get a waiver', () => {
+  test.each([
+    [
+      'off',
+      'whose etcd was killed, and has no systemd',
+      'machines: [{ name: m3, private-ipv4: 10.10.10.3, bare: true }]\nsteps: [{ at: 0s, start: { machine: m3, flags: [--name=m3] } }, { at: 6s, kill: m3 }]',
+    ],
+    ['removed', 'that a step has removed', 'cluster: 3\nsteps: [{ at: 9s, remove-member: m3 }]'],
+    [
+      'cut-off',
+      'that has yet to join, and cannot reach a follower',
+      'cluster: { size: 2, spares: 1 }\nsteps: [{ at: 6s, etcdctl: move-leader $m1 }, { at: 7s, partition: [[m2], [m3]] }, { at: 8s, boot: m3 }]',
+    ],
+  ])('%s: one %s', (cause, _, text) => {
+    expect(listWaivers(finish(`${text}\nduration: 12s`), ['m3'])).toEqual([
+      { machine: 'm3', cause },
+    ])
+  })
+
+  test('leave out one that a permanent fault isolates', () => {
+    const simulation = finish(`${THREE}\nsteps: [{ at: 4s, isolate: m3, duration: forever }]`)
+
+    expect(listUnhealthyWaivers(simulation)).toEqual([])
+  })
+
+  test.each([
+    ['include a learner that is off', 'm4', []],
+    ['do not depend on a learner that is down for another reason', 'm3', ['m4']],
+  ])('%s', (_, machine, serving) => {
+    const simulation = finish(`cluster: { size: 3, spares: 1 }
+steps: [{ at: 8s, join: { machine: m4, learner: true } }, { at: 14s, crash: ${machine} }, { at: 18.9s, kill: m4 }]
+duration: 19s`)
+
+    expect(waiveRecovery(simulation, { audit: { audit: true }, serving })).toEqual([
+      { machine, cause: 'off' },
+    ])
+  })
+
+  test('account for the outage if the network is too slow for the others to elect a leader', () => {
+    const simulation = finish(`${THREE}\nnetwork: { latency: 3s }\nsteps: [{ at: 5s, crash: m3 }]`)
+
+    expect(waiveRecovery(simulation, { audit: { audit: true }, serving: [] })).toHaveLength(1)
+  })
+
+  test('include one for which the others wait in discovery', () => {
+    const simulation = finish(
+      'cluster: { size: 3, bootstrap: discovery, boot-at: 0s }\nsteps: [{ at: 1ms, crash: m3 }]\nduration: 10s',
+    )
+    const check = { audit: { audit: true }, serving: ['m1', 'm2', 'm3'] } as const
+
+    expect(waiveRecovery(simulation, check)).toEqual([{ machine: 'm3', cause: 'off' }])
+  })
+})
+
+test('a request of the scenario may fail after a generated fault', async () => {
+  const scenario = parseText(
+    'cluster: 1\nsteps: [{ at: 6s, put: { key: a, value: v } }]\nduration: 15s',
+  )
+  const faults = [{ at: '5s', crash: 'm1', duration: '8s' }]
+
+  await simulate(scenario, { seed: 1, from: 'power-on', faults }, (world) => world.advance('20s'))
+})
+
+test('a strict test may need a waiver for a machine that a generated fault has wiped', () => {
+  const faults = [
+    { at: '5s', wipe: 'm3' },
+    { at: '6s', reboot: 'm3' },
+  ]
+  const result = createSubject(`${THREE}\nstrict: true`).run(0, faults)
+
+  expect(nameExemptions(result)).toBe('wiped')
+  expect(result.run.verdict.kind).not.toBe('failed')
 })

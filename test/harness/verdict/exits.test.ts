@@ -167,6 +167,29 @@ describeLong('a written cause excuses the exit', () => {
       ['{ at: 10.9s, discovery: storage-down, duration: 100ms }'],
     ],
     [
+      'of a machine that a partition separates from the discovery service',
+      'etcd-version: "0.4"\ncluster: { size: 1, bootstrap: discovery }\nduration: 1m',
+      ['{ at: 0s, partition: [[m1], [discovery]] }'],
+    ],
+    [
+      'of a machine that has lost its disk and finds only itself in the registry',
+      'etcd-version: "0.4"\ncluster: { size: 1, bootstrap: discovery }\nduration: 12s',
+      ['{ at: 6s, crash: { machine: m1, disk: wiped }, duration: 1s }'],
+    ],
+    [
+      'of a machine that has lost its disk and finds its address under its old name',
+      'etcd-version: "0.4"\ncluster: { size: 3, bootstrap: discovery, boot-at: [0s, 2s, 4s] }\nduration: 50s',
+      [
+        '{ at: 8s, crash: { machine: m3, disk: wiped } }',
+        '{ at: 9s, boot: { machine: m3, flags: [-name=new] } }',
+      ],
+    ],
+    [
+      'of a joiner that starts while its restarted peer is settling',
+      SPARE.replace('30s', '20s'),
+      ['{ at: 10s, crash: m1, duration: 1s }', bootJoiner('14s')],
+    ],
+    [
       'of a joiner whose addition has failed',
       SPARE,
       [
