@@ -433,7 +433,7 @@ function promoteCauses(
 }
 
 /**
- * Keeps one row for each message that etcd repeats: the one that was logged last. Several members often
+ * Keeps one row for each message that etcd repeats: the last that has an error. Several members often
  * log about the same thing with changing errors, which then has one entry on the troubleshooting page.
  */
 function demoteLogLines(
@@ -447,9 +447,10 @@ function demoteLogLines(
       .filter(({ actor }) => actor === row.actor)
       .reduce((sum, { repeats }) => sum + (repeats?.count ?? 1), 0) >= MIN_LOG_REPEATS
   const lines = rows.filter((row) => row.topic === 'etcd-log' && isRepeated(row))
-  const latestFirst = lines.toSorted((a, b) => lastOf(b) - lastOf(a))
+  const lacksError = ({ quote = '' }: Candidate) => Number(quote.includes('<nil>'))
+  const ranked = lines.toSorted((a, b) => lacksError(a) - lacksError(b) || lastOf(b) - lastOf(a))
   const isShown = (row: Candidate) =>
-    row === latestFirst.find((one) => anchors.get(one) === anchors.get(row)) &&
+    row === ranked.find((one) => anchors.get(one) === anchors.get(row)) &&
     listAlike(row).every(({ topic }) => topic === 'etcd-log')
   return rows.map((row) =>
     row.topic !== 'etcd-log' || isShown(row) ? row : { ...row, topic: 'minor' },

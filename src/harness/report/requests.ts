@@ -14,6 +14,7 @@ import type { Row } from './rows.ts'
 
 const MAX_ARGUMENT_LENGTH = 200
 const MAX_OUTPUT_LENGTH = 120
+const LONG_WORD = /(\w{40})\w+/g
 /** A result that takes longer than this is given with its time. */
 const SLOW_US = ms(100)
 
@@ -71,7 +72,7 @@ export function formatRequest(run: RunView, action: RequestAction): string {
   const isAddressed = endpoint !== undefined && other === undefined && target !== action.from
   return [
     `${tool} ${words.join(' ')}`,
-    input === '' ? '' : ` <<< ${toLine(input, MAX_OUTPUT_LENGTH)}`,
+    input === '' ? '' : ` <<< ${toLine(input.replace(LONG_WORD, '$1…'), MAX_OUTPUT_LENGTH)}`,
     from,
     isAddressed ? ` through ${target ?? endpoint}` : '',
   ].join('')

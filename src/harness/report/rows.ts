@@ -110,6 +110,7 @@ interface MachineLog {
   /** The lines and errors of its etcd since that started. */
   output: TraceEvent[]
   isLeader: boolean
+  hasStartedWithData?: boolean
   /** When a row last reported an exit or another failure on the machine. */
   failedAt?: SimTime
   /** The last entry that it has applied. */
@@ -156,6 +157,9 @@ export class RowWriter {
         return this.isRoutine(event.action) ? undefined : { topic: 'step' }
       case 'etcd.started':
         return describeStart(event, log, this.findNext(record, 'etcd.configured'))
+      case 'cluster.bootstrapped':
+        // A restore and --force-new-cluster have their own rows.
+        return log.hasStartedWithData ? undefined : describeOther(event)
       case 'etcd.failed':
         log.output.push(event)
         return undefined
@@ -319,6 +323,7 @@ function describeStart(
   const settings = readSettings(event)
   const changes = log.settings === undefined ? '' : formatChangedSettings(log.settings, settings)
   Object.assign(log, { settings, output: [], isLeader: false })
+  log.hasStartedWithData = Boolean(config?.storedMemberId)
   const text = [
     `starts etcd ${event.etcdVersion}`,
     config === undefined ? '' : ` ${describeData(config)}`,

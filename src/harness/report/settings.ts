@@ -85,6 +85,8 @@ export function listSettings(run: RunView, apart: readonly string[]): readonly R
   const listShown = (machine: string) =>
     listDifferences(machine).filter((one) => shown.includes(one))
   const alike = [...starts.keys()].filter((one) => one !== peer && listShown(one).length === 0)
+  const id = run.scenario.machines.find(({ name }) => name === peer)?.machineId
+  const hasId = id && formatSettings(reference, shown).includes(id)
   const lines = [...starts].flatMap(([machine, own]) => {
     if (compared.length === 0) return { machine, text: formatSettings(own, shown) }
     if (alike.includes(machine)) return []
@@ -92,10 +94,10 @@ export function listSettings(run: RunView, apart: readonly string[]): readonly R
       const differences = formatSettings(own, listShown(machine))
       return {
         machine,
-        text: `like ${peer} apart from its host name and address, but ${differences}`,
+        text: `like ${peer} apart from its ${hasId ? 'machine ID, ' : ''}host name and address, but ${differences}`,
       }
     }
-    const others = `; likewise ${formatNameList(alike)}, apart from host names and addresses`
+    const others = `; likewise ${formatNameList(alike)}, apart from ${hasId ? 'machine IDs, ' : ''}host names and addresses`
     return { machine, text: formatSettings(own, shown) + (alike.length === 0 ? '' : others) }
   })
   const issues = apart.flatMap((machine) =>

@@ -52,6 +52,7 @@ export function findSubject(run: RunView, failure: FailureFacts | undefined): Su
     ...(data.requests ?? []),
     ...(failure?.kind === 'step' ? [failure.name] : []),
     ...assertions.flatMap((assertion) => ('id' in assertion ? assertion.id : [])),
+    ...assertions.flatMap((one) => (one.kind === 'event' ? [one.pattern.id] : [])),
   ]
   const changes = changesAssertedValue(run, assertions)
   const { aliases } = run

@@ -2,6 +2,7 @@
 
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isHealthy, isSplit } from '../engine/assertions/state.ts'
 import type { RunFailure } from '../engine/failure.ts'
 import { type RunView, recordsOf } from '../engine/run-view.ts'
@@ -33,9 +34,9 @@ export interface Message {
   readonly source: 'success' | 'step' | 'exit' | 'log'
 }
 
+type Symptom = keyof typeof SYMPTOM_HEADINGS
+
 const MAX_MESSAGE_LINKS = 2
-const DATA_FAILURE = /^expectation (store|command|response) /
-const OTHER_DATA = 'The cluster works, but has other data than expected'
 /** After an election, the members need a moment to follow the new leader. */
 const RECENT_US = seconds(1)
 
@@ -66,22 +67,37 @@ export function chooseLinks(
   const textsOf = (source: Message['source']) =>
     messages.flatMap((one) => (one.source === source && matters(one) ? one.text : []))
   const ofFailure = failures.map(({ message, received }) => `${message} ${received}`)
-  const [error, ...errors] = [...ofFailure, ...textsOf('exit'), ...textsOf('step')].flatMap(
-    (text) => findEntry(text) ?? [],
+  const bySource = [textsOf('exit'), [...ofFailure, ...textsOf('step')], textsOf('log')].map(
+    (texts) => texts.flatMap((text) => findEntry(text) ?? []),
   )
-  const [logged, ...others] = textsOf('log').flatMap((text) => findEntry(text) ?? [])
-  const entries = [error, logged, ...errors, ...others].filter((one) => one !== undefined)
+  // Each source gets a link before any gets a second.
+  const entries = [...bySource.flatMap((own) => own.slice(0, 1)), ...bySource.flat()]
   const links = entries.filter(
     ({ anchor }, index) => entries.findIndex((one) => one.anchor === anchor) === index,
   )
-  const isOfData = links.length === 0 && DATA_FAILURE.test(failures[0]?.signature ?? '')
-  const message = findSymptom(run) ?? (isOfData ? OTHER_DATA : undefined)
+  const message = findSymptom(run) ?? (links.length === 0 ? findTopic(run, failures[0]) : undefined)
   const symptom = message === undefined ? [] : [{ message, anchor: SYMPTOM_HEADINGS[message] }]
   return [...links.slice(0, MAX_MESSAGE_LINKS), ...symptom]
 }
 
+/** Returns the heading for what a failed expectation has read. */
+function findTopic(run: RunView, failure: RunFailure | undefined): Symptom | undefined {
+  const text = `${failure?.signature} ${failure?.expected}`
+  if (/^expectation ((store|command|response) |event .*"(etcdctl|kv|store|lease)\.)/.test(text))
+    return 'The cluster works, but has other data than expected'
+  const isOfLeader = /^expectation (leaders? |event .*"raft\.became-)/.test(text)
+  return isOfLeader && findReelection(run) ? 'The leader changes again and again' : undefined
+}
+
+/** Returns the latest election, unless it is the first. */
+const findReelection = (run: RunView) =>
+  recordsOf(run, 'raft.became-leader')
+    .filter(({ machine }) => !isDiscoveryHost(machine))
+    .slice(1)
+    .at(-1)
+
 /** Returns the heading for the state. An etcd that has exited has its own message instead. */
-function findSymptom(run: RunView): keyof typeof SYMPTOM_HEADINGS | undefined {
+function findSymptom(run: RunView): Symptom | undefined {
   const problems = run.healthProblems()
   if (problems === null)
     return run.machines().some(({ power }) => power === 'on')
@@ -95,14 +111,14 @@ function findSymptom(run: RunView): keyof typeof SYMPTOM_HEADINGS | undefined {
   if (problems.length === 0) return undefined
   if (isSplit(run)) return 'There are two clusters'
   if (has('blocked')) return 'A member is slow to apply'
-  if (outage?.until === null) return 'There is no leader'
+  const isWaiting = !has('not-running') && members.some(({ role }) => role === 'discovering')
+  if (outage?.until === null && !isWaiting) return 'There is no leader'
   if (problems.some((one) => one.kind === 'not-started' && isBooted(one)))
     return 'etcd never starts after a boot'
   if (has('not-running')) return undefined
-  if (members.length > 0 && members.every(({ role }) => role === 'discovering'))
-    return 'A new cluster waits for ever'
+  if (isWaiting) return 'A new cluster waits for ever'
   if (members.every(({ role }) => role !== 'leader')) return 'There is no leader'
-  const isElection = outage?.lacks === 'leader' && run.now - outage.until < RECENT_US
+  const isElection = run.now - (findReelection(run)?.t ?? -Infinity) < RECENT_US
   if (isElection && !has('cut-off')) return 'The leader changes again and again'
   if (has('no-leader', 'lagging', 'cut-off')) return 'A member has no leader while the others work'
   return has('not-started', 'unclaimed', 'starting', 'learner') ? 'A member never joins' : undefined

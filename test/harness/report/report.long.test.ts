@@ -359,6 +359,39 @@ expect: [{ at: 15s, healthy: true }]
 duration: 15s
 `
 
+// etcd issue 14303
+const WATCH_ACROSS_RESTORE = `
+etcd-version: "3.5"
+cluster: 1
+steps:
+  - { at: 5s, etcdctl: watch /a, as: w }
+  - { at: 6s, etcdctl: put /a v1 }
+  - { at: 7s, etcdctl: { run: snapshot save b.db, from: m1 } }
+  - { at: 8s, etcdctl: put /a v2 }
+  - { at: 9s, etcdctl: put /a v3 }
+  - { at: 10s, etcdctl: put /a v4 }
+  - { at: 12s, etcdutl: { run: "snapshot restore b.db --data-dir=/d2 --name=m1 --initial-cluster=m1=http://10.10.10.1:2380 --initial-advertise-peer-urls=http://10.10.10.1:2380", from: m1 } }
+  - { at: 13s, reboot: { machine: m1, flags: [--data-dir=/d2] } }
+  - { at: 35s, etcdctl: put /a v5 }
+expect:
+  - { by: 40s, since: 35s, event: { kind: etcdctl.output, id: w } }
+duration: 40s
+`
+
+// coreos/bugs issue 432
+const NEW_TOKEN_OLD_DATA = `
+etcd-version: "3.4"
+cluster: { size: 3, bootstrap: discovery }
+discovery: { tokens: [${FRESH_TOKEN}] }
+steps:
+  - { at: 15s, stop: [m1, m2, m3] }
+  - { at: 24s, wipe: [m2, m3] }
+  - { at: 25s, boot: { machine: [m1, m2, m3], flags: ["--discovery=https://discovery.etcd.io/${FRESH_TOKEN}"] } }
+expect:
+  - { at: 65s, healthy: true }
+duration: 65s
+`
+
 describe('a diagnosis', () => {
   test('has a row for each occurrence, with the machines of that time', () => {
     expect(printReport(TWO_OUTAGES).match(/\S+ diagnosis [^:\n]*/g)).toEqual([
@@ -408,6 +441,59 @@ describe('the links', () => {
     expect(linksOf(TWO_OUTAGES)).toEqual(['there-is-no-leader'])
     expect(printReport(TWO_OUTAGES)).not.toContain('unhealthy cluster')
     expect(linksOf(NO_BOOTSTRAP_SETTING)).toEqual(['there-are-two-clusters'])
+  })
+
+  // etcd issue 5244
+  test('begin with the error of an exit, followed by that of the failed step', () => {
+    expect(
+      linksOf(`etcd-version: "3.4"
+cluster: { size: 3, spares: 1 }
+steps:
+  - { at: 10s, etcdctl: "member add m3 --peer-urls=http://10.10.10.4:2380" }
+  - { at: 11s, boot: { machine: m4, flags: ["--initial-cluster-state=existing", "--name=m3", "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m3=http://10.10.10.4:2380"] } }
+  - { at: 20s, crash: m3 }
+  - { at: 25s, etcdctl: { run: put /a 1, to: m1 }, as: w }
+expect:
+  - { at: 31s, response: w }
+duration: 31s`),
+    ).toEqual([
+      'error-validating-peerurls',
+      'error-context-deadline-exceeded',
+      'there-is-no-leader',
+    ])
+  })
+
+  // etcd issue 7970
+  test('follow an election even if the old leader has not stepped down', () => {
+    expect(
+      linksOf(`etcd-version: "3.4"
+cluster: 5
+steps:
+  - { at: 10s, slow-disk: { machine: leader, by: 4s }, duration: 15s }
+  - { at: 11s, etcdctl: put /a 11, allow-failure: true }
+expect:
+  - { never: { event: { kind: raft.became-leader } }, since: 9s }
+duration: 26s`),
+    ).toEqual(['the-leader-changes-again-and-again'])
+  })
+
+  test('point to elections if a healthy cluster has another leader than expected', () => {
+    expect(
+      linksOf(`cluster: 3
+steps: [{ at: 6s, pause: m2, duration: 4s }]
+expect: [{ at: 13s, leader: m2 }]
+duration: 13s`),
+    ).toEqual(['the-leader-changes-again-and-again'])
+  })
+
+  test('point to discovery if only some machines wait for it', () => {
+    expect(linksOf(NEW_TOKEN_OLD_DATA)).toContain('a-new-cluster-waits-for-ever')
+  })
+
+  test('point to the data if the output of a command is missing', () => {
+    expect(linksOf(WATCH_ACROSS_RESTORE)).toEqual([
+      'the-cluster-works-but-has-other-data-than-expected',
+    ])
   })
 
   test('have the error of a join that has not succeeded', () => {
@@ -527,6 +613,28 @@ steps: [{ at: 5s, etcdctl: "member add x --learner --peer-urls=http://10.10.10.1
 duration: 8s`)
 
     expect(text).toContain('no etcd runs as the member that is listed at 10.10.10.1')
+  })
+
+  test('does not say that machines share a name that is a machine ID', () => {
+    expect(printReport(NO_BOOTSTRAP_SETTING)).toContain('apart from machine IDs, host names and')
+  })
+
+  test('has the request that an expected event names', () => {
+    expect(printReport(WATCH_ACROSS_RESTORE)).toContain('etcdctl watch /a')
+  })
+
+  test('does not call a start with data a bootstrap', () => {
+    expect(printReport(WATCH_ACROSS_RESTORE)).not.toContain('bootstraps')
+  })
+
+  test('shortens a long value in the input of a command', () => {
+    const step = `{ at: 4s, etcdctl: { run: put a, input: ${'x'.repeat(200)} } }`
+
+    expect(printReport(`cluster: 1\nsteps: [${step}]\nduration: 5s`)).toMatch(/<<< x{40}… /)
+  })
+
+  test('prefers a warning that has an error to one that has none', () => {
+    expect(printReport(NEW_TOKEN_OLD_DATA)).toMatch(/health check for peer .*i\/o timeout/)
   })
 
   test('shows the latest of the warnings about a peer', () => {
