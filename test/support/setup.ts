@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { tuneV8 } from '../../src/frontends/cli/v8-flags.ts'
+import { tuneV8 } from '../../src/harness/files/v8-flags.ts'
 
 // Like a command, most tests finish before optimizing their code would pay off.
 tuneV8()

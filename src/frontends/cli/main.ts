@@ -3,11 +3,11 @@ import { fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
+import { tuneV8 } from '../../harness/files/v8-flags.ts'
 import { runCommandLine } from './command-line.ts'
 import { detectProgramName } from './program-name.ts'
 import { connectToMainThread, runInThread, waitForSignal } from './signals.ts'
 import type { ProcessIo } from './terminal.ts'
-import { tuneV8 } from './v8-flags.ts'
 import { createTtyKeyboard } from './walk/keyboard.ts'
 
 /** The commands that report their results after a signal (signals.ts). The others just exit. */

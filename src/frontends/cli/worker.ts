@@ -4,10 +4,10 @@ import { on } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { assert } from '../../base/assert.ts'
 import { SimError } from '../../base/errors.ts'
+import { tuneV8 } from '../../harness/files/v8-flags.ts'
 import { handleCommandError } from './error-handler.ts'
 import { RUN_TASKS } from './run/run-task.ts'
 import { STOP_SIGNALS } from './signals.ts'
-import { tuneV8 } from './v8-flags.ts'
 import type { ParentMessage, TaskHandler, WorkerMessage } from './worker-pool.ts'
 
 const PARENT_POLL_INTERVAL_MS = 200

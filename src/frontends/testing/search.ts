@@ -5,6 +5,7 @@ import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
+import { reduceBackgroundWork } from '../../harness/files/v8-flags.ts'
 import type { FaultCounts } from '../../harness/verdict/evidence/faults.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
@@ -127,6 +128,7 @@ export async function runSearch<Case, Result extends TestRun>(
     tally.add(run)
     return toResult(seed, tally, run)
   }
+  reduceBackgroundWork()
   const log = (line: string) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`)
   let first: TestRun | undefined
   const { tally, problems, counterexamples } = await search(subject, {

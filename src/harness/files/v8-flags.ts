@@ -2,7 +2,10 @@ import * as modules from 'node:module'
 import { setFlagsFromString } from 'node:v8'
 
 const IS_NODE_20 = process.versions.node.startsWith('20.')
-const DEFAULT_INTERRUPT_BUDGET = 66 * 1024
+
+/** In bytes of bytecode: how much runs before a function is optimized, and how much is inlined into it. */
+const DEFAULT_BUDGETS = { interrupt: 66 * 1024, inlining: 920 }
+const REDUCED_BUDGETS = { interrupt: 400_000, inlining: 100 }
 
 /**
  * How far the heap may grow beyond the live data before V8 collects garbage, in percent. Most
@@ -12,17 +15,29 @@ const DEFAULT_INTERRUPT_BUDGET = 66 * 1024
 const MAX_GARBAGE_PERCENT = 50
 
 /**
- * Tunes V8 for short-lived commands. Call it before loading any large module.
- *
- * Node 22 can cache compiled code between starts. Node 20 cannot, and its optimizing compiler
- * starts so early that it takes a quarter of the CPU time of a typical command, which exits before
- * the work pays off. A larger interrupt budget delays optimization.
+ * Makes Node 20 optimize later, inline less and collect young objects on one thread. By default, its
+ * background threads take up to 40% of the CPU time of a search, which ends before their work pays off.
+ */
+export function reduceBackgroundWork(): void {
+  if (!IS_NODE_20) return
+  setCompilerBudgets(REDUCED_BUDGETS)
+  setFlagsFromString('--no-parallel-scavenge')
+}
+
+function setCompilerBudgets({ interrupt, inlining }: typeof DEFAULT_BUDGETS): void {
+  setFlagsFromString(`--interrupt-budget=${interrupt}`)
+  setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${inlining}`)
+}
+
+/**
+ * Tunes V8 for short-lived commands. Call it before loading any large module, because Node 22 can
+ * then cache their compiled code between starts.
  */
 export function tuneV8(): void {
   // Node 20's type definitions lack `enableCompileCache`.
   const { enableCompileCache } = modules as { readonly enableCompileCache?: () => void }
   enableCompileCache?.()
-  if (IS_NODE_20) setFlagsFromString('--interrupt-budget=1000000')
+  reduceBackgroundWork()
 }
 
 /** Tunes V8 for a server that has finished starting. */
@@ -33,7 +48,7 @@ export function tuneV8ForServer(): void {
   // After one burst, V8 would allocate some per-request objects in the old generation for good. Each
   // of those keeps its whole request alive until the next major collection.
   setFlagsFromString('--no-allocation-site-pretenuring')
-  // Restore the default budget. With the larger one, much of the request-handling code is still
+  // Restore the default budgets. With the others, much of the request-handling code is still
   // unoptimized after 20,000 requests.
-  if (IS_NODE_20) setFlagsFromString(`--interrupt-budget=${DEFAULT_INTERRUPT_BUDGET}`)
+  if (IS_NODE_20) setCompilerBudgets(DEFAULT_BUDGETS)
 }
