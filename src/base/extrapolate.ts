@@ -25,10 +25,18 @@ export function maxNumberExtrapolation(first: number, second: number, third: num
 }
 
 /**
- * Like `maxNumberExtrapolation`, for the integers in a string. Extrapolation stops before one of
- * them would need another digit. Returns 0 if anything else in the string changed.
+ * Like `maxNumberExtrapolation`, for the integers in a string. Returns 0 if anything else in the
+ * string changed.
+ *
+ * @param mayGrow Whether an integer may gain a digit. That is safe only if nothing depends on the
+ *   length of the string.
  */
-export function maxStringExtrapolation(first: string, second: string, third: string): number {
+export function maxStringExtrapolation(
+  first: string,
+  second: string,
+  third: string,
+  mayGrow = false,
+): number {
   if (first.length !== third.length || second.length !== third.length) return 0
   const template = third.replace(NUMERALS, '')
   if (first.replace(NUMERALS, '') !== template || second.replace(NUMERALS, '') !== template)
@@ -45,7 +53,7 @@ export function maxStringExtrapolation(first: string, second: string, third: str
     times = Math.min(
       times,
       maxNumberExtrapolation(Number(inFirst), Number(inSecond), Number(numeral)),
-      room,
+      mayGrow ? UNLIMITED_PERIODS : room,
     )
   }
   return times

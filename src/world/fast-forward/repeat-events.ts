@@ -8,7 +8,6 @@ import { type MachineClock, wallClockAt } from '../../sim/kernel/clock.ts'
 import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
 import type { Core } from '../core.ts'
 import { type EventTemplate, type EventTemplates, withTimestamp } from '../event-template.ts'
-import { fingerprintedPartOf } from '../fingerprinted.ts'
 import type { TraceRecord } from '../trace-record.ts'
 import type { SnapshotComparison } from './steady-state.ts'
 
@@ -30,26 +29,21 @@ interface RepeatOptions {
  * of an idle cycle to `templates`.
  */
 export function repeatEvents(core: Core, templates: EventTemplates, options: RepeatOptions): void {
-  const { count, times, comparison, replay } = options
+  const { count, times } = options
   if (count === 0) return
   const before = templates.slice(templates.next - 2 * count, templates.next - count)
   const last = templates.slice(templates.next - count, templates.next)
   const events = new RepeatedEvents(core, before, last, options)
-  const digests = last.map(({ event }, index) => {
-    if (replay) return constantly(foldValue(0, { kind: event.kind }))
-    if (comparison.isConstant(event)) return constantly(foldValue(0, fingerprintedPartOf(event)))
-    const extrapolation = createExtrapolator(before[index]?.event ?? event, event)
-    return (time: number) => foldValue(0, fingerprintedPartOf(extrapolation(time)))
-  })
+  const digests = last.map(({ event }) => foldValue(0, { kind: event.kind }))
   for (let time = 1; time <= times; time += 1) {
     throwIfInterrupted()
     for (let index = 0; index < count; index += 1) {
-      const [previous, current, digestAt] = [before[index], last[index], digests[index]]
-      if (previous === undefined || current === undefined || digestAt === undefined) break
+      const [previous, current, digest] = [before[index], last[index], digests[index]]
+      if (previous === undefined || current === undefined || digest === undefined) break
       const at = current.at + (current.at - previous.at) * time
       const handled = current.handled + (current.handled - previous.handled) * time
       const draws = current.draws + (current.draws - previous.draws) * time
-      core.fingerprint.fold(at, current.host ?? -1, handled, digestAt(time), draws)
+      core.fingerprint.fold(at, current.host ?? -1, handled, digest, draws)
     }
   }
   if (!events.isLoop)
@@ -59,8 +53,6 @@ export function repeatEvents(core: Core, templates: EventTemplates, options: Rep
     )
   emitAll(core.sink, events)
 }
-
-const constantly = (digest: number) => () => digest
 
 /** The events of the skipped cycles, computed on demand. */
 class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {

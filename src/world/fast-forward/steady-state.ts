@@ -28,14 +28,16 @@ export class SnapshotComparison {
   /**
    * Given one value from three snapshots, returns how many more times its change can repeat: 0 if
    * the two changes differ, and unlimited if the value is constant.
+   *
+   * @param mayGrow For a string; see `maxStringExtrapolation`.
    */
-  timesOf(first: unknown, second: unknown, third: unknown): number {
+  timesOf(first: unknown, second: unknown, third: unknown, mayGrow = false): number {
     if (first === third && second === third) return UNLIMITED_PERIODS
     if (typeof first === 'number' && typeof second === 'number' && typeof third === 'number') {
       return maxNumberExtrapolation(first, second, third)
     }
     if (typeof first === 'string' && typeof second === 'string' && typeof third === 'string') {
-      return maxStringExtrapolation(first, second, third)
+      return maxStringExtrapolation(first, second, third, mayGrow)
     }
     // Functions hold no state, and each snapshot may have its own instance.
     if (typeof third === 'function') return UNLIMITED_PERIODS
@@ -88,6 +90,8 @@ export class SnapshotComparison {
     const count = countFields(third)
     if (countFields(first) !== count || countFields(second) !== count) return 0
     const changes: string[] = []
+    // No program reads the journal, so the length of a line has no effect.
+    const mayGrow = third.kind === 'journal.line'
     for (const name in third) {
       const one = first[name]
       const two = second[name]
@@ -95,7 +99,8 @@ export class SnapshotComparison {
       // Fast path: most fields are unchanged.
       if (one === three && two === three && three !== undefined) continue
       if (!(name in first) || !(name in second)) return 0
-      const left = name === CACHE_FIELD ? UNLIMITED_PERIODS - 1 : this.timesOf(one, two, three)
+      const left =
+        name === CACHE_FIELD ? UNLIMITED_PERIODS - 1 : this.timesOf(one, two, three, mayGrow)
       if (left === 0) return 0
       if (left === UNLIMITED_PERIODS) continue
       times = Math.min(times, left)
