@@ -11,10 +11,10 @@ export const hostPortOf = (address: string): string =>
   address.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/, '')
 
 /** Returns the host of an address, as written: an IPv6 host keeps its brackets. */
-export function hostOf(address: string): string {
+export const hostOf = memoize((address: string): string => {
   const hostPort = hostPortOf(address)
   return isIpv6(hostPort) ? hostPort : hostPort.replace(/:\d+$/, '')
-}
+})
 
 /** Returns the port of an address, or an empty string if it has none. */
 export const portOf = (address: string): string =>

@@ -232,7 +232,7 @@ export function membersOn(core: Core, host: number): readonly MemberView[] {
 }
 
 const inspect = (core: Core, process: Process): MemberView | undefined =>
-  core.programOf(process).program.inspect?.(process.state)
+  core.contextOf(process).entry.program.inspect?.(process.state)
 
 function runningOn({ processes }: Core, host: number): readonly Process[] {
   return [...processes.values()].filter(

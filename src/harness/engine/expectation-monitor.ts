@@ -1,6 +1,7 @@
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
 import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
+import { memoize } from '../../base/memoize.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
@@ -115,6 +116,14 @@ export class ExpectationMonitor implements WorldSink {
   /** The programs and units that have written to each host's journal. */
   private readonly sources = new Map<string | null, Set<string>>()
   private readonly aliases: Map<string, readonly string[]>
+  /** Returns the expectations that count events of a kind. */
+  private readonly listCounting = memoize(
+    (kind: string) =>
+      this.tracked.filter(({ expectation }) =>
+        expectation.assertions.some((assertion) => canMatchKind(assertion, kind)),
+      ),
+    { maxEntries: EVENT_KINDS.length },
+  )
 
   constructor(expectations: readonly Expectation[], from?: ExpectationMonitor) {
     this.aliases = new Map(from?.aliases)
@@ -156,7 +165,7 @@ export class ExpectationMonitor implements WorldSink {
     }
     if (recorded.event.kind === 'action.applied') this.recordAction(recorded.event.action, event.t)
     if (this.pendingCount === 0) return
-    for (const tracked of this.tracked) {
+    for (const tracked of this.listCounting(recorded.event.kind)) {
       if (tracked.result !== null) continue
       if (advanceHistories(tracked, recorded, this.aliases)) this.isDue = true
     }
@@ -174,12 +183,7 @@ export class ExpectationMonitor implements WorldSink {
 
   /** Returns true if an expectation whose window has begun still counts events of this kind. */
   countsKind(kind: string): boolean {
-    return this.tracked.some(
-      ({ expectation, result, isOpen }) =>
-        result === null &&
-        isOpen &&
-        expectation.assertions.some((assertion) => canMatchKind(assertion, kind)),
-    )
+    return this.listCounting(kind).some(({ result, isOpen }) => result === null && isOpen)
   }
 
   emitTransient({ event }: TraceRecord<DomainEvent>): void {

@@ -18,6 +18,8 @@ export interface PackedEvents {
   /** The end offset of each string in `text`. */
   readonly textEnds: Uint32Array
   readonly shapes: readonly Shape[]
+  /** The `kind` of each event and of each object in one. A search for other kinds need not decode them. */
+  readonly kinds: ReadonlySet<unknown>
 }
 
 /** `PackedEvents` with the string table split into strings. */
@@ -118,7 +120,8 @@ export class EventPacker {
       textEnds[index] = end
     }
     const bytes = this.bytes.slice(0, this.length)
-    return { count, bytes, text: texts.join(''), textEnds, shapes }
+    const kinds = new Set(this.shapesByKind.keys())
+    return { count, bytes, text: texts.join(''), textEnds, shapes, kinds }
   }
 
   private addValue(value: unknown, slot: Slot): void {

@@ -153,7 +153,7 @@ export class TraceStore implements WorldSink, Trace {
   }
 
   of(kinds: ReadonlySet<string>): Generator<TraceRecord> {
-    return this.read(1, (part) => mayContain(part, kinds), kinds)
+    return this.read(1, () => true, kinds)
   }
 
   unrepeated(kinds?: ReadonlySet<string>, from = 1): Generator<TraceRecord> {
@@ -191,7 +191,7 @@ export class TraceStore implements WorldSink, Trace {
       this.assertRetained(next)
       const part = this.partOf(next)
       const end = part === undefined ? this.length + 1 : part.first + part.length
-      if (part !== undefined && !includesPart(part)) next = end
+      if (part !== undefined && !(includesPart(part) && mayContain(part, kinds))) next = end
       for (; next < end; next += 1) {
         if (kinds && part && isOtherKind(part, next, kinds)) continue
         const event =
@@ -264,7 +264,7 @@ export class TraceStore implements WorldSink, Trace {
 }
 
 const isRepetition = (events: Part['events']): events is EventBatch<TraceRecord<DomainEvent>> =>
-  'kinds' in events
+  'period' in events
 
 /** Returns the body length of an event. Only request and response bodies can be large. */
 function bodyLength(event: TraceEvent): number {
@@ -291,6 +291,5 @@ const textLengthOf = (events: Part['events']): number =>
 const isOtherKind = ({ first, events }: Part, seq: number, kinds: ReadonlySet<string>): boolean =>
   isRepetition(events) && !kinds.has(events.period[(seq - first) % events.period.length] ?? '')
 
-function mayContain({ events }: Part, kinds: ReadonlySet<string>): boolean {
-  return !isRepetition(events) || [...events.kinds].some((kind) => kinds.has(kind))
-}
+const mayContain = ({ events }: Part, kinds: ReadonlySet<string> | undefined): boolean =>
+  kinds === undefined || [...kinds].some((kind) => events.kinds.has(kind))

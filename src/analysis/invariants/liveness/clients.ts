@@ -56,6 +56,12 @@ export const ttlExpires: LivenessInvariant = {
 const PROMPT_CALL =
   /^\/(v2\/(keys|members|admin)(?!.*wait=true)|etcdserverpb\.(KV|Auth|Cluster|Lease)\/(?!LeaseKeepAlive))/
 
+const listPromptCalls = ({ world }: Sample) =>
+  [...world.network.exchanges.all()].filter(
+    ({ serving, connection, request }) =>
+      serving === 'seen' && connection.serverOpen && PROMPT_CALL.test(request.path),
+  )
+
 export const callsAnswered: LivenessInvariant = {
   name: 'calls-answered',
   label: 'a call is never answered',
@@ -63,8 +69,7 @@ export const callsAnswered: LivenessInvariant = {
     'A member answers or fails each call that it has accepted, unless the call is meant to wait.',
   unit: 'waits',
   listObligations: (sample) =>
-    [...sample.world.network.exchanges.all()].flatMap(({ id, serving, connection, request }) => {
-      if (serving !== 'seen' || !connection.serverOpen || !PROMPT_CALL.test(request.path)) return []
+    listPromptCalls(sample).flatMap(({ id, connection, request }) => {
       const host = sample.world.network.hosts[connection.serverHost]?.name
       const member = sample.inRaft.find(({ machine, isServing }) => isServing && machine === host)
       if (member === undefined || connection.hasUnreadRequest) return []

@@ -89,18 +89,15 @@ export const liveness: InvariantGroup<LivenessState> = {
   onEvent: ({ history }, record) => void recordEvent(history, record),
 }
 
-const listObligations = (sample: Sample) =>
-  INVARIANTS.flatMap(({ name, listObligations }) =>
-    listObligations(sample).map((obligation) => ({
-      name,
-      obligation,
-      id: `${name} ${obligation.member.machine} ${obligation.key}`,
-    })),
-  )
+function* listObligations(sample: Sample) {
+  for (const { name, listObligations } of INVARIANTS)
+    for (const obligation of listObligations(sample))
+      yield { name, obligation, id: `${name} ${obligation.member.machine} ${obligation.key}` }
+}
 
 /** Returns true if an outcome is missing now, and has not been reported. */
 export const hasOpenObligation = (state: LivenessState, sample: Sample): boolean =>
-  listObligations(sample).some(
+  [...listObligations(sample)].some(
     ({ id }) => !state.timers.has(id) || state.timers.get(id) !== undefined,
   )
 

@@ -24,7 +24,9 @@ export interface SampledRun {
 }
 
 /** An etcd process that has run since the previous sample, on a machine that no fault disturbs. */
-export interface SteadyMember extends RunningMember, MachineRecord {}
+export interface SteadyMember
+  extends RunningMember,
+    Pick<MachineRecord, 'config' | 'startedAt' | 'isServing' | 'isRegistered' | 'requestedAt'> {}
 
 /** A leader that is connected to a majority of its Raft voters, none of which has a higher term. */
 export interface WorkingLeader extends SteadyMember {
@@ -43,6 +45,7 @@ export class Sample {
   readonly steady: readonly SteadyMember[]
   /** The steady members that have started Raft, and are not shutting down. */
   readonly inRaft: readonly SteadyMember[]
+  readonly leaders: readonly SteadyMember[]
   private readonly workingLeaders = new Map<SteadyMember, WorkingLeader | undefined>()
 
   constructor({ world, now, registry }: SampledRun, history: RunHistory, v3: V3State) {
@@ -54,7 +57,7 @@ export class Sample {
     this.v3 = v3
     this.running = world.members().filter(({ program }) => isEtcd(program))
     this.steady = this.running.flatMap((member, index, all) => {
-      const { machine, view } = member
+      const { machine, program, view } = member
       const record = history.machines.get(machine)
       const isShared = all[index - 1]?.machine === machine || all[index + 1]?.machine === machine
       const isSteady =
@@ -65,14 +68,13 @@ export class Sample {
         !record.hasExited &&
         !history.damaged.has(view.id ?? view.name) &&
         this.connectivity.isConnected(machine, machine, view.timeouts)
-      return isSteady ? { ...record, ...member } : []
+      if (!isSteady) return []
+      const { config, startedAt, isServing, isRegistered, requestedAt } = record
+      return { machine, program, view, config, startedAt, isServing, isRegistered, requestedAt }
     })
     const { following, notFollowing } = clusterStatus(this.steady)
     this.inRaft = [...following, ...notFollowing].filter(({ view }) => view.shutdown === undefined)
-  }
-
-  get leaders(): readonly SteadyMember[] {
-    return this.inRaft.filter(({ view }) => view.role === 'leader')
+    this.leaders = this.inRaft.filter(({ view }) => view.role === 'leader')
   }
 
   /** Returns the host that accepts a member's connections to a URL, if its links are sound and fast enough. */
