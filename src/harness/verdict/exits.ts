@@ -106,7 +106,7 @@ const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>>
   'service-unreachable': lostDiscoveryRequest,
   'service-error': lostDiscoveryRequest,
   'previously-registered': repeatedDiscovery,
-  'duplicate-name': (history) => repeatedDiscovery(history) || sawPeerRestart(history),
+  'duplicate-name': sawPeerRestart,
   'cluster-full': repeatedDiscovery,
   'no-peer-listed': repeatedDiscovery,
   'address-taken': repeatedDiscovery,

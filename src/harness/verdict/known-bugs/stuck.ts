@@ -246,10 +246,7 @@ function findRemovedButNeeded(run: RunView): readonly string[] {
     const isUnaware = ({ machine: survivor, view }: (typeof members)[number]): boolean => {
       const own = removals.find((one) => one.machine === survivor && one.event.peerId === peerId)
       const hasFault =
-        own === undefined
-          ? listFaults(run).some(between(0, exit.seq))
-          : wasKilled(run, own) ||
-            recordsOf(run, 'machine.crashed', survivor).some(between(own.seq))
+        own === undefined ? listFaults(run).some(between(0, exit.seq)) : wasKilled(run, own)
       const getsNoVote =
         restarted === undefined ||
         (restarted.appliedIndex >= index && restarted.lastIndex > view.lastIndex)
@@ -289,15 +286,9 @@ function hasSilentPeer(run: RunView, machine: string): boolean {
  * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster; measured.
  */
 function findJoinersWithSilentPeer(run: RunView): readonly string[] {
-  const hasLostPeer = (machine: string) =>
-    recordsOf(run, 'machine.crashed')
-      .filter(between(recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0))
-      .some((crash) => run.machine(crash.machine ?? '')?.power === 'off')
   return run
     .members()
-    .flatMap(({ machine, view }) =>
-      view.joinWait && (hasSilentPeer(run, machine) || hasLostPeer(machine)) ? machine : [],
-    )
+    .flatMap(({ machine, view }) => (view.joinWait && hasSilentPeer(run, machine) ? machine : []))
 }
 
 /**

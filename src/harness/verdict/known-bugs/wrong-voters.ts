@@ -97,13 +97,10 @@ const hasForked = (run: RunView): boolean =>
   run.violations().some(({ invariant }) => invariant === 'committed-entries-durable')
 
 /** Returns true if two leaders explain a failure. Unless their logs have forked, they explain fewer kinds. */
-function followsFromSplit(run: RunView, { kind, name, expectation, at }: FailureFacts): boolean {
+function followsFromSplit(run: RunView, { kind, name, expectation }: FailureFacts): boolean {
   if (kind === 'invariant')
     return (hasForked(run) ? FORK_INVARIANTS : SPLIT_INVARIANTS).includes(name)
   if (expectation?.assertions.every((one) => one.kind === 'linearizable')) return true
   // A follower on the other branch rejects the same append for ever, which floods the run.
-  if (kind === 'limit') return hasForked(run) && name === 'maxEvents'
-  const isRaftPanic = ({ t, event }: RecordOf<'etcd.failed'>) =>
-    t === at && event.error.includes('Was the raft log corrupted')
-  return hasForked(run) && recordsOf(run, 'etcd.failed').some(isRaftPanic)
+  return kind === 'limit' && name === 'maxEvents' && hasForked(run)
 }
