@@ -161,7 +161,7 @@ const OTHER_ACTIONS: {
     format: (action) =>
       isAudit(action)
         ? 'an audit writes and reads through every voter'
-        : `${action.clients} clients send random requests for ${formatElapsed(action.lengthUs)}`,
+        : `${action.clients} ${action.clients === 1 ? 'client sends' : 'clients send'} random requests for ${formatElapsed(action.lengthUs)}`,
   },
   join: {
     shows: 'note',

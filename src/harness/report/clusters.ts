@@ -226,7 +226,7 @@ function listBlockedRoutes(
   const { machine: target, leadsTo, obstacle } = traceRoute(run, 'operator', clientUrl)
   const isSaid = obstacle === undefined || fromPeers.some((one) => one.obstacle === obstacle)
   if (target === machine && isSaid) return ofPeers
-  const text = `its client URL ${clientUrl}${obstacle ? `: ${formatUnreachableReason(obstacle)}` : ` leads to ${leadsTo}`}`
+  const text = `from the operator, its client URL ${clientUrl}${obstacle ? `: ${formatUnreachableReason(obstacle)}` : ` leads to ${leadsTo}`}`
   return [...ofPeers, { text, isFault: FAULT_OBSTACLES.includes(obstacle ?? '') }]
 }
 
