@@ -54,7 +54,7 @@ narration:
         why: Asking first wins nothing. A member ignores a request for a second after a heartbeat, and may then ask itself.
       - text: "No"
         why: Asking first wins nothing. A member ignores a request for a second after a heartbeat, and may then ask itself.
-    text: A request may be ignored. The first pre-candidate that gets a yes becomes a candidate, starts the next term and asks for real votes.
+    text: Asking first wins nothing. The first pre-candidate that gets a yes becomes a candidate, starts the next term and asks for real votes.
     when: { kind: raft.became-candidate }
     show: [terms, votes]
     clauses:

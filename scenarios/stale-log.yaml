@@ -22,7 +22,7 @@ expect:
   - { at: 37s, healthy: false }
 narration:
   - step: 1
-    text: m1 is the leader, and all three logs are the same. m2 has a long election timeout, so that m3 can ask first.
+    text: m1 is the leader, and all three logs are the same. m2 has a long election timeout, so it is slow to ask for votes.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
     show: [logs]
@@ -45,25 +45,26 @@ narration:
     clauses:
       - { text: m1 loses power, when: { kind: machine.crashed, machine: m1 } }
     what-ifs:
-      - label: m2 loses power too
-        do: { at: 13.5s, crash: m2 }
-        text: Both members that have alice are down, so no quorum can elect a leader. The read fails instead of missing alice.
+      - label: m2 loses power as m3 boots
+        do: { at: 13.5s, when: { kind: machine.powered-on, machine: m3 }, crash: m2 }
+        text: Both members that have alice are down, so m3 asks for votes in vain. The read fails instead of missing alice.
         clauses:
+          - { text: m3 asks for votes, when: { kind: raft.became-pre-candidate, machine: m3 } }
           - { text: The read fails, when: { kind: etcdctl.exited, id: read, code: 1 } }
   - step: 5
-    text: m3 boots with a stale log, which lacks alice. It times out, and asks for votes, with a pre-vote first.
+    text: Alone, m2 has asked for votes in vain. Now m3 boots with a stale log, which lacks alice, and asks m2 for a pre-vote.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }
-    show: [logs]
+    show: [logs, votes]
     clauses:
-      - { text: asks for votes, when: { kind: raft.became-pre-candidate, machine: m3 } }
+      - { text: asks m2 for a pre-vote, when: { kind: raft.became-pre-candidate, machine: m3 } }
   - step: 6
-    ask: m3 is asking for votes. Who will be the next leader?
+    ask: m3's request arrives first. Who will be the next leader?
     choices:
       - text: m2
         correct: true
         why: A voter compares the last entries of the two logs, by term and then by position (index), and m2's is newer.
       - text: m3
-        why: Asking first is not enough. m3 needs the vote of m2, which compares their logs.
+        why: Arriving first is not enough. m3 needs the vote of m2, which compares their logs.
       - text: Nobody
         why: Two of three are a quorum, and one of the two has the newer log.
     text: m2 is in both majorities, so it has alice. It refuses, because m3's log is behind its own.
@@ -73,7 +74,7 @@ narration:
       - { text: It refuses }
   - step: 7
     text: When m2's own request arrives, m3 votes for it, because m2's log is ahead of its own. m2 becomes the leader.
-    when: { kind: raft.became-candidate, machine: m2 }
+    when: { kind: journal.line, machine: m3, text: { contains: cast MsgPreVote } }
     show: [votes]
     clauses:
       - { text: m3 votes for it, when: { kind: raft.voted, machine: m3 } }

@@ -75,6 +75,13 @@ test("ends a lesson's what-if with the reason that its author gives", async () =
   expect(errors).toEqual([])
 })
 
+test("names a lesson's what-if by its label, and not by the aliases in its step", async () => {
+  const { page } = await openPage(browser, '#s=one-write&steps=[{"at":"9.5s","crash":"others"}]')
+
+  await page.getByRole('button', { name: /^Undo: Both followers/ }).waitFor()
+  expect(await page.locator('.chip').textContent()).not.toContain('others')
+})
+
 test('reports a user-data error with its line number and boots with the corrected file', async () => {
   const { page } = await openPage(browser)
   await page.getByRole('tab', { name: 'Config' }).click()

@@ -65,9 +65,12 @@ export interface NarrationChoice {
   readonly why: string
 }
 
+export const formatChoiceVerdict = ({ correct }: NarrationChoice): string =>
+  correct ? '✓ Right.' : '✗ Wrong.'
+
 /** Says whether an answer is right, and why. */
-export const formatChoiceResult = ({ correct, why }: NarrationChoice): string =>
-  `${correct ? '✓ Right' : '✗ Wrong'}. ${why}`
+export const formatChoiceResult = (choice: NarrationChoice): string =>
+  `${formatChoiceVerdict(choice)} ${choice.why}`
 
 /** A part of a step's text, with the event that it describes. */
 export interface NarrationClause {

@@ -1,7 +1,8 @@
 import { signal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
+import { isSameJson } from '../../base/json.ts'
 import { COURSE, findLessonNumber, findVersionCounterpart } from '../../harness/scenario/lessons.ts'
-import { formatStep, isCommand, timeOf } from './added-step.ts'
+import { type AddedStep, formatStep, isCommand, timeOf } from './added-step.ts'
 import { GUIDE_PATH } from './embedded.ts'
 import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player/player.ts'
 import { Verdict } from './report/failure-view.tsx'
@@ -11,6 +12,7 @@ import { ExportDialog } from './stage/export-dialog.tsx'
 import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
 import { MessageInspector } from './stage/raft/inspector.tsx'
 import {
+  baselineRun,
   currentFrame,
   currentRun,
   dockChoice,
@@ -83,8 +85,7 @@ export function Header() {
             (isSandbox ? position === steps.length - 1 : !isCommand(step)) && (
               <Chip
                 key={JSON.stringify(step)}
-                label={formatStep(step)}
-                at={timeOf(step)}
+                {...describeChip(step)}
                 onUndo={() => undoStep(position)}
               />
             ),
@@ -124,6 +125,13 @@ export function Header() {
       </button>
     </header>
   )
+}
+
+/** A lesson's what-if has the label of its button, because its step may use aliases and triggers. */
+function describeChip(step: AddedStep): Pick<ChipProps, 'label' | 'at'> {
+  const offered = baselineRun.value?.playback.stops.flatMap(({ whatIfs }) => whatIfs)
+  const label = offered?.find((one) => isSameJson(one.do, step))?.label
+  return label === undefined ? { label: formatStep(step), at: timeOf(step) } : { label }
 }
 
 interface ChipProps {

@@ -1,6 +1,7 @@
 // The answer to a what-if: how a changed run differs from the original, and what stood in the way of
 // its requests. The playground and `walk --without` show the same sentences.
 
+import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
@@ -11,6 +12,7 @@ import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { rewind } from '../engine/rewind.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { countLeaders, describeDifference, type RunOutcome, readOutcome } from './outcome.ts'
+import { isUncommittedWrite, type KeyChange, listKeyChanges, type Write } from './writes.ts'
 
 /** Each obstacle costs a repetition of the run up to its request. */
 const MAX_OBSTACLES = 4
@@ -49,9 +51,13 @@ export function describeWhatIf(original: Simulation, changed: Simulation): reado
 
 /** A step that addresses a role, such as the leader, may reach another machine or none. */
 function describeOtherRequests(original: RunOutcome, { requests }: RunOutcome): readonly string[] {
+  const added = requests.filter(({ id }) => !original.requests.some((one) => one.id === id))
   return original.requests.flatMap(({ id, subject, via, sentAt }) => {
     const other = requests.find((one) => one.id === id)?.via
     if (other === via) return []
+    const substitute = other === undefined && added.find((one) => one.subject === subject)
+    if (substitute)
+      return `${capitalize(subject)} was sent at ${formatTimeMs(substitute.sentAt)} instead of ${formatTimeMs(sentAt)}, by another step.`
     return other === undefined
       ? `${capitalize(subject)} was never sent. In the original run, it was sent at ${formatTimeMs(sentAt)}.`
       : `${capitalize(subject)} went to ${other} instead of ${via}, because the scenario chooses that machine by its role.`
@@ -71,7 +77,28 @@ function readWithObstacles(simulation: Simulation): RunOutcome {
     const at = Math.min(request.sentAt + PROMPT_US, request.endedAt ?? simulation.now)
     return { ...request, obstacle: findObstacle(simulation, at, request.via) }
   })
-  return { ...outcome, requests }
+  const lost = listLostWrites(listKeyChanges(simulation))
+  return {
+    ...outcome,
+    requests: requests.map((one) =>
+      one.state === 'failed' && lost.includes(one.id) ? { ...one, isCommitted: false } : one,
+    ),
+  }
+}
+
+/** Returns the IDs of the writes whose key has since been changed only by acknowledged puts. */
+function listLostWrites(changes: readonly KeyChange[]): readonly string[] {
+  const writes = changes.flatMap(({ sources }) => sources)
+  // An acknowledged put has made a change. If only one can be its own, nothing else made that one.
+  const isAuthor = (write: Write) =>
+    write.outcome.action.kind === 'etcdctl' &&
+    write.changes[0]?.startsWith('v3 put') &&
+    hasSucceeded(write.outcome) &&
+    writes.indexOf(write) === writes.lastIndexOf(write)
+  const unexplained = changes.filter(({ sources }) => !sources.some(isAuthor))
+  return writes.flatMap(({ outcome: { action, sentAt } }) =>
+    isUncommittedWrite(action, sentAt, unexplained) ? action.id : [],
+  )
 }
 
 /** Returns what kept a machine from serving a client at some time, if the state of the cluster shows it. */

@@ -108,6 +108,7 @@ test.each([
   ['one-write', 'With one ack', ['m2 m1 ack']],
   ['one-write', 'as a proposal', ['m2 m1 proposal']],
   ['first-election', 'Two votes of three', ['m1 m3 request vote', 'm2 m1 vote granted']],
+  ['stale-log', 'asks m2 for', ['m3 m2 request pre-vote']],
   ['stale-log', 'both majorities', ['m2 m3 pre-vote rejected']],
 ])('in %s, the picture for "%s" has the messages of its caption', (scenarioName, words, arrows) => {
   const { playback } = playValid({ scenarioName })

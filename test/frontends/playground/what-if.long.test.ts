@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { isInFlight } from '../../../src/analysis/render/playback/raft-state.ts'
+import { isInFlight, memberAt } from '../../../src/analysis/render/playback/raft-state.ts'
 import type { AddedStep } from '../../../src/frontends/playground/added-step.ts'
 import type { PlaygroundRun } from '../../../src/frontends/playground/play.ts'
 import { describeQuorum } from '../../../src/frontends/playground/quorum.ts'
 import { NO_DIFFERENCE } from '../../../src/harness/report/what-if.ts'
+import { etcdsim } from '../cli/run-cli.ts'
 import { LIBRARY, playValid } from './library.ts'
 
 const whatIf = (scenarioName: string, ...steps: readonly AddedStep[]): PlaygroundRun =>
@@ -17,7 +18,7 @@ test('says that a write succeeds once the partition has healed', () => {
   const captions = captionsOf(run).join(' ')
 
   expect(run.differences?.[0]).toMatch(
-    /^The write of .* at 15.1s succeeded\. In the original run, it .*unknown.* m1 was cut off from the majority\.$/,
+    /^The write of .* at 15.1s succeeded\. In the original run, it was not committed.* m1 was cut off from the majority\.$/,
   )
   expect(captions.match(/All faults are healed/g)).toHaveLength(1)
   expect(captions).not.toMatch(/A client runs|m1 is the leader\./)
@@ -189,4 +190,62 @@ describe('a what-if in one-write', () => {
 
     expect(differences?.[0]).toMatch(/^The write of \/owner: carol went to m3 instead of m2/)
   })
+})
+
+test('never pairs the term of a member with its vote of an earlier term', () => {
+  const { frames, raft } = whatIf('one-write', { at: '10005ms', crash: 'm1' }).playback
+  const votes = frames
+    .filter(({ actors }) => actors.m3?.term === 3)
+    .map((frame) => raft && memberAt(raft, 'm3', frame)?.votedFor)
+
+  expect(new Set(votes)).toEqual(new Set(['m2']))
+})
+
+test.each<[string, AddedStep, string, string]>([
+  ['stale-token', { at: '25s', boot: 'm1' }, 'm4 is powered on.', 'booting'],
+  ['new-cluster-v3-discovery', { at: '6s', crash: ['m1', 'm2'] }, 'm1 loses power.', 'off'],
+])('stops after the effect of an action in %s', (name, step, caption, status) => {
+  const { stops, frames } = whatIf(name, step).playback
+  const stop = stops.find(({ text }) => text === caption)
+
+  expect(frames[stop?.last ?? -1]?.actors[caption.slice(0, 2)]?.status).toBe(status)
+})
+
+test('keeps the kind of picture that its lesson has', () => {
+  for (const { show } of whatIf('stale-token', { at: '25s', boot: 'm1' }).playback.stops) {
+    expect(show).toContain('registry')
+    expect(show).not.toContain('logs')
+  }
+})
+
+test('does not say that a follower becomes one', () => {
+  const captions = captionsOf(whatIf('lost-write', { at: '12s', boot: 'm1' }))
+
+  expect(captions).toContain('m1 becomes a follower.')
+  expect(captions).not.toContain('m2 becomes a follower.')
+})
+
+test('knows that a write was discarded, although another one changed its key', () => {
+  const { differences } = whatIf('leader-partition', { at: '15.5s', crash: 'm3' })
+
+  expect(differences?.[0]).toMatch(/bob .* In the original run, it was not committed/)
+})
+
+test('the read in the what-if of stale-log fails for the lack of a quorum', () => {
+  const { stops } = playValid({ scenarioName: 'stale-log' }).playback
+  const steps = stops.flatMap(({ whatIfs }) => whatIfs.map((one) => one.do))
+
+  expect(whatIf('stale-log', ...steps).differences?.[0]).toContain('only 1 of the 3 members')
+})
+
+test.each([
+  ['add-a-member --without 4', /add m4 was sent at 15.* instead of 12s/, /never sent/],
+  ['split-brain --without 1', /what changed/, /healed/],
+  ['reboot-leader', /Could the other.*\(ignored\)/s, /\(ignored\).*Could the other/s],
+  ['stale-log', /own request arrives.*pre-vote\? ─▶/s, /pre-vote\? ─▶.*own request arrives/s],
+])('walk %s agrees with its captions', async (args, right, wrong) => {
+  const { out } = await etcdsim('walk', ...args.split(' '), '--no-pause', '--width', '80')
+
+  expect(out).toMatch(right)
+  expect(out).not.toMatch(wrong)
 })

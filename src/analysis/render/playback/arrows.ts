@@ -65,10 +65,13 @@ export function listArrows(
     .filter(({ isInferred }) => !isInferred)
     .map(({ from, to, label: [label], isLost }) => ({ from, to, label, isLost, isRefusal: false }))
   const isShown = (message: ObservedMessage) => {
-    const { to, sentAt, arrivesAt, response } = message
+    const { type, from, to, sentAt, arrivesAt, response } = message
     const part = findPartOf(message)
+    // A pre-candidate asks at once, but its request may have to wait for a connection.
+    const isAsking =
+      type === 'pre-vote' && !response && frame.actors[from]?.status === 'pre-candidate'
     // An acceptance that is still on its way would look as if it had been counted.
-    const shownAt = response === 'accepted' ? arrivesAt : sentAt
+    const shownAt = response === 'accepted' ? arrivesAt : sentAt - (isAsking ? RECENT_US : 0)
     const isCurrent = shownAt <= frame.t && arrivesAt > since
     return (
       isCurrent && part !== undefined && hasPart(show, part) && frame.actors[to]?.state !== 'off'
@@ -81,7 +84,7 @@ export function listArrows(
     response === 'rejected' || arrivals.length === 0 || sentAt < Math.max(...arrivals)
   const messages = shown.filter(isCause).map((message) => {
     const labels = labelMessage(message)
-    // The picture has no log indexes.
+    // The picture has log indexes only in its logs.
     const label = /\d/.test(labels[0]) ? (labels.at(-1) ?? '') : labels[0]
     const { from, to, fate, response } = message
     const isRefusal = response === 'rejected' && findPartOf(message) === 'votes'

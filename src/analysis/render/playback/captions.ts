@@ -1,5 +1,7 @@
+import { isSameJson } from '../../../base/json.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { Violation } from '../../invariants/invariant.ts'
 import {
   type BoundStep,
   bindNarration,
@@ -7,7 +9,7 @@ import {
   type NarrationChoice,
   type WhatIf,
 } from '../narration.ts'
-import type { PicturePart } from '../picture-parts.ts'
+import { hasPart, listParts, type PicturePart } from '../picture-parts.ts'
 import { joinKeyEvents, type KeyEvent } from './key-events.ts'
 
 /** A playback caption. `seq` is the event at which it appears. */
@@ -42,6 +44,7 @@ export interface CaptionClause {
 export interface CaptionSource {
   readonly narration: Narration
   readonly keyEvents: readonly KeyEvent[]
+  readonly violations: readonly Violation[]
   /** The time at which the run departs from its narration, or null if it never does. */
   readonly changedAt: SimTime | null
 }
@@ -49,7 +52,7 @@ export interface CaptionSource {
 /** Creates the captions: narration steps until the run departs from them, then key events. */
 export function createCaptions(
   events: readonly TraceRecord[],
-  { narration, keyEvents, changedAt }: CaptionSource,
+  { narration, keyEvents, violations, changedAt }: CaptionSource,
 ): readonly Caption[] {
   const hasNarration = narration.steps.length > 0
   const end = changedAt === null ? undefined : events.find(({ t }) => t >= changedAt)?.seq
@@ -63,6 +66,7 @@ export function createCaptions(
     ? [{ seq: end, endSeq: end, text: 'From here on, the run differs from the original.' }]
     : []
   const first = (steps.at(-1)?.step ?? 0) + 1
+  const plain = { ...PLAIN_CAPTION, show: chooseParts(narration, violations) }
   return [
     ...steps.map((step) => {
       const clauses = toCaptionClauses(step)
@@ -79,7 +83,28 @@ export function createCaptions(
         isCollapsed: step.collapse === true,
       }
     }),
-    ...[...cut, ...rest].map((one, index) => ({ ...PLAIN_CAPTION, ...one, step: first + index })),
+    ...[...cut, ...rest].map((one, index) => ({ ...plain, ...one, step: first + index })),
+  ]
+}
+
+/**
+ * Returns the picture for the key events of a changed lesson: the kinds of state that the lesson
+ * draws, the requests, and what goes wrong. Null if any paragraph has the whole state.
+ */
+function chooseParts({ steps }: Narration, violations: readonly Violation[]): Caption['show'] {
+  if (steps.length === 0 || steps.some(({ show }) => show === undefined)) return null
+  const taught = steps.flatMap(({ show = [] }) => show)
+  // There is no room for both.
+  const detail = hasPart(taught, 'logs') ? 'logs' : 'votes'
+  const states = ['registry', 'ttls', 'clusters', 'members', 'terms', detail] as const
+  const found = violations.map(({ invariant }) => ({ violation: invariant }))
+  const named = found.filter((one) => taught.some((part) => isSameJson(part, one)))
+  return [
+    ...states.filter((part) => hasPart(taught, part)),
+    ...(detail === 'logs' ? [] : listParts(taught, 'value')),
+    'requests',
+    'bug',
+    ...(named.length > 0 ? named : found),
   ]
 }
 

@@ -51,6 +51,8 @@ interface ScanState {
   readonly campaigns: Map<string, TraceRecord>
   /** The term in which the running etcd of a machine last became the leader. */
   readonly leaders: Map<string, number>
+  /** The event kind with which the running etcd of a machine took on its role. */
+  readonly roles: Map<string, string>
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
@@ -77,6 +79,7 @@ export function findKeyEvents(
     learners: new Learners(),
     campaigns: new Map(),
     leaders: new Map(),
+    roles: new Map(),
     emitted: new Set(),
     outcomes: collectOutcomes(events),
     sent: new Map(),
@@ -163,6 +166,8 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
   }
   if (machine === null) return undefined
   const campaign = state.campaigns.get(machine)
+  const role = state.roles.get(machine)
+  if (event.kind.startsWith('raft.became-')) state.roles.set(machine, event.kind)
   switch (event.kind) {
     case 'raft.became-candidate':
       if (campaign === undefined) state.campaigns.set(machine, recorded)
@@ -174,6 +179,7 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
         ? `${machine} becomes leader.`
         : `${machine} requests votes, wins a quorum and becomes leader.`
     case 'raft.became-follower':
+      if (role === event.kind) return undefined
       state.campaigns.delete(machine)
       // Only the check of the quorum makes a leader step down within its own term.
       if (state.leaders.get(machine) === event.term && state.leaders.delete(machine))
@@ -187,6 +193,7 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
     case 'raft.truncated':
       return `${machine} discards entries that conflict with the log of its leader.`
     case 'etcd.configured':
+      state.roles.delete(machine)
       state.leaders.delete(machine)
       return undefined
     case 'machine.powered-on':

@@ -100,7 +100,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     ...pauses.map((t) => createSkipEvent(all, t)),
     ...findKeyEvents(all, names),
   ].sort((a, b) => a.seq - b.seq)
-  const captions = createCaptions(all, { narration, keyEvents, changedAt })
+  const captions = createCaptions(all, { narration, keyEvents, violations, changedAt })
   const boundaries = new Set([
     ...frameStarts,
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),

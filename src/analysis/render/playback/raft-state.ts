@@ -8,7 +8,7 @@ export interface Moment {
   readonly seq: number
 }
 
-type FrameTime = Pick<Frame, 't' | 'seq' | 'source'>
+type FrameTime = Pick<Frame, 't' | 'seq' | 'source'> & Partial<Pick<Frame, 'actors'>>
 
 /** Returns true if the frame shows this moment or a later one. */
 const hasReached = (frame: FrameTime, { t, seq }: Moment): boolean =>
@@ -31,7 +31,10 @@ export function memberAt(
     if (state !== undefined && hasReached(frame, state)) low = middle + 1
     else high = middle
   }
-  return states[low - 1]
+  const [last, next] = [states[low - 1], states[low]]
+  // A state is recorded after all events that a message causes, but the first may show its term.
+  const isOutdated = last !== undefined && last.term < (frame.actors?.[machine]?.term ?? 0)
+  return isOutdated && next?.t === frame.t ? next : last
 }
 
 /**

@@ -37,7 +37,7 @@ export interface StepSource {
 }
 
 /** Raft frames that follow each other more closely than this belong to one exchange. */
-const EXCHANGE_GAP_US = 20_000
+export const EXCHANGE_GAP_US = 20_000
 
 /** Returns the steps and the frames. The frames after the end of a step lead into the next one. */
 export function createSteps(source: StepSource) {
@@ -100,8 +100,8 @@ function addPauses(steps: readonly PlaybackStep[], all: readonly Frame[], hasCon
 }
 
 /**
- * Returns the last frame of a step whose last event is in frame `at`. The effects of that event on the
- * logs follow at the same instant, and so may the next request, which a picture leaves to the next step.
+ * Returns the last frame of a step whose last event is in frame `at`. The effects of that event
+ * follow at the same instant, and so may the next request, which only the Raft view includes.
  */
 function findOwnEnd(
   frames: readonly Frame[],
@@ -112,7 +112,6 @@ function findOwnEnd(
   const { t, seq = 0 } = frames[at] ?? {}
   const isEffect = ({ t: time, message }: Frame) =>
     time === t && (view === 'raft' || !message || message.isInferred || message.seq <= seq)
-  if (view === 'cluster') return at
   let end = at
   for (const frame of frames.slice(at + 1, limit)) {
     if (!isEffect(frame)) break

@@ -70,6 +70,8 @@ export function createRaftArrows(
     const awaited = unacknowledged.get(link) ?? []
     const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
     if (isBallot(type)) {
+      // A retransmission may reach a machine that has rebooted, where no member ever reads it.
+      if (message.isRetransmitted && response === null && !hasResponse(message, messages)) continue
       // A message that arrives after its campaign has ended, as after a partition, is left out.
       const campaign = findCampaign(response === null ? from : to, message.arrivesAt)
       const round = fate === 'delivered' ? campaign?.seq : 0

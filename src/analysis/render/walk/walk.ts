@@ -11,6 +11,7 @@
 
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { isFault } from '../../../world/actions/action-properties.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findClaims, formatClaim } from '../claims.ts'
 import { collapseBootstrap } from '../collapse-bootstrap.ts'
@@ -20,6 +21,7 @@ import { type BoundStep, bindNarration, formatChoiceResult, type Narration } fro
 import { hasPart, listParts, selectConfigLines } from '../picture-parts.ts'
 import { mergeKeyEvents } from '../playback/captions.ts'
 import { findKeyEvents } from '../playback/key-events.ts'
+import { EXCHANGE_GAP_US } from '../playback/steps.ts'
 import { renderFooter, renderNextCommands } from './footer.ts'
 import {
   abbreviateAddresses,
@@ -50,7 +52,7 @@ export interface WalkSections {
 
 /** The lines of one question, step heading or row. A question directly precedes its step. */
 export type WalkthroughBlock = {
-  /** For a step and its question, the time of the event that the step matched. */
+  /** For a step and its question, the time at which the step begins. */
   readonly t: SimTime
   readonly lines: readonly string[]
 } & (
@@ -87,8 +89,8 @@ export function renderWalkSections(
     const footer = ['', ...summary.explanation, '', ...renderNextCommands(layout, summary)]
     return { title, description: [], names: [], body: [], footer }
   }
-  const all = [...events]
   const { differences = [] } = options
+  const all = differences.length > 0 ? withoutIdleHeals([...events]) : [...events]
   const { bound, unbound } =
     differences.length > 0 && narration.steps.length === 0
       ? { bound: captionKeyEvents(all, options), unbound: [] }
@@ -120,7 +122,7 @@ export function renderWalkSections(
     title: renderTitle(layout, narration, options),
     description: renderDescription(layout, narration),
     names: lanes === undefined ? [] : [renderLaneHeader(lanes)],
-    body,
+    body: askInTime(body),
     footer: [
       '',
       ...renderFooter(layout, summary, unbound),
@@ -128,6 +130,36 @@ export function renderWalkSections(
       ...renderConclusion(layout, 'what changed', differences),
     ],
   }
+}
+
+/** Leaves out the steps that heal a fault which a changed run has never had. */
+function withoutIdleHeals(events: readonly TraceRecord[]): readonly TraceRecord[] {
+  const started = new Set<string | undefined>()
+  return events.filter(({ event }) => {
+    if (event.kind !== 'action.applied') return true
+    const { action } = event
+    if (isFault(action)) started.add(action.id)
+    if (action.kind !== 'heal') return true
+    return action.id === undefined ? started.size > 0 : started.has(action.id)
+  })
+}
+
+/**
+ * Moves each question, with its step, to where the playground asks it: after the last event that the
+ * previous step names. The rows in between could give the answer away, unless they only complete the
+ * exchange of messages that this event belongs to.
+ */
+function askInTime(blocks: readonly WalkthroughBlock[]): readonly WalkthroughBlock[] {
+  const body = [...blocks]
+  for (const [at, { kind }] of blocks.entries()) {
+    if (kind !== 'question') continue
+    const until = body.slice(0, at).findLast((block) => block.kind === 'step')?.until ?? Infinity
+    const to = body.findIndex(({ t }) => t > until)
+    const next = body[to]
+    if (next !== undefined && (body[at - 1]?.t ?? 0) > until + EXCHANGE_GAP_US)
+      body.splice(to, 0, ...body.splice(at, 2).map((block) => ({ ...block, t: next.t })))
+  }
+  return body
 }
 
 interface Drawing {

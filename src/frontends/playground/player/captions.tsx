@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
-import { formatChoiceResult, type NarrationChoice } from '../../../analysis/render/narration.ts'
+import { formatChoiceVerdict, type NarrationChoice } from '../../../analysis/render/narration.ts'
 import type { PlaybackStep } from '../../../analysis/render/playback/steps.ts'
 import { findNextScenario } from '../../../harness/scenario/lessons.ts'
 import { formatStep } from '../added-step.ts'
@@ -214,7 +214,10 @@ function Question({ ask, choices }: Pick<PlaybackStep, 'ask' | 'choices'>) {
             {choice.text}
           </button>
         ))}
-        <span data-testid="reason">{chosen.value && formatChoiceResult(chosen.value)}</span>
+        <span data-testid="reason">
+          {chosen.value && <strong>{formatChoiceVerdict(chosen.value)} </strong>}
+          {chosen.value?.why}
+        </span>
       </div>
     </>
   )

@@ -191,9 +191,12 @@ function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
             {isNew && <rect class="halo" {...box} />}
             <rect class="cell" {...box} />
             <text y={state === 'committed' ? 33 : 24}>
+              <tspan class="small">
+                {isBootstrap ? `${first}–${Math.min(last, member.lastIndex)}` : first}:{' '}
+              </tspan>
               {isReplacedNow && <tspan class="fault expired">{replaced.label}</tspan>}
               <tspan class={isBootstrap ? 'quiet' : 'role'} dx={isReplacedNow ? 12 : 0}>
-                {truncate(label, width, 12)}
+                {truncate(label, width - 24, 12)}
                 {state === 'committed' && !isBootstrap && ' ✓'}
               </tspan>
               {state !== 'committed' && (
