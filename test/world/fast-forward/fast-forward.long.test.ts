@@ -9,7 +9,7 @@ import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { SimulatedWorld } from '../../../src/world/world.ts'
 import { TOKEN, USER_DATA } from '../../support/coreos-example.ts'
 import { IDLE_34 } from '../../support/idle-34.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { fullTest, propertyRuns } from '../../support/long-suite.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
 
@@ -66,21 +66,27 @@ test('skipping a pause with a full receive buffer does not change the run', () =
   expect(skipped).toBe(simulate(config, pause, [minutes(61)], true))
 })
 
-test('a skip continues while a term in the journal gains a digit, and does not change the run', () => {
-  const steps = [{ at: '10s', crash: 'followers' }]
-  const config = compile(scenario({ 'etcd-version': '3.4', cluster: 3, steps, duration: '7d' }), {})
-  const countExecuted = (until: number) => {
-    const world = SimulatedWorld.create(config, new TraceStore())
-    world.runUntil(until)
-    return world.executedEventCount
-  }
+fullTest(
+  'a skip continues while a term in the journal gains a digit, and does not change the run',
+  () => {
+    const steps = [{ at: '10s', crash: 'followers' }]
+    const config = compile(
+      scenario({ 'etcd-version': '3.4', cluster: 3, steps, duration: '7d' }),
+      {},
+    )
+    const countExecuted = (until: number) => {
+      const world = SimulatedWorld.create(config, new TraceStore())
+      world.runUntil(until)
+      return world.executedEventCount
+    }
 
-  const skipped = simulate(config, [], [hours(5)], false)
+    const skipped = simulate(config, [], [hours(5)], false)
 
-  expect(skipped).toContain('became candidate at term 10001')
-  expect(skipped).toBe(simulate(config, [], [hours(5)], true))
-  expect(countExecuted(hours(72))).toBeLessThan(1.3 * countExecuted(hours(3)))
-})
+    expect(skipped).toContain('became candidate at term 10001')
+    expect(skipped).toBe(simulate(config, [], [hours(5)], true))
+    expect(countExecuted(hours(72))).toBeLessThan(1.3 * countExecuted(hours(3)))
+  },
+)
 
 const machine = fc.constantFrom(...MACHINES)
 const pair = fc.record({ from: machine, to: machine })
