@@ -3,6 +3,7 @@
 
 import type { RequestOutcome } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
+import { isSameJson } from '../../base/json.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
 import { getLifetime, isFault } from '../../world/actions/action-properties.ts'
@@ -182,9 +183,12 @@ function describeChanges(
   const applied = recordsOf(simulation, 'action.applied').flatMap(({ t, event: { action } }) =>
     t === since && isMemberChange(action) && kinds.includes(action.kind) ? action : [],
   )
-  const failed = recordsOf(simulation, 'member-change.failed').map(({ event }) => event)
+  const failed = recordsOf(simulation, 'member-change.failed').flatMap(({ event }) =>
+    event.since === since ? event : [],
+  )
+  // The trace may decode an event on each read, so actions are compared by value.
   const reasons = [...failed, ...simulation.world.pendingChanges].flatMap(({ action, reason }) =>
-    applied.some((one) => one === action) ? reason : [],
+    applied.some((one) => isSameJson(one, action)) ? reason : [],
   )
   const ok = applied.length > 0 && reasons.length === 0
   return { ...toRequestResult(null), ok, output: reasons.join('\n') }

@@ -136,3 +136,12 @@ test('a timeout of 0s is rejected', async () => {
 
   await expect(simulate(1, {}, body)).rejects.toThrow('No request can finish within 0s')
 })
+
+longTest('a change that fails after thousands of events does not resolve with `ok`', () =>
+  simulate({ cluster: { size: 3, spares: 1 } }, { seed: 1 }, async (world) => {
+    await world.apply({ crash: ['m1', 'm2'] })
+
+    const join = { machine: 'm4', timeout: '4m' }
+    expect((await world.apply({ join, 'allow-failure': true })).ok).toBe(false)
+  }),
+)
