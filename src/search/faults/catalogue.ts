@@ -80,6 +80,11 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    * outlasts several things that the cluster does, so `drawLag` places it.
    */
   readonly causesLag?: true
+  /**
+   * True if the fault can keep a request from its server, its response from its client, or its effect
+   * from one member. `drawRequestFaults` places such faults.
+   */
+  readonly defeatsRequest?: true
   readonly needsV3?: true
   /**
    * Set if the option `permanent` may leave the fault in place for ever. With `on-v3`, it leaves a
@@ -347,6 +352,7 @@ const CATALOGUE = defineFaults([
     kind: 'drop-response',
     on: 'caller',
     weight: 2,
+    defeatsRequest: true,
     keepsQuorum: true,
     atCall: 'app.requested',
     create: ({ host, duration }) => [{ 'drop-response': { from: host }, duration }],
@@ -418,6 +424,7 @@ const CATALOGUE = defineFaults([
     on: 'etcd',
     canLast: true,
     weight: 2,
+    defeatsRequest: true,
     create: ({ host, peers, duration }) =>
       peers.length === 0 ? [] : [{ partition: [[host], [...peers]], duration }],
   },
@@ -440,6 +447,7 @@ const CATALOGUE = defineFaults([
     on: 'network',
     canLast: true,
     weight: 3,
+    defeatsRequest: true,
     silencesHost: true,
     atCall: 'app.requested',
     atStep: [1],
@@ -576,6 +584,7 @@ const CATALOGUE = defineFaults([
     on: 'machine',
     canLast: true,
     weight: 2,
+    defeatsRequest: true,
     stopsEtcd: true,
     atStep: [0.25, 0.75],
     create: ({ host, strength, duration }) => [

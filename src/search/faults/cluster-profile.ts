@@ -59,7 +59,7 @@ export interface ClusterProfile {
   readonly bareMachines: readonly string[]
   /** The machines on which etcd ends in the baseline too. Their own steps decide when it starts. */
   readonly stoppedMachines: readonly string[]
-  /** The user's steps that send a request or change the members, beside any calls of applications. */
+  /** The user's steps that send a request or change the members, each with the host of its client. */
   readonly requests: readonly InjectionPoint[]
   readonly hasDiscovery: boolean
   readonly hasHostNames: boolean
@@ -98,7 +98,8 @@ export function profileCluster(
     const request = actions.find((one) => isRequestAction(one) || isMemberChange(one))
     if (request === undefined || at < origin || at >= end) return []
     const pattern = { kind: 'action.applied', 'action.kind': request.kind }
-    return { at: at - origin, machine: 'operator', pattern }
+    const client = machines.find(({ name }) => 'from' in request && request.from === name)
+    return { at: at - origin, machine: client?.name ?? 'operator', pattern }
   })
   const election = recordsOf(simulation, 'raft.became-leader').find(
     ({ machine }) => !isDiscoveryHost(machine),

@@ -24,7 +24,7 @@ import {
   REAL_TIME_SCALE_MS,
 } from './client-aims.ts'
 import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
-import { drawClusterFaults, drawPermanentFaults } from './random.ts'
+import { drawClusterFaults, drawPermanentFaults, drawRequestFaults } from './random.ts'
 
 /** The percentage of the runs whose faults are placed at the events of the cluster instead. */
 const CLUSTER_SHARE = { withoutCalls: 75, withSteps: 50, inVirtualTime: 20, inRealTime: 10 }
@@ -37,6 +37,8 @@ export function drawFaults(space: FaultSpace, random: Random): FaultList {
   const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
   if (cluster === undefined) return drawClientFaults(space, random)
   const permanent = drawPermanentFaults(space, random)
+  const atRequests = permanent.length > 0 || isRealTime ? [] : drawRequestFaults(space, random)
+  if (atRequests.length > 0) return atRequests
   if (permanent.length === 0 && !random.chance(share)) return drawClientFaults(space, random)
   if (!isRealTime) return drawClusterFaults(space, random, permanent)
   const { maxDuration = `${REAL_TIME_SCALE_MS}ms` } = options

@@ -53,6 +53,25 @@ describe('faults meet the requests of a body', () => {
     await expect(check(3, options, body)).rejects.toThrow('the probe failed')
   })
 
+  test.each([
+    ['is lost', 'isolate', null],
+    ['is stored, although it fails', 'drop-response', '1'],
+  ] as const)('so that a write to a healthy cluster %s', async (_, kind, stored) => {
+    const body = async (world: World) => {
+      await world.runApp(() => world.v3('m2').put('/seed', '1').then(Object, Object), { on: 'a' })
+      await world.advance('1m')
+      await world.eventually({ healthy: true })
+      const { ok } = await world.apply({ put: { key: '/a', value: '1' }, 'allow-failure': true })
+      await world.apply({ 'stop-faults': true })
+      await world.eventually({ healthy: true })
+      const { value } = await world.apply({ get: { key: '/a' } })
+      assert(ok || value !== stored, 'the write has failed')
+    }
+    const options = { ...QUICK, hosts: ['a'], faults: { kinds: [kind] } }
+
+    await expect(check(3, options, body)).rejects.toThrow('the write has failed')
+  })
+
   test('but not after `stop-faults`, whose requests do not count as untested', async () => {
     const { untested } = await check(3, QUICK, async (world) => {
       await world.advance('10s')
