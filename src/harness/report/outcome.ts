@@ -244,7 +244,9 @@ function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): rea
 function formatResult({ subject, state, result, isCommitted }: RequestSummary): string {
   const unknown = `its client got only an error (${result})`
   if (isCommitted) return `was committed, but ${unknown}`
-  if (state === 'failed' && /time|deadline/i.test(result) && !subject.startsWith('the read'))
+  // A request whose dial has timed out was never sent.
+  const hasTimedOut = /time|deadline/i.test(result) && result !== 'dial timeout'
+  if (state === 'failed' && hasTimedOut && !subject.startsWith('the read'))
     return isCommitted === false
       ? `was not committed, and ${unknown}`
       : `has an unknown outcome (${result})`

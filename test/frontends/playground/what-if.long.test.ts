@@ -249,3 +249,9 @@ test.each([
   expect(out).toMatch(right)
   expect(out).not.toMatch(wrong)
 })
+
+test('knows that a write has failed if its client never had a connection', () => {
+  const { differences } = whatIf('split-brain', { at: '19s', crash: ['m1', 'm2', 'm3'] })
+
+  expect(differences?.join(' ')).toContain('/owner: old at 2m failed (dial timeout)')
+})

@@ -28,6 +28,8 @@ export function findClusterChanges(events: readonly TraceRecord[]): readonly Clu
 
 const OWN_CLUSTER_EVENTS = /^cluster\.(created|bootstrapped|id-learned)$|^raft\.became-/
 
+export const NO_CLUSTER = 'no cluster'
+
 /** Machines whose logs are drawn under the same indexes. */
 export interface MachineGroup {
   /** Null for the only group of a frame. */
@@ -59,7 +61,7 @@ export function groupByCluster(
   if (clusters.length < 2) return [{ label: null, machines }]
   return [
     ...clusters.map((names, position) => ({ label: `cluster ${position + 1}`, machines: names })),
-    { label: 'no cluster', machines: machinesIn('') },
+    { label: NO_CLUSTER, machines: machinesIn('') },
   ].filter((group) => group.machines.length > 0)
 }
 

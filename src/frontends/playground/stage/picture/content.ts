@@ -16,6 +16,7 @@ import {
   entryAt,
   groupByCluster,
   hasLog,
+  NO_CLUSTER,
 } from '../../../../analysis/render/playback/raft-logs.ts'
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
@@ -40,6 +41,7 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
   const before = playback.frames[step.first - 1]
   const changes = playback.raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
   const clusters = groupByCluster(machines, members, changes)
+    .filter(({ label }) => label !== NO_CLUSTER)
     .map((group) => group.machines.filter((name) => hasLog(members.get(name))))
     .filter(({ length }) => length > 0)
   const twoWay = frame.partitions.filter(({ isOneWay }) => !isOneWay)
