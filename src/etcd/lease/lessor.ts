@@ -18,6 +18,8 @@ export interface Lease {
   readonly ttlSeconds: number
   /** Deadline on the monotonic clock. Infinite unless the lessor is primary. */
   expiryUs: number
+  /** Monotonic time of the last scan that found the lease expired; null before the first. */
+  foundExpiredUs: number | null
   readonly keys: Set<string>
   /**
    * The remaining TTL at the last checkpoint, from which a new leader resumes; 0 if there is none.
@@ -78,6 +80,7 @@ function createLease(id: LeaseId, ttlSeconds: number, keys: Set<string>): Lease 
     id,
     ttlSeconds,
     expiryUs: never,
+    foundExpiredUs: null,
     keys,
     checkpoint: NO_CHECKPOINT,
     nextCheckpointUs: never,
@@ -206,6 +209,7 @@ export function demoteLessor(leases: Lessor): void {
   leases.isPrimary = false
   for (const lease of leases.byId.values()) {
     lease.expiryUs = Number.POSITIVE_INFINITY
+    lease.foundExpiredUs = null
     lease.nextCheckpointUs = Number.POSITIVE_INFINITY
   }
 }

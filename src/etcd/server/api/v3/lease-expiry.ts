@@ -8,6 +8,7 @@ import { ANONYMOUS } from '../../../auth/permission.ts'
 import { ROOT } from '../../../auth/store.ts'
 import {
   demoteLessor,
+  type Lease,
   leasesByExpiry,
   remainingTtlSeconds,
   renewLease,
@@ -83,7 +84,6 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
     leases.isPrimary && driver.stall !== null && !profileOf(system).confirmsLeadershipForLeases
   const isCounting = leadership.isLeader && (applied.term === raft.term || isUnaware)
   if (!isCounting) {
-    calls.revoking.clear()
     calls.scanDueUs = NEVER
     if (leases.isPrimary) demoteLessor(leases)
   }
@@ -92,6 +92,10 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
   if (isCounting && leases.isTimerStale) scheduleScan(server, system)
 }
 
+/** Returns the monotonic time from which a scan proposes to revoke a lease, or proposes that again. */
+const revocationDueUs = ({ expiryUs, foundExpiredUs }: Lease): Micros =>
+  foundExpiredUs === null ? expiryUs : foundExpiredUs + REVOKE_RETRY_US
+
 /**
  * Schedules the first scan after the next expiry or checkpoint. Scans are aligned to the process
  * start.
@@ -99,14 +103,9 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
 function scheduleScan({ backend, serving, calls }: ApiMember, system: System): void {
   const now = system.monotonic()
   backend.leases.isTimerStale = false
-  for (const id of calls.revoking.keys())
-    if (!backend.leases.byId.has(id)) calls.revoking.delete(id)
   let soonestUs = Number.POSITIVE_INFINITY
-  for (const { id, expiryUs, nextCheckpointUs } of backend.leases.byId.values()) {
-    const proposedUs = calls.revoking.get(id)
-    const dueUs = proposedUs === undefined ? expiryUs : proposedUs + REVOKE_RETRY_US
-    soonestUs = Math.min(soonestUs, dueUs, nextCheckpointUs)
-  }
+  for (const lease of backend.leases.byId.values())
+    soonestUs = Math.min(soonestUs, revocationDueUs(lease), lease.nextCheckpointUs)
   if (soonestUs === Number.POSITIVE_INFINITY) {
     calls.scanDueUs = NEVER
     system.clearTimer(LEASE_EXPIRY_TIMER, 0)
@@ -152,7 +151,7 @@ function proposeOvertakenRevokes(server: ApiMember, system: System): void {
 
 /** Returns the expired leases that are due to be revoked, and schedules the next scan. */
 function scanLeases(server: ApiMember, system: System): readonly string[] {
-  const { backend, calls, config } = server
+  const { backend, config } = server
   const { leases } = backend
   if (!leases.isPrimary) return []
   if (isLocked(server, 'lessor')) {
@@ -160,17 +159,14 @@ function scanLeases(server: ApiMember, system: System): readonly string[] {
     return []
   }
   const now: Micros = system.monotonic()
-  const due = leasesByExpiry(leases).filter(({ id, expiryUs }) => {
-    const proposedUs = calls.revoking.get(id)
-    return expiryUs <= now && (proposedUs === undefined || proposedUs + REVOKE_RETRY_US <= now)
-  })
-  const expired = due
+  const due = leasesByExpiry(leases)
+    .filter((lease) => lease.expiryUs <= now && revocationDueUs(lease) <= now)
     .slice(0, server.rules.limits.revokesPerScan ?? MAX_REVOKES_PER_SCAN)
-    .map(({ id }) => id)
+  const expired = due.map(({ id }) => id)
   emitApiEvent(server, { kind: 'lease.scanned', leases: expired }, system)
-  for (const id of expired) {
-    if (!calls.revoking.has(id)) emitLeaseExpired(server, id, system)
-    calls.revoking.set(id, now)
+  for (const lease of due) {
+    if (lease.foundExpiredUs === null) emitLeaseExpired(server, lease.id, system)
+    lease.foundExpiredUs = now
   }
   if (config.v3.checkpoints !== 'none') checkpointDueLeases(server, now, system)
   scheduleScan(server, system)

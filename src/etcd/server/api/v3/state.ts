@@ -145,8 +145,6 @@ export interface V3ApiState {
   readonly forwarded: Map<ExchangeId, ForwardedRequest>
   /** Forwarded requests waiting for a leader. */
   awaitingLeader: readonly ForwardedRequest[]
-  /** Expired leases that have not been revoked yet, and the monotonic time of their last scan. */
-  readonly revoking: Map<string, Micros>
   /** By the number of a scan: its expired leases that wait until an earlier revocation has ended. */
   readonly revocations: Map<number, readonly string[]>
   nextScan: number
@@ -190,7 +188,6 @@ export function createV3ApiState(nowUs: Micros): V3ApiState {
     awaitingLeader: [],
     revocations: new Map(),
     nextScan: 1,
-    revoking: new Map(),
     scanDueUs: Number.POSITIVE_INFINITY,
     overtakenRevokes: [],
     transfers: [],
@@ -215,7 +212,6 @@ export function cloneV3ApiState(calls: V3ApiState): V3ApiState {
     observers: new Map(calls.observers),
     forwarded: new Map(calls.forwarded),
     revocations: new Map(calls.revocations),
-    revoking: new Map(calls.revoking),
     compactor: { ...calls.compactor },
   }
 }
