@@ -231,11 +231,11 @@ function listBlockedRoutes(
 }
 
 function describeRole(run: Simulation, { machine, view }: RunningMember): string {
-  const { role, leader, hasAlarm, isBlocked } = view
+  const { role, leader, alarms = [], isBlocked } = view
   return [
     formatRole(view),
     ...(role === 'follower' && leader === '' ? ['without a leader'] : []),
-    ...(hasAlarm ? ['with an alarm'] : []),
+    ...alarms.map((alarm) => `with the alarm ${alarm}`),
     ...(isBlocked ? [formatBlockage(view)] : []),
     ...(run.machine(machine)?.paused ? ['paused'] : []),
   ].join(', ')

@@ -185,7 +185,7 @@ const withDecimalLease = (row: Candidate): Candidate => ({
 /** Returns the candidates in the order of the trace, and the last time that was fast-forwarded. */
 function describeTrace(run: Simulation, subject: Subject) {
   const { trace } = run
-  const writer = new RowWriter((record) => listNextEvents(trace, record))
+  const writer = new RowWriter((record) => listNextEvents(trace, record), run.now)
   const outcomes = collectOutcomes(run.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated'))
   const changes = new Map(listKeyChanges(run).map((change) => [change.record.seq, change]))
   const rows = new Map<number, Candidate>()

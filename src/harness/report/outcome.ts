@@ -16,6 +16,7 @@ import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { type Micros, minutes, ms, type SimTime, seconds } from '../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
+import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { Outage } from '../../world/availability.ts'
 import { addressOf } from '../../world/config.ts'
 import type { RunningMember } from '../../world/view.ts'
@@ -53,6 +54,8 @@ interface RequestSummary {
   readonly state: 'succeeded' | 'failed' | 'pending'
   /** A summary of the response or the error. */
   readonly result: string
+  /** Why an HTTP request got no response. */
+  readonly failure: ConnectionFailure | null
   /** For a write that failed for its client, whether it was committed. Absent if the trace cannot tell. */
   readonly isCommitted?: boolean
   /** For a request that has not succeeded, what stood in its way, such as `m1 had no power`. */
@@ -97,7 +100,7 @@ function listRequests(simulation: Simulation): readonly RequestSummary[] {
   return findClientOperations(events, machines).flatMap(({ id, request: call, via, states }) => {
     const outcome = outcomes.get(id)
     if (outcome === undefined || outcome.action.kind === 'raw-request') return []
-    const { action, sentAt, endedAt } = outcome
+    const { action, sentAt, endedAt, failure } = outcome
     const state = hasFailed(outcome) ? 'failed' : hasSucceeded(outcome) ? 'succeeded' : 'pending'
     const result = states.at(-1)?.text ?? ''
     const request = formatAction(action)
@@ -105,7 +108,7 @@ function listRequests(simulation: Simulation): readonly RequestSummary[] {
     const change = action.kind === 'etcdctl' ? describeMemberRequest(action) : undefined
     const subject =
       change ?? (verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`)
-    const summary = { id, request, subject, via, sentAt, endedAt, state, result } as const
+    const summary = { id, request, subject, via, sentAt, endedAt, state, result, failure } as const
     if (state !== 'failed') return summary
     if (
       unacknowledged.some((write) => write.outcome.action.id === id) ||
@@ -241,11 +244,13 @@ function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): rea
     : [`Unlike in the original run, etcd ${verb} with an error on ${formatNameList(names)}.`]
 }
 
-function formatResult({ subject, state, result, isCommitted }: RequestSummary): string {
+/** A request whose dial has timed out was never sent, so its outcome is known. */
+const TIMEOUTS: readonly ConnectionFailure[] = ['lookup-timeout', 'header-timeout', 'total-timeout']
+
+function formatResult({ subject, state, result, failure, isCommitted }: RequestSummary): string {
   const unknown = `its client got only an error (${result})`
   if (isCommitted) return `was committed, but ${unknown}`
-  // A request whose dial has timed out was never sent.
-  const hasTimedOut = /time|deadline/i.test(result) && result !== 'dial timeout'
+  const hasTimedOut = failure === null ? /time|deadline/i.test(result) : TIMEOUTS.includes(failure)
   if (state === 'failed' && hasTimedOut && !subject.startsWith('the read'))
     return isCommitted === false
       ? `was not committed, and ${unknown}`

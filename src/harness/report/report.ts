@@ -113,7 +113,7 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
       ...listSettings(run, apart),
       ...(bugs.length === 0 ? [] : [{ subject: 'injected bugs', text: bugs.join(', ') }]),
     ],
-    links: chooseLinks(run, failures, messages),
+    links: chooseLinks(run, facts, messages),
   }
 }
 

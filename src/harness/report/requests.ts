@@ -26,6 +26,14 @@ const NEW_USER_PASSWORD = /(?<=\buser add \S+?:)\S+|(?<=\buser (add|passwd) .*<<
 const toLine = (text: string, length: number, shorten = truncate): string =>
   text.includes('\0') ? 'binary data' : shorten(text.trim().replace(/\s*\n\s*/g, ' | '), length)
 
+/** A long output keeps its first line and its last, which is the latest of a watch or a keep-alive. */
+function formatOutput(text: string): string {
+  const lines = text.trim().split(/\s*\n\s*/)
+  if (toLine(text, Infinity).length <= MAX_OUTPUT_LENGTH) return toLine(text, MAX_OUTPUT_LENGTH)
+  if (lines.length > 2) lines.splice(1, lines.length - 2, '…')
+  return lines.map((line) => truncate(line, MAX_OUTPUT_LENGTH)).join(' | ')
+}
+
 export function describeRequest(
   run: RunView,
   outcome: RequestOutcome,
@@ -34,7 +42,7 @@ export function describeRequest(
   const request = formatRequest(run, action).replace(NEW_USER_PASSWORD, REDACTED)
   const output = readOutput(outcome).replace(ROUTINE_FIELDS, '')
   if (endedAt === null) {
-    const quote = toLine(output, MAX_OUTPUT_LENGTH)
+    const quote = formatOutput(output)
     const isSilent = quote === ''
     return isSilent
       ? { topic: 'request', text: `${request} has no result yet` }
@@ -42,7 +50,7 @@ export function describeRequest(
   }
   const when = endedAt - sentAt > SLOW_US ? ` at ${formatTime(endedAt, run.now)}` : ''
   if (!hasFailed(outcome)) {
-    const quote = toLine(output, MAX_OUTPUT_LENGTH) || 'no output'
+    const quote = formatOutput(output) || 'no output'
     return { topic: 'request', text: `${request}${when && ` ends${when}`}`, quote }
   }
   const quote =

@@ -7,11 +7,11 @@ import {
 } from '../../analysis/render/format-event.ts'
 import { findPeerMachine, type PeerEvent } from '../../analysis/render/member-ids.ts'
 import { formatTerm } from '../../base/term.ts'
-import { formatElapsed } from '../../base/text/format-time.ts'
+import { formatElapsed, formatTime } from '../../base/text/format-time.ts'
 import { REMOVED_ERROR, summarizeLogLine } from '../../base/text/log-line.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncateError } from '../../base/text/truncate.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty, isHarmful } from '../../world/actions/action-properties.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -84,7 +84,6 @@ const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
   'raft.became-leader': 'leadership',
   'raft.truncated': 'leadership',
   'membership.queued': 'membership',
-  'backend.blocked': 'backend',
   'backend.unblocked': 'backend',
   'lease.extended': 'expiry',
   'lease.expired': 'expiry',
@@ -126,11 +125,16 @@ export class RowWriter {
   readonly firstReports = new Map<number, number>()
   private readonly initialMembers = new Set<string>()
   private readonly booted = new Set<string>()
+  /** The election timeout of each member, by its machine and name. */
+  private readonly electionUs = new Map<string, Micros>()
   private hasHadFault = false
   /** Returns the later events of a record's machine in the same microsecond. */
   private readonly listNext: (record: TraceRecord) => Iterable<TraceEvent>
+  /** The time of the report. */
+  private readonly end: SimTime
 
-  constructor(listNext: RowWriter['listNext']) {
+  constructor(listNext: RowWriter['listNext'], end: SimTime) {
+    this.end = end
     this.listNext = listNext
   }
 
@@ -157,6 +161,15 @@ export class RowWriter {
         return this.isRoutine(event.action) ? undefined : { topic: 'step' }
       case 'etcd.started':
         return describeStart(event, log, this.findNext(record, 'etcd.configured'))
+      case 'etcd.configured':
+        this.electionUs.set(`${record.machine} ${event.name}`, event.electionUs)
+        return undefined
+      case 'backend.blocked': {
+        // The event comes when the block has lasted for an election timeout.
+        const lengthUs = this.electionUs.get(`${record.machine} ${event.name}`)
+        const since = lengthUs ? ` (since ${formatTime(record.t - lengthUs, this.end)})` : ''
+        return { topic: 'backend', text: formatEvent(event) + since }
+      }
       case 'cluster.bootstrapped':
         // A restore and --force-new-cluster have their own rows.
         return log.hasStartedWithData ? undefined : describeOther(event)

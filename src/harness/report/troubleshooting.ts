@@ -4,7 +4,7 @@ import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isHealthy, isSplit } from '../engine/assertions/state.ts'
-import type { RunFailure } from '../engine/failure.ts'
+import type { FailureFacts } from '../engine/failure.ts'
 import { type RunView, recordsOf } from '../engine/run-view.ts'
 import { SYMPTOM_HEADINGS, TROUBLESHOOTING_HEADINGS } from './troubleshooting-headings.ts'
 
@@ -46,7 +46,7 @@ const RECENT_US = seconds(1)
  */
 export function chooseLinks(
   run: RunView,
-  failures: readonly RunFailure[],
+  failures: readonly FailureFacts[],
   messages: readonly Message[],
 ): readonly TroubleshootingEntry[] {
   // What etcd has printed before it last opened its ports has not kept it from starting.
@@ -81,11 +81,13 @@ export function chooseLinks(
 }
 
 /** Returns the heading for what a failed expectation has read. */
-function findTopic(run: RunView, failure: RunFailure | undefined): Symptom | undefined {
-  const text = `${failure?.signature} ${failure?.expected}`
-  if (/^expectation ((store|command|response) |event .*"(etcdctl|kv|store|lease)\.)/.test(text))
+function findTopic(run: RunView, failure: FailureFacts | undefined): Symptom | undefined {
+  const assertion = failure?.kind === 'expectation' ? failure.expectation?.assertions[0] : undefined
+  // The kind of the assertion, or of the event that it is about.
+  const kind = (assertion?.kind === 'event' ? assertion.pattern : assertion)?.kind ?? ''
+  if (/^(store|command|response)$|^(etcdctl|kv|store|lease)\./.test(kind))
     return 'The cluster works, but has other data than expected'
-  const isOfLeader = /^expectation (leaders? |event .*"raft\.became-)/.test(text)
+  const isOfLeader = /^leaders?$|^raft\.became-/.test(kind)
   return isOfLeader && findReelection(run) ? 'The leader changes again and again' : undefined
 }
 

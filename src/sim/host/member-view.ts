@@ -74,6 +74,8 @@ export interface MemberView {
   readonly isLearner: boolean
   /** 3.x only: true while the member refuses writes because of an alarm. */
   readonly hasAlarm?: boolean
+  /** 3.x only: the alarms because of which it does so. */
+  readonly alarms?: readonly ('NOSPACE' | 'CORRUPT')[]
   /**
    * 3.x only: true once a commit, a defragmentation or a snapshot has kept the member from applying
    * entries for an election timeout. It may still lead, and `appliedIndex` falls behind `commitIndex`.

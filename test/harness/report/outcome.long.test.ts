@@ -138,6 +138,27 @@ duration: 15s
   expect(requests[0]?.isCommitted).not.toBe(true)
 })
 
+test('a write whose dial has timed out has failed, however its error is worded', () => {
+  const outcomeWith = (step: string) =>
+    readOutcome(
+      simulateToEnd(`
+etcd-version: "0.4"
+cluster: 1
+steps:
+  - { at: 8s, ${step} }
+  - { at: 9s, put: { key: /a, value: "1", from: operator, to: m1, timeout: 1m }, allow-failure: true }
+duration: 80s
+`),
+    )
+  const outcome = outcomeWith('crash: m1')
+  const requests = outcome.requests.map((one) => ({ ...one, result: 'no connection in time' }))
+
+  expect(outcome.requests).toMatchObject([{ result: 'dial timeout' }])
+  expect(describeDifference(outcomeWith('heal: true'), { ...outcome, requests })[0]).toContain(
+    'failed (no connection in time)',
+  )
+})
+
 test('a voter that runs but cannot join does not end an outage', () => {
   const { outages } = readOutcome(
     simulateToEnd(`

@@ -496,6 +496,16 @@ duration: 13s`),
     ])
   })
 
+  test('follow the kind of an expected event, and not the text of its fields', () => {
+    const links = (event: string) =>
+      linksOf(`cluster: 1\nexpect: [{ by: 4s, event: ${event} }]\nduration: 4s`)
+
+    expect(links('{ kind: kv.changed }')).toEqual([
+      'the-cluster-works-but-has-other-data-than-expected',
+    ])
+    expect(links('{ kind: journal.line, text: store.db }')).toEqual([])
+  })
+
   test('have the error of a join that has not succeeded', () => {
     expect(
       linksOf(`etcd-version: "3.5"
@@ -597,6 +607,54 @@ steps: [{ at: 4s, etcdctl: put a 1, as: write }]
 expect: [{ by: 5s, response: write, output: stored }]
 duration: 5s`),
     ).toMatch(/^The output of "write" was "OK", which is not as expected\./)
+  })
+
+  test.each([
+    ['at: 9s, followers: [m1, m3]', 'm3 is not a follower: m1 is follower in term 2, m2 is leader'],
+    ['at: 9s, followers: [m2, m3]', 'm2 and m3 are not followers: m1 is follower in term 2'],
+    ['always: { followers: [m1, m3] }, since: 7s', 'm3 was not a follower since 8s: m1 is'],
+    ['never: { followers: [m1] }, since: 7s', 'm1 was a follower at 7s: m1 is'],
+  ])('names in the first line the followers that fail { %s }', (expectation, start) => {
+    const text = printReport(`cluster: 3
+steps: [{ at: 8s, crash: m3 }]
+expect: [{ ${expectation} }]
+duration: 9s`)
+
+    expect(text.slice(0, start.length)).toBe(start)
+  })
+
+  test.each(['3.4', '3.6'])('names the alarm that fails a step on etcd %s', (version) => {
+    expect(
+      printReport(`etcd-version: "${version}"
+cluster: { size: 1, flags: [--quota-backend-bytes=1] }
+steps: [{ at: 5s, etcdctl: put a 1 }]
+duration: 6s`),
+    ).toMatch(/-> m1 leader in term \d, with the alarm NOSPACE\n/)
+  })
+
+  test('says since when a member is blocked, which the trace reports an election timeout later', () => {
+    expect(
+      printReport(`cluster: { size: 1, flags: [--election-timeout=2000] }
+steps:
+  - { at: 9s, slow-disk: { machine: m1, by: 4s, file: defrag } }
+  - { at: 10s, etcdctl: defrag }
+duration: 15s`),
+    ).toMatch(
+      /12\.00\ds m1 is blocked by a defragmentation, and applies nothing \(since 10\.00\ds\)/,
+    )
+  })
+
+  test('keeps the last line of a long output', () => {
+    expect(
+      printReport(`cluster: 1
+steps:
+  - { at: 5s, etcdctl: lease grant 3, as: lease }
+  - { at: 6s, etcdctl: lease keep-alive $lease }
+  - { at: 10.5s, etcdctl: lease revoke $lease }
+duration: 13s`),
+    ).toMatch(
+      /keep-alive .* ends at .*: lease \w+ keepalived with TTL\(3\) \| … \| lease \w+ expired or revoked/,
+    )
   })
 
   test('names a machine that lacks a setting of the others', () => {

@@ -130,8 +130,9 @@ function describeState(
       return describeHealth(view)
     case 'leader':
     case 'leaders':
-    case 'followers':
       return since === undefined ? describeRoles(view) : describeLeaders(view, since)
+    case 'followers':
+      return `${describeFollowers(assertion.machines, view, since)}: ${describeRoles(view)}`
     case 'members': {
       const members = membersOf(view, assertion.on)
       return members === undefined
@@ -275,6 +276,16 @@ function describeLeaders(view: RunView, since: string): string {
   if (leaders.length > 0)
     return `${formatNames(leaders)} ${leaders.length === 1 ? 'was leader' : 'were leaders'} ${since}`
   return `there was no leader ${since}${view.members().length === 0 ? '' : ` (${describeRoles(view)})`}`
+}
+
+/** Names the machines that are not followers, or else all of them, as a failure of `never` needs. */
+function describeFollowers(machines: readonly string[], view: RunView, since?: string): string {
+  const missing = machines.filter((name) => !followersOf(view).includes(name))
+  const named = missing.length > 0 ? missing : machines
+  const [is, was, role] =
+    named.length === 1 ? ['is', 'was', 'a follower'] : ['are', 'were', 'followers']
+  const claim = `${missing.length > 0 ? 'not ' : ''}${role}`
+  return `${formatNameList(named)} ${since === undefined ? `${is} ${claim}` : `${was} ${claim} ${since}`}`
 }
 
 function describeRoles(view: RunView): string {
