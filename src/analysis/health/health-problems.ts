@@ -97,7 +97,7 @@ function classifyMember(
     return 'starting'
   // The member notices a partition only after an election timeout, but cannot commit from its start.
   if (!cluster.connectivity.canHear(leader.machine, member.machine)) return 'cut-off'
-  return view.hasAlarm === true ? 'alarm' : undefined
+  return view.alarms?.length ? 'alarm' : undefined
 }
 
 /**

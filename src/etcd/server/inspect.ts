@@ -65,7 +65,6 @@ function inspectServer(server: Server): MemberView {
     id: server.id,
     role: raft.role,
     isLearner: membership.members.get(server.id)?.isLearner === true,
-    hasAlarm: backend.checks.guards.length > 0,
     alarms: backend.checks.guards.map((guard) => (guard === 'corrupt' ? 'CORRUPT' : 'NOSPACE')),
     isBlocked: server.database.blockage?.isLong === true,
     readIndex: server.reads.round?.index ?? undefined,

@@ -244,8 +244,8 @@ function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): rea
     : [`Unlike in the original run, etcd ${verb} with an error on ${formatNameList(names)}.`]
 }
 
-/** A request whose dial has timed out was never sent, so its outcome is known. */
-const TIMEOUTS: readonly ConnectionFailure[] = ['lookup-timeout', 'header-timeout', 'total-timeout']
+/** A request whose lookup or dial has timed out was never sent, so its outcome is known. */
+const TIMEOUTS: readonly ConnectionFailure[] = ['header-timeout', 'total-timeout']
 
 function formatResult({ subject, state, result, failure, isCommitted }: RequestSummary): string {
   const unknown = `its client got only an error (${result})`

@@ -72,9 +72,7 @@ export interface MemberView {
   readonly role: MemberRole
   /** 3.x only: true for a non-voting member. */
   readonly isLearner: boolean
-  /** 3.x only: true while the member refuses writes because of an alarm. */
-  readonly hasAlarm?: boolean
-  /** 3.x only: the alarms because of which it does so. */
+  /** 3.x only: the alarms because of which the member rejects writes. */
   readonly alarms?: readonly ('NOSPACE' | 'CORRUPT')[]
   /**
    * 3.x only: true once a commit, a defragmentation or a snapshot has kept the member from applying

@@ -39,7 +39,7 @@ export const ttlExpires: LivenessInvariant = {
   listObligations: (sample) =>
     sample.leaders.flatMap((member) => {
       // A CORRUPT alarm makes the members refuse every revocation.
-      const expiries = member.view.hasAlarm ? [] : listNextExpiries(sample, member)
+      const expiries = member.view.alarms?.length ? [] : listNextExpiries(sample, member)
       const near = expiries.filter(({ leftUs }) => leftUs <= SOON_US)
       if (near.length === 0 || !sample.asWorkingLeader(member)) return []
       const because = 'its TTL has elapsed, and the leader is connected to a majority'
