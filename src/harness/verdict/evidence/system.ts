@@ -268,8 +268,7 @@ function examineHealth(
 ): Pick<SystemFinding, 'neverUp' | 'warnings'> {
   const { simulation, hasGeneratedFaults } = input
   const none = { neverUp: [], warnings: [] }
-  const mayLackEtcd =
-    listMachines(simulation).length === 0 || (simulation.options.programs ?? []).length > 0
+  const mayLackEtcd = (simulation.options.programs ?? []).length > 0
   if (isHealthy(simulation) || (mayLackEtcd && simulation.healthProblems() === null)) return none
   const asserted = listAssertedOutages(input)
   // A generated fault may still be active at the end.
