@@ -1,6 +1,7 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import { bindWhatIf } from '../../analysis/render/narration.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
+import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { type Issue, SimError, unlessInvalid } from '../../base/errors.ts'
 import { isSameJson } from '../../base/json.ts'
@@ -13,7 +14,7 @@ import type { Run } from '../../harness/run/run.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { type ShellCommand, shellCommandToStep } from '../../harness/scenario/shell-command.ts'
-import { createRunPlayback } from '../../harness/view/playback.ts'
+import { createRunPlayback, type UserChanges } from '../../harness/view/playback.ts'
 import { isV3Registry } from '../../world/config.ts'
 import {
   ADDED_STEPS_LABEL,
@@ -149,8 +150,11 @@ function findOriginal(spec: RunSpec, library: ScenarioLibrary): Original | undef
 const findEnded = ({ simulation, isTruncated }: Execution): Simulation | null =>
   isTruncated ? null : simulation
 
+/** The point from which the narration no longer describes a run. */
+type NarrationEnd = Pick<UserChanges, 'changedAt' | 'narratedSeq'>
+
 /**
- * Returns the time from which the narration no longer describes a run, or null if all of it does.
+ * Returns where the narration of a run ends. `changedAt` is null if it describes the whole run.
  * Bugs, edits and faults always end it. Another seed or a command ends it if a check of the scenario
  * fails, and a command also if it changes the outcome.
  */
@@ -160,18 +164,24 @@ function findNarrationEnd(
   library: ScenarioLibrary,
   original: Original | undefined,
   hasDifferences: boolean,
-): SimTime | null {
+): NarrationEnd {
   const { steps, seed, bugs = [] } = spec
-  if (bugs.length > 0 || hasEditedBuiltIn(spec, library)) return 0
+  if (bugs.length > 0 || hasEditedBuiltIn(spec, library)) return { changedAt: 0 }
   const isBroken = run.verdict.kind === 'failed' || (run.narration?.unbound.length ?? 0) > 0
-  if (steps.length === 0) return isBroken && seed !== undefined ? 0 : null
-  if (original?.narrationEnd === 0) return 0
+  if (steps.length === 0) return { changedAt: isBroken && seed !== undefined ? 0 : null }
+  if (original?.narrationEnd === 0) return { changedAt: 0 }
   const change = steps.find((step) => isBroken || hasDifferences || !isCommand(step))
-  if (change === undefined) return null
+  if (change === undefined) return { changedAt: null }
   // A step that the change interrupts would describe events that may no longer happen.
   const { stops = [], frames = [] } = original?.playback ?? {}
-  const interrupted = stops.find(({ last }) => (frames[last]?.t ?? 0) >= timeOf(change))
-  return Math.min(timeOf(change), frames[interrupted?.first ?? -1]?.t ?? Number.POSITIVE_INFINITY)
+  const isFinished = ({ last }: PlaybackStep) => (frames[last]?.t ?? 0) < timeOf(change)
+  const interrupted = stops.find((stop) => !isFinished(stop))
+  const interruptedAt = frames[interrupted?.first ?? -1]?.t ?? Number.POSITIVE_INFINITY
+  return {
+    changedAt: Math.min(timeOf(change), interruptedAt),
+    // The interrupted step can begin in the instant in which the previous one happens.
+    narratedSeq: frames[stops.findLast(isFinished)?.last ?? -1]?.seq,
+  }
 }
 
 /** Whether a built-in file was edited under narration that was not rewritten with it. */
@@ -221,7 +231,8 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   const ended = findEnded(execution)
   const differences = original?.ended && ended ? describeWhatIf(original.ended, ended) : null
   const hasDifferences = differences !== null && !differences.includes(NO_DIFFERENCE)
-  const changedAt = findNarrationEnd(execution, spec, library, original, hasDifferences)
+  const narrationEnd = findNarrationEnd(execution, spec, library, original, hasDifferences)
+  const { changedAt } = narrationEnd
   const { rows, responseSeqs } = collectCommands(run, steps)
   // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
   // has dropped that narration because of a fault.
@@ -233,7 +244,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       checkTimes: isLesson
         ? []
         : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
-      changedAt,
+      ...narrationEnd,
       pauses: steps
         .filter(isWeekSkip)
         .map((step) => timeOf(step) - 1 + WEEK_US)

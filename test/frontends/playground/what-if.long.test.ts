@@ -158,6 +158,50 @@ describe('text that was written for the original run', () => {
   })
 })
 
+describe('the first captions of a changed lesson', () => {
+  /** Returns each stop's caption and the last event that it shows. */
+  const listStops = ({ playback: { stops, frames } }: PlaygroundRun) =>
+    stops.map(({ text, last }) => ({ text, seq: frames[last]?.seq }))
+
+  test.each<[string, string, AddedStep, string, string]>([
+    [
+      'the next paragraph begins in the instant in which one ends',
+      'new-cluster-v2-discovery',
+      { at: '7s', crash: 'm2' },
+      'm2 also waits',
+      'm2 loses power.',
+    ],
+    [
+      'the step interrupts a paragraph',
+      'one-write',
+      { at: '9.5s', crash: 'm2' },
+      'm1 is the leader',
+      'm2 loses power.',
+    ],
+    [
+      'the step waits for an event',
+      'stale-log',
+      { at: '13.5s', when: { kind: 'machine.powered-on', machine: 'm3' }, crash: 'm2' },
+      'm1 loses power for good',
+      'm3 is powered on.',
+    ],
+  ])('are the finished paragraphs, and then events, if %s', (_, scenarioName, step, last, next) => {
+    const original = listStops(playValid({ scenarioName }))
+    const kept = original.findIndex(({ text }) => text.startsWith(last)) + 1
+    const changed = listStops(whatIf(scenarioName, step))
+
+    expect(changed.slice(0, kept)).toEqual(original.slice(0, kept))
+    expect(changed[kept]?.text).toBe(next)
+  })
+
+  test('do not claim a difference after a step that has no effect', () => {
+    const run = whatIf('new-cluster', { at: '18s', heal: true })
+
+    expect(run.differences).toEqual([NO_DIFFERENCE])
+    expect(captionsOf(run).at(-1)).toBe('The lesson does not describe the rest of this run.')
+  })
+})
+
 test('shows the pre-votes and votes of an election, with their responses', () => {
   const { frames, stops, raft } = playValid({ scenarioName: 'reboot-leader' }).playback
   const shown = stops

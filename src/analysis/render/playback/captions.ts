@@ -1,5 +1,4 @@
 import { isSameJson } from '../../../base/json.ts'
-import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import {
@@ -45,26 +44,27 @@ export interface CaptionSource {
   readonly narration: Narration
   readonly keyEvents: readonly KeyEvent[]
   readonly violations: readonly Violation[]
-  /** The time at which the run departs from its narration, or null if it never does. */
-  readonly changedAt: SimTime | null
+  /** The first event that the narration does not cover, or null if it covers all of them. */
+  readonly changedSeq: number | null
 }
 
-/** Creates the captions: narration steps until the run departs from them, then key events. */
+/**
+ * Creates the captions: narration steps until `changedSeq`, then key events. No caption announces a
+ * difference from the original run at `changedSeq`, because the narration can end before the change
+ * takes effect. The change is a key event of its own.
+ */
 export function createCaptions(
   events: readonly TraceRecord[],
-  { narration, keyEvents, violations, changedAt }: CaptionSource,
+  { narration, keyEvents, violations, changedSeq }: CaptionSource,
 ): readonly Caption[] {
   const hasNarration = narration.steps.length > 0
-  const end = changedAt === null ? undefined : events.find(({ t }) => t >= changedAt)?.seq
   const isNarrated = ({ seq }: { readonly seq: number }): boolean =>
-    hasNarration && (end === undefined || seq < end)
+    hasNarration && (changedSeq === null || seq < changedSeq)
   const steps = bindNarration(narration, events).bound.filter(isNarrated)
   const rest = mergeKeyEvents(keyEvents.filter((keyEvent) => !isNarrated(keyEvent)))
   // The last narration step must not stay on screen while the changed run plays.
-  const isCut = steps.length > 0 && end !== undefined && rest[0]?.seq !== end
-  const cut = isCut
-    ? [{ seq: end, endSeq: end, text: 'From here on, the run differs from the original.' }]
-    : []
+  const isCut = steps.length > 0 && changedSeq !== null && rest.length === 0
+  const cut = isCut ? [{ seq: changedSeq, endSeq: changedSeq, text: NO_NARRATION }] : []
   const first = (steps.at(-1)?.step ?? 0) + 1
   const plain = { ...PLAIN_CAPTION, show: chooseParts(narration, violations) }
   return [
@@ -86,6 +86,8 @@ export function createCaptions(
     ...[...cut, ...rest].map((one, index) => ({ ...plain, ...one, step: first + index })),
   ]
 }
+
+const NO_NARRATION = 'The lesson does not describe the rest of this run.'
 
 /**
  * Returns the picture for the key events of a changed lesson: the kinds of state that the lesson

@@ -82,6 +82,11 @@ export interface PlaybackSource {
    * captions come from key events.
    */
   readonly changedAt: SimTime | null
+  /**
+   * The last event of the paragraphs that end before the change. The narration covers it even if it
+   * happens at `changedAt`. Default: 0.
+   */
+  readonly narratedSeq?: number | undefined
   /** Times at which a skip of seven days was completed. The trace has no event for this. */
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
@@ -93,27 +98,30 @@ export interface PlaybackSource {
 }
 
 export function createPlayback(source: PlaybackSource): Playback {
-  const { events, machines, narration, violations, changedAt, pauses, frameStarts } = source
+  const { events, machines, narration, violations, pauses, frameStarts } = source
   const all = [...events]
   const names = new Set(machines.map(({ name }) => name))
   const keyEvents = [
     ...pauses.map((t) => createSkipEvent(all, t)),
     ...findKeyEvents(all, names),
   ].sort((a, b) => a.seq - b.seq)
-  const captions = createCaptions(all, { narration, keyEvents, violations, changedAt })
+  const changedSeq = findChangedSeq(all, source)
+  const captions = createCaptions(all, { narration, keyEvents, violations, changedSeq })
+  const narrationEndSeq = narration.steps.length > 0 ? changedSeq : null
   const boundaries = new Set([
     ...frameStarts,
+    ...(narrationEndSeq === null ? [] : [narrationEndSeq]),
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
   const traced = buildFrames(all, machines, boundaries, [...(source.checkTimes ?? []), ...pauses])
   const raft = Object.keys(source.raft?.members ?? {}).length > 0 ? source.raft : undefined
-  const changed = changedAt === null ? undefined : all.find(({ t }) => t >= changedAt)
   const { stops, frames } = createSteps({
     captions,
     frames: raft === undefined ? traced : addRaftFrames(traced, raft, all),
     events: all,
-    changedSeq: changed?.seq ?? Number.POSITIVE_INFINITY,
+    changedSeq: changedSeq ?? Number.POSITIVE_INFINITY,
+    narrationEndSeq,
     hasRaftView: raft !== undefined,
     hasConclusion: narration.steps.length > 0,
   })
@@ -150,6 +158,14 @@ export function createPlayback(source: PlaybackSource): Playback {
             operations: findClientOperations(all, machines),
           },
   }
+}
+
+function findChangedSeq(
+  events: readonly TraceRecord[],
+  { changedAt, narratedSeq = 0 }: PlaybackSource,
+): number | null {
+  if (changedAt === null) return null
+  return events.find(({ t, seq }) => t >= changedAt && seq > narratedSeq)?.seq ?? null
 }
 
 /** The event precedes the first trace event after time `t`, so its step has the frame at `t`. */

@@ -31,6 +31,8 @@ export interface StepSource {
    * scenario's narration no longer applies.
    */
   readonly changedSeq: number
+  /** The event before whose frame every paragraph stops. Null if no change cuts a narration short. */
+  readonly narrationEndSeq: number | null
   readonly hasRaftView: boolean
   /** True if a takeaway or the result of a what-if follows the last step. */
   readonly hasConclusion: boolean
@@ -41,11 +43,14 @@ export const EXCHANGE_GAP_US = 20_000
 
 /** Returns the steps and the frames. The frames after the end of a step lead into the next one. */
 export function createSteps(source: StepSource) {
-  const { captions, frames: all } = source
+  const { captions, frames: all, narrationEndSeq } = source
   const starts = captions.map(({ seq }) => frameIndexOf(all, seq))
-  const ranges = starts.map((start, position) =>
-    all.slice(start, starts[position + 1] ?? all.length),
+  const limits = captions.map(({ seq }, position) =>
+    narrationEndSeq !== null && seq < narrationEndSeq
+      ? Math.min(starts[position + 1] ?? all.length, frameIndexOf(all, narrationEndSeq))
+      : (starts[position + 1] ?? all.length),
   )
+  const ranges = starts.map((start, position) => all.slice(start, limits[position]))
   const views = source.hasRaftView ? chooseViews(source, ranges) : []
   const frames = [...all]
   let last = -1
@@ -55,7 +60,7 @@ export function createSteps(source: StepSource) {
     // Before a change, a step must not go on to a heartbeat that may belong to the changed run.
     const isNextNarrated = (captions[position + 1]?.seq ?? 0) < source.changedSeq
     const isSummary = caption.isCollapsed && view === 'raft' && isNextNarrated
-    const limit = starts[position + 1] ?? all.length
+    const limit = limits[position] ?? all.length
     const ownEnd =
       caption.endSeq !== null
         ? findOwnEnd(all, frameIndexOf(all, caption.endSeq), limit, caption.show ? 'picture' : view)
