@@ -28,7 +28,7 @@ export function findClusterChanges(events: readonly TraceRecord[]): readonly Clu
 
 const OWN_CLUSTER_EVENTS = /^cluster\.(created|bootstrapped|id-learned)$|^raft\.became-/
 
-export const NO_CLUSTER = 'no cluster'
+const NO_CLUSTER = 'no cluster'
 
 /** Machines whose logs are drawn under the same indexes. */
 export interface MachineGroup {
@@ -63,6 +63,21 @@ export function groupByCluster(
     ...clusters.map((names, position) => ({ label: `cluster ${position + 1}`, machines: names })),
     { label: NO_CLUSTER, machines: machinesIn('') },
   ].filter((group) => group.machines.length > 0)
+}
+
+/**
+ * Returns the members of each cluster, in the order of `groupByCluster`. If there are several
+ * clusters, a member that has yet to learn its cluster ID is in none of them.
+ */
+export function listClusters(
+  machines: readonly string[],
+  members: ReadonlyMap<string, ObservedMember>,
+  changes: readonly ClusterChange[],
+): readonly (readonly string[])[] {
+  return groupByCluster(machines, members, changes)
+    .filter(({ label }) => label !== NO_CLUSTER)
+    .map((group) => group.machines.filter((name) => hasLog(members.get(name))))
+    .filter(({ length }) => length > 0)
 }
 
 /** Returns false if the machine has never run a member, or has stopped and lost its disk. */

@@ -1,12 +1,23 @@
 import { expect, test } from 'vitest'
+import type { Frame } from '../../../../src/analysis/render/playback/frames.ts'
+import type { RaftPlayback } from '../../../../src/analysis/render/playback/playback.ts'
 import {
   chooseColumns,
   groupByCluster,
+  listClusters,
 } from '../../../../src/analysis/render/playback/raft-logs.ts'
 import { memberAt } from '../../../../src/analysis/render/playback/raft-state.ts'
 import { layoutRaft } from '../../../../src/frontends/playground/stage/raft/layout.ts'
 import { playValid } from '../../../frontends/playground/library.ts'
 import { longTest } from '../../../support/long-suite.ts'
+
+const membersAt = (raft: RaftPlayback, names: readonly string[], frame: Frame) =>
+  new Map(
+    names.flatMap((name) => {
+      const member = memberAt(raft, name, frame)
+      return member === undefined ? [] : [[name, member]]
+    }),
+  )
 
 /** Returns what the Raft view shows in a run's last frame: by group, the columns of each machine. */
 function showLastFrame(spec: Parameters<typeof playValid>[0]) {
@@ -15,12 +26,7 @@ function showLastFrame(spec: Parameters<typeof playValid>[0]) {
   const frame = frames.at(-1)
   if (raft === null || frame === undefined) throw new Error('Raft was not observed.')
   const names = machines.map(({ name }) => name)
-  const members = new Map(
-    names.flatMap((name) => {
-      const member = memberAt(raft, name, frame)
-      return member === undefined ? [] : [[name, member]]
-    }),
-  )
+  const members = membersAt(raft, names, frame)
   return groupByCluster(names, members, raft.clusterChanges).map((group) => {
     const peers = group.machines.flatMap((name) => members.get(name) ?? [])
     const columns = chooseColumns(peers, 10)
@@ -58,6 +64,23 @@ longTest('gives each cluster of a split brain its own columns, which have no syn
   expect(groups.map(({ label }) => label)).toEqual(['cluster 1', 'cluster 2'])
   expect(groups[0]?.machines).toEqual(['m1', 'm2', 'm3'])
   expect(groups.flatMap(({ logs }) => logs.flat())).not.toContain('sync')
+})
+
+longTest('does not count a member that has yet to learn its cluster as another cluster', () => {
+  const { playback, machines } = playValid({ scenarioName: 'split-brain' })
+  const { raft, frames } = playback
+  if (raft === null) throw new Error('Raft was not observed.')
+  const names = machines.map(({ name }) => name)
+  const clustersByFrame = frames.flatMap((frame) => {
+    const members = membersAt(raft, names, frame)
+    const changes = raft.clusterChanges.filter(({ seq }) => seq <= frame.seq)
+    const isJoining =
+      members.get('m5')?.isRunning &&
+      !changes.some(({ machine, clusterId }) => machine === 'm5' && clusterId !== '')
+    return isJoining ? listClusters(names, members, changes).join(' | ') : []
+  })
+
+  expect(new Set(clustersByFrame)).toEqual(new Set(['m1,m2,m3 | m4']))
 })
 
 test('puts a machine that has lost its disk in no cluster', () => {

@@ -14,9 +14,7 @@ import { findIsolatedGroups } from '../../../../analysis/render/playback/partiti
 import {
   chooseColumns,
   entryAt,
-  groupByCluster,
-  hasLog,
-  NO_CLUSTER,
+  listClusters,
 } from '../../../../analysis/render/playback/raft-logs.ts'
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
@@ -40,10 +38,7 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
   const members = membersIn(frame)
   const before = playback.frames[step.first - 1]
   const changes = playback.raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
-  const clusters = groupByCluster(machines, members, changes)
-    .filter(({ label }) => label !== NO_CLUSTER)
-    .map((group) => group.machines.filter((name) => hasLog(members.get(name))))
-    .filter(({ length }) => length > 0)
+  const clusters = listClusters(machines, members, changes)
   const twoWay = frame.partitions.filter(({ isOneWay }) => !isOneWay)
   const cut = { ...frame, isolatedGroups: findIsolatedGroups(twoWay, frame.actors) }
   const blocked = findBlockedLinks(cut, machines).map(({ from, to }) => ({
