@@ -3,7 +3,7 @@ description: A member refuses to vote for a candidate whose log is behind its ow
 source: the Raft paper, section 5.4.1
 etcd-version: "3.6"
 start: 2025-06-02T09:00:00Z
-# m1 wins the first election with any seed, and m3 boots just after m2 has asked in vain.
+# m1 wins the first election with any seed, and m3 boots just after m2's first pre-vote request.
 cluster: { size: 3, flags: [--initial-election-tick-advance=false, --election-timeout=5000] }
 machines:
   - { name: m1, etcd: { flags: [--election-timeout=1000] } }

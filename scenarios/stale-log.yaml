@@ -3,7 +3,7 @@ description: A write is committed while one member is down. Then the leader fail
 source: the Raft paper, section 5.4.1
 etcd-version: "3.6"
 start: 2025-06-02T09:00:00Z
-# m1 wins the first election with any seed, and m3 boots just after m2 has asked in vain.
+# m1 wins the first election with any seed, and m3 boots just after m2's first pre-vote request.
 cluster: { size: 3, flags: [--initial-election-tick-advance=false, --election-timeout=5000] }
 machines:
   - { name: m1, etcd: { flags: [--election-timeout=1000] } }
@@ -47,12 +47,12 @@ narration:
     what-ifs:
       - label: m2 loses power as m3 boots
         do: { at: 13.5s, when: { kind: machine.powered-on, machine: m3 }, crash: m2 }
-        text: Both members that have alice are down, so m3 asks for votes in vain. The read fails instead of missing alice.
+        text: Both members that have alice are down, so m3 asks for votes and gets none. The read fails instead of missing alice.
         clauses:
           - { text: m3 asks for votes, when: { kind: raft.became-pre-candidate, machine: m3 } }
           - { text: The read fails, when: { kind: etcdctl.exited, id: read, code: 1 } }
   - step: 5
-    text: Alone, m2 has asked for votes in vain. Now m3 boots with a stale log, which lacks alice, and asks m2 for a pre-vote.
+    text: Alone, m2 has failed to win an election. Now m3 boots with a stale log, which lacks alice, and asks m2 for a pre-vote.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }
     show: [logs, votes]
     clauses:

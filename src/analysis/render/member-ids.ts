@@ -12,7 +12,10 @@ export interface PeerEvent {
   readonly peerUrl?: string
 }
 
-/** Returns the machine of the peer, or '' if it is unknown. A peer's loopback URL leads to whoever reads it. */
+/**
+ * Returns the machine of the peer, or '' if it is unknown. A peer's loopback URL does not identify
+ * it, because each member resolves that URL to its own machine.
+ */
 export const findPeerMachine = ({ memberId, peerId, peerMachine, peerUrl = '' }: PeerEvent) =>
   peerId !== memberId && isLoopbackAddress(peerUrl) ? '' : peerMachine
 

@@ -211,7 +211,7 @@ export function parseStepsText(
 export const MIN_RUN_AFTER_STEP_US = seconds(30)
 
 /**
- * Returns the scenario with one more step, which may fail: whoever adds it is experimenting.
+ * Returns the scenario with one more step, which may fail because the user is experimenting.
  *
  * @throws {SimError} the codes of `parseStepsText`.
  */

@@ -32,10 +32,10 @@ export function closeProcessConnections(
 }
 
 /**
- * Refuses the gRPC calls that wait for a process which exits before it has served clients. Their
+ * Rejects the gRPC calls that wait for a process which exits before it has served clients. Their
  * HTTP/2 handshake was never answered, so the clients have sent nothing and can safely try again.
  */
-export function refuseWaitingCalls(network: Network, env: NetworkEnv, process: number): void {
+export function rejectWaitingCalls(network: Network, env: NetworkEnv, process: number): void {
   for (const connection of network.connections.matching(({ server }) => server === process)) {
     const exchange = network.exchanges.get(connection.serving)
     if (exchange?.serving !== 'seen' || !isGrpcBody(exchange.request.body)) continue

@@ -4,7 +4,7 @@ import type { EtcdEvent } from '../../etcd/shared/event.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
 import { eventRank, PROCESS_EVENT, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
-import { closeProcessConnections, refuseWaitingCalls } from '../../sim/network/teardown.ts'
+import { closeProcessConnections, rejectWaitingCalls } from '../../sim/network/teardown.ts'
 import { withJoinSettings } from '../actions/join-settings.ts'
 import type { Core } from '../core.ts'
 import { addExit, INIT_PID, type Machine } from '../machines.ts'
@@ -125,7 +125,7 @@ export function terminateProcess(
   const event: MachineEvent = { kind: 'process.exited', process: id, program, code, signal }
   core.record(process.machine, event)
   machine.disks.get(process.program)?.releaseProcess(process.id)
-  if (isServer && !process.isReady) refuseWaitingCalls(core.network, core, process.id)
+  if (isServer && !process.isReady) rejectWaitingCalls(core.network, core, process.id)
   closeProcessConnections(core.network, core, process.id, isServer)
   core.queueProcess(process.id, core.now, 'end')
 }
