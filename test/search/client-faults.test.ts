@@ -136,6 +136,36 @@ describe.each([
   })
 })
 
+describe('the fifth call of an application, which is a write', () => {
+  const PUT = '/v3/kv/put'
+  const calls = [1, 2, 3, 4].map((at) => call(at, '/v3/kv/range'))
+  const drawFirstFaults = (writeAt: number) => {
+    const ofApp = [...calls, call(writeAt, PUT)].map((one) => ({ ...one, caller: 'app' }))
+    const clients = { profile: profileOf(ofApp), isRealTime: false }
+    return drawLists(clients, { appHosts: ['app'] }).map(([first]) => first)
+  }
+
+  test('gets its application killed', () => {
+    const kills = drawFirstFaults(50).filter(
+      (step) => Object(step?.kill).program === 'app' && JSON.stringify(step?.when)?.includes(PUT),
+    )
+
+    expect(kills.length).toBeGreaterThan(10)
+  })
+
+  test('is kept from etcd by a fault that starts shortly before it', () => {
+    expect(drawFirstFaults(50)).toContainEqual(
+      expect.objectContaining({ at: '49.8s', isolate: 'app' }),
+    )
+  })
+
+  test('is kept from etcd by a fault at the previous response, if it follows that at once', () => {
+    const isolations = drawFirstFaults(4.01).filter((step) => step?.isolate && step.nth === 4)
+
+    expect(isolations.length).toBeGreaterThan(2)
+  })
+})
+
 test('shrinking removes a fault that becomes unnecessary once another has shrunk', () => {
   const lists = faults(3, { kinds: ['isolate'] })
   const fails = (list: readonly Step[]) => list.length > 1 || list[0]?.duration === '100ms'

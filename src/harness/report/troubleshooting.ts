@@ -50,7 +50,7 @@ export function chooseLinks(
   messages: readonly Message[],
 ): readonly TroubleshootingEntry[] {
   // What etcd has printed before it last opened its ports has not kept it from starting.
-  const isInTrouble = ({ machine, lastAt }: Message) =>
+  const isStillFailing = ({ machine, lastAt }: Message) =>
     run.healthProblems()?.some((one) => one.machine === machine && one.kind !== 'stopped') &&
     lastAt >= (recordsOf(run, 'server.listening', machine).at(-1)?.t ?? 0)
   // In a healthy cluster, a step that has failed no longer matters once a later one has succeeded.
@@ -63,7 +63,9 @@ export function chooseLinks(
   const isSinceFailedStep = ({ lastAt }: Message) =>
     failedSteps.some(({ firstAt }) => lastAt >= firstAt)
   const matters = (one: Message) =>
-    one.source === 'step' ? failedSteps.includes(one) : isInTrouble(one) || isSinceFailedStep(one)
+    one.source === 'step'
+      ? failedSteps.includes(one)
+      : isStillFailing(one) || isSinceFailedStep(one)
   const textsOf = (source: Message['source']) =>
     messages.flatMap((one) => (one.source === source && matters(one) ? one.text : []))
   const ofFailure = failures.map(({ message, received }) => `${message} ${received}`)

@@ -178,7 +178,7 @@ export async function shrinkScenario(
   }
 }
 
-/** Writes a generated life again without some of its commands. The model then predicts the rest anew. */
+/** Generates a lifecycle again without some of its commands, so that the model's predictions fit the rest. */
 function* omitTurns(candidate: Candidate): Iterable<Candidate> {
   const { identity, input } = candidate
   const life = identity.fuzz && generateScenario(identity.fuzz, String(input.seed)).life

@@ -13,6 +13,8 @@ type Choices = readonly (Choice & { readonly weight: number })[]
 export interface Placement extends Clients {
   readonly random: Random
   readonly choices: Choices
+  /** The times at which the test's own steps send requests. */
+  readonly stepsMs: readonly number[]
   /** The maximum number of faults. */
   readonly max: number
   /** The user's limits on the start and the duration of a fault: 0 and infinity if there are none. */
@@ -53,6 +55,8 @@ export const REAL_TIME_SCALE_MS = 3000
 const MAX_OUTLASTED_TTL_MS = 300_000
 /** The time that etcd takes beyond the TTL to revoke a lease, including an election. */
 const EXPIRY_MARGIN_MS = 3000
+/** A fault that is to precede a call starts this much earlier, because its time varies with the seed. */
+const LEAD_MS = 200
 /** Without a profile, a fault waits for at most this many calls. */
 const MAX_NTH = 8
 const CALL_TRIGGERS = ['request', 'response'] as const
@@ -143,6 +147,9 @@ function drawCall<C extends ProfiledCall>(random: Random, calls: readonly C[]): 
   const key = random.pick([...new Set(calls.map(toKey))])
   return random.pick(calls.filter((call) => toKey(call) === key))
 }
+
+const findPreviousCall = (calls: Profile['calls'], call: ProfiledCall) =>
+  calls.slice(0, calls.indexOf(call)).findLast(({ client }) => client === call.client)
 
 /** Draws a time in a range, or one of the calls in it. */
 function atTimeOrCall(random: Random, calls: Profile['calls'], fromMs: number, toMs: number) {
@@ -277,8 +284,7 @@ const compactBeforePinnedRead: Aim = ({ random, profile, choices }) => {
   const compacting = ofKind(choices, 'expire history').filter(({ spec }) => spec.isInstant)
   if (compacting.length === 0 || pinnedReads.length === 0) return []
   const read = drawCall(random, pinnedReads)
-  const previous =
-    calls.slice(0, calls.indexOf(read)).findLast(({ client }) => client === read.client) ?? read
+  const previous = findPreviousCall(calls, read) ?? read
   const changeMs = revisionsMs.find((at) => at > previous.atMs && at < lengthMs) ?? previous.atMs
   const timing = atTime(random, changeMs, Math.min(changeMs + 500, lengthMs))
   const compaction = drawFault(random, compacting, timing)
@@ -313,6 +319,9 @@ const lagBehindReader: Aim = (placement) => {
   return lagMember(placement, readsMs)
 }
 
+/** A step may read the state of one member, as a snapshot, a member list or a status does. */
+const lagBehindStep: Aim = (placement) => lagMember(placement, placement.stepsMs)
+
 const lagBehindWatcher: Aim = (placement) => {
   const { watches, revisionsMs, lengthMs } = placement.profile
   const sinceMs = watches[0]?.atMs ?? Infinity
@@ -336,6 +345,35 @@ const interruptWrite =
     if (found.length === 0 || writes.length === 0) return []
     return [drawFault(random, found, atCall(random, writes))]
   }
+
+/**
+ * Kills an application at one of its writes. The write is applied, but nothing that should follow
+ * it, and the next process starts from that state.
+ */
+const killWriter: Aim = ({ random, profile, choices }) => {
+  const killing = onClient(choices, ({ kind, on }) => kind === 'kill' && on === 'app')
+  const writes = profile.writes.filter((write) => killing(write).length > 0)
+  if (writes.length === 0) return []
+  const write = drawCall(random, writes)
+  return [drawFault(random, killing(write), atCall(random, [write]))]
+}
+
+/**
+ * Cuts off a client from just before one of its calls until the usual deadlines have passed, so that
+ * the call fails without having reached etcd. A fault that waits for the call itself is too late for that.
+ */
+const loseRequest: Aim = ({ random, profile, choices, isRealTime }) => {
+  const isolating = onClient(choices, ({ kind }) => kind === 'isolate')
+  const calls = profile.calls.filter((call) => isolating(call).length > 0)
+  if (calls.length === 0 || isRealTime) return []
+  const call = drawCall(random, calls)
+  const previous = findPreviousCall(profile.calls, call)
+  const fromMs = Math.max(0, call.atMs - LEAD_MS)
+  const timing =
+    previous && previous.atMs >= fromMs ? toTiming(previous, 'response') : { atMs: fromMs }
+  const durationMs = between(random, TIMEOUT_SCALE_MS / 2, TIMEOUT_SCALE_MS)
+  return [drawFault(random, isolating(call), timing, durationMs)]
+}
 
 /**
  * Breaks a connection, and then resets the first stream that is opened afterwards, because recovery
@@ -364,13 +402,19 @@ const AIMS: readonly Aim[] = [
   revokeLeaseBeforeWrite,
   compactBehindWatcher,
   compactBeforePinnedRead,
-  // Listed twice, because a read may go to a member that is up to date.
+  // Both are listed twice, because a read may go to a member that is up to date.
   lagBehindReader,
   lagBehindReader,
+  lagBehindStep,
+  lagBehindStep,
   expireTokens,
   // The client does not know whether its write was applied.
   interruptWrite('drop-response'),
   // A client without a deadline waits forever.
   interruptWrite('half-open'),
+  // Listed twice, because only some writes leave work half done.
+  killWriter,
+  killWriter,
+  loseRequest,
   interruptRecovery,
 ]

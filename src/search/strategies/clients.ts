@@ -27,13 +27,12 @@ import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.t
 import { drawClusterFaults, drawPermanentFaults, drawRequestFaults } from './random.ts'
 
 /** The percentage of the runs whose faults are placed at the events of the cluster instead. */
-const CLUSTER_SHARE = { withoutCalls: 75, withSteps: 50, inVirtualTime: 20, inRealTime: 10 }
+const CLUSTER_SHARE = { withoutCalls: 75, inVirtualTime: 20, inRealTime: 10 }
 
 /** Draws the faults of one run of a test or a command. Their times count from its start. */
 export function drawFaults(space: FaultSpace, random: Random): FaultList {
   const { cluster, profile, isRealTime, options } = space
-  const inVirtualTime = CLUSTER_SHARE[cluster?.requests.length ? 'withSteps' : 'inVirtualTime']
-  const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : inVirtualTime
+  const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : CLUSTER_SHARE.inVirtualTime
   const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
   if (cluster === undefined) return drawClientFaults(space, random)
   const permanent = drawPermanentFaults(space, random)
@@ -46,13 +45,15 @@ export function drawFaults(space: FaultSpace, random: Random): FaultList {
 }
 
 function drawClientFaults(space: FaultSpace, random: Random): FaultList {
-  const { options, profile, isRealTime, choices } = space
+  const { options, profile, isRealTime, choices, cluster } = space
   const { afterUs, withinUs, maxDurationUs } = readTimes(options)
   const placed = placeFaults({
     random,
     isRealTime,
     profile: withinUs === Infinity ? profile : limitProfile(profile, withinUs / 1000),
     choices: choices.map((choice) => ({ ...choice, weight: weigh(space, choice) })),
+    stepsMs:
+      cluster?.requests.flatMap(({ at }) => (at <= withinUs ? Math.floor(at / 1000) : [])) ?? [],
     max: options.max ?? 3,
     afterMs: Math.ceil(afterUs / 1000),
     maxDurationMs: Math.floor(maxDurationUs / 1000),

@@ -72,6 +72,21 @@ describe('faults meet the requests of a body', () => {
     await expect(check(3, options, body)).rejects.toThrow('the write has failed')
   })
 
+  test('so that the member that it asks has missed an earlier write', async () => {
+    const body = async (world: World) => {
+      await world.advance('5m')
+      const { ok } = await world.apply({ put: { key: '/a', to: 'm1' }, 'allow-failure': true })
+      await world.advance('1m')
+      const etcdctl = { run: 'get /a --consistency=s', from: 'operator', to: 'm3' }
+      const read = await world.apply({ etcdctl, 'allow-failure': true })
+      await world.advance('5m')
+      assert(!ok || !read.ok || read.output.includes('/a'), 'the read is stale')
+    }
+    const options = { ...QUICK, runs: 100, faults: { kinds: ['partition'], max: 1 } } as const
+
+    await expect(check(3, options, body)).rejects.toThrow('the read is stale')
+  })
+
   test('but not after `stop-faults`, whose requests do not count as untested', async () => {
     const { untested } = await check(3, QUICK, async (world) => {
       await world.advance('10s')
