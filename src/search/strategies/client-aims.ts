@@ -55,7 +55,7 @@ export const REAL_TIME_SCALE_MS = 3000
 const MAX_OUTLASTED_TTL_MS = 300_000
 /** The time that etcd takes beyond the TTL to revoke a lease, including an election. */
 const EXPIRY_MARGIN_MS = 3000
-/** A fault that is to precede a call starts this much earlier, because its time varies with the seed. */
+/** How long before a call `loseRequest` starts its fault. The time of the call varies with the seed. */
 const LEAD_MS = 200
 /** Without a profile, a fault waits for at most this many calls. */
 const MAX_NTH = 8
@@ -319,7 +319,10 @@ const lagBehindReader: Aim = (placement) => {
   return lagMember(placement, readsMs)
 }
 
-/** A step may read the state of one member, as a snapshot, a member list or a status does. */
+/**
+ * Lets a member miss a write until after the request of a step. Commands such as `snapshot save` and
+ * `endpoint status` read the state of a single member, which is then out of date.
+ */
 const lagBehindStep: Aim = (placement) => lagMember(placement, placement.stepsMs)
 
 const lagBehindWatcher: Aim = (placement) => {
@@ -347,8 +350,8 @@ const interruptWrite =
   }
 
 /**
- * Kills an application at one of its writes. The write is applied, but nothing that should follow
- * it, and the next process starts from that state.
+ * Kills an application at one of its writes. etcd applies that write, but the application never
+ * sends its later calls, so its next process finds the work half done.
  */
 const killWriter: Aim = ({ random, profile, choices }) => {
   const killing = onClient(choices, ({ kind, on }) => kind === 'kill' && on === 'app')
@@ -402,7 +405,7 @@ const AIMS: readonly Aim[] = [
   revokeLeaseBeforeWrite,
   compactBehindWatcher,
   compactBeforePinnedRead,
-  // Both are listed twice, because a read may go to a member that is up to date.
+  // Each aim at a read is listed twice, because the read may go to a member that is up to date.
   lagBehindReader,
   lagBehindReader,
   lagBehindStep,
@@ -412,7 +415,7 @@ const AIMS: readonly Aim[] = [
   interruptWrite('drop-response'),
   // A client without a deadline waits forever.
   interruptWrite('half-open'),
-  // Listed twice, because only some writes leave work half done.
+  // `killWriter` is listed twice, because a kill leaves work half done only at some writes.
   killWriter,
   killWriter,
   loseRequest,
