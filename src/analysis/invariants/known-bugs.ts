@@ -7,6 +7,8 @@
 //
 // Each bug has a scenario in scenarios/upstream/, and a row in docs/reference/known-bugs.md.
 
+import type { Cause } from './cause.ts'
+
 /** What goes wrong in each known upstream bug, as a clause without a final full stop. */
 export const KNOWN_BUGS = {
   'registered-but-never-started':
@@ -91,6 +93,14 @@ export const KNOWN_BUGS = {
 } as const
 
 export type KnownBugName = keyof typeof KNOWN_BUGS
+
+/** A known upstream bug that has occurred in a run. Plain JSON data. */
+export interface KnownBug {
+  /** The name under which docs/reference/known-bugs.md lists the bug. */
+  readonly name: KnownBugName
+  /** The step or event that set it off. */
+  readonly cause: Cause
+}
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = KNOWN_BUGS
 
