@@ -10,9 +10,8 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
 import { Command, Option } from 'commander'
-import { context } from 'esbuild'
+import { CACHE_DIR, createBundler } from './bundle.ts'
 import {
   AREAS,
   type Area,
@@ -27,7 +26,6 @@ import {
 } from './mutants.ts'
 import type { Job, JobResult } from './worker.ts'
 
-const CACHE_DIR = fileURLToPath(new URL('../../node_modules/.cache/mutate/', import.meta.url))
 /** Seeds per job. */
 const MAX_SEEDS = 1000
 
@@ -64,35 +62,18 @@ if (!(count >= 1 && budget > 0)) {
   command.error('--count and --budget must be positive numbers.', { exitCode: 2 })
 }
 
-/** The changed files of the next bundle, by path. */
-let overrides: ReadonlyMap<string, string> = new Map()
-const bundler = await context({
-  entryPoints: [fileURLToPath(new URL('worker.ts', import.meta.url))],
-  bundle: true,
-  platform: 'node',
-  format: 'esm',
-  packages: 'external',
+const bundler = await createBundler({
+  entryPoints: ['scripts/mutate/worker.ts'],
+  inject: ['scripts/mutate/probes.ts'],
   write: false,
-  inject: [fileURLToPath(new URL('probes.ts', import.meta.url))],
-  logLevel: 'error',
-  plugins: [
-    {
-      name: 'mutant',
-      setup: (build) =>
-        build.onLoad({ filter: /\/src\/etcd\// }, ({ path }) => {
-          const contents = overrides.get(path)
-          return contents === undefined ? undefined : { contents, loader: 'ts' }
-        }),
-    },
-  ],
 })
 
 async function bundle(
   files: readonly string[],
   change: (content: string, file: string) => string,
 ): Promise<string> {
-  overrides = new Map(files.map((file) => [SOURCE_DIR + file, change(readSource(file), file)]))
-  return (await bundler.rebuild()).outputFiles[0]?.text ?? ''
+  const changes = new Map(files.map((file) => [SOURCE_DIR + file, change(readSource(file), file)]))
+  return (await bundler.bundle(changes)).outputFiles?.[0]?.text ?? ''
 }
 
 /** Runs a job in a new process, unless its result is cached. */

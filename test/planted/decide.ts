@@ -1,0 +1,45 @@
+// Decides a written scenario as a search decides a generated run.
+
+import { formatCheckName, formatReason } from '../../src/harness/engine/failure.ts'
+import { Simulation } from '../../src/harness/engine/simulation.ts'
+import { loadScenario } from '../../src/harness/files/load-scenario.ts'
+import { type Baseline, observeBaseline } from '../../src/harness/verdict/baseline.ts'
+import { formatExemption } from '../../src/harness/verdict/exemption.ts'
+import { decideCase } from '../../src/harness/verdict/search-verdict.ts'
+import { MAX_ATTEMPT_EVENTS } from '../../src/search/attempt.ts'
+
+/**
+ * The run without the defect is the baseline, so nothing that the defect does counts as intended.
+ * `allow-etcd-failure` marks a run with faults, and those have to explain every exit.
+ */
+function toBaseline(correct: Simulation): Baseline {
+  const observed = observeBaseline(correct, true)
+  return {
+    ...observed,
+    audit: observed.audit ?? { audit: true },
+    exits: correct.scenario.allowsEtcdFailure ? [] : observed.exits,
+    violated: [],
+    isLinearizable: true,
+    model: { isHealthy: true, changes: [] },
+  }
+}
+
+/** @param given That of the run without the defect. Undefined for that run itself. */
+export function decideScenario(path: string, given?: Baseline) {
+  const simulation = Simulation.start(loadScenario(path))
+  const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
+  const baseline = given ?? toBaseline(simulation)
+  const { verdict, failures, exemptions } = decideCase(simulation, baseline, { end })
+  return {
+    baseline,
+    verdict: verdict.kind,
+    /** The checks whose failure no known bug explains. */
+    failed: failures.filter(({ knownBug }) => knownBug === undefined).map(formatCheckName),
+    exemptions: [
+      ...new Set(exemptions.map((one) => (one.kind === 'set-aside' ? one.bug : one.kind))),
+    ],
+    report: [...failures.map(formatReason), ...exemptions.map((one) => formatExemption(one))].join(
+      '\n',
+    ),
+  }
+}

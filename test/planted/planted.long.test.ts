@@ -1,0 +1,67 @@
+// Each defect in defects/ must fail its scenarios under the verdict of a search, so that no check can
+// weaken and no exemption can widen unnoticed. See "Planted defects" in docs/CONTRIBUTING.md.
+
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { CACHE_DIR, createBundler, DEFECTS_DIR, toChanges } from '../../scripts/mutate/bundle.ts'
+import { decideScenario } from './decide.ts'
+
+const HANG_MS = 120_000
+
+const listFiles = (extension: string) =>
+  readdirSync(DEFECTS_DIR).filter((file) => file.endsWith(extension))
+const read = (file: string) => readFileSync(join(DEFECTS_DIR, file), 'utf8')
+const patchOf = (scenario: string) => scenario.replace(/\..*/, '.patch')
+
+/** Reads a line `Field: a, b` from a comment of the scenario, or else from the header of its patch. */
+function readField(scenario: string, field: string): readonly string[] {
+  const text = `${read(scenario)}\n${read(patchOf(scenario))}`
+  return new RegExp(`^(?:# )?${field}: (.+)`, 'm').exec(text)?.[1]?.split(', ') ?? []
+}
+
+const outfile = join(CACHE_DIR, `planted-${process.pid}.mjs`)
+const { bundle, dispose } = await createBundler({
+  entryPoints: ['test/planted/worker.ts'],
+  outfile,
+})
+afterAll(async () => {
+  await dispose()
+  rmSync(outfile, { force: true })
+})
+
+test.each(listFiles('.yaml'))('%s fails with its defect, and only then', async (scenario) => {
+  const [path, patch] = [join(DEFECTS_DIR, scenario), patchOf(scenario)]
+  await bundle(toChanges(read(patch), patch))
+
+  const correct = decideScenario(path)
+  const without = `Without the defect:\n${correct.report}\n`
+  const exempt = readField(scenario, 'Exempt without the defect')
+  expect(correct.verdict, without).toBe(exempt.length === 0 ? 'passed' : 'expected-failure')
+  expect(correct.exemptions, without).toEqual(exempt)
+
+  const input = JSON.stringify({ path, baseline: correct.baseline })
+  const planted: typeof correct = JSON.parse(
+    execFileSync(process.execPath, [outfile], { input, encoding: 'utf8', timeout: HANG_MS }),
+  )
+  const report = `With the defect, [${planted.failed.join(', ')}] failed:\n${planted.report}\n`
+  const checks = readField(scenario, 'Fails')
+  expect(planted.verdict, report).toBe('failed')
+  expect(planted.exemptions, report).toEqual([])
+  expect(checks, `Add a line "Fails: CHECK" to the header of ${patch}. ${report}`).not.toEqual([])
+  expect(planted.failed, report).toEqual(expect.arrayContaining([...checks]))
+})
+
+test('each defect has a scenario', () => {
+  expect(new Set(listFiles('.yaml').map(patchOf))).toEqual(new Set(listFiles('.patch')))
+})
+
+test.each(['src/etcd/raft/election.ts', 'src/etcd/moved.ts'])(
+  'an outdated patch of %s says so',
+  (file) => {
+    const patch = `--- a/${file}\n+++ b/${file}\n@@ -1 +1 @@\n-a line that is gone\n+a defect\n`
+
+    expect(() => toChanges(patch, 'old.patch')).toThrow(`old.patch no longer applies to ${file}.`)
+  },
+)
