@@ -10,6 +10,7 @@ import type {
   RunningCheck,
   Violation,
 } from './invariant.ts'
+import type { KnownBug } from './known-bugs.ts'
 import { checkLiveness, hasOpenObligation, liveness } from './liveness/liveness.ts'
 import { Sample, type SampledRun } from './liveness/sample.ts'
 import type { StateProperty } from './property.ts'
@@ -128,7 +129,7 @@ export class Checker implements WorldSink {
   checkLiveness(
     sample: Sample,
     seq: number,
-    findKnownBug: (violation: Omit<Violation, 'seq'>) => string | undefined,
+    findKnownBug: (violation: Omit<Violation, 'seq'>) => KnownBug | undefined,
   ): void {
     const violations = checkLiveness(this.stateOf(liveness), sample)
     for (const violation of this.retained.length === 0 ? violations : []) {

@@ -3,14 +3,16 @@ import { throwIssue } from '../../base/errors.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
+import type { DiskStalled } from '../../sim/host/disk.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
+import type { KnownBug } from './known-bugs.ts'
 
 /**
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers
  * see.
  */
-export type CheckerEvent = TraceRecord | TraceRecord<EtcdTransientEvent | ApiEvent>
+export type CheckerEvent = TraceRecord | TraceRecord<EtcdTransientEvent | ApiEvent | DiskStalled>
 /** The event kinds that an invariant can subscribe to. */
 export type CheckerEventKind = CheckerEvent['event']['kind']
 
@@ -62,7 +64,7 @@ export interface Violation {
    */
   readonly causes: readonly number[]
   /** The known upstream bug that a built-in invariant recognized. Ignored from a custom one. */
-  readonly knownBug?: string
+  readonly knownBug?: KnownBug
 }
 
 /**

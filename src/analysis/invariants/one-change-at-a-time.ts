@@ -1,14 +1,20 @@
-import type { TraceRecord } from '../../world/trace-record.ts'
-import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
-import type { KnownBugName } from './known-bugs.ts'
+import type { SimTime } from '../../base/time.ts'
+import { type DiskStalls, findStall, STALL_KINDS, trackStalls } from './disk-stalls.ts'
+import {
+  type BuiltInInvariant,
+  type CheckerEvent,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
+import type { KnownBug } from './known-bugs.ts'
 import { memberKey } from './running-members.ts'
 
 interface MemberLog {
   /** The term in which the member is the leader, or 0. */
   readonly ledTerm: number
   /**
-   * The membership change that the member has appended but not applied yet. `isQueued` once it is
-   * committed, and waits in the apply queue.
+   * The membership change that the member has appended but not applied yet. `isQueued` if the member
+   * has put it into the apply queue as the leader. A follower waits until it is applied.
    */
   readonly pending?: { readonly index: number; readonly seq: number; readonly isQueued?: true }
 }
@@ -16,6 +22,7 @@ interface MemberLog {
 interface State {
   checked: number
   readonly logs: Map<string, MemberLog>
+  readonly stalls: DiskStalls
 }
 
 /** The commands of the entries that change the membership of etcd 3.x. */
@@ -30,7 +37,7 @@ const CHANGES: ReadonlySet<string> = new Set([
  * The majorities of two configurations overlap only if they differ by one member. A leader that
  * accepts a second change before it has applied the first gives up that guarantee, so this is a
  * violation even if no data is lost in the run. Real etcd does it if the first change is committed
- * but still queued, and never while that change is uncommitted.
+ * but queued behind a slow disk, and never while that change is uncommitted.
  *
  * Source: Raft thesis, section 4.1; etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
  */
@@ -46,15 +53,18 @@ export const oneChangeAtATime: BuiltInInvariant<State> = {
     'membership.queued',
     'raft.snapshot-restored',
     'cluster.bootstrapped',
+    ...STALL_KINDS,
   ],
   unit: 'membership changes',
   countChecked: ({ checked }) => checked,
-  create: () => ({ checked: 0, logs: new Map() }),
-  clone: ({ checked, logs }) => ({ checked, logs: new Map(logs) }),
+  create: () => ({ checked: 0, logs: new Map(), stalls: new Map() }),
+  clone: ({ checked, logs, stalls }) => ({ checked, logs: new Map(logs), stalls: new Map(stalls) }),
   onEvent,
 }
 
-function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violation | undefined {
+function onEvent(state: State, record: CheckerEvent): Violation | undefined {
+  const { event, machine, seq, t } = record
+  trackStalls(state.stalls, record)
   if (machine === null || !('name' in event)) return undefined
   const member = memberKey(machine, event.name)
   const { ledTerm = 0, pending } = state.logs.get(member) ?? {}
@@ -66,7 +76,7 @@ function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violati
   else if (event.kind === 'raft.snapshot-restored') state.logs.set(member, { ledTerm })
   else if (event.kind === 'raft.applied' && pending !== undefined && event.index >= pending.index)
     state.logs.set(member, { ledTerm })
-  else if (event.kind === 'membership.queued' && event.index === pending?.index)
+  else if (event.kind === 'membership.queued' && event.index === pending?.index && ledTerm !== 0)
     state.logs.set(member, { ledTerm, pending: { ...pending, isQueued: true } })
   if (event.kind !== 'raft.appended') return undefined
   // Appending an entry at or below the index of the pending change means that the log was
@@ -80,6 +90,7 @@ function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violati
   if (event.term !== ledTerm) return undefined
   state.checked += 1
   if (earlier === undefined) return undefined
+  const stall = earlier.isQueued && findStall(state.stalls, machine, 'backend', t)
   return {
     invariant: 'one-change-at-a-time',
     message: `${machine} appended a membership change at index ${event.index} before it had applied the one at index ${earlier.index}.`,
@@ -87,6 +98,12 @@ function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violati
     at: t,
     seq,
     causes: normalizeCauses(earlier.seq, seq),
-    ...(earlier.isQueued && { knownBug: 'leader-commits-with-old-voters' satisfies KnownBugName }),
+    ...(stall && { knownBug: blameQueuedChange(machine, stall.since, earlier.index) }),
   }
+}
+
+/** Returns the known bug of a leader whose disk has kept a committed change in its apply queue. */
+export function blameQueuedChange(machine: string, stalledAt: SimTime, index: number): KnownBug {
+  const text = `the disk of ${machine} stalled, which held up the membership change at index ${index}`
+  return { name: 'leader-commits-with-old-voters', cause: { at: stalledAt, text } }
 }

@@ -39,16 +39,7 @@ export interface LeaseStatus {
 export interface RaftVoters {
   readonly ids: readonly HexId[]
   readonly learnerIds: readonly HexId[]
-  /** The index before Raft's first entry. It is ahead of the applied index while a snapshot is queued. */
-  readonly snapshotIndex: number
 }
-
-/**
- * When a revocation is proposed: directly after a `scan`, after the messages that have `overtaken` a
- * scan during a pause, from the `queue` of a scan when another revocation has ended, or for an
- * `expire` `step`.
- */
-export type RevocationTrigger = 'scan' | 'overtaken' | 'queue' | 'step'
 
 type ApiEventDetails =
   /** The member started, or replaced its state with a snapshot from the leader. */
@@ -158,6 +149,8 @@ type ApiEventDetails =
   | { readonly kind: 'raft.read-requested'; readonly token: string; readonly isRetry: boolean }
   /** The member received the response to a heartbeat that was sent for a ReadIndex request. */
   | { readonly kind: 'raft.confirmation-received'; readonly message: Message }
+  /** The member has stopped its Raft to shut down, but its process still runs. */
+  | { readonly kind: 'raft.stopped' }
   | { readonly kind: 'lease.renewed'; readonly lease: string }
   /** The member proposes a periodic checkpoint of a lease's remaining TTL. */
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }
@@ -168,7 +161,6 @@ type ApiEventDetails =
       readonly kind: 'lease.revoking'
       readonly lease: string
       readonly request: string
-      readonly trigger: RevocationTrigger
     }
   /** The leader has looked up a lease, for its own client or for a peer. A renewal has only a `ttl`. */
   | {

@@ -1,5 +1,5 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
-import type { Micros } from '../../base/time.ts'
+import { type Micros, ms } from '../../base/time.ts'
 
 /** Sequence number of a write on one disk, starting at 1. */
 export type WriteId = number
@@ -10,6 +10,17 @@ export type WriteId = number
  */
 export const DISK_FILES = ['wal', 'database', 'defrag', 'snapshot'] as const
 export type DiskFile = (typeof DISK_FILES)[number]
+
+/** A `Disk.sync` that takes less than this is not reported as a stall. */
+export const MIN_STALL_US = ms(10)
+
+/** A slow fsync has begun. The disk emits this transient event for the invariants. */
+export interface DiskStalled {
+  readonly kind: 'disk.stalled'
+  /** `log` for `Disk.sync`, and `backend` for `Disk.beginFsync`. */
+  readonly of: 'log' | 'backend'
+  readonly lengthUs: Micros
+}
 
 /**
  * A machine's disk as seen by a program. Records and values are immutable and shared by reference.

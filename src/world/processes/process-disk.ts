@@ -1,7 +1,13 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { Micros } from '../../base/time.ts'
 import type { StoredDisk } from '../../machine/init/disk.ts'
-import type { Disk, DiskFile, WriteId } from '../../sim/host/disk.ts'
+import {
+  type Disk,
+  type DiskFile,
+  type DiskStalled,
+  MIN_STALL_US,
+  type WriteId,
+} from '../../sim/host/disk.ts'
 import { eventRank, WRITE_EVENT } from '../../sim/kernel/event-priority.ts'
 import type { Fault } from '../actions/action.ts'
 import type { Core } from '../core.ts'
@@ -101,12 +107,25 @@ export class ProcessDisk implements Disk {
     const { from, to } = this.core.worldConfig.network.fsyncLatency
     if (this.syncStream < 0) this.syncStream = this.core.prng.stream(`sync ${this.machine.name}`)
     const latencyUs = this.core.prng.between(this.syncStream, from, to)
-    const at = this.core.now + latencyUs + this.beginFsync('wal')
+    const lengthUs = latencyUs + this.meetDelays('wal')
+    if (lengthUs >= MIN_STALL_US) this.reportStall('log', lengthUs)
+    const at = this.core.now + lengthUs
     this.core.queue.push(at, eventRank(WRITE_EVENT, this.process.id), upTo, null, this.core.cause)
     return upTo
   }
 
   beginFsync(file: DiskFile): Micros {
+    const lengthUs = this.meetDelays(file)
+    if (lengthUs > 0) this.reportStall('backend', lengthUs)
+    return lengthUs
+  }
+
+  private reportStall(of: DiskStalled['of'], lengthUs: Micros): void {
+    const event: DiskStalled = { kind: 'disk.stalled', of, lengthUs }
+    this.core.publishTransient(this.machine.number, event)
+  }
+
+  private meetDelays(file: DiskFile): Micros {
     if (this.core.faults.length === 0) return 0
     return this.meetFaults(file).reduce((sumUs, one) => sumUs + ('byUs' in one ? one.byUs : 0), 0)
   }

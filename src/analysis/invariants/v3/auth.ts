@@ -1,13 +1,15 @@
+import type { SimTime } from '../../../base/time.ts'
 import type { RpcErrorName } from '../../../etcd/api/errors.ts'
 import type { Message } from '../../../etcd/api/schema.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
 import { type Access, acceptsPassword, isAdmin, mayAccess } from '../../models/v3-auth.ts'
 import { containsKey, type KeyRange } from '../../models/v3-kv.ts'
-import type { KnownBugName } from '../known-bugs.ts'
+import type { KnownBug } from '../known-bugs.ts'
 import { allOperations, readOf } from './kv.ts'
 import {
   type Call,
   type Context,
+  type History,
   MAX_RETAINED,
   nameOf,
   type Outcome,
@@ -147,20 +149,29 @@ export function checkPermission(
   context.report('auth-enforced', `user "${user}" was ${verb} ${operation.kind}`, {}, knownBug)
 }
 
+/** Updates `alarmedAt`. Call it whenever the model's alarms may have changed. */
+export function trackAlarms(history: History, now: SimTime): void {
+  history.alarmedAt = history.model.alarms.length > 0 ? (history.alarmedAt ?? now) : undefined
+}
+
 /** Returns the known upstream bug through which a member executes a forbidden request. */
 function findSkippedCheck(
   context: Context,
   user: string,
   operation: V3Request,
   isApplied: boolean,
-): KnownBugName | undefined {
-  const { profile, history } = context
-  if (isApplied && !profile.keepsChecksUnderAlarm && history.model.alarms.length > 0)
-    return 'alarm-disables-auth'
+): KnownBug | undefined {
+  const { profile, history, shadow, now } = context
+  if (isApplied && !profile.keepsChecksUnderAlarm && history.alarmedAt !== undefined) {
+    const text = `an alarm became active in the cluster of ${shadow.machine}`
+    return { name: 'alarm-disables-auth', cause: { at: history.alarmedAt, text } }
+  }
   if (profile.hasStrictAuth || operation.kind !== 'txn') return undefined
   const { request } = operation
   const topLevel = decideTxn(context, user, request, [...request.success, ...request.failure])
-  return topLevel === 'deny' ? undefined : 'nested-txn-unchecked'
+  if (topLevel === 'deny') return undefined
+  const text = `${shadow.machine} handled a transaction of "${user}" that has another nested in it`
+  return { name: 'nested-txn-unchecked', cause: { at: now, text } }
 }
 
 const ADMIN_CALL =

@@ -1,19 +1,24 @@
-import { formatDuration } from '../../../base/text/duration.ts'
+// Checks leases against the model's own timers, which follow from the grants, the keep-alives of clients
+// and the changes of leader. Only an entry in the leader's log meets a deadline.
+
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { type Micros, NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
-import type { InternalRaftRequest } from '../../../etcd/server/apply/v3/internal-raft-request.ts'
+import { decodeEntry } from '../../../etcd/server/apply/entry.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
-import type { KnownBugName } from '../known-bugs.ts'
+import { findStall } from '../disk-stalls.ts'
 import { findDifference } from './compare.ts'
+import { findStalledLeader, slotsOf } from './lease-revocation.ts'
 import {
   type ApiEventOf,
   type Call,
   type Context,
+  type LeaseRequests,
   type LeaseTimer,
   MAX_RETAINED,
   type OwedEntry,
   requestOf,
+  requestTimeoutOf,
   responseOf,
   type V3State,
 } from './state.ts'
@@ -30,6 +35,8 @@ const RETRY_US = seconds(3)
  */
 const MAX_TIMED_LEASES = 500
 const CHECKPOINT_INTERVAL_SECONDS = 300
+/** A member with more committed entries to apply than this proposes nothing. */
+const MAX_APPLY_BACKLOG = 5000
 
 const timerAt = (deadlineUs: Micros): LeaseTimer => ({
   earliestUs: deadlineUs,
@@ -63,7 +70,6 @@ export function startTimers(context: Context, entryTerm: number): void {
 /** Restarts a lease's timer after a grant or renewal, or removes the timer after a revocation. */
 export function resetTimer({ shadow, history, source }: Context, id: string): void {
   const lease = history.model.leases.get(id)
-  if (lease === undefined) shadow.expiredInTerm.delete(id)
   if (lease === undefined || shadow.timerTerm === 0) shadow.timers.delete(id)
   else shadow.timers.set(id, timerAt(source.clockUs + seconds(lease.ttlSeconds)))
 }
@@ -96,7 +102,7 @@ export function checkCheckpoint(context: Context, event: ApiEventOf<'lease.check
   const { shadow, source } = context
   const timer = shadow.timers.get(event.lease)
   if (timer === undefined || shadow.timers.size > MAX_TIMED_LEASES) return
-  shadow.timers.set(event.lease, { ...timer, checkpointUs: undefined })
+  if (dropsProposals(context)) shadow.timers.set(event.lease, { ...timer, checkpointUs: undefined })
   const secondsUntil = (us: Micros) => Math.ceil((us - source.clockUs) / seconds(1))
   const [least, most] = [secondsUntil(timer.earliestUs), secondsUntil(timer.latestUs)]
   const problem = `lease ${formatLeaseId(event.lease)} was checkpointed with ${event.seconds} s left`
@@ -104,12 +110,61 @@ export function checkCheckpoint(context: Context, event: ApiEventOf<'lease.check
   if (event.seconds > most) context.report('lease-expires', `${problem} instead of ${most} s`)
 }
 
+const NO_REQUESTS: LeaseRequests = { revocations: 0, renewals: 0, unanswered: 0, keepAliveAt: 0 }
+
+/** Changes the requests for a lease and returns the previous ones, or undefined if they are not retained. */
+function updateRequests(
+  { state: { leaseRequests } }: Context,
+  id: string,
+  change: (before: LeaseRequests) => Partial<LeaseRequests>,
+): LeaseRequests | undefined {
+  const before =
+    leaseRequests.get(id) ?? (leaseRequests.size < MAX_RETAINED ? NO_REQUESTS : undefined)
+  if (before !== undefined) leaseRequests.set(id, { ...before, ...change(before) })
+  return before
+}
+
+/** Records the latest request of a call, if it asks to renew or revoke a lease. */
+export function recordLeaseRequest(context: Context, call: Call): void {
+  const renewed = requestOf(call, 'etcdserverpb.Lease/LeaseKeepAlive')
+  if (renewed !== undefined)
+    updateRequests(context, renewed.id, ({ renewals, unanswered }) => ({
+      renewals: renewals + 1,
+      unanswered: unanswered + 1,
+      keepAliveAt: context.now,
+    }))
+  const revoked = requestOf(call, 'etcdserverpb.Lease/LeaseRevoke')
+  if (revoked !== undefined)
+    updateRequests(context, revoked.id, ({ revocations }) => ({ revocations: revocations + 1 }))
+}
+
+/**
+ * Returns true if a keep-alive accounts for a renewal. A follower that gets no answer forwards the request
+ * again, so one request can renew a lease repeatedly: until it ends, or when a leader that was held up continues.
+ */
+function takeKeepAlive(context: Context, id: string): boolean {
+  const { state, shadow, now } = context
+  const asked = updateRequests(context, id, ({ renewals }) => ({
+    renewals: Math.max(0, renewals - 1),
+  }))
+  if (asked === undefined || asked.renewals > 0) return true
+  const endAt = asked.keepAliveAt + requestTimeoutOf(shadow)
+  if (asked.unanswered > 0 && now <= endAt) return true
+  const heldSince =
+    now === shadow.resumedAt
+      ? shadow.pausedAt
+      : findStall(state.stalls, shadow.machine, 'backend', now)?.since
+  return asked.keepAliveAt > 0 && (heldSince ?? NEVER) <= endAt
+}
+
 export function checkRenewal(context: Context, id: string): void {
   const { state, shadow, history, source, now } = context
   const timer = shadow.timers.get(id)
   const lease = history.model.leases.get(id)
+  if (!takeKeepAlive(context, id))
+    context.report('lease-expires', `lease ${formatLeaseId(id)} was renewed without a keep-alive`)
   const knownBug = findStalledLeader(context)
-  if (knownBug !== undefined) {
+  if (source.leaderTerm === 0 && !context.profile.confirmsLeadershipForLeases) {
     const problem = `lease ${formatLeaseId(id)} was renewed by a member that no longer leads`
     context.report('lease-never-early', problem, {}, knownBug)
   }
@@ -135,102 +190,117 @@ export function allowSkippedRenewals({ shadows, renewals }: V3State, lengthUs: M
         timers.set(id, { ...timer, latestUs: timer.latestUs + lengthUs, checkpointUs: undefined })
 }
 
-export function checkExpirations(context: Context, ids: readonly string[]): void {
+/** Returns true if the leader's proposals do not reach its log now. */
+function dropsProposals({
+  state,
+  shadow: { raft, machine },
+  source,
+  history,
+  now,
+}: Context): boolean {
+  const isRemoved = history.model.members.get(raft.id) === null
+  const isOverloaded =
+    raft.commit - raft.applied > MAX_APPLY_BACKLOG &&
+    findStall(state.stalls, machine, 'backend', now) !== undefined
+  return source.isTransferring || isRemoved || raft.isStopped || isOverloaded
+}
+
+/** A revocation that is dropped is due again with its retry. */
+export function trackDroppedRevocations(context: Context, ids: readonly string[]): void {
   const { shadow, source } = context
-  const { revokesPerScan = MAX_TIMED_LEASES } = shadow.settings.limits
-  if (ids.length >= revokesPerScan) shadow.fullScanUs = source.clockUs
-  for (const id of ids) checkExpiration(context, id)
+  if (!dropsProposals(context)) return
+  for (const id of ids) updateTimer(context, id, { attemptedUs: source.clockUs })
+  if (ids.length > 0 && hasBacklog(context)) shadow.backlogUs = source.clockUs + RETRY_US
 }
 
-/** The known upstream bugs through which a member that no longer leads proposes a revocation. */
-const LATE_REVOCATIONS = {
-  overtaken: 'resumed-leader-revokes-lease',
-  queue: 'queued-revokes-outlive-leader',
-} as const
+/** Expects the entry of a revocation that the leader proposes for an expired lease. */
+export function expectRevocation(context: Context, id: string): void {
+  if (context.source.clockUs >= (context.shadow.timers.get(id)?.latestUs ?? NEVER))
+    expectEntry(context, id, 'lease-revoke')
+  trackDroppedRevocations(context, [id])
+}
 
-/** Records a revocation that a member proposes for an expired lease. */
-export function trackRevocation(
-  context: Context,
-  { lease, request, trigger }: ApiEventOf<'lease.revoking'>,
+function updateTimer(
+  { shadow: { timers } }: Context,
+  id: string,
+  change: Partial<LeaseTimer>,
 ): void {
-  const { state, shadow } = context
-  if (trigger === 'step') return
-  const isExpired = shadow.timers.get(lease)?.expiredUs !== undefined
-  if (isExpired) expectEntry(context, lease, 'lease-revoke')
-  const lateBug = trigger === 'scan' || isExpired ? undefined : LATE_REVOCATIONS[trigger]
-  const knownBug = (trigger === 'scan' ? findStalledLeader(context) : undefined) ?? lateBug
-  const { expiries } = state
-  const term = shadow.expiredInTerm.get(lease) ?? shadow.timerTerm
-  expiries.set(request, { machine: shadow.machine, term, knownBug })
-  if (expiries.size > MAX_RETAINED) expiries.delete(expiries.keys().next().value ?? '')
+  const timer = timers.get(id)
+  if (timer !== undefined) timers.set(id, { ...timer, ...change })
 }
 
-/**
- * Checks that the revocation of an expired lease does not end a lease that a later leader has renewed.
- * Call it before the model executes the entry. The first member that applies the entry decides.
- */
-export function checkRevocation(
-  context: Context,
-  { id: request, operation }: InternalRaftRequest,
-  refusal: string | undefined,
-): void {
-  const { state, history, now } = context
-  const expiry = operation.kind === 'lease-revoke' ? state.expiries.get(request) : undefined
-  if (expiry === undefined || operation.kind !== 'lease-revoke') return
-  state.expiries.delete(request)
-  const { id } = operation.request
-  const renewal = state.renewals.get(id)
-  if (refusal !== undefined || renewal === undefined || !history.model.leases.has(id)) return
-  const leftUs = renewal.at + seconds(renewal.ttlSeconds) - now
-  if (renewal.term <= expiry.term || leftUs <= 0) return
-  const lease = formatLeaseId(id)
-  const problem = `lease ${lease} ended ${formatDuration(leftUs)} early, because ${expiry.machine} revoked it as the leader of an earlier term`
-  context.report('lease-never-early', problem, { lease }, expiry.knownBug)
-}
-
-/**
- * Returns the known bug `stalled-leader-keeps-leases` if the member's release has it, and the
- * member has stepped down since it last handled a `Ready`.
- */
-const findStalledLeader = ({ profile, source, shadow }: Context): KnownBugName | undefined =>
-  !profile.confirmsLeadershipForLeases && source.leaderTerm === 0 && shadow.raft.leaderTerm !== 0
-    ? 'stalled-leader-keeps-leases'
-    : undefined
-
-function checkExpiration(context: Context, id: string): void {
+/** Records the revocations and checkpoints that the leader appends, and checks that each revocation has a reason. */
+export function checkLeaseEntries(context: Context, { ready }: ApiEventOf<'raft.ready'>): void {
   const { state, shadow, source } = context
-  const lease = formatLeaseId(id)
-  state.checked['lease-never-early'] += 1
-  const timer = shadow.timers.get(id)
-  shadow.expiredInTerm.set(id, shadow.timerTerm)
-  if (timer === undefined) {
-    const problem = `lease ${lease} expired, but only its leader may expire it`
-    context.report('lease-never-early', problem, { lease }, findStalledLeader(context))
-    return
+  if (shadow.timers.size === 0) return
+  for (const entry of ready.entries) {
+    const { command } = decodeEntry(entry)
+    if (command.api !== 'v3') continue
+    const { id: request, operation } = command.logged
+    if (operation.kind === 'lease-checkpoint')
+      for (const { id, remainingTtl } of operation.request.checkpoints)
+        if (remainingTtl > 0) updateTimer(context, id, { checkpointUs: undefined })
+    if (operation.kind !== 'lease-revoke') continue
+    const { id } = operation.request
+    updateTimer(context, id, { attemptedUs: source.clockUs, isRevoking: true })
+    if (state.expiries.has(request) || source.clockUs >= (shadow.timers.get(id)?.earliestUs ?? 0))
+      continue
+    const asked = updateRequests(context, id, ({ revocations }) => ({
+      revocations: Math.max(0, revocations - 1),
+    }))
+    if (asked?.revocations !== 0) continue
+    const lease = formatLeaseId(id)
+    context.report(
+      'lease-never-early',
+      `lease ${lease} was revoked before it had expired, although no client had asked for that`,
+      { lease },
+    )
   }
-  shadow.timers.set(id, { ...timer, expiredUs: source.clockUs })
-  const earlyUs = timer.earliestUs - source.clockUs
-  if (earlyUs > 0)
-    context.report('lease-never-early', `lease ${lease} expired ${earlyUs} us early`, { lease })
-  state.checked['lease-expires'] += 1
+}
+
+/** Returns true if more leases have expired than the leader revokes at once. */
+function hasBacklog({ shadow, source }: Context): boolean {
+  const { timers, settings } = shadow
+  const limit = Math.min(slotsOf(shadow), settings.limits.revokesPerScan ?? MAX_TIMED_LEASES)
+  if (timers.size <= limit) return false
+  return (
+    timers.size > MAX_TIMED_LEASES ||
+    [...timers.values()].filter(({ earliestUs }) => earliestUs <= source.clockUs).length > limit
+  )
+}
+
+/** Postpones the revocations of a backlog, for as long as one of them is in the log. */
+function trackBacklog(context: Context): void {
+  const { shadow, source } = context
+  if (shadow.backlogUs >= source.clockUs || !hasBacklog(context)) return
+  if ([...shadow.timers.values()].some(({ isRevoking }) => isRevoking))
+    shadow.backlogUs = source.clockUs
 }
 
 /**
- * Checks that the leader meets its deadlines for checkpointing a lease, for proposing to revoke an
- * expired lease, and for retrying that proposal.
+ * Checks that the leader meets its deadlines for appending a checkpoint, the revocation of an expired
+ * lease, and the retry of that revocation.
  */
 export function checkLeaseDeadlines(context: Context): void {
-  const { shadow, source, now } = context
-  const resumedAt = Math.max(shadow.resumedAt, shadow.scansResumedAt)
-  if (shadow.timers.size > MAX_TIMED_LEASES || now - resumedAt < SCAN_DEADLINE_US) return
-  for (const [id, { earliestUs, latestUs, expiredUs, checkpointUs = NEVER }] of shadow.timers) {
+  const { state, shadow, source, now } = context
+  const { machine, timers, raft } = shadow
+  if (timers.size === 0 || timers.size > MAX_TIMED_LEASES) return
+  trackBacklog(context)
+  const endOfStall = (of: 'log' | 'backend') => findStall(state.stalls, machine, of, 0)?.until ?? 0
+  // Proposals wait while the disk holds up the Raft loop, so the log is known only as of the last `Ready`.
+  const isLoopHeld = now <= Math.max(endOfStall('log'), endOfStall('backend'))
+  const knownAt = isLoopHeld ? raft.readyAt : now
+  // The lessor's lock keeps a scan out, but only a slow disk can be a reason to hold it.
+  const resumedAt = Math.max(shadow.resumedAt, Math.min(shadow.unlockedAt, endOfStall('backend')))
+  if (knownAt - resumedAt < SCAN_DEADLINE_US) return
+  const clockUs = isLoopHeld ? raft.readyUs : source.clockUs
+  for (const [id, { earliestUs, latestUs, attemptedUs = -NEVER, checkpointUs = NEVER }] of timers) {
     // No checkpoint is required for a lease that has already expired, as it may have while the
     // leader was paused.
-    if (source.clockUs - checkpointUs > SCAN_DEADLINE_US && source.clockUs < earliestUs) {
+    if (clockUs - checkpointUs > SCAN_DEADLINE_US && source.clockUs < earliestUs) {
       context.report('lease-expires', `the checkpoint of lease ${formatLeaseId(id)} is overdue`)
     }
-    const dueUs = expiredUs === undefined ? latestUs : expiredUs + RETRY_US
-    const lateUs = source.clockUs - Math.max(dueUs, shadow.fullScanUs)
+    const lateUs = clockUs - Math.max(latestUs, attemptedUs + RETRY_US, shadow.backlogUs)
     if (lateUs <= SCAN_DEADLINE_US) continue
     context.report(
       'lease-expires',
@@ -255,10 +325,15 @@ function expectEntry(
  * revocation needs no handling here, because it removes the lease's timer.
  */
 export function settleOwedEntries(
-  { shadow: { timers } }: Context,
+  context: Context,
   operation: V3Request,
   refusal: string | undefined,
 ): void {
+  const { timers } = context.shadow
+  if (operation.kind === 'lease-revoke') {
+    trackBacklog(context)
+    updateTimer(context, operation.request.id, { isRevoking: false })
+  }
   const settle = (id: string, isSettled: (owed: OwedEntry) => boolean) => {
     const timer = timers.get(id)
     if (timer?.owed?.kind === operation.kind && isSettled(timer.owed)) {
@@ -381,6 +456,7 @@ function checkKeepAlive(context: Context, call: Call, response: TypedMessage): s
   const { id = '0', ttl = 0 } = responseOf('etcdserverpb.Lease/LeaseKeepAlive', response)
   const [since = call.at, ...later] = call.arrivals
   call.arrivals = later
+  updateRequests(context, id, ({ unanswered }) => ({ unanswered: unanswered - 1 }))
   if (wasAnswered(context, answerKey('renew', { id, ttl }), since)) return undefined
   return `LeaseKeepAlive returned the TTL ${ttl} for lease ${formatLeaseId(id)}, which no leader has given since the request arrived`
 }

@@ -115,7 +115,9 @@ function checkGrant(context: Context, call: Call, response: TypedMessage): strin
   const hasWaited =
     createRevision < kv.compacted || findHolder(context, name, createRevision)?.key !== key
   if (context.profile.checksLockKey || !hasWaited) return problem
-  context.report('lock-exclusive', `a Lock ${problem}`, {}, 'lock-without-lease')
+  const text = `${context.shadow.machine} received a Lock that had to wait, and lost its key ${key} meanwhile`
+  const knownBug = { name: 'lock-without-lease', cause: { at: call.at, text } } as const
+  context.report('lock-exclusive', `a Lock ${problem}`, {}, knownBug)
   return undefined
 }
 

@@ -10,11 +10,10 @@ import {
   type Outcome,
   requestOf,
   responseOf,
+  toDecimalId,
 } from './state.ts'
 
 const NAME = 'membership-matches-model'
-
-const toModelId = (hexId: string): string => BigInt(`0x${hexId || 0}`).toString()
 
 /**
  * Applies a membership change to the model, and checks that the model accepts it if and only if the
@@ -31,7 +30,7 @@ export function applyMemberChange(
   const learners = [...model.members.values()].filter(isListedAsLearner).length
   const exceedsLimit =
     kind === 'add' && member.isLearner && learners >= context.shadow.settings.maxLearners
-  const id = toModelId(member.id)
+  const id = toDecimalId(member.id)
   const isValid =
     !exceedsLimit && changeMembers(model, { kind, id, peerUrls, isLearner: member.isLearner })
   if (isValid !== (refusal === undefined)) {
@@ -42,7 +41,13 @@ export function applyMemberChange(
   if (updated && isListedAsLearner(updated) && !context.profile.keepsLearnerOnUpdate) {
     model.members.set(id, { ...updated, isListedAsVoter: true })
     const problem = `an update listed the learner ${member.id} as a voter`
-    context.report(NAME, problem, {}, 'update-unlists-learner')
+    const text = `${context.shadow.machine} applied a request to update the learner ${member.id}`
+    context.report(
+      NAME,
+      problem,
+      {},
+      { name: 'update-unlists-learner', cause: { at: context.now, text } },
+    )
   }
   return isValid ? typedMessage('MembersResponse', {}) : undefined
 }
@@ -59,7 +64,8 @@ type Decision = ApiEventOf<'api.change-checked'>
  */
 export function checkChangeDecision(context: Context, decision: Decision): void {
   const { change, refusal } = decision
-  if (refusal === 'id-not-found' && !context.history.model.members.get(toModelId(change.id))) return
+  if (refusal === 'id-not-found' && !context.history.model.members.get(toDecimalId(change.id)))
+    return
   context.state.checked[NAME] += 1
   const expected = predictRefusal(context, decision)
   const mayBeUnhealthy = expected === undefined && context.shadow.settings.isStrictReconfig
@@ -80,10 +86,10 @@ function predictRefusal(
   if (kind === 'promote' && source.leaderTerm === 0) return 'not-leader'
   if (kind === 'promote' && 100 * match < IN_SYNC_PERCENT * ownMatch) return 'learner-not-ready'
   const { members } = history.model
-  const removed = kind === 'remove' ? toModelId(change.id) : ''
+  const removed = kind === 'remove' ? toDecimalId(change.id) : ''
   const keepsVoters = kind === 'add-learner' || isListedAsLearner(members.get(removed))
   if (keepsVoters || !shadow.settings.isStrictReconfig) return undefined
-  const unstarted = unnamed.map(toModelId)
+  const unstarted = unnamed.map(toDecimalId)
   // For each voter after the change: whether it has started.
   const voters = [...members]
     .filter(([id, member]) => id !== removed && member !== null && !isListedAsLearner(member))

@@ -5,13 +5,16 @@
 // node. read-index.ts checks the rules of linearizable reads.
 
 import type { Message } from '../../../etcd/raft/message.ts'
-import type { KnownBugName } from '../known-bugs.ts'
+import { findStall } from '../disk-stalls.ts'
+import type { KnownBug } from '../known-bugs.ts'
+import { blameQueuedChange } from '../one-change-at-a-time.ts'
 import {
   type ApiEventOf,
   type Context,
   isLearner,
   type RaftTrack,
   type Support,
+  toDecimalId,
   type V3State,
 } from './state.ts'
 
@@ -37,8 +40,15 @@ export function startRaftTrack(
     voterSets: [],
     storedMembers: null,
     queuedChange: undefined,
-    hasChangeOverSnapshot: false,
-    wrongVotersBug: undefined,
+    restored: undefined,
+    wrongVoters: undefined,
+    wrongVoterSets: [],
+    readyAt: 0,
+    readyUs: 0,
+    electedAt: 0,
+    changedAt: 0,
+    applied: 0,
+    isStopped: false,
     hadSingleVoter: source.hasSingleVoter,
     term: raft.term,
     vote: raft.vote,
@@ -59,68 +69,6 @@ export function startRaftTrack(
 function startTerm({ lastTerms }: V3State, clusterId: string, term: number): void {
   if (term > (lastTerms.get(clusterId) ?? 0)) lastTerms.set(clusterId, term)
 }
-
-/**
- * Records the voters at an applied index: those of the model, unless Raft has later ones from the
- * database. Call it whenever the model's members may have changed.
- */
-export function trackVoters(
-  { shadow: { raft }, history }: Pick<Context, 'shadow' | 'history'>,
-  index: number,
-): void {
-  const stored = raft.storedMembers
-  const voters =
-    stored !== null && index < stored.index
-      ? stored.members.flatMap(({ id, isLearner }) => (isLearner ? [] : toDecimalId(id)))
-      : [...history.model.members].flatMap(([id, member]) =>
-          member?.isLearner === false ? id : [],
-        )
-  raft.voterSets = [...raft.voterSets, voters]
-}
-
-/**
- * Checks that Raft has the voters of the model, and no removed learner. Call it after `trackVoters`.
- * Raft is rightly ahead while a snapshot waits in the apply queue, and while a new cluster applies its
- * initial members.
- */
-export function checkVoters(
-  context: Context,
-  event: ApiEventOf<'api.applied' | 'api.state-loaded'>,
-): void {
-  const { state, shadow } = context
-  const { raft, settings } = shadow
-  const { index, raftVoters } = event
-  if (index >= (raft.queuedChange?.index ?? 0)) raft.queuedChange = undefined
-  const isApplied = event.kind === 'api.applied'
-  if (raftVoters === undefined || (isApplied && event.term === BOOTSTRAP_TERM)) return
-  if (index < raftVoters.snapshotIndex) {
-    raft.hasChangeOverSnapshot ||= isApplied && event.command.api === 'members'
-    return
-  }
-  state.checked['voters-match-log'] += 1
-  const expected = (raft.voterSets.at(-1) ?? []).map((id) => BigInt(id).toString(16)).sort()
-  const actual = raftVoters.ids.toSorted()
-  // A member's snapshots pass its voters on, to its peers and to its next process.
-  const isInherited = !isApplied && state.clustersWithWrongVoters.has(settings.clusterId)
-  const isKnown = raft.hasChangeOverSnapshot || raft.wrongVotersBug !== undefined || isInherited
-  const hasRemovedLearner =
-    index >= (raft.storedMembers?.index ?? 0) &&
-    raftVoters.learnerIds.some((id) => !context.history.model.members.get(toDecimalId(id)))
-  const isWrong = actual.join() !== expected.join() || hasRemovedLearner
-  raft.hasChangeOverSnapshot = false
-  raft.wrongVotersBug = isWrong && isKnown ? 'change-applied-after-snapshot' : undefined
-  if (!isWrong) return
-  if (isKnown) state.clustersWithWrongVoters.add(settings.clusterId)
-  const problem = hasRemovedLearner
-    ? `Raft has a learner that the log up to index ${index} has removed`
-    : `Raft has the voters [${actual.join(' ')}], although the log up to index ${index} implies [${expected.join(' ')}]`
-  context.report('voters-match-log', problem, { index }, raft.wrongVotersBug)
-}
-
-/** The term of the entries that add the initial members. The first leader has a later one. */
-const BOOTSTRAP_TERM = 1
-
-const toDecimalId = (hexId: string): string => BigInt(`0x${hexId || 0}`).toString()
 
 /**
  * Returns the votes and acknowledgements that each member has sent in a term, by decimal member ID.
@@ -244,18 +192,22 @@ function checkAddressee(
 /** The context of a vote request that voters must answer even if their leader is alive. */
 const TRANSFER_CONTEXT = 'CampaignTransfer'
 
+/** Returns when a leader told the member to campaign for a term, if one did. */
+const findTransferTime = ({ state, shadow }: Context, term: number) =>
+  supportIn(state, shadow.settings.clusterId, term - 1).get(shadow.raft.id)?.transferredAt
+
 function checkCandidate(context: Context, { term, context: reason }: Message): void {
-  const { state, shadow } = context
-  const { raft, settings } = shadow
-  const report = (problem: string, knownBug?: KnownBugName) =>
+  const { shadow } = context
+  const { raft } = shadow
+  const report = (problem: string, knownBug?: KnownBug) =>
     context.report('raft-quorum', problem, { term }, knownBug)
   if (shadow.history !== undefined && !raft.voterSets.some((voters) => voters.includes(raft.id)))
     report(
       `${isLearner(context) ? 'a learner' : 'a member that is not a voter'} stood for election`,
-      raft.wrongVotersBug,
+      raft.wrongVoterSets.find(({ voters }) => voters.includes(raft.id))?.knownBug,
     )
   if (reason !== TRANSFER_CONTEXT) return
-  if (supportIn(state, settings.clusterId, term - 1).get(raft.id)?.isTransferTarget) return
+  if (findTransferTime(context, term) !== undefined) return
   report(
     `etcd forced an election in term ${term}, although no leader had transferred leadership to it`,
   )
@@ -275,7 +227,7 @@ function checkTimeoutNow(context: Context, { to, term }: Message, last: EntryId)
       const problem = `the leader of term ${term} transferred leadership to a member that had not acknowledged index ${last.index}`
       context.report('raft-quorum', problem, { term })
     }
-    return { isTransferTarget: true }
+    return { transferredAt: context.now }
   })
 }
 
@@ -329,6 +281,10 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   raft.hadSingleVoter = source.hasSingleVoter
   raft.commit = hardState?.commit ?? raft.commit
   if (raft.voterSets.length > 1) raft.voterSets = raft.voterSets.slice(-1)
+  if (raft.wrongVoterSets.length > 0)
+    raft.wrongVoterSets = raft.wrongVoters ? [raft.wrongVoters] : []
+  raft.readyAt = context.now
+  raft.readyUs = source.clockUs
 }
 
 /**
@@ -359,8 +315,8 @@ function checkProgress(
  * Source: etcd-io/raft, doc.go, "Implementation notes".
  */
 function checkCampaign(context: Context, { ready }: ApiEventOf<'raft.ready'>): void {
-  const { shadow, source, profile } = context
-  const { raft } = shadow
+  const { state, shadow, source, profile } = context
+  const { raft, machine } = shadow
   const { queuedChange } = raft
   const change = ready.committedEntries.findLast((entry) => entry.change !== undefined)
   if (change !== undefined && shadow.history !== undefined)
@@ -371,14 +327,15 @@ function checkCampaign(context: Context, { ready }: ApiEventOf<'raft.ready'>): v
   if (ready.softState?.role !== 'candidate' || index === undefined || request === undefined) return
   const isTransfer = request.context === TRANSFER_CONTEXT && profile.raft.campaignChecks === 'lax'
   const wasLeader = change === undefined && queuedChange?.isFromLeadership
-  const knownBug = wasLeader ? 'leader-commits-with-old-voters' : undefined
+  const at = isTransfer ? findTransferTime(context, request.term) : undefined
+  const stall = wasLeader ? findStall(state.stalls, machine, 'backend', context.now) : undefined
+  const text = `the leader transferred its leadership to ${machine}`
+  const knownBug: KnownBug | undefined =
+    at === undefined
+      ? stall && blameQueuedChange(machine, stall.since, index)
+      : { name: 'transfer-before-change-applied', cause: { at, text } }
   const problem = `etcd stood for election before it had applied the membership change at index ${index}`
-  context.report(
-    'raft-quorum',
-    problem,
-    { index },
-    isTransfer ? 'transfer-before-change-applied' : knownBug,
-  )
+  context.report('raft-quorum', problem, { index }, knownBug)
 }
 
 /**
@@ -433,13 +390,18 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   const { raft, settings } = shadow
   const term = source.leaderTerm
   const { entries, hardState } = event.ready
-  const report = (problem: string, knownBug?: KnownBugName) =>
+  const report = (problem: string, knownBug?: KnownBug) =>
     context.report('raft-quorum', `the leader of term ${term} ${problem}`, { term }, knownBug)
+  const requireQuorum = (supports: Supports, problem: string) => {
+    if (!hasQuorum(context, supports)) report(problem, findWrongQuorum(context, supports))
+  }
   if (raft.leaderTerm !== term) {
+    raft.electedAt = context.now
     raft.termStart = entries.find((entry) => entry.term === term)?.index ?? 0
-    if (!hasQuorum(context, ({ votedFor }) => votedFor === settings.raft.id)) {
-      report('was elected without the votes of a majority', raft.wrongVotersBug)
-    }
+    requireQuorum(
+      ({ votedFor }) => votedFor === settings.raft.id,
+      'was elected without the votes of a majority',
+    )
     state.checked['raft-quorum'] += 1
     return
   }
@@ -449,9 +411,11 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   if (commit > raft.commit && commit >= raft.firstObservedIndex && commit <= raft.lastIndex) {
     state.checked['raft-quorum'] += 1
     if (commit < raft.termStart) report(`committed index ${commit}, which is of an earlier term`)
-    else if (!hasQuorum(context, ({ acknowledged }) => acknowledged >= commit)) {
-      report(`committed index ${commit}, which no majority has acknowledged`, raft.wrongVotersBug)
-    }
+    else
+      requireQuorum(
+        ({ acknowledged }) => acknowledged >= commit,
+        `committed index ${commit}, which no majority has acknowledged`,
+      )
   }
   // A heartbeat has no log consistency check, so it may carry a commit index only to a follower
   // that has acknowledged entries in this term.
@@ -467,13 +431,24 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
 const supportOf = ({ state, shadow, source }: Context) =>
   supportIn(state, shadow.settings.clusterId, source.leaderTerm)
 
+type Supports = (given: Support) => boolean
+
 /**
  * Returns true if the leader and the members for which `supports` holds form a majority in any of
  * the leader's `voterSets`.
  */
-export function hasQuorum(context: Context, supports: (given: Support) => boolean): boolean {
-  const { id: self, voterSets } = context.shadow.raft
+export function hasQuorum(
+  context: Context,
+  supports: Supports,
+  voterSets = context.shadow.raft.voterSets,
+): boolean {
+  const { id: self } = context.shadow.raft
   const support = supportOf(context)
   const isSupporter = (id: string) => id === self || supports(support.get(id) ?? NO_SUPPORT)
   return voterSets.some((voters) => 2 * voters.filter(isSupporter).length > voters.length)
 }
+
+/** Returns the known upstream bug that has given the leader wrong voters, if it has a majority of those. */
+export const findWrongQuorum = (context: Context, supports: Supports): KnownBug | undefined =>
+  context.shadow.raft.wrongVoterSets.find(({ voters }) => hasQuorum(context, supports, [voters]))
+    ?.knownBug

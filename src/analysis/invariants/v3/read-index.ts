@@ -2,12 +2,12 @@
 //
 // A client sees a stale value only if an election, a write and a read follow in the right order, so
 // the fuzzer finds a violation of the protocol's rules much sooner. Real etcd violates them in several
-// ways, which `findCause` recognizes.
+// ways, which `findKnownBug` recognizes.
 //
 // Source: Raft thesis, section 6.4.
 
-import type { KnownBugName } from '../known-bugs.ts'
-import { hasQuorum, updateSupport } from './raft.ts'
+import type { KnownBug } from '../known-bugs.ts'
+import { findWrongQuorum, hasQuorum, updateSupport } from './raft.ts'
 import { type ApiEventOf, type Call, type Context, nameOf, type ReadRequest } from './state.ts'
 
 /** The number of entries that `V3State.readRequests` and `RaftTrack.unsafeReads` retain. */
@@ -98,7 +98,7 @@ function checkRelease(
     if (request === undefined) continue
     checked['raft-quorum'] += 1
     for (const rule of listViolatedRules(context, request, index)) {
-      const knownBug = findCause(context, rule, repeated)
+      const knownBug = findKnownBug(context, rule, request, repeated)
       if (knownBug !== undefined) readRequests.set(token, { ...request, knownBug })
       const problem = `the leader of term ${term} ${VIOLATIONS[rule]}`
       context.report('raft-quorum', problem, { term }, knownBug)
@@ -123,27 +123,39 @@ function listViolatedRules(context: Context, request: ReadRequest, index: number
  * Source: etcd-io/raft v3.6.0, raft.go, stepLeader, which answers a ReadIndex at once if the
  * configuration has one voter; etcd issue 20418.
  */
-function findCause(
+function findKnownBug(
   context: Context,
   rule: Rule,
+  request: ReadRequest,
   repeated: readonly string[],
-): KnownBugName | undefined {
-  const { shadow, history, profile } = context
-  const { id, voterSets, hadSingleVoter, wrongVotersBug } = shadow.raft
+): KnownBug | undefined {
+  const { state, shadow, history, profile } = context
+  const { machine } = shadow
+  const { id, voterSets, hadSingleVoter, electedAt, changedAt } = shadow.raft
   const soleVoter = hadSingleVoter
     ? voterSets.findLast(({ length }) => length === 1)?.[0]
     : undefined
-  if (rule === 'early' && soleVoter === id && !profile.raft.countsSelfImmediately)
-    return 'read-before-first-commit'
+  if (rule === 'early' && soleVoter === id && !profile.raft.countsSelfImmediately) {
+    const cause = { at: electedAt, text: `${machine} was elected, and is the only voter` }
+    return { name: 'read-before-first-commit', cause }
+  }
   if (rule !== 'unconfirmed') return undefined
+  const wrongVotersBug = findWrongQuorum(context, ({ confirmedAt }) => confirmedAt >= request.at)
   if (wrongVotersBug !== undefined) return wrongVotersBug
-  if (soleVoter !== undefined && history.model.members.get(id) === null)
-    return 'read-from-removed-leader'
+  if (soleVoter !== undefined && history.model.members.get(id) === null) {
+    const cause = {
+      at: changedAt,
+      text: `the leader ${machine} applied its own removal, which left one voter`,
+    }
+    return { name: 'read-from-removed-leader', cause }
+  }
   // In etcd issue 20418, a retry is queued behind newer reads, and the heartbeat responses to its
   // first attempt release all of those reads.
   const isConfirmed = (token: string) =>
     hasQuorum(context, (given) => given.confirmations.some((one) => one.message.context === token))
-  return repeated.some(isConfirmed) ? 'read-index-retry' : undefined
+  const retried = state.readRequests.get(repeated.find(isConfirmed) ?? '')
+  const text = `a member requested a read index, which it later asked ${machine} for again under the same ID`
+  return retried && { name: 'read-index-retry', cause: { at: retried.at, text } }
 }
 
 /**
@@ -157,7 +169,7 @@ export function checkReadIndex(context: Context, call: Call): void {
 }
 
 /** Returns the known upstream bug through which a read got its read index, if there is one. */
-export function explainStaleRead({ shadow }: Context, call: Call): KnownBugName | undefined {
+export function explainStaleRead({ shadow }: Context, call: Call): KnownBug | undefined {
   if (call.entry !== undefined) return undefined
   return shadow.raft.unsafeReads.find(({ number }) => number === call.readsBefore + 1)?.knownBug
 }

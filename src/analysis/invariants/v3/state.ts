@@ -1,16 +1,19 @@
-import type { Micros, SimTime } from '../../../base/time.ts'
+import { type Micros, type SimTime, seconds } from '../../../base/time.ts'
 import type { RpcErrorName, RpcStatus } from '../../../etcd/api/errors.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../../../etcd/api/methods.ts'
 import type { Message, MessageInit } from '../../../etcd/api/schema.ts'
 import type { RpcResult, TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { Message as RaftMessage } from '../../../etcd/raft/message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
+import type { MemberChange } from '../../../etcd/server/apply/membership.ts'
 import type { InFlightMap } from '../../../sim/network/in-flight.ts'
 import { cloneV3Model, type V3Model, type V3Request } from '../../models/v3.ts'
 import type { AuthModel } from '../../models/v3-auth.ts'
 import type { KeyEvent, KeyValue } from '../../models/v3-kv.ts'
+import type { Cause } from '../cause.ts'
+import type { DiskStalls } from '../disk-stalls.ts'
 import type { Violation, ViolationData } from '../invariant.ts'
-import type { KnownBugName } from '../known-bugs.ts'
+import type { KnownBug } from '../known-bugs.ts'
 
 export type V3InvariantName =
   | 'raft-quorum'
@@ -91,6 +94,12 @@ export interface Call {
 
 export interface Watcher {
   readonly request: Message<'WatchCreateRequest'>
+  readonly createdAt: SimTime
+  /**
+   * The reason why the watcher may be unsynced, and so gets its events from the store: a start in the past,
+   * a snapshot, or a client that stopped reading. Undefined once it has received the latest revision.
+   */
+  lag: Cause | undefined
   /**
    * The earliest revision from which a known upstream bug can make the watcher resend events: its
    * start revision, the one after the events with which it last caught up, or the one after a snapshot
@@ -109,14 +118,15 @@ export interface Watcher {
    */
   cursor: number
   /** A compacted deletion that the cursor has skipped since the last delivery, and when. */
-  skipped: { readonly event: KeyEvent; readonly at: SimTime } | undefined
+  skipped:
+    | { readonly event: KeyEvent; readonly at: SimTime; readonly knownBug: KnownBug }
+    | undefined
   /** True if events that the watcher needs have been compacted, so the member must cancel it. */
   isCompacted: boolean
   /**
-   * True from a snapshot until the next event, if the release restarts its watchers after a
-   * snapshot.
+   * The last snapshot, until the next event, if the release restarts its watchers after one.
    */
-  mayRestart: boolean
+  restart: Cause | undefined
   /** The events of a fragmented response that is not complete yet. */
   fragments: readonly MessageInit<'Event'>[]
   /**
@@ -137,8 +147,10 @@ export interface OwedEntry {
 export interface LeaseTimer {
   readonly earliestUs: Micros
   readonly latestUs: Micros
-  /** When the leader last proposed to revoke the lease. */
-  readonly expiredUs?: Micros
+  /** When the leader last appended a revocation of the lease, or could append none. */
+  readonly attemptedUs?: Micros
+  /** True while the leader has a revocation in its log that it has not applied. */
+  readonly isRevoking?: boolean
   /** When the lease's next checkpoint is due. Undefined if no checkpoint is required. */
   readonly checkpointUs?: Micros | undefined
   /**
@@ -148,13 +160,33 @@ export interface LeaseTimer {
   readonly owed?: OwedEntry | undefined
 }
 
+/** The requests that clients have made for a lease. */
+export interface LeaseRequests {
+  /** The numbers of requests that have not led to a revocation or renewal yet. */
+  readonly revocations: number
+  readonly renewals: number
+  /** The number of keep-alives without a response, and when the last keep-alive arrived. */
+  readonly unanswered: number
+  readonly keepAliveAt: SimTime
+}
+
+/** A scan's finding that a lease has expired. */
+export interface FoundExpiry {
+  /** The term that the member led, or 0. */
+  readonly term: number
+  readonly at: SimTime
+  readonly clockUs: Micros
+  /** The number of rounds of revocations that the scan has put ahead of this one. */
+  readonly round: number
+}
+
 /** A revocation that a member has proposed because it found the lease expired. */
 export interface ProposedExpiry {
   readonly machine: string
   /** The term that the member led when it found the lease expired. */
   readonly term: number
   /** The known upstream bug that explains it, should a later leader have renewed the lease. */
-  readonly knownBug: KnownBugName | undefined
+  readonly knownBug: KnownBug | undefined
 }
 
 /** A model together with the facts about its past that the checks need. */
@@ -164,7 +196,9 @@ export interface History {
    * The revisions at which the store was compacted. A revision is removed from this list once the
    * model has discarded its events.
    */
-  compactions: readonly number[]
+  compactions: readonly { readonly revision: number; readonly at: SimTime }[]
+  /** When the first of the active alarms was raised, or was loaded from a backup. */
+  alarmedAt?: SimTime | undefined
   /**
    * For each user, the log index that last revoked the user's tokens. The empty name stands for all
    * users.
@@ -185,8 +219,8 @@ export interface Support {
   /** When the member sent the latest such response that the leader has received, or -1. */
   readonly confirmedAt: SimTime
   readonly isLeader?: boolean
-  /** Whether the leader has told the member to campaign, to transfer leadership to it. */
-  readonly isTransferTarget?: boolean
+  /** When the leader told the member to campaign, to transfer leadership to it. */
+  readonly transferredAt?: SimTime
   /** The last entry of the member's log when it campaigned, if it did. */
   readonly candidacy?: { readonly index: number; readonly term: number }
 }
@@ -203,7 +237,18 @@ export interface ReadRequest {
   /** The term in which a leader last released the read, or 0. */
   readonly releasedIn: number
   /** The known upstream bug through which a leader released the read against the rules. */
-  readonly knownBug?: KnownBugName
+  readonly knownBug?: KnownBug
+}
+
+/** The decimal IDs of the members in a Raft configuration. */
+export interface Configuration {
+  readonly voters: readonly string[]
+  readonly learners: readonly string[]
+}
+
+/** The configuration that a known upstream bug gives Raft, in place of the one that the log implies. */
+export interface WrongVoters extends Configuration {
+  readonly knownBug: KnownBug
 }
 
 /** The checker's record of a member's Raft state, as of the member's last `Ready`. */
@@ -221,10 +266,26 @@ export interface RaftTrack {
   storedMembers: ApiEventOf<'api.state-loaded'>['raftMembers']
   /** The last committed membership change that a `Ready` has had, while the member has not applied it. */
   queuedChange: { readonly index: number; readonly isFromLeadership: boolean } | undefined
-  /** True if the member has applied a membership change after Raft had restored a later snapshot. */
-  hasChangeOverSnapshot: boolean
-  /** The known upstream bug through which Raft has other voters than the log implies, while it has. */
-  wrongVotersBug: KnownBugName | undefined
+  /** The last snapshot that Raft has restored, and the earlier changes that the member has applied since. */
+  restored:
+    | {
+        readonly index: number
+        readonly at: SimTime
+        readonly staleChanges: readonly MemberChange[]
+      }
+    | undefined
+  /** The wrong voters that Raft has now, and all that it has had since the last `Ready`. */
+  wrongVoters: WrongVoters | undefined
+  wrongVoterSets: readonly WrongVoters[]
+  /** The times of the last `Ready`, of the last won election, and of the last applied membership change. */
+  readyAt: SimTime
+  electedAt: SimTime
+  changedAt: SimTime
+  /** `readyAt` on the member's monotonic clock. */
+  readyUs: Micros
+  /** The last applied index, not counting v2 requests. */
+  applied: number
+  isStopped: boolean
   /** Whether Raft itself, and not only the model, has had a single voter since the last `Ready`. */
   hadSingleVoter: boolean
   term: number
@@ -236,7 +297,7 @@ export interface RaftTrack {
   /** The number (see `lastRead`) of the last ReadIndex request that the leader has confirmed. */
   confirmedRead: number
   /** The numbers of the latest requests that a leader confirmed through a known upstream bug. */
-  unsafeReads: readonly { readonly number: number; readonly knownBug: KnownBugName }[]
+  unsafeReads: readonly { readonly number: number; readonly knownBug: KnownBug }[]
   /** The term that the member leads (or 0), and the index of that term's first entry. */
   leaderTerm: number
   termStart: number
@@ -271,23 +332,21 @@ export interface Shadow {
    */
   timerTerm: number
   readonly timers: Map<string, LeaseTimer>
-  /**
-   * The time of the last scan for expired leases that reached its limit, and so may have postponed
-   * some revocations.
-   */
-  fullScanUs: Micros
-  /** By lease ID: the term in which the member last found the lease expired. It outlasts the leadership. */
-  readonly expiredInTerm: Map<string, number>
-  /** The time from which the scans have not been locked out by the apply loop. Infinite while they are. */
-  scansResumedAt: SimTime
+  /** The last time at which the leader was working through more expired leases than it revokes at once. */
+  backlogUs: Micros
+  /** By lease ID: the expiries whose revocation the member has yet to propose. They outlast the leadership. */
+  readonly expired: Map<string, readonly FoundExpiry[]>
+  /** When the apply loop last released the lessor's lock, as the member reports it. Infinite while it is held. */
+  unlockedAt: SimTime
   /** False if no call in `calls` is `due`, which lets `checkHandOver` return early. */
   isWaiterDue: boolean
   /**
-   * The times of the member's last event, of the last deadline check, and of the end of its
+   * The times of the member's last event, of the last deadline check, and of the start and end of its
    * machine's last pause.
    */
   activeAt: SimTime
   deadlinesCheckedAt: SimTime
+  pausedAt: SimTime
   resumedAt: SimTime
   /** Whether the member's machine is paused. */
   isPaused: boolean
@@ -360,10 +419,18 @@ export interface V3State {
   >
   /** By their content: when a leader last gave each of the latest answers about a lease, oldest first. */
   readonly leaseAnswers: Map<string, SimTime>
-  /** By the request ID of their entries: the latest revocations that no member has applied. */
-  readonly expiries: Map<string, ProposedExpiry>
-  /** The IDs of the clusters in which a snapshot can carry the wrong voters of a known upstream bug. */
-  readonly clustersWithWrongVoters: Set<string>
+  /**
+   * By the request ID of their entries: the latest revocations that members have proposed themselves, and
+   * none has applied. Null for one that may end its lease at any time, as for an `expire` step.
+   */
+  readonly expiries: Map<string, ProposedExpiry | null>
+  /** By lease ID. */
+  readonly leaseRequests: Map<string, LeaseRequests>
+  /** The last `expire` step for a lease. */
+  expireStep: { readonly at: SimTime; readonly prefix: string } | undefined
+  readonly stalls: DiskStalls
+  /** By cluster ID and index: the wrong voters of the members that have taken a snapshot there. */
+  readonly savedWrongVoters: Map<string, readonly WrongVoters[]>
   readonly tokens: Map<string, { readonly user: string; readonly index: number }>
   readonly checked: Record<V3InvariantName, number>
   /** Violations already reported, as `invariant machine knownBug`. */
@@ -383,6 +450,7 @@ export const MAX_RETAINED = 8192
 export const cloneHistory = (history: History): History => ({
   model: cloneV3Model(history.model),
   compactions: history.compactions,
+  alarmedAt: history.alarmedAt,
   tokensRevokedAt: new Map(history.tokensRevokedAt),
   alarmTypes: new Set(history.alarmTypes),
 })
@@ -401,7 +469,7 @@ export const cloneV3State = (state: V3State): V3State => ({
     calls: shadow.calls.clone(shallowCopy),
     streams: mapValues(shadow.streams, (watchers) => mapValues(watchers, shallowCopy)),
     timers: new Map(shadow.timers),
-    expiredInTerm: new Map(shadow.expiredInTerm),
+    expired: new Map(shadow.expired),
   })),
   snapshots: new Map(state.snapshots),
   support: mapValues(state.support, (given) => new Map(given)),
@@ -420,7 +488,9 @@ export const cloneV3State = (state: V3State): V3State => ({
   renewals: new Map(state.renewals),
   leaseAnswers: new Map(state.leaseAnswers),
   expiries: new Map(state.expiries),
-  clustersWithWrongVoters: new Set(state.clustersWithWrongVoters),
+  leaseRequests: new Map(state.leaseRequests),
+  stalls: new Map(state.stalls),
+  savedWrongVoters: new Map(state.savedWrongVoters),
   tokens: new Map(state.tokens),
   checked: { ...state.checked },
   reported: new Set(state.reported),
@@ -440,13 +510,13 @@ export interface Context {
   readonly now: SimTime
   /**
    * Reports a violation. `problem` is a clause that completes the sentence "On <machine>, ...".
-   * Pass `knownBug` only if the member's release has that bug, and the check has seen its cause.
+   * Pass `knownBug` only if the member's release has that bug, and this violation follows from its cause.
    */
   readonly report: (
     invariant: V3InvariantName,
     problem: string,
     data?: ViolationData,
-    knownBug?: KnownBugName,
+    knownBug?: KnownBug,
   ) => void
 }
 
@@ -479,3 +549,8 @@ export const nameOf = ({ method }: Call): string => method.slice(method.indexOf(
 
 export const isLearner = ({ shadow, history }: Context): boolean =>
   history.model.members.get(shadow.raft.id)?.isLearner === true
+
+export const toDecimalId = (hexId: string): string => BigInt(`0x${hexId || 0}`).toString()
+
+export const requestTimeoutOf = ({ settings }: Shadow): Micros =>
+  seconds(5) + 2 * settings.electionTicks * settings.tickUs

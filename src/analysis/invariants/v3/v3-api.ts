@@ -22,6 +22,7 @@ import { hasProperty } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { createV3Model, execute, type V3Request } from '../../models/v3.ts'
 import { getKey } from '../../models/v3-kv.ts'
+import { STALL_KINDS, trackStalls } from '../disk-stalls.ts'
 import {
   type CheckerEvent,
   createViolation,
@@ -35,6 +36,7 @@ import {
   checkPermission,
   identifyCaller,
   isForbidden,
+  trackAlarms,
   trackAuthChange,
   trackLogins,
 } from './auth.ts'
@@ -51,21 +53,23 @@ import {
 import {
   allowSkippedRenewals,
   checkCheckpoint,
-  checkExpirations,
   checkLeaseAnswer,
   checkLeaseDeadlines,
+  checkLeaseEntries,
   checkLeaseResponse,
   checkOwedEntries,
   checkRenewal,
-  checkRevocation,
+  expectRevocation,
   planCheckpoint,
   recordLeaseAnswer,
+  recordLeaseRequest,
   resetTimer,
   settleOwedEntries,
   startTimers,
+  trackDroppedRevocations,
   trackLeadership,
-  trackRevocation,
 } from './lease.ts'
+import { checkExpirations, checkRevocation, trackRevocation } from './lease-revocation.ts'
 import { checkHandOver, checkLockOutcome, keyOfCall, markDueCalls } from './lock.ts'
 import {
   applyMemberChange,
@@ -73,15 +77,7 @@ import {
   checkLearnerCall,
   checkMembersOutcome,
 } from './membership.ts'
-import {
-  checkMessages,
-  checkReady,
-  checkRestart,
-  checkVoters,
-  NO_PROMISES,
-  startRaftTrack,
-  trackVoters,
-} from './raft.ts'
+import { checkMessages, checkReady, checkRestart, NO_PROMISES, startRaftTrack } from './raft.ts'
 import {
   checkReadIndex,
   checkReads,
@@ -106,7 +102,13 @@ import {
   type V3InvariantName,
   type V3State,
 } from './state.ts'
-import { checkWatchDeadlines, checkWatchResponse, prepareWatchersForSnapshot } from './watch.ts'
+import { checkVoters, trackSavedVoters, trackVoters } from './voters.ts'
+import {
+  checkWatchDeadlines,
+  checkWatchResponse,
+  prepareWatchersForSnapshot,
+  trackReading,
+} from './watch.ts'
 
 const INVARIANTS: Readonly<Record<V3InvariantName, Required<Omit<InvariantInfo, 'name'>>>> = {
   'raft-quorum': {
@@ -217,8 +219,9 @@ export const v3Api: InvariantGroup<V3State> = {
     'action.applied',
     'etcd.configured',
     'cluster.bootstrapped',
-    'machine.paused',
-    'machine.resumed',
+    'raft.snapshot-restored',
+    'raft.stopped',
+    ...STALL_KINDS,
   ],
   create: () => ({
     shadows: new Map(),
@@ -243,7 +246,10 @@ export const v3Api: InvariantGroup<V3State> = {
     renewals: new Map(),
     leaseAnswers: new Map(),
     expiries: new Map(),
-    clustersWithWrongVoters: new Set(),
+    leaseRequests: new Map(),
+    expireStep: undefined,
+    stalls: new Map(),
+    savedWrongVoters: new Map(),
     tokens: new Map(),
     checked: Object.fromEntries(
       Object.keys(INVARIANTS).map((name) => [name, 0]),
@@ -260,19 +266,29 @@ export const v3Api: InvariantGroup<V3State> = {
 
 function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   const { event, machine, t: now } = record
-  if (event.kind === 'action.applied' && hasProperty(event.action, 'edits-disk')) {
-    for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
+  if (event.kind === 'action.applied') {
+    const { action } = event
+    if (hasProperty(action, 'edits-disk'))
+      for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
+    if (action.kind === 'expire' && action.target.kind === 'lease')
+      state.expireStep = { at: now, prefix: action.target.prefix }
   }
   if (machine === null || event.kind === 'action.applied') return undefined
   if (event.kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
   else if (event.kind === 'cluster.bootstrapped') {
     trackBootstrap(state, machine, event)
     trackRecovery(state, machine, event, record.seq)
-  } else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
+  } else if (event.kind === 'raft.snapshot-restored') {
+    const raft = state.shadows.get(memberKey(machine, event.memberId))?.raft
+    if (raft !== undefined) raft.restored = { index: event.index, at: now, staleChanges: [] }
+  } else if (event.kind === 'disk.stalled') trackStalls(state.stalls, record)
+  else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
+    trackStalls(state.stalls, record)
     for (const shadow of state.shadows.values()) {
       if (shadow.machine !== machine) continue
       shadow.isPaused = event.kind === 'machine.paused'
-      if (!shadow.isPaused) shadow.resumedAt = now
+      if (shadow.isPaused) shadow.pausedAt = now
+      else shadow.resumedAt = now
     }
   }
   // All other subscribed kinds are API events.
@@ -346,7 +362,7 @@ function onApiEvent(
   const call = 'exchange' in event ? shadow.calls.get(event.exchange) : undefined
   let violation: Violation | undefined
   const report: Context['report'] = (invariant, problem, data, knownBug) => {
-    const reportKey = `${invariant} ${machine} ${knownBug}`
+    const reportKey = `${invariant} ${machine} ${knownBug?.name}`
     // An event yields at most one violation: the first, except that an unexplained violation
     // replaces one that a known bug explains.
     const isTaken = violation !== undefined && (!violation.knownBug || knownBug !== undefined)
@@ -369,19 +385,24 @@ function onApiEvent(
   const history = shadow.history ?? NO_HISTORY
   const { profile } = event.kind === 'api.applied' ? event : shadow.settings
   const context: Context = { state, shadow, history, profile, source, now, report }
+  if (shadow.history !== undefined) checkTimers(context, event)
   if (event.kind === 'api.received') receive(context, call, event, seq)
   else if (event.kind === 'raft.ready') {
     checkReads(context, event)
     checkReady(context, event)
+    checkLeaseEntries(context, event)
   } else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
   else if (event.kind === 'raft.read-requested') trackReadRequest(context, event)
   else if (event.kind === 'raft.confirmation-received') trackConfirmation(context, event)
   else if (event.kind === 'lease.answered') recordLeaseAnswer(context, event)
-  else if (event.kind === 'lease.locked') shadow.scansResumedAt = event.isLocked ? NEVER : now
+  else if (event.kind === 'lease.revoking') trackRevocation(context, event)
+  else if (event.kind === 'raft.stopped') shadow.raft.isStopped = true
+  else if (event.kind === 'lease.locked') shadow.unlockedAt = event.isLocked ? NEVER : now
   else if (event.kind === 'api.state-loaded') {
     restore(context, loadHistory(state, key, event), event)
     if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)
   } else if (event.kind === 'api.state-saved') {
+    trackSavedVoters(context, event.index)
     saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
   }
   if (shadow.history !== undefined && event.kind !== 'api.state-loaded') check(context, call, event)
@@ -401,6 +422,15 @@ const endsCall = ({ method }: Call, { kind }: ApiEvent): boolean =>
     ? METHODS[method][2] === 'call'
     : kind === 'api.failed' || kind === 'api.closed'
 
+/** Checks the lease timers as they were before an event, which may be the late entry itself. */
+function checkTimers(context: Context, { kind }: ApiEvent): void {
+  const { shadow, now } = context
+  if (shadow.timerTerm === 0 || kind === 'api.running') return
+  trackLeadership(context)
+  const isDue = now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US
+  if (isDue && now > shadow.activeAt && !shadow.isPaused) checkLeaseDeadlines(context)
+}
+
 function check(context: Context, call: Call | undefined, event: ApiEvent): void {
   const { shadow, now } = context
   // Check deadlines only at the member's first event after virtual time has advanced, because the
@@ -412,22 +442,22 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
     if (hasCaughtUp && isDue) checkWatchDeadlines(context)
     return
   }
-  trackLeadership(context)
   if (hasCaughtUp && now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US) {
     shadow.deadlinesCheckedAt = now
     checkWatchDeadlines(context)
     markDueCalls(context)
-    if (event.kind !== 'lease.scanned') checkLeaseDeadlines(context)
   }
   shadow.activeAt = now
   if (event.kind === 'api.applied') apply(context, call, event)
   else if (event.kind === 'api.change-checked') checkChangeDecision(context, event)
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
-  else if (event.kind === 'lease.scanned') checkExpirations(context, event.leases)
-  else if (event.kind === 'lease.revoking') trackRevocation(context, event)
+  else if (event.kind === 'lease.scanned') {
+    checkExpirations(context, event.leases)
+    trackDroppedRevocations(context, event.leases)
+  } else if (event.kind === 'lease.revoking') expectRevocation(context, event.lease)
   else if (event.kind === 'lease.answered') checkLeaseAnswer(context, event)
-  else if (call !== undefined && event.kind === 'api.paused') call.isPaused = event.isPaused
+  else if (call !== undefined && event.kind === 'api.paused') trackReading(context, call, event)
   else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
   else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
 }
@@ -451,10 +481,11 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     streams: new Map(),
     timers: new Map(),
     isWaiterDue: false,
-    expiredInTerm: new Map(),
-    scansResumedAt: 0,
+    expired: new Map(),
+    pausedAt: 0,
+    unlockedAt: 0,
   }
-  const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
+  const times = { timerTerm: 0, backlogUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
   return { machine, settings, history: undefined, raft, isPaused: false, ...open, ...times }
 }
 
@@ -501,6 +532,7 @@ function restore(
 ): void {
   const { shadow } = context
   if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv)
+  if (history !== undefined) trackAlarms(history, context.now)
   // Calls that arrived while the member had no model cannot be checked against the new model.
   if (shadow.history === undefined) shadow.calls.clear()
   // Keep the token revocations: tokens are held in memory, so a snapshot does not affect them.
@@ -525,6 +557,7 @@ function receive(
     open.request = request
     if (method === 'etcdserverpb.Lease/LeaseKeepAlive') open.arrivals = [...open.arrivals, now]
     open.isForbidden = isForbidden(context, open)
+    recordLeaseRequest(context, open)
     return
   }
   const { user, isTokenRevoked } = identifyCaller(context, token)
@@ -550,6 +583,7 @@ function receive(
   call.isForbidden = isForbidden(context, call)
   shadow.calls.set(exchange, call)
   recordPut(context, call)
+  recordLeaseRequest(context, call)
   checkLearnerCall(context, call)
 }
 
@@ -594,8 +628,12 @@ function applyRequest(context: Context, operation: V3Request, index: number) {
   if (result !== undefined && 'error' in result) return result
   if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
   else if (operation.kind === 'compaction') {
-    history.compactions = [...history.compactions, model.kv.compacted]
-  } else if (operation.kind === 'lease-grant' || operation.kind === 'lease-revoke') {
+    history.compactions = [
+      ...history.compactions,
+      { revision: model.kv.compacted, at: context.now },
+    ]
+  } else if (operation.kind === 'alarm') trackAlarms(history, context.now)
+  else if (operation.kind === 'lease-grant' || operation.kind === 'lease-revoke') {
     resetTimer(context, operation.request.id)
     planCheckpoint(context, operation.request.id)
   } else if (operation.kind === 'lease-checkpoint') {

@@ -5,10 +5,18 @@
 import { ms } from '../../../base/time.ts'
 import type { Message, MessageInit } from '../../../etcd/api/schema.ts'
 import { discardHistory, getEvents, getKey, type KeyEvent } from '../../models/v3-kv.ts'
-import type { KnownBugName } from '../known-bugs.ts'
+import type { Cause } from '../cause.ts'
+import type { KnownBug, KnownBugName } from '../known-bugs.ts'
 import { decideRead } from './auth.ts'
 import { findDifference } from './compare.ts'
-import { type Call, type Context, requestOf, type Shadow, type Watcher } from './state.ts'
+import {
+  type ApiEventOf,
+  type Call,
+  type Context,
+  requestOf,
+  type Shadow,
+  type Watcher,
+} from './state.ts'
 
 type Response = MessageInit<'WatchResponse'>
 
@@ -26,6 +34,29 @@ const DELIVERY_SLACK_US = ms(300)
 const watchersOf = ({ streams }: Shadow): readonly Watcher[] =>
   [...streams.values()].flatMap((watchers) => [...watchers.values()])
 
+/** Returns what the member does now as a cause. `action` completes a sentence about its machine. */
+const createCause = ({ shadow, now }: Context, action: string): Cause => ({
+  at: now,
+  text: `${shadow.machine} ${action}`,
+})
+
+const blame = (name: KnownBugName, cause: Cause | false | undefined): KnownBug | undefined =>
+  cause ? { name, cause } : undefined
+
+const UNREAD = 'had a watch whose client was not reading'
+
+/** Records that the client of a stream has stopped reading, or has resumed. */
+export function trackReading(
+  context: Context,
+  call: Call,
+  { exchange, isPaused }: ApiEventOf<'api.paused'>,
+): void {
+  call.isPaused = isPaused
+  if (!isPaused) return
+  for (const watcher of context.shadow.streams.get(exchange)?.values() ?? [])
+    watcher.lag ??= createCause(context, UNREAD)
+}
+
 export function checkWatchResponse(
   context: Context,
   call: Call,
@@ -37,13 +68,15 @@ export function checkWatchResponse(
   streams.set(exchange, watchers)
   context.state.checked['watch-reliable'] += 1
   const { watchId = '0', events = [] } = response
-  const { createRequest, cancelRequest } = requestOf(call, 'etcdserverpb.Watch/Watch') ?? {}
+  const { createRequest, cancelRequest, progressRequest } =
+    requestOf(call, 'etcdserverpb.Watch/Watch') ?? {}
   const watcher = watchers.get(watchId)
   let problem: string | undefined
   if (response.created) {
     problem = createRequest && checkCreated(context, call, watchers, createRequest, response)
   } else if (watchId === ALL_WATCHERS && events.length === 0 && !response.canceled) {
-    for (const each of watchers.values()) checkProgress(context, each, response, true)
+    for (const each of watchers.values())
+      checkProgress(context, each, response, progressRequest !== undefined)
   } else if (
     watcher?.isCompacted &&
     context.history.model.kv.compacted === 0 &&
@@ -66,7 +99,7 @@ function report(
   context: Context,
   request: Watcher['request'] | undefined,
   problem: string,
-  knownBug?: KnownBugName,
+  knownBug?: KnownBug,
 ): void {
   const keys = request?.key === '\0' && request.rangeEnd === '\0' ? 'all keys' : request?.key
   const subject = keys === undefined ? 'a watcher' : `the watcher on ${keys}`
@@ -97,7 +130,10 @@ function checkCreated(
       rangeEnd === '\0' &&
       !context.profile.checksOpenWatchRange &&
       decideRead(context, call, { key, rangeEnd: '' }) === 'allow'
-    const knownBug = isUnchecked ? 'open-watch-unchecked' : undefined
+    const knownBug = blame(
+      'open-watch-unchecked',
+      isUnchecked && createCause(context, `was asked to watch all keys from ${key} onwards`),
+    )
     context.report(
       'auth-enforced',
       `"${call.user}" was allowed to watch ${key}`,
@@ -114,8 +150,20 @@ function checkCreated(
   const next = isFromNow ? kv.revision + 1 : startRevision
   const isCompacted = next < kv.compacted
   const progress = { next, cursor: next, fragments: [], behindSince: undefined, skipped: undefined }
-  const restart = { earliest: next, backlogEnd: kv.revision, mayRestart: false }
-  watchers.set(watchId, { request, isCompacted, ...restart, ...progress })
+  const restart = { earliest: next, backlogEnd: kv.revision, restart: undefined }
+  const unread = call.isPaused ? createCause(context, UNREAD) : undefined
+  const lag =
+    next <= kv.revision
+      ? createCause(context, `was asked to watch from the past revision ${next}`)
+      : unread
+  watchers.set(watchId, {
+    request,
+    createdAt: context.now,
+    lag,
+    isCompacted,
+    ...restart,
+    ...progress,
+  })
   return header?.revision === kv.revision
     ? undefined
     : `was created at revision ${header?.revision} instead of ${kv.revision}`
@@ -124,27 +172,37 @@ function checkCreated(
 const passesFilters = ({ request }: Watcher, { kv }: KeyEvent): boolean =>
   !request.filters.includes(kv === undefined ? NODELETE : NOPUT)
 
+/** Returns the compaction at an event's revision. It cannot affect a synced watcher. */
+const findCompaction = ({ history }: Context, { lag }: Watcher, { revision }: KeyEvent) =>
+  lag && history.compactions.find((one) => one.revision === revision)
+
 /**
- * Returns true for a deletion at a compacted revision, which etcd 3.4 drops although watchers may
- * still start there (etcd issue 18089).
+ * Returns the known bug for a deletion at a compacted revision, which etcd 3.4 drops although watchers
+ * may still start there (etcd issue 18089).
  */
-const isDroppedDeletion = ({ history, state }: Context, { revision, kv }: KeyEvent): boolean =>
-  kv === undefined && state.mayLoseTombstones && history.compactions.includes(revision)
+function findDroppedDeletion(
+  context: Context,
+  watcher: Watcher,
+  event: KeyEvent,
+): KnownBug | undefined {
+  if (event.kv !== undefined || !context.state.mayLoseTombstones) return undefined
+  const compaction = findCompaction(context, watcher, event)
+  if (compaction === undefined) return undefined
+  const text = `the store of ${context.shadow.machine} was compacted at revision ${event.revision}, which deleted ${event.key}`
+  return blame('watch-misses-compacted-deletion', { at: compaction.at, text })
+}
 
 /**
  * Returns true if compaction may have removed an event before an unsynced watcher received it.
  * Compaction at a revision keeps only the last event of each key in that revision.
  */
-function mayBeLost(context: Context, event: KeyEvent): boolean {
-  const { compactions, model } = context.history
+function mayBeLost(context: Context, watcher: Watcher, event: KeyEvent): boolean {
+  const { model } = context.history
   const { key, revision } = event
-  if (!compactions.includes(revision)) return false
-  if (isDroppedDeletion(context, event)) return true
+  if (!findCompaction(context, watcher, event)) return false
+  if (findDroppedDeletion(context, watcher, event)) return true
   return getEvents(model.kv, { key, rangeEnd: '' }, revision, revision).at(-1) !== event
 }
-
-const reportDroppedDeletion = (context: Context, { request }: Watcher, event: KeyEvent): void =>
-  report(context, request, formatMissed(event), 'watch-misses-compacted-deletion')
 
 /** Returns the events up to a revision that the watcher has yet to receive. */
 function listUndelivered(
@@ -158,7 +216,7 @@ function listUndelivered(
 }
 
 const findMissed = (context: Context, watcher: Watcher, upTo: number): KeyEvent | undefined =>
-  listUndelivered(context, watcher, upTo).find((event) => !mayBeLost(context, event))
+  listUndelivered(context, watcher, upTo).find((event) => !mayBeLost(context, watcher, event))
 
 const formatMissed = ({ key, kv, revision }: KeyEvent): string =>
   `missed the ${kv === undefined ? 'deletion' : 'put'} of ${key} at revision ${revision}`
@@ -185,10 +243,14 @@ function checkProgress(
     !context.profile.ignoresProgressUnlessSynced && revision === context.history.model.kv.revision
   if (revision < next - 1 && !isCompacted) {
     const startsLater = next === request.startRevision
-    const knownBug = notifiesEarly && startsLater ? 'progress-before-start-revision' : undefined
+    const text = `${context.shadow.machine} was asked to watch from the future revision ${next}`
+    const knownBug = blame(
+      'progress-before-start-revision',
+      notifiesEarly && startsLater && { at: watcher.createdAt, text },
+    )
     report(context, request, `${notified}, but is already at ${next - 1}`, knownBug)
   }
-  const knownBug = notifiesEarly && isRequested ? 'progress-overtakes-events' : undefined
+  const knownBug = blame('progress-overtakes-events', notifiesEarly && isRequested && watcher.lag)
   const missed = findMissed(context, watcher, revision)
   if (isCompacted) report(context, request, COMPACTED, knownBug)
   else if (missed) report(context, request, `${notified}, but ${formatMissed(missed)}`, knownBug)
@@ -196,14 +258,14 @@ function checkProgress(
 
 function checkCompacted(
   context: Context,
-  { request, next, earliest, mayRestart }: Watcher,
+  { request, next, earliest, restart }: Watcher,
   { compactRevision }: Response,
 ): string | undefined {
   const { compacted } = context.history.model.kv
   if (next >= compacted) {
     const problem = `was cancelled, although revision ${next} is not compacted`
-    if (!mayRestart || earliest >= compacted) return problem
-    report(context, request, problem, 'watch-restarts-after-snapshot')
+    if (!restart || earliest >= compacted) return problem
+    report(context, request, problem, blame('watch-restarts-after-snapshot', restart))
   }
   return compactRevision === compacted
     ? undefined
@@ -216,11 +278,11 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   watcher.fragments = response.fragment ? events : []
   if (response.fragment) return undefined
   const first = events[0]?.kv?.modRevision ?? 0
-  if (watcher.mayRestart && first < watcher.next && first >= watcher.earliest) {
+  if (watcher.restart && first < watcher.next && first >= watcher.earliest) {
     const problem = `went back from revision ${watcher.next} to ${first}`
     const isEarly = first < watcher.request.startRevision
-    const knownBug = isEarly ? 'watch-forgets-start-revision' : 'watch-restarts-after-snapshot'
-    report(context, watcher.request, problem, knownBug)
+    const name = isEarly ? 'watch-forgets-start-revision' : 'watch-restarts-after-snapshot'
+    report(context, watcher.request, problem, blame(name, watcher.restart))
     Object.assign(watcher, { next: first, cursor: first })
   }
   const last = events.at(-1)?.kv?.modRevision ?? 0
@@ -234,10 +296,12 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
       const difference = compareEvent(context, watcher, events[position], expected)
       if (difference !== undefined) return `got ${difference} at revision ${expected.revision}`
       position += 1
-    } else if (expected.revision >= watcher.cursor && !mayBeLost(context, expected)) {
+    } else if (expected.revision >= watcher.cursor && !mayBeLost(context, watcher, expected)) {
       return formatMissed(expected)
-    } else if (isDroppedDeletion(context, expected))
-      reportDroppedDeletion(context, watcher, expected)
+    } else {
+      const knownBug = findDroppedDeletion(context, watcher, expected)
+      if (knownBug) report(context, watcher.request, formatMissed(expected), knownBug)
+    }
   }
   const extra = events[position]?.kv
   if (extra !== undefined) {
@@ -246,7 +310,8 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   if (first <= watcher.backlogEnd) watcher.earliest = last + 1
   watcher.next = last + 1
   watcher.cursor = last + 1
-  watcher.mayRestart = false
+  watcher.restart = undefined
+  if (last === context.history.model.kv.revision) watcher.lag = undefined
   watcher.behindSince = undefined
   watcher.skipped = undefined
   const revision = response.header?.revision ?? 0
@@ -275,9 +340,11 @@ function compareEvent(
 function advanceCursor(context: Context, watcher: Watcher): KeyEvent | undefined {
   const { revision } = context.history.model.kv
   const events = listUndelivered(context, watcher, revision)
-  const missed = events.find((event) => !mayBeLost(context, event))
-  const dropped = events.find((event) => isDroppedDeletion(context, event))
-  watcher.skipped ??= dropped && { event: dropped, at: context.now }
+  const missed = events.find((event) => !mayBeLost(context, watcher, event))
+  for (const event of events) {
+    const knownBug = findDroppedDeletion(context, watcher, event)
+    watcher.skipped ??= knownBug && { event, at: context.now, knownBug }
+  }
   watcher.cursor = missed?.revision ?? Math.max(watcher.cursor, revision + 1)
   return missed
 }
@@ -295,7 +362,8 @@ export function prepareWatchersForSnapshot(
     watcher.isCompacted ||= watcher.cursor < compacted
     watcher.earliest = Math.min(watcher.earliest, revision + 1)
     watcher.backlogEnd = revision
-    watcher.mayRestart = !context.profile.resumesWatchersAfterSnapshot
+    watcher.lag = createCause(context, 'installed a snapshot while it had a watcher')
+    watcher.restart = context.profile.resumesWatchersAfterSnapshot ? undefined : watcher.lag
   }
 }
 
@@ -316,7 +384,7 @@ export function checkWatchDeadlines(context: Context): void {
     const { skipped } = watcher
     const waitedUs = now - Math.max(skipped?.at ?? now, shadow.resumedAt)
     if (isTimed && skipped !== undefined && waitedUs > DELIVERY_SLACK_US + SYNC_INTERVAL_US) {
-      reportDroppedDeletion(context, watcher, skipped.event)
+      report(context, watcher.request, formatMissed(skipped.event), skipped.knownBug)
     }
     if (!isTimed || (missed === undefined && !watcher.isCompacted)) {
       watcher.behindSince = undefined
@@ -325,10 +393,10 @@ export function checkWatchDeadlines(context: Context): void {
     watcher.behindSince = Math.max(watcher.behindSince ?? now, shadow.resumedAt)
     // A watcher with filters may need one sync round for each revision that its filters reject.
     const hasFilter = watcher.request.filters.length > 0 && missed !== undefined
-    const rounds = 1 + (hasFilter ? missed.revision - (watcher.mayRestart ? 0 : watcher.next) : 0)
+    const rounds = 1 + (hasFilter ? missed.revision - (watcher.restart ? 0 : watcher.next) : 0)
     if (now - watcher.behindSince <= DELIVERY_SLACK_US + rounds * SYNC_INTERVAL_US) continue
     report(context, watcher.request, missed === undefined ? COMPACTED : formatMissed(missed))
   }
   discardHistory(kv, needed)
-  history.compactions = history.compactions.filter((revision) => revision >= needed)
+  history.compactions = history.compactions.filter(({ revision }) => revision >= needed)
 }

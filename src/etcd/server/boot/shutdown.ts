@@ -4,6 +4,7 @@ import { internalErrorMessage } from '../../api/errors.ts'
 import { transferLeader } from '../../raft/node.ts'
 import { abortPublish, respondToCompleted } from '../api/router.ts'
 import type { ApiMember } from '../api/state.ts'
+import { emitApiEvent } from '../api-event.ts'
 import { SHUTDOWN_TIMER } from '../apply/conf-change.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logInterrupt, logLine } from '../logger.ts'
@@ -209,6 +210,7 @@ function linger(server: Server, signal: 'SIGTERM' | 'SIGINT' | null, system: Sys
   const isBusy = () => isSyncing || server.monitor.inFlight !== null || isBackendBusy(server)
   if (!isBusy() && !server.database.isClosed) commitAndStop(server, system)
   if (!isBusy()) return false
+  if (server.leaving?.kind !== 'lingering') emitApiEvent(server, { kind: 'raft.stopped' }, system)
   server.leaving = { kind: 'lingering', signal }
   return true
 }

@@ -2,7 +2,6 @@ import { hashCombine } from '../../../base/hash.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { Entry } from '../../raft/log/entry.ts'
-import { firstIndex } from '../../raft/log/log.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
 import { emitApiEvent, type RaftVoters } from '../api-event.ts'
@@ -95,7 +94,7 @@ function emitApplied(
 function describeRaftVoters({ raft, membership }: RaftMember): RaftVoters {
   const ids = raft.members.voters.map(({ id }) => toMemberId(membership, id))
   const learnerIds = raft.members.configuration.learners.map((id) => toMemberId(membership, id))
-  return { ids, learnerIds, snapshotIndex: firstIndex(raft.log) - 1 }
+  return { ids, learnerIds }
 }
 
 function refusalOf(applied: ApplyResult) {

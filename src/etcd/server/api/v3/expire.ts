@@ -31,7 +31,7 @@ export function expire(server: ApiMember, target: Expirable, system: System): vo
     const id = findLease(backend, target.prefix, target.nth)
     if (id === undefined) return
     emitLeaseExpired(server, id, system)
-    startRevocations(server, [id], 'step', system)
+    startRevocations(server, [id], system)
   }
 }
 

@@ -15,7 +15,7 @@ import {
   takeDueCheckpoint,
 } from '../../../lease/lessor.ts'
 import { emitEvent } from '../../../shared/emit.ts'
-import { emitApiEvent, type LeaseStatus, type RevocationTrigger } from '../../api-event.ts'
+import { emitApiEvent, type LeaseStatus } from '../../api-event.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
 import type { Continuation } from '../../raft/continuation.ts'
@@ -118,7 +118,7 @@ function scheduleScan({ backend, serving, calls }: ApiMember, system: System): v
 
 export function onLeaseExpiryTimer(server: ApiMember, system: System, key: number): void {
   if (key === OVERTAKEN_KEY) proposeOvertakenRevokes(server, system)
-  else startRevocations(server, scanLeases(server, system), 'scan', system)
+  else startRevocations(server, scanLeases(server, system), system)
 }
 
 /** Measured with SIGSTOP: 22 of 230 rounds, with losses on each of 3.4 to 3.7. */
@@ -146,7 +146,7 @@ export function raceOverdueScan(server: ApiMember, system: System): void {
 function proposeOvertakenRevokes(server: ApiMember, system: System): void {
   const leases = server.calls.overtakenRevokes
   server.calls.overtakenRevokes = []
-  startRevocations(server, leases, 'overtaken', system)
+  startRevocations(server, leases, system)
 }
 
 /** Returns the expired leases that are due to be revoked, and schedules the next scan. */
@@ -179,28 +179,18 @@ function scanLeases(server: ApiMember, system: System): readonly string[] {
  *
  * Source: etcd v3.4.23, etcdserver/server.go, run; v3.7.1, revokeExpiredLeases.
  */
-export function startRevocations(
-  server: ApiMember,
-  ids: readonly string[],
-  trigger: RevocationTrigger,
-  system: System,
-): void {
+export function startRevocations(server: ApiMember, ids: readonly string[], system: System): void {
   if (ids.length === 0) return
   const { calls, rules } = server
   const scan = calls.nextScan
   calls.nextScan += 1
   calls.revocations.set(scan, ids)
   const slots = Math.min(ids.length, rules.limits.pendingRevokes ?? MAX_PENDING_REVOKES)
-  for (let slot = 0; slot < slots; slot += 1) revokeNext(server, scan, trigger, system)
+  for (let slot = 0; slot < slots; slot += 1) revokeNext(server, scan, system)
 }
 
 /** Proposes the next revocation of a scan as root, because keys of any user may be attached to the lease. */
-function revokeNext(
-  server: ApiMember,
-  scan: number,
-  trigger: RevocationTrigger,
-  system: System,
-): void {
+function revokeNext(server: ApiMember, scan: number, system: System): void {
   const { calls, backend, rules, raft, requests } = server
   const [id, ...others] = calls.revocations.get(scan) ?? []
   const mayRevoke = rules.member.revokesExpiredLease(raft.role === 'leader')
@@ -218,7 +208,7 @@ function revokeNext(
   const operation = { kind: 'lease-revoke', request: { id } } as const
   const authInfo = users.isEnabled ? { user: ROOT, revision: users.revision } : ANONYMOUS
   const request = peekRequestId(requests)
-  emitApiEvent(server, { kind: 'lease.revoking', lease: id, request, trigger }, system)
+  emitApiEvent(server, { kind: 'lease.revoking', lease: id, request }, system)
   proposeV3Request(server, { authInfo, operation }, pending, system)
 }
 
@@ -235,7 +225,7 @@ export function finishRevocation(
 ): void {
   if (error !== undefined)
     logLine(system, 'W', 'etcdserver', `failed to revoke ${formatLeaseId(id)} ("${error}")`)
-  revokeNext(server, scan, 'queue', system)
+  revokeNext(server, scan, system)
 }
 
 export function emitLeaseExpired(server: ApiMember, id: string, system: System): void {
