@@ -11,12 +11,14 @@
  * @module etcdsim
  */
 
+export type { Cause } from './analysis/invariants/cause.ts'
 export type {
   CheckerEvent,
   Invariant,
   Violation,
   ViolationData,
 } from './analysis/invariants/invariant.ts'
+export type { KnownBug, KnownBugName } from './analysis/invariants/known-bugs.ts'
 export type {
   ClusterView,
   MemberState,

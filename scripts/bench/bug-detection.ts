@@ -101,7 +101,9 @@ function fuzzForKnownBug(
   if (!verdict.knownBugs?.includes(name)) return undefined
   const { failures, run } = attempt(scenario)
   const exempted = run.checks.exemptions.map((violation) => describeViolation(violation))
-  return findMainFailure([...failures, ...exempted].filter(({ knownBug }) => knownBug === name))
+  return findMainFailure(
+    [...failures, ...exempted].filter(({ knownBug }) => knownBug?.name === name),
+  )
 }
 
 function fuzzWithBug(bug: InjectedBug, fuzz: FuzzOptions, seed: string): FailureFacts | undefined {

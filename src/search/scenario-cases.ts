@@ -333,7 +333,7 @@ function appendRecovery(
 function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step[]): CaseResult {
   const { simulation, baseline, decision } = decided
   const { failures, found, exemptions, verdict } = decision
-  const names = [...new Set(failures.map((one) => one.knownBug ?? formatCheckName(one)))]
+  const names = [...new Set(failures.map((one) => one.knownBug?.name ?? formatCheckName(one)))]
   const edits = [
     ...(found.length === 0 ? [] : [stateFailures(found, simulation)]),
     ...stateIntendedViolations(decided),

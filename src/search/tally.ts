@@ -7,7 +7,12 @@ import { InterruptedError } from '../base/interruption.ts'
 import { formatCount } from '../base/text/format-count.ts'
 import type { Run, RunCheck } from '../harness/run/run.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/verdict/evidence/faults.ts'
-import { type Exemption, formatExemption, isSetAside } from '../harness/verdict/exemption.ts'
+import {
+  type Exemption,
+  isSetAside,
+  selectCounted,
+  WAIVED_STATES,
+} from '../harness/verdict/exemption.ts'
 import type { Evidence, Verdict } from '../harness/verdict/verdict.ts'
 import { wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
@@ -35,13 +40,21 @@ export interface SearchedRun {
   readonly coverage?: readonly string[]
 }
 
-/** The runs of a search that had one exemption. */
-export type ExemptionCount = Exemption & {
+/** The runs of a search that were set aside for one bug, or had one kind of waiver. The cause is that of the first. */
+export type ExemptionCount = Exclude<Exemption, { kind: 'exit' }> & {
   /** The number of runs. */
   readonly runs: number
   /** The seed of the first. */
   readonly seed: number
 }
+
+type Counted = Exclude<Exemption, { kind: 'exit' }>
+
+/** Returns a phrase that follows a number of runs. */
+const formatExemption = (exemption: Counted): string =>
+  exemption.kind === 'set-aside'
+    ? `set aside for the known upstream bug ${exemption.bug}${exemption.step ? ` after the step "${exemption.step}"` : ''}`
+    : `with recovery waived for a machine that ${WAIVED_STATES[exemption.state]}`
 
 const formatRuns = (count: ExemptionCount): string =>
   `${formatCount(count.runs, 'run')} ${formatExemption(count)} (seed ${count.seed})`
@@ -154,7 +167,8 @@ export class SearchTally {
       this.knownBugs[name].push(Number(run.seed))
     }
     for (const name of run.points ?? []) this.coverage[name] ??= 0
-    for (const exemption of exemptions) this.countExemption(exemption, Number(run.seed))
+    const counted = new Map(selectCounted(exemptions).map((one) => [formatExemption(one), one]))
+    for (const exemption of counted.values()) this.countExemption(exemption, Number(run.seed))
     this.idleBugs = this.idleBugs?.filter((name) => idleBugs?.includes(name) ?? true) ?? idleBugs
     if (evidence !== null) {
       const { unusedBugs = [] } = evidence
@@ -181,7 +195,7 @@ export class SearchTally {
     }
   }
 
-  private countExemption(exemption: Exemption, seed: number): void {
+  private countExemption(exemption: Counted, seed: number): void {
     const { exemptions } = this
     const index = exemptions.findIndex((one) => formatExemption(one) === formatExemption(exemption))
     const counted = exemptions[index]

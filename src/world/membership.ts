@@ -25,6 +25,8 @@ export interface Configuration {
   readonly voters: readonly string[]
   /** The voters' IDs, also of those without a machine. Names on etcd 0.4, and before the first commit. */
   readonly voterIds: readonly string[]
+  /** The peer URLs of all members, by ID. */
+  readonly peerUrls: Readonly<Record<string, readonly string[]>>
   /** The machines that were removed and not added again, each with the cluster that it has left. */
   readonly removed: Readonly<Record<string, string | null>>
 }
@@ -69,6 +71,7 @@ export class Membership {
       members,
       voters: members,
       voterIds: members,
+      peerUrls: {},
       removed: {},
     }
     this.history = [this.current]
@@ -120,12 +123,16 @@ export class Membership {
     const members = toMachines(list)
     const votingEntries = list.filter((entry) => !detailsOf?.(entry)?.isLearner)
     const voters = toMachines(votingEntries)
-    const voterIds = votingEntries.map((entry) => detailsOf?.(entry)?.id ?? entry.name)
+    const idOf = (entry: ListedMember) => detailsOf?.(entry)?.id ?? entry.name
+    const voterIds = votingEntries.map(idOf)
+    const peerUrls = Object.fromEntries(
+      list.map((entry) => [idOf(entry), detailsOf?.(entry)?.peerUrls ?? [entry.peerUrl]]),
+    )
     const removed = { ...current.removed }
     if (clusterId === current.clusterId)
       for (const name of current.members) removed[name] = clusterId
     for (const name of members) delete removed[name]
-    const next = { ...current, clusterId, members, voters, voterIds, removed }
+    const next = { ...current, clusterId, members, voters, voterIds, peerUrls, removed }
     this.appliedIndex = appliedIndex
     if (isSameJson(next, current)) return
     this.current = { ...next, since: now }
@@ -137,8 +144,16 @@ export class Membership {
     return this.history.findLast(({ since }) => since <= time)
   }
 
+  /** Returns the time at which a machine was last added to the members, or 0 if it never was. */
+  addedAt(machine: string, until: SimTime): SimTime {
+    const lists = (index: number) => this.history[index]?.members.includes(machine)
+    const isAddition = ({ since }: Configuration, index: number) =>
+      since <= until && lists(index) && !lists(index - 1)
+    return this.history.findLast(isAddition)?.since ?? 0
+  }
+
   /** Finds a member's machine by its peer URL or, if no machine has that address, by its name. */
-  machineOf({ name, peerUrl }: ListedMember): string | undefined {
+  machineOf({ name, peerUrl }: Pick<ListedMember, 'name' | 'peerUrl'>): string | undefined {
     const host = hostOf(peerUrl)
     const owner = this.machines.find(({ privateIpv4, publicIpv4, names = [] }) =>
       [privateIpv4, publicIpv4, ...names].includes(host),

@@ -4,7 +4,7 @@ import { formatCheckName, formatReason } from '../../src/harness/engine/failure.
 import { Simulation } from '../../src/harness/engine/simulation.ts'
 import { loadScenario } from '../../src/harness/files/load-scenario.ts'
 import { type Baseline, observeBaseline } from '../../src/harness/verdict/baseline.ts'
-import { formatExemption } from '../../src/harness/verdict/exemption.ts'
+import { describeExemption, selectCounted } from '../../src/harness/verdict/exemption.ts'
 import { decideCase } from '../../src/harness/verdict/search-verdict.ts'
 import { MAX_ATTEMPT_EVENTS } from '../../src/search/attempt.ts'
 
@@ -36,10 +36,10 @@ export function decideScenario(path: string, given?: Baseline) {
     /** The checks whose failure no known bug explains. */
     failed: failures.filter(({ knownBug }) => knownBug === undefined).map(formatCheckName),
     exemptions: [
-      ...new Set(exemptions.map((one) => (one.kind === 'set-aside' ? one.bug : one.kind))),
+      ...new Set(
+        selectCounted(exemptions).map((one) => (one.kind === 'set-aside' ? one.bug : one.kind)),
+      ),
     ],
-    report: [...failures.map(formatReason), ...exemptions.map((one) => formatExemption(one))].join(
-      '\n',
-    ),
+    report: [...failures.map(formatReason), ...exemptions.map(describeExemption)].join('\n'),
   }
 }

@@ -80,7 +80,7 @@ test('a run whose lasting faults leave no majority is repeated with faults that 
   const result = createSubject(text).run(0, given)
 
   expect(result).toMatchObject({
-    exemptions: [{ kind: 'waiver', cause: 'off' }],
+    exemptions: [{ kind: 'waiver', state: 'off' }],
     faults: [{ duration: '20s' }],
     run: { verdict: { kind: 'passed' } },
   })

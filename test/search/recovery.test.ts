@@ -98,7 +98,7 @@ duration: 8s`
   )
 
   expect(run.failures).toContainEqual(
-    expect.objectContaining({ kind: 'invariant', knownBug: name }),
+    expect.objectContaining({ kind: 'invariant', knownBug: expect.objectContaining({ name }) }),
   )
 })
 
@@ -276,7 +276,9 @@ steps: [{ at: 7s, kill: m1 }]
 properties: [{ always: { leader: any }, tolerance: ${tolerance} }]
 duration: 60s`).failures.find(({ kind }) => kind === 'invariant')
 
-  expect(decide('50s')).toMatchObject({ knownBug: 'registered-but-never-started' })
+  expect(decide('50s')).toMatchObject({
+    knownBug: expect.objectContaining({ name: 'registered-but-never-started' }),
+  })
   expect(decide('5s')).toEqual(expect.not.objectContaining({ knownBug: expect.anything() }))
 })
 

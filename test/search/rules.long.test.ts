@@ -100,7 +100,7 @@ describe('a machine that a step has left off', () => {
   test.each([[['m1', 'm2']], [['m1']]])('gets a waiver, which fails under strict', async (stop) => {
     const { exemptions } = await check(3, LOST_LEADER, afterElection(stop))
 
-    expect(exemptions).toMatchObject([{ kind: 'waiver', cause: 'off', runs: 1 }])
+    expect(exemptions).toMatchObject([{ kind: 'waiver', state: 'off', runs: 1 }])
     await expect(check(3, { ...LOST_LEADER, strict: true }, afterElection(stop))).rejects.toThrow(
       /Recovery was not required of m1.*, which a step has left off/,
     )

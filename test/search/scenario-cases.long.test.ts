@@ -33,13 +33,13 @@ test('a member that a fault has left unable to run gets a waiver', () => {
   const { run, exemptions } = runCase({ cluster: 3, duration: '12s' }, 1, WIPE)
 
   expect(run.verdict.kind).toBe('expected-failure')
-  expect(exemptions).toEqual([{ kind: 'waiver', cause: 'wiped' }])
+  expect(exemptions[0]).toMatchObject({ kind: 'waiver', state: 'wiped' })
 })
 
 test('a week in which a member keeps failing to start is cut short', () => {
   const { run, exemptions } = runCase({ cluster: 3, duration: '7d' }, 1, WIPE)
 
-  expect(exemptions).toEqual([{ kind: 'waiver', cause: 'wiped' }])
+  expect(exemptions[0]).toMatchObject({ kind: 'waiver', state: 'wiped' })
   expect(run.end.at).toBeLessThan(minutes(120))
 })
 

@@ -1,5 +1,5 @@
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
-import type { Exemption } from '../../src/harness/verdict/exemption.ts'
+import { type Exemption, selectCounted } from '../../src/harness/verdict/exemption.ts'
 import { runScenario } from '../../src/index.ts'
 import { documentFromText, type ScenarioDocument } from '../../src/search/document.ts'
 import {
@@ -47,6 +47,10 @@ export function findCase(
 
 export const hasFailed = ({ run }: CaseResult): boolean => run.verdict.kind === 'failed'
 
-/** Returns the known bug that has set a run aside, or the causes of its waivers, or ''. */
+/** Returns the known bug that has set a run aside, or the states of its waivers, or ''. */
 export const nameExemptions = ({ exemptions }: { readonly exemptions: readonly Exemption[] }) =>
-  exemptions.map((one) => (one.kind === 'waiver' ? one.cause : one.bug)).join(' ')
+  [
+    ...new Set(
+      selectCounted(exemptions).map((one) => (one.kind === 'waiver' ? one.state : one.bug)),
+    ),
+  ].join(' ')

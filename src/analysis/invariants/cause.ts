@@ -1,3 +1,4 @@
+import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 
 /**
@@ -10,3 +11,7 @@ export interface Cause {
   /** What happened, and on which machine, as a clause: "m1 was paused while it led term 2". */
   readonly text: string
 }
+
+/** Returns a full sentence, with the time in whole milliseconds. */
+export const describeCause = ({ at, text }: Cause): string =>
+  `Cause, at ${formatDuration(at - (at % 1000))}: ${text}.`

@@ -7,7 +7,7 @@
 //
 // Each bug has a scenario in scenarios/upstream/, and a row in docs/reference/known-bugs.md.
 
-import type { Cause } from './cause.ts'
+import { type Cause, describeCause } from './cause.ts'
 
 /** What goes wrong in each known upstream bug, as a clause without a final full stop. */
 export const KNOWN_BUGS = {
@@ -92,6 +92,7 @@ export const KNOWN_BUGS = {
     'an etcd 0.4 member that rejoins after its removal installs a snapshot that it already has, and loses the later writes or panics',
 } as const
 
+/** The name of a known upstream bug, as in docs/reference/known-bugs.md. */
 export type KnownBugName = keyof typeof KNOWN_BUGS
 
 /** A known upstream bug that has occurred in a run. Plain JSON data. */
@@ -102,11 +103,9 @@ export interface KnownBug {
   readonly cause: Cause
 }
 
-const DESCRIPTIONS: Readonly<Record<string, string>> = KNOWN_BUGS
-
 /**
- * Returns a full sentence that names and describes a known upstream bug.
+ * Returns full sentences that name and describe a known upstream bug, and give its cause in the run.
  * @param opening The words before the name. Default: those for a bug that explains the outcome.
  */
-export const describeKnownBug = (name: string, opening = 'This is'): string =>
-  `${opening} the known upstream bug ${name}: ${DESCRIPTIONS[name]}.`
+export const describeKnownBug = ({ name, cause }: KnownBug, opening = 'This is'): string =>
+  `${opening} the known upstream bug ${name}: ${KNOWN_BUGS[name]}. ${describeCause(cause)}`

@@ -7,6 +7,7 @@ import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { reduceBackgroundWork } from '../../harness/files/v8-flags.ts'
 import type { FaultCounts } from '../../harness/verdict/evidence/faults.ts'
+import { describeExemption } from '../../harness/verdict/exemption.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
 import { formatUntested, type Untested } from '../../search/untested.ts'
@@ -122,14 +123,15 @@ export async function runSearch<Case, Result extends TestRun>(
   const { seed, signal } = options
   signal?.throwIfAborted()
   const { runs: count, ...limits } = readLimits(options)
+  const log = (line: string) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`)
   const replay = findReplay(test)
   if (replay !== undefined) {
     const [tally, run] = [new SearchTally(), await subject.replay(replay)]
     tally.add(run)
+    for (const exemption of run.exemptions ?? []) log(describeExemption(exemption))
     return toResult(seed, tally, run)
   }
   reduceBackgroundWork()
-  const log = (line: string) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`)
   let first: TestRun | undefined
   const { tally, problems, counterexamples } = await search(subject, {
     ...limits,
@@ -157,6 +159,7 @@ export async function runSearch<Case, Result extends TestRun>(
     throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
   const lines = [
     `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).`,
+    ...(tally.runs === 1 ? (first.exemptions ?? []).map(describeExemption) : []),
     ...formatUntested(tally.untested),
     ...(skipped > 0 ? [`${skips}.`] : []),
     ...(subject.summarize?.(tally) ?? []),

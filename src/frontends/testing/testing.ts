@@ -16,7 +16,7 @@ export { always, eventually, sometimes } from '../../harness/engine/properties.t
 export type { RequestStep } from '../../harness/run/step-runner.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
 export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
-export type { Exemption, WaiverCause } from '../../harness/verdict/exemption.ts'
+export type { Exemption, WaivedState } from '../../harness/verdict/exemption.ts'
 export type {
   App,
   AppContext,

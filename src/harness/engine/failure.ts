@@ -1,4 +1,5 @@
 import type { Violation, ViolationData } from '../../analysis/invariants/invariant.ts'
+import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
@@ -44,8 +45,8 @@ export interface RunFailure {
   readonly nearest?: string
   /** How to change the scenario, in an imperative sentence. */
   readonly hint?: string
-  /** The name of the known upstream bug that explains the failure, if one does. */
-  readonly knownBug?: string
+  /** The known upstream bug that explains the failure, if one does. */
+  readonly knownBug?: KnownBug
   /** Virtual time of the failure, in microseconds. */
   readonly at: SimTime
   /** Null if the failure has no line in a scenario file. */

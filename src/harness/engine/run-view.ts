@@ -20,6 +20,8 @@ export interface RunView {
     | 'activeFaults'
     | 'pendingChanges'
     | 'availability'
+    | 'effects'
+    | 'network'
   >
   readonly scenario: Scenario
   readonly now: SimTime

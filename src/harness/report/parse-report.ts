@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { KNOWN_BUGS, type KnownBugName } from '../../analysis/invariants/known-bugs.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { DIAGNOSES, type DiagnosisName } from '../scenario/diagnoses.ts'
 import type { Report } from './report.ts'
@@ -26,7 +27,12 @@ const failureSchema = z.object({
   received: optionalText,
   nearest: optionalText,
   hint: optionalText,
-  knownBug: optionalText,
+  knownBug: z
+    .object({
+      name: z.enum(Object.keys(KNOWN_BUGS) as KnownBugName[]),
+      cause: z.object({ at: z.int(), text }),
+    })
+    .exactOptional(),
   at: z.int(),
   location: z.object({ file: text, line: z.int(), column: z.int(), excerpt: text }).nullable(),
 })

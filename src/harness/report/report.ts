@@ -21,7 +21,7 @@ import { type Diagnosis, findDiagnoses } from '../engine/diagnoses/diagnoses.ts'
 import { type FailureFacts, type RunFailure, toRunFailures } from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
 import { Simulation } from '../engine/simulation.ts'
-import { explainStuckCluster } from '../verdict/known-bugs/explain.ts'
+import { explainStuckCluster, listKnownBugs } from '../verdict/known-bugs/explain.ts'
 import type { Verdict } from '../verdict/verdict.ts'
 import { describeClusters, type ReportCluster, type ReportRegistry } from './clusters.ts'
 import { type ClientRow, listEvents, type ReportEvent } from './events.ts'
@@ -121,9 +121,11 @@ function listNotes(run: Simulation, verdict: Verdict | undefined, failureCount: 
   const named = verdict?.knownBugs ?? []
   const stuck = isHealthy(run) ? undefined : explainStuckCluster(run)
   return [
-    ...(verdict?.kind === 'passed' ? named.map((name) => describeKnownBug(name)) : []),
+    ...(verdict?.kind === 'passed'
+      ? listKnownBugs([], run).map((bug) => describeKnownBug(bug))
+      : []),
     ...(verdict && 'reasons' in verdict ? verdict.reasons.slice(failureCount) : []),
-    ...(stuck === undefined || named.includes(stuck)
+    ...(stuck === undefined || named.includes(stuck.name)
       ? []
       : [describeKnownBug(stuck, 'The run hit')]),
   ]

@@ -5,19 +5,20 @@ import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { checkEachHistory } from '../engine/assertions/linearizable.ts'
+import { readReconfiguration } from '../engine/reconfigurations.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Step } from '../scenario/schema.ts'
-import { listErrorExits } from './evidence/system.ts'
-import { toExitKey } from './exits.ts'
+import type { Waiver } from './exemption.ts'
+import { type ErrorExit, listDistinctExits } from './exits.ts'
 import { AUDIT_US, awaitRecovery, type RecoveryCheck, runAudit } from './recovery.ts'
 import { isStrictRun } from './verdict.ts'
-import { listUnhealthyWaivers, readReconfiguration, type Waiver } from './waivers.ts'
+import { listUnhealthyWaivers } from './waivers.ts'
 
 /** What the run without generated faults has shown. Plain JSON data. */
 export interface Baseline extends RecoveryCheck {
-  /** The intended exits, as `toExitKey` gives them. */
-  readonly exits: readonly string[]
+  /** The intended exits, without repetitions. */
+  readonly exits: readonly ErrorExit[]
   /** The invariants that the scenario violates on purpose. */
   readonly violated: readonly string[]
   /** False if the test intends a history that is not linearizable. */
@@ -43,7 +44,7 @@ export interface Model {
  * @param trustsHealth If true, a healthy cluster is assumed to pass its audit, which saves running it.
  */
 export function observeBaseline(ended: Simulation, trustsHealth = false): Baseline {
-  const simulation = finishElection(ended)
+  const simulation = settle(ended)
   const problems = simulation.healthProblems() ?? []
   const members = simulation.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const { leader, following } = clusterStatus(members)
@@ -80,25 +81,36 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
       (trustsHealth && problems.length === 0) ||
       runAudit(simulation.fork(), step, AUDIT_US))
   const waivers = listUnhealthyWaivers(simulation)
+  const cause = { at: ended.now, text: 'the run without faults ends with no member that serves' }
+  const ofAll = { kind: 'waiver', machine: 'the members', state: 'not-serving', cause } as const
   const isUnexplained = !isServing && waivers.length === 0
   return {
     audit: isServing ? step : null,
     serving,
-    exits: [...new Set(listErrorExits(simulation).map(({ reason }) => toExitKey(reason)))],
+    exits: listDistinctExits(simulation),
     violated: [...new Set(simulation.violations().map(({ invariant }) => invariant))],
     isLinearizable: checkEachHistory(simulation).kind !== 'violated',
     isStrict: isStrictRun(simulation),
-    waivers: isUnexplained ? [{ machine: 'the members', cause: 'not-serving' }] : waivers,
+    waivers: isUnexplained ? [ofAll] : waivers,
   }
 }
 
-/** A baseline may end during an election. Returns a fork in which that is over, or else the run itself. */
-function finishElection(simulation: Simulation): Simulation {
+/** A baseline may end during a boot or an election. Returns a fork in which that is over, or else the run itself. */
+function settle(simulation: Simulation): Simulation {
   const isLed = (run: Simulation) =>
     !run.healthProblems()?.some(({ kind }) => ['no-leader', 'lagging', 'starting'].includes(kind))
-  if (isLed(simulation)) return simulation
+  const isSettled = (run: Simulation) =>
+    isLed(run) &&
+    !run
+      .healthProblems()
+      ?.some(
+        ({ kind, machine }) =>
+          ['not-running', 'not-started'].includes(kind) && run.machine(machine)?.power !== 'off',
+      )
+  if (isSettled(simulation)) return simulation
   const fork = simulation.fork()
-  return awaitRecovery(fork, () => isLed(fork), AUDIT_US) ? fork : simulation
+  awaitRecovery(fork, () => isSettled(fork), 2 * AUDIT_US)
+  return isLed(fork) ? fork : simulation
 }
 
 /** Describes each step whose effect does not end by itself: its target, its result and the voters at that time. */

@@ -1,32 +1,57 @@
-// The two reasons for which a search can pass a run without having checked all of it.
+// The reasons for which a search can pass a run although something has gone wrong in it. Each names
+// its cause: an earlier step or event, and never the symptom.
 
+import { type Cause, describeCause } from '../../analysis/invariants/cause.ts'
+import { describeKnownBug, type KnownBugName } from '../../analysis/invariants/known-bugs.ts'
+import { formatRecord } from '../../analysis/render/format-event.ts'
 import { formatCount } from '../../base/text/format-count.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-/** Why a machine cannot be required to recover. `not-serving`: no member serves even without faults. */
-export type WaiverCause = 'off' | 'wiped' | 'removed' | 'readdressed' | 'cut-off' | 'not-serving'
+/** The state in which a machine cannot recover. `not-serving`: no member serves even without faults. */
+export type WaivedState = 'off' | 'wiped' | 'removed' | 'readdressed' | 'cut-off' | 'not-serving'
 
 /** Why a check of a run did not count. Plain JSON data. */
-export type Exemption =
-  /** A known upstream bug explains every failure of the run. */
+export type Exemption = {
+  /** The step or event from which the failure follows. */
+  readonly cause: Cause
+} & (
   | {
-      /** The run is set aside. */
+      /** The run is set aside, because a known upstream bug explains each of its failures. */
       readonly kind: 'set-aside'
       /** The name of the bug. */
-      readonly bug: string
+      readonly bug: KnownBugName
       /** Set if a step of the test has stopped, killed or rebooted a member that the bug then disabled. */
       readonly step?: string
     }
-  /** Recovery was not required of a machine, nor of the others if they lack a majority without it. */
   | {
-      /** Recovery is waived. */
+      /** Recovery is not required of a machine, nor of the others if they lack a majority without it. */
       readonly kind: 'waiver'
-      /** Why the machine cannot recover. */
-      readonly cause: WaiverCause
+      /** The machine, or the peer URL of a voter that has none. */
+      readonly machine: string
+      /** The state in which the cause has left it. */
+      readonly state: WaivedState
     }
+  | {
+      /** An error exit of etcd is allowed. */
+      readonly kind: 'exit'
+      /** The machine on which etcd has exited. */
+      readonly machine: string
+      /** The error that etcd has reported. */
+      readonly error: string
+    }
+)
 
-/** Each cause as a clause that follows "a machine that". */
-export const WAIVER_CAUSES: Readonly<Record<WaiverCause, string>> = {
+export type Waiver = Extract<Exemption, { kind: 'waiver' }>
+export type AllowedExit = Extract<Exemption, { kind: 'exit' }>
+
+export const toCause = (record: TraceRecord): Cause => ({
+  at: record.t,
+  text: formatRecord(record),
+})
+
+/** Each state as a clause that follows "a machine that". */
+export const WAIVED_STATES: Readonly<Record<WaivedState, string>> = {
   off: 'a step has left off',
   wiped: 'a step has left without its data',
   removed: 'a step has left outside the cluster',
@@ -35,11 +60,19 @@ export const WAIVER_CAUSES: Readonly<Record<WaiverCause, string>> = {
   'not-serving': 'does not serve even without faults',
 }
 
-/** Returns a phrase that follows a number of runs. */
-export const formatExemption = (exemption: Exemption): string =>
-  exemption.kind === 'set-aside'
-    ? `set aside for the known upstream bug ${exemption.bug}${exemption.step ? ` after the step "${exemption.step}"` : ''}`
-    : `with recovery waived for a machine that ${WAIVER_CAUSES[exemption.cause]}`
+/** Returns full sentences, with the cause and its time. */
+export function describeExemption(exemption: Exemption): string {
+  if (exemption.kind === 'set-aside')
+    return describeKnownBug({ name: exemption.bug, cause: exemption.cause })
+  const { kind, machine, cause } = exemption
+  return kind === 'waiver'
+    ? `Recovery was not required of ${machine}, which ${WAIVED_STATES[exemption.state]}. ${describeCause(cause)}`
+    : `etcd was allowed to exit on ${machine} with "${exemption.error}". ${describeCause(cause)}`
+}
+
+/** Selects the exemptions that a search counts. An allowed exit leaves nothing unchecked. */
+export const selectCounted = (exemptions: readonly Exemption[] = []) =>
+  exemptions.filter((one) => one.kind !== 'exit')
 
 export const isSetAside = (exemptions: readonly Exemption[] = []): boolean =>
   exemptions.some(({ kind }) => kind === 'set-aside')

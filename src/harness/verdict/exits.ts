@@ -1,71 +1,59 @@
-// Decides which error exits of etcd a fault can explain. Any other fails a search, even if a restart
-// repairs it. A fault explains an exit only if it has touched the cause: the process, its disk, or a
-// host to which it sent requests. docs/reference/search.md shows the table.
+// Finds the cause of each error exit of etcd. An exit without one fails a search, even if a restart
+// repairs it. A fault is a cause only if it has touched the process, its disk, or a host that it
+// needed. docs/reference/search.md shows the table.
 
+import type { Cause } from '../../analysis/invariants/cause.ts'
+import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { DNS_ERROR } from '../../base/text/dns-error.ts'
-import { type SimTime, seconds } from '../../base/time.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
-import { maxStallAfter } from '../../sim/network/link.ts'
-import type { Fault } from '../../world/actions/action.ts'
-import { changesDisk, endsEtcd, isFault, isHarmful } from '../../world/actions/action-properties.ts'
-import { type Effect, isEffective } from '../../world/actions/effects.ts'
+import { changesDisk } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
-import type { TraceRecord } from '../../world/trace-record.ts'
+import { type Disturbance, findRecovery, listDisturbances } from '../engine/disturbances.ts'
+import { findLastReconfiguration } from '../engine/reconfigurations.ts'
+import type { RecordOf } from '../engine/run-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listErrorExits } from './evidence/system.ts'
+import { type AllowedExit, toCause } from './exemption.ts'
+import { between } from './known-bugs/rule.ts'
 import { explainStuckSince } from './recovery.ts'
-import { findLastingChange, readReconfiguration } from './waivers.ts'
+import { findRemoval, hasOutdatedPeers } from './waivers.ts'
 
-type ErrorExit = ReturnType<typeof listErrorExits>[number]
-
-/** A period in which a step has disturbed some hosts. */
-interface Disturbance extends Pick<Effect, 'action' | 'origin'> {
-  readonly from: SimTime
-  /** The end of the step's effect, and of TCP's backoff after it. */
-  readonly until: SimTime
-  /** Later than `until` if the step has ended etcd, which took longer to serve again. */
-  readonly recoveredAt: SimTime
-}
+export type ErrorExit = ReturnType<typeof listErrorExits>[number]
 
 /** What led to an exit. */
-interface History {
-  readonly machine: string
+interface History extends ErrorExit {
+  readonly run: Simulation
   /** The disturbances that began before the exit. */
   readonly earlier: readonly Disturbance[]
   /** The start of the process that has exited. */
-  readonly startedAt: SimTime
-  /** The start of the machine's first etcd process. */
-  readonly firstStartedAt: SimTime
-  /** True if etcd has opened its ports on the machine before, and so had a data directory. */
-  readonly hasServed: boolean
-  /** True if, while the process ran, a peer was still down after an exit that a fault explains, or a known bug keeps one out. */
-  readonly hadFailedPeer: boolean
-  /** True if the clients of a workload may have added and removed members, or a step has failed to. */
-  readonly hasOtherMembers: boolean
+  readonly start: RecordOf<'etcd.configured'>
+  /** Returns why a peer was down while the process ran: for the cause of its own exit, or for a known bug. */
+  readonly explainFailedPeer: () => Cause | undefined
 }
 
-/** Returns true if a correct etcd can exit after this history. */
-type Explanation = (history: History) => boolean
+/** Returns the cause for which a correct etcd exits after this history, if there is one. */
+type Explanation = (history: History) => Cause | undefined
 
 const listOwn = ({ machine, earlier }: History): readonly Disturbance[] =>
   earlier.filter(({ action }) => 'machine' in action && action.machine === machine)
 
 const hadFullDisk: Explanation = (history) =>
-  listOwn(history).some(
-    ({ action, until }) => action.kind === 'full-disk' && until >= history.startedAt,
-  )
+  listOwn(history).findLast(
+    ({ action, until }) => action.kind === 'full-disk' && until >= history.start.t,
+  )?.cause
 
-const hadDnsFault: Explanation = ({ machine, earlier, startedAt }) =>
-  earlier.some(
+const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
+  earlier.findLast(
     ({ action, until }) =>
-      action.kind === 'dns' && [machine, '*'].includes(action.from) && until >= startedAt,
-  )
+      action.kind === 'dns' && [machine, '*'].includes(action.from) && until >= start.t,
+  )?.cause
 
 const lostData: Explanation = (history) =>
-  listOwn(history).some(({ action }) => changesDisk(action))
+  listOwn(history).findLast(({ action }) => changesDisk(action))?.cause
 
 /** Lists the disturbances of the machine, of the discovery service, or of the links between them. */
 function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturbance[] {
@@ -78,28 +66,85 @@ function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturban
 }
 
 const lostDiscoveryRequest: Explanation = (history) =>
-  listOnWayToDiscovery(history).some(({ until }) => until >= history.startedAt)
+  listOnWayToDiscovery(history).findLast(({ until }) => until >= history.start.t)?.cause
 
 /** The registry shows an earlier attempt of this machine, or others have taken its place. */
-const repeatedDiscovery: Explanation = (history) =>
-  lostData(history) ||
-  (!history.hasServed &&
-    listOnWayToDiscovery(history).some(({ recoveredAt }) => recoveredAt >= history.firstStartedAt))
+const repeatedDiscovery: Explanation = (history) => {
+  const { run, machine, at } = history
+  const hasServed = recordsOf(run, 'server.listening', machine).some(({ t }) => t <= at)
+  const [first = history.start] = recordsOf(run, 'etcd.configured', machine)
+  const delay = listOnWayToDiscovery(history).find(({ recoveredAt }) => recoveredAt >= first.t)
+  return lostData(history) ?? (hasServed ? undefined : delay?.cause)
+}
 
 /** The discovery service of 2019 accepts a restarted peer's second registration, which a waiting machine counts twice. */
-const sawPeerRestart: Explanation = ({ earlier, startedAt, hadFailedPeer }) =>
-  hadFailedPeer ||
-  earlier.some(({ until, recoveredAt }) => recoveredAt > Math.max(until, startedAt))
+const sawPeerRestart: Explanation = ({ earlier, start, explainFailedPeer }) =>
+  earlier.findLast(({ until, recoveredAt }) => recoveredAt > Math.max(until, start.t))?.cause ??
+  explainFailedPeer()
 
 /** A joining machine may ask any member. */
-const missedPeers: Explanation = ({ earlier, startedAt, hadFailedPeer }) =>
-  hadFailedPeer || earlier.some(({ recoveredAt }) => recoveredAt >= startedAt)
+const missedPeers: Explanation = ({ earlier, start, explainFailedPeer }) =>
+  earlier.findLast(({ recoveredAt }) => recoveredAt >= start.t)?.cause ?? explainFailedPeer()
 
-/** The flags or the version of a joining machine no longer fit its cluster, or a peer is behind. */
-const joinedChangedCluster: Explanation = (history) =>
-  missedPeers(history) ||
-  history.hasOtherMembers ||
-  history.earlier.some(({ action }) => action.kind === 'upgrade')
+/** Returns the peer that has sent its member list to a joining machine. */
+const findAskedPeer = ({ run, machine, start, at }: History): string | undefined =>
+  recordsOf(run, 'http.responded', machine).find(
+    ({ seq, t, event }) => seq > start.seq && t <= at && event.body.includes('peerURLs'),
+  )?.event.from
+
+const lastReconfiguration: Explanation = ({ run, at }) => {
+  const step = findLastReconfiguration(run, at)
+  return step && toCause(step)
+}
+
+/** A fault has kept the peers in `--initial-cluster` from answering, or all have been removed or moved. */
+const lostAllPeers: Explanation = (history) => {
+  const { run, machine, start, at } = history
+  const isAtKnownUrl = (peer: string) =>
+    recordsOf(run, 'etcd.configured', peer)
+      .findLast(({ t }) => t < start.t)
+      ?.event.peerUrls.some((url) => start.event.cluster.includes(url))
+  const peers = run.world.membership.at(at)?.members.filter((peer) => peer !== machine) ?? []
+  return (
+    missedPeers(history) ?? (peers.some(isAtKnownUrl) ? undefined : lastReconfiguration(history))
+  )
+}
+
+/** `--initial-cluster` differs from the committed member list, or the peer has not applied that list. */
+const joinedChangedCluster: Explanation = (history) => {
+  const { run, start, at } = history
+  const peer = findAskedPeer(history) ?? ''
+  const { members = [], since = 0 } = run.world.membership.at(at) ?? {}
+  const change = recordsOf(run, 'membership.applied').findLast(({ t }) => t <= since)
+  const applied = recordsOf(run, 'raft.applied', peer).findLast(({ t }) => t < start.t)
+  const isBehind = (applied?.event.index ?? 0) < (change?.event.index ?? 0)
+  if (!isBehind && members.includes(peer) && !hasOutdatedPeers(run, start, at)) return undefined
+  return lastReconfiguration(history) ?? missedPeers(history)
+}
+
+const joinedOtherVersion: Explanation = (history) =>
+  lostAllPeers(history) ??
+  history.earlier.findLast(({ action }) => action.kind === 'upgrade')?.cause
+
+/** A step forces a new cluster on a member that was added as a learner, and has not applied a promotion. */
+const forcedLearner: Explanation = ({ run, machine, start }) => {
+  const isOwn = ({ seq, event }: RecordOf<'member.learner-added' | 'member.promoted'>) =>
+    seq < start.seq && event.peerId === start.event.storedMemberId
+  const isLearner =
+    recordsOf(run, 'member.learner-added').some(isOwn) &&
+    !recordsOf(run, 'member.promoted', machine).some(isOwn)
+  return isLearner && start.event.traits.includes('force-new-cluster') ? toCause(start) : undefined
+}
+
+/** A step has started a second etcd on a machine, whose first still ran. */
+const startedTwice: Explanation = ({ run, machine, start }) => {
+  const boot = recordsOf(run, 'machine.powered-on', machine).findLast(({ t }) => t <= start.t)
+  const count = (kind: 'process.started' | 'process.exited') =>
+    recordsOf(run, kind, machine)
+      .filter(between(boot?.seq ?? 0, start.seq))
+      .filter(({ event }) => isEtcd(event.program)).length
+  return count('process.started') - count('process.exited') > 1 ? toCause(start) : undefined
+}
 
 /** No fault explains the reasons that are missing here, because they lie in the configuration. */
 const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>> = {
@@ -121,108 +166,76 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   // A proxy gives up reading the registry.
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
   [/fail joining the cluster/, missedPeers],
-  // A `member update` that has timed out may leave a listed URL at which nobody listens.
-  [/cannot fetch cluster info/, (history) => missedPeers(history) || history.hasOtherMembers],
-  [/error validating peerURLs|incompatible with current running cluster/, joinedChangedCluster],
-  // A step forces a new cluster on a learner, because its promotion has failed.
-  [/removed all voters/, ({ hasOtherMembers }) => hasOtherMembers],
+  [/cannot fetch cluster info/, (past) => (findAskedPeer(past) ? undefined : lostAllPeers(past))],
   [DNS_ERROR, hadDnsFault],
-  // Only a step starts a second etcd, after a fault has kept the first from ending.
-  [/address already in use/, () => true],
+  [/error validating peerURLs/, joinedChangedCluster],
+  [/incompatible with current running cluster/, joinedOtherVersion],
+  [/removed all voters/, forcedLearner],
+  [/address already in use/, startedTwice],
 ]
+
+function explainExit(history: History): Cause | undefined {
+  const { run, machine, at, code, reason } = history
+  const failure = recordsOf(run, 'discovery.failed', machine).find(({ t }) => t === at)
+  const explanations = failure
+    ? [BY_DISCOVERY_FAILURE[failure.event.reason]]
+    : BY_ERROR.flatMap(([pattern, explain]) => (pattern.test(reason) ? explain : []))
+  const removal = code === 1 ? findRemoval(run, machine, at) : undefined
+  return (
+    explanations.map((explain) => explain?.(history)).find(Boolean) ?? (removal && toCause(removal))
+  )
+}
 
 /** Removes the IDs, addresses and numbers in which two errors with the same cause differ. */
 export const toExitKey = (reason: string): string => reason.replace(/[\da-f]*\d[\da-f]*/g, '')
 
-/** @param intended The keys of the exits that the baseline has too. */
-export function findUnexplainedExit(
-  simulation: Simulation,
-  intended: readonly string[],
-): ErrorExit | undefined {
-  const exits = listErrorExits(simulation).filter(
-    ({ reason }) => !intended.includes(toExitKey(reason)),
-  )
-  if (exits.length === 0) return undefined
-  const failures = recordsOf(simulation, 'discovery.failed')
-  const starts = recordsOf(simulation, 'etcd.configured')
-  const listening = recordsOf(simulation, 'server.listening')
-  const disturbances = listDisturbances(simulation)
-  const failedChanges = recordsOf(simulation, 'action.applied').filter(
-    ({ event }) => readReconfiguration(simulation, event.action)?.isDone === false,
-  )
-  let isStuckByBug = false
-  /** For each machine with an explained exit, the time at which it served again. */
-  const downUntil = new Map<string, SimTime>()
+/**
+ * Returns the first exit without a cause, and those that were allowed before it, without repetitions.
+ * @param intended The exits of the baseline. Each allows that error on one machine, which a fault may make another.
+ */
+export function explainExits(
+  run: Simulation,
+  intended: readonly ErrorExit[],
+): { readonly allowed: readonly AllowedExit[]; readonly unexplained?: ErrorExit } {
+  const exits = listErrorExits(run)
+  const disturbances = exits.length === 0 ? [] : listDisturbances(run)
+  const allowed = new Map<string, AllowedExit>()
+  /** By machine and error: the baseline's machine whose part it has. */
+  const parts = new Map<string, ErrorExit>()
+  /** For each machine that has exited: why, and when it served again. */
+  const outages = new Map<string, { readonly cause: Cause; readonly until: SimTime }>()
+  let bug: KnownBug | undefined
   for (const exit of exits) {
     const { machine, at, reason } = exit
-    const isEarlier = (record: TraceRecord) => record.machine === machine && record.t <= at
-    const failure = failures.find((record) => record.machine === machine && record.t === at)
-    const explain = failure
-      ? BY_DISCOVERY_FAILURE[failure.event.reason]
-      : BY_ERROR.find(([pattern]) => pattern.test(reason))?.[1]
-    const startedAt = starts.findLast(isEarlier)?.t ?? at
-    const hasFailedChange = failedChanges.some(({ t }) => t <= at)
-    isStuckByBug ||= explainStuckSince(simulation, at) !== undefined
-    const history = {
-      machine,
-      earlier: disturbances.filter(({ from }) => from <= at),
-      startedAt,
-      firstStartedAt: starts.find(isEarlier)?.t ?? at,
-      hasServed: listening.some(isEarlier),
-      hasOtherMembers:
-        simulation.world.startedWorkloads.some(({ config }) => config.mix.membership) ||
-        hasFailedChange,
-      hadFailedPeer:
-        isStuckByBug ||
-        [...downUntil].some(([peer, until]) => peer !== machine && until >= startedAt),
+    const key = `${machine} ${toExitKey(reason)}`
+    const start = recordsOf(run, 'etcd.configured', machine).findLast(({ t }) => t <= at)
+    const explainFailedPeer = () => {
+      const outage = [...outages].find(
+        ([peer, { until }]) => peer !== machine && until >= (start?.t ?? at),
+      )
+      if (outage === undefined) bug ??= explainStuckSince(run, at)
+      return (outage?.[1] ?? bug)?.cause
     }
-    // If a fault has kept one step from its work, the later ones may leave a machine unable to start.
-    const change = exit.code === 1 ? findLastingChange(simulation, machine, at) : undefined
-    const isLeftByStep = change === 'removed' || (change !== undefined && hasFailedChange)
-    if (!isLeftByStep && !explain?.(history)) return exit
-    downUntil.set(machine, findRecovery(listening, machine, at))
+    const earlier = disturbances.filter(({ from }) => from <= at)
+    const usual = intended.filter((one) => toExitKey(one.reason) === toExitKey(reason))
+    const own = parts.get(key) ?? usual.find((one) => one.machine === machine)
+    let cause = own
+      ? undefined
+      : start && explainExit({ ...exit, run, earlier, start, explainFailedPeer })
+    if (cause) outages.set(machine, { cause, until: findRecovery(run, machine, at) })
+    else {
+      const part = own ?? usual.find((one) => ![...parts.values()].includes(one))
+      if (part === undefined) return { allowed: [...allowed.values()], unexplained: exit }
+      parts.set(key, part)
+      cause = { at: part.at, text: `${part.machine} exits in the same way without faults` }
+    }
+    if (!allowed.has(key)) allowed.set(key, { kind: 'exit', machine, error: reason, cause })
   }
-  return undefined
+  return { allowed: [...allowed.values()] }
 }
 
-/** The time for a member that has opened its ports to elect a leader, or to catch up with one. */
-const SETTLE_US = seconds(5)
-
-const findRecovery = (listening: readonly TraceRecord[], host: string, after: SimTime): SimTime =>
-  (listening.find(({ machine, t }) => machine === host && t > after)?.t ?? Infinity) + SETTLE_US
-
-/** Lists the harmful steps that had an effect. */
-export function listDisturbances(simulation: Simulation): readonly Disturbance[] {
-  const listening = recordsOf(simulation, 'server.listening')
-  return simulation.world.effects.all.flatMap((effect) => {
-    const { action, origin, at: from } = effect
-    if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
-    const endsAt = isFault(action) && !endsEtcd(action) ? findEnd(simulation, action, from) : from
-    const until = endsAt + maxStallAfter(endsAt - from)
-    // No event says when an application serves again.
-    const isOfApp = (host: string) =>
-      (action.kind === 'kill' && !isEtcd(action.program)) || !runsEtcd(simulation, host)
-    const recoveries = (endsEtcd(action) ? listHosts(action) : []).map((host) =>
-      isOfApp(host)
-        ? (isFault(action) ? findEnd(simulation, action, from) : from) + SETTLE_US
-        : findRecovery(listening, host, from),
-    )
-    return { action, origin, from, until, recoveredAt: Math.max(until, ...recoveries) }
-  })
-}
-
-const runsEtcd = (simulation: Simulation, host: string): boolean =>
-  simulation.world.membership.current.members.includes(host) ||
-  recordsOf(simulation, 'etcd.started', host).length > 0
-
-/** Returns a time by which a fault has ended. */
-function findEnd(simulation: Simulation, fault: Fault, from: SimTime): SimTime {
-  if (fault.durationUs !== undefined) return from + fault.durationUs
-  const isActive = simulation.world.activeFaults.some(
-    ({ since, action }) => since === from && action.kind === fault.kind,
-  )
-  const last = recordsOf(simulation, 'action.applied').findLast(
-    ({ t, event }) => t >= from && ['heal', 'resume'].includes(event.action.kind),
-  )
-  return isActive || last === undefined ? Infinity : last.t
+/** Returns the first exit of each machine with each error. */
+export function listDistinctExits(run: Simulation): readonly ErrorExit[] {
+  const exits = listErrorExits(run).toReversed()
+  return [...new Map(exits.map((one) => [`${one.machine} ${toExitKey(one.reason)}`, one])).values()]
 }

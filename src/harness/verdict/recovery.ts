@@ -2,6 +2,7 @@
 // the end of the baseline must do so again, and each `eventually` must become true. The check is an
 // `audit` step, so that a saved counterexample can state it.
 
+import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { MIN_RECOVERY_US } from '../../analysis/invariants/tolerance.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
@@ -11,7 +12,7 @@ import type { Simulation } from '../engine/simulation.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
-import { explainStuckCluster, hasVictims } from './known-bugs/explain.ts'
+import { explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 
 export interface RecoveryCheck {
   /** The step that checks recovery. Null if no member served a write at the end of the baseline. */
@@ -107,7 +108,7 @@ export function checkEventually(simulation: Simulation): readonly FailureFacts[]
 }
 
 /** Returns the known upstream bug that keeps the cluster from recovering, if it had already occurred at `at`. */
-export function explainStuckSince(simulation: Simulation, at: SimTime): string | undefined {
+export function explainStuckSince(simulation: Simulation, at: SimTime): KnownBug | undefined {
   const bug = explainStuckCluster(simulation)
-  return bug && hasVictims(rewind(simulation, at)) ? bug : undefined
+  return bug && listVictims(rewind(simulation, at)).length > 0 ? bug : undefined
 }

@@ -6,7 +6,7 @@
 // 3. Recovery is not required of a machine that a step has left unable to work (waivers.ts), nor of
 //    the others if they lack a majority without it.
 
-import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { describeKnownBug, type KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { ms } from '../../base/time.ts'
@@ -26,14 +26,9 @@ import type { Simulation } from '../engine/simulation.ts'
 import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
 import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
 import { examineFaults } from './evidence/faults.ts'
-import { type Exemption, WAIVER_CAUSES } from './exemption.ts'
-import { findUnexplainedExit, toExitKey } from './exits.ts'
-import {
-  explainMissingProgress,
-  explainStuckCluster,
-  hasVictims,
-  listVictims,
-} from './known-bugs/explain.ts'
+import { describeExemption, type Exemption, WAIVED_STATES, type Waiver } from './exemption.ts'
+import { type ErrorExit, explainExits, toExitKey } from './exits.ts'
+import { explainMissingProgress, explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
 import {
   type Decision,
@@ -42,7 +37,7 @@ import {
   toVerdict,
   type VerdictOptions,
 } from './verdict.ts'
-import { listUnhealthyWaivers, listWaivers, type Waiver, waiveRecovery } from './waivers.ts'
+import { listUnhealthyWaivers, listWaivers, waiveRecovery } from './waivers.ts'
 
 export interface CaseDecision extends Decision {
   /** The failures that only a search looks for. They are among `failures` too. */
@@ -67,8 +62,9 @@ export function decideCase(
   const { model } = baseline
   const allowed = [...allowViolations, ...baseline.violated]
   const history = checkHistory(simulation, allowed, !baseline.isLinearizable)
+  const exits = explainExits(simulation, baseline.exits)
   const found = [
-    ...checkExits(simulation, baseline),
+    ...describeExit(simulation, exits.unexplained),
     ...history.found,
     ...checkMembers(simulation, baseline),
   ]
@@ -93,11 +89,7 @@ export function decideCase(
   const isWaived = (failure: FailureFacts) =>
     isStuck && failure.isUnfinishedAudit && waivers.length > 0
   const hasFailed = failures.some((one) => !isSetAside(one) && !isWaived(one))
-  const causes = [...new Set(waivers.map(({ cause }) => cause))]
-  const exemptions: readonly Exemption[] =
-    bug === undefined || hasFailed
-      ? causes.map((cause) => ({ kind: 'waiver', cause }))
-      : [setAside(simulation, bug)]
+  const counted = bug === undefined || hasFailed ? waivers : [setAside(simulation, bug)]
   // A test that has asked for `wipe` expects its machines to lose their data.
   const unasked = waivers.filter((one) => !wasWipedByFault(simulation, one.machine))
   const warnings = model ? [] : warnOfWaivers(unasked, baseline.waivers)
@@ -105,7 +97,7 @@ export function decideCase(
     ...decision,
     failures,
     found,
-    exemptions,
+    exemptions: [...counted, ...exits.allowed],
     droppedChecks: history.isDropped ? ['linearizable'] : [],
     warnings: [...decision.warnings, ...warnings],
   }
@@ -121,23 +113,23 @@ export function decideCase(
     return { ...result, verdict: failed, failures: standing, found: [...found, ...fatal] }
   }
   if (verdict.kind !== 'failed') return result
-  const reasons = [...verdict.reasons, ...warnOfWaivers(waivers, []).map(({ message }) => message)]
+  const reasons = [...verdict.reasons, ...waivers.map(describeExemption)]
   return { ...result, verdict: { ...verdict, kind: 'expected-failure', reasons } }
 }
 
 /** Names the last step of the user that has ended etcd on a machine which the bug keeps out. */
-function setAside(simulation: Simulation, bug: string): Exemption {
-  const victims = simulation.scenario.fuzz ? [] : listVictims(simulation, bug)
+function setAside(simulation: Simulation, { name, cause }: KnownBug): Exemption {
+  const victims = simulation.scenario.fuzz ? [] : listVictims(simulation, name)
   const isOwn = ({ origin }: Effect) =>
     simulation.steps.some(({ actions, isGenerated }) => !isGenerated && actions.includes(origin))
-  const cause = simulation.world.effects.all.findLast(
+  const step = simulation.world.effects.all.findLast(
     (effect) =>
       endsEtcd(effect.action) &&
-      listHosts(effect.action).some((host) => victims.includes(host)) &&
+      victims.some(({ machine }) => listHosts(effect.action).includes(machine)) &&
       isEffective(effect) &&
       isOwn(effect),
   )
-  return { kind: 'set-aside', bug, ...(cause && { step: formatAction(cause.action) }) }
+  return { kind: 'set-aside', bug: name, cause, ...(step && { step: formatAction(step.action) }) }
 }
 
 /** A generated scenario ends at its first wrong prediction, and its model knows no bugs of etcd. */
@@ -172,13 +164,13 @@ const wasWipedByFault = ({ steps, world }: Simulation, machine: string): boolean
       steps.some(({ actions, isGenerated }) => isGenerated && actions.includes(origin)),
   )
 
-/** Returns a warning for each cause that has more waivers than in the run without faults. */
+/** Returns a warning for each state that has more waivers than in the run without faults. */
 function warnOfWaivers(waivers: readonly Waiver[], usual: readonly Waiver[]): RunWarning[] {
-  return [...new Set(waivers.map(({ cause }) => cause))].flatMap((cause) => {
-    const machines = waivers.flatMap((one) => (one.cause === cause ? one.machine : []))
-    if (machines.length <= usual.filter((one) => one.cause === cause).length) return []
-    const message = `Recovery was not required of ${formatNameList(machines)}, which ${WAIVER_CAUSES[cause]}.`
-    return { kind: 'waived-recovery', subject: cause, message, location: null }
+  return [...new Set(waivers.map(({ state }) => state))].flatMap((state) => {
+    const machines = waivers.flatMap((one) => (one.state === state ? one.machine : []))
+    if (machines.length <= usual.filter((one) => one.state === state).length) return []
+    const message = `Recovery was not required of ${formatNameList(machines)}, which ${WAIVED_STATES[state]}.`
+    return { kind: 'waived-recovery', subject: state, message, location: null }
   })
 }
 
@@ -205,7 +197,7 @@ export function setClientsAside(
   simulation: Simulation,
   baseline: Baseline,
 ): CaseDecision | undefined {
-  if (simulation.options.failOnKnownBugs || !hasVictims(simulation)) return undefined
+  if (simulation.options.failOnKnownBugs || listVictims(simulation).length === 0) return undefined
   const recovered = recover(simulation, baseline)
   const bug = explainStuckCluster(recovered)
   if (bug === undefined) return undefined
@@ -239,8 +231,7 @@ function assertAtEnd({ now }: Simulation, text: string, assertion: Assertion, wi
   } as const
 }
 
-function checkExits(simulation: Simulation, baseline: Baseline): readonly SearchFailure[] {
-  const exit = findUnexplainedExit(simulation, baseline.exits)
+function describeExit(simulation: Simulation, exit?: ErrorExit): readonly SearchFailure[] {
   if (exit === undefined) return []
   const { machine, at, code, reason } = exit
   const from = Math.max(0, at - ms(1) - (at % ms(1)))
@@ -303,7 +294,7 @@ function checkMembers(simulation: Simulation, { model }: Baseline): readonly Sea
   if (!isExact || applied.some(({ event }) => isFault(event.action) && event.action.lastsForever))
     return []
   // Each election restarts the delay after which etcd 0.4 removes a member. `active-size-restored` checks that.
-  if (listWaivers(simulation, actual).some(({ cause }) => cause === 'off')) return []
+  if (listWaivers(simulation, actual).some(({ state }) => state === 'off')) return []
   const fork = simulation.fork()
   if (awaitRecovery(fork, () => fork.world.membership.current.members.join() === members.join()))
     return []

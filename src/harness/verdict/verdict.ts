@@ -8,7 +8,7 @@
 // machines that cannot recover. exemption.ts has the typed reasons for which a check did not count.
 
 import type { Violation } from '../../analysis/invariants/invariant.ts'
-import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { describeKnownBug, type KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { formatProperty } from '../../analysis/invariants/property.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import {
@@ -45,7 +45,7 @@ import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
 import type { EvidenceInput } from './evidence/finding.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
-import { explainFailure, listKnownExits } from './known-bugs/explain.ts'
+import { explainFailure, listKnownBugs, listKnownExits } from './known-bugs/explain.ts'
 import { checkEventually, explainStuckSince } from './recovery.ts'
 
 /**
@@ -235,13 +235,11 @@ export function toVerdict(
   failures: readonly FailureFacts[],
   simulation?: Simulation | null,
 ): Verdict {
-  const exemptions = simulation
-    ? [...simulation.checks.exemptions, ...listKnownExits(simulation)]
-    : []
-  const knownBugs = [...new Set([...failures, ...exemptions].flatMap((one) => one.knownBug ?? []))]
+  const bugs = listKnownBugs(failures, simulation)
+  const knownBugs = bugs.map(({ name }) => name)
   const reasons = [
     ...failures.map(formatReason),
-    ...describeKnownBugs(knownBugs, failures),
+    ...describeKnownBugs(bugs, failures),
     ...describePermanentFaults(simulation?.world.activeFaults ?? []),
   ]
   const known = knownBugs.length === 0 ? {} : { knownBugs }
@@ -265,14 +263,13 @@ function describePermanentFaults(active: readonly ActiveFault[]): readonly strin
 /**
  * Describes the known bugs that a run hit, and names the failures that those bugs do not explain.
  */
-function describeKnownBugs(names: readonly string[], failures: readonly FailureFacts[]): string[] {
+function describeKnownBugs(bugs: readonly KnownBug[], failures: readonly FailureFacts[]): string[] {
   const unexplained = failures.filter(({ knownBug }) => knownBug === undefined)
-  if (unexplained.length === 0 || names.length === 0)
-    return names.map((name) => describeKnownBug(name))
+  if (unexplained.length === 0 || bugs.length === 0) return bugs.map((bug) => describeKnownBug(bug))
   const checks = [...new Set(unexplained.map(formatCheckName))].join(', ')
   return [
     `No rule attributes the failure of ${checks} to a known upstream bug.`,
-    ...names.map((name) => describeKnownBug(name, 'The run also hit')),
+    ...bugs.map((bug) => describeKnownBug(bug, 'The run also hit')),
   ]
 }
 
@@ -284,7 +281,7 @@ function findMismatch(
 ): string | undefined {
   const checks = [...new Set(failures.map(formatCheckName))]
   const isListed = (failure: FailureFacts) =>
-    expected.some((name) => name === formatCheckName(failure) || name === failure.knownBug)
+    expected.some((name) => name === formatCheckName(failure) || name === failure.knownBug?.name)
   const hasHappened = (name: string) => checks.includes(name) || knownBugs.includes(name)
   if (failures.every(isListed) && expected.every(hasHappened)) return undefined
   const names = expected.join(', ')

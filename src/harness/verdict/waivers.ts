@@ -1,202 +1,231 @@
-// The third rule of a search: it finds the machines that a step has left unable to recover. It reads
-// one run, and compares nothing.
+// The third rule of a search: it finds the machines that a step has left unable to recover. Each waiver
+// names that step. That a member has stopped, is not listed or has failed to join waives nothing.
 
-import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import { portOf } from '../../base/address.ts'
 import type { SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { compareLogs } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { changesDisk, isFault } from '../../world/actions/action-properties.ts'
+import { changesDisk, endsEtcd, isPowerCut } from '../../world/actions/action-properties.ts'
 import { disturbs, isDisturbedForever } from '../../world/actions/active-faults.ts'
-import { addsMember, isMemberChange } from '../../world/actions/member-changes.ts'
+import { isMemberChange } from '../../world/actions/member-changes.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { clusterVoters, holdMajority, raftVoters } from '../../world/voters.ts'
+import {
+  findLastReconfiguration,
+  listDisasterRecoveries,
+  listReconfigurations,
+  namesMachine,
+} from '../engine/reconfigurations.ts'
+import type { RecordOf } from '../engine/run-view.ts'
 import { listActiveMembers, recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import type { WaiverCause } from './exemption.ts'
+import { toCause, type Waiver } from './exemption.ts'
 import { AUDIT_US, type RecoveryCheck, runAudit } from './recovery.ts'
 
-/** A machine of which recovery is not required. */
-export interface Waiver {
-  readonly machine: string
-  readonly cause: WaiverCause
-}
-
-/** The etcdctl commands and HTTP paths that change a cluster's members or its data directories. */
-const RECONFIGURATION =
-  /^(member (add|remove|update|promote)|snapshot|downgrade)|\/(members?|admin)\b/
-
-/** Returns the text of a request that changes the members or their data, and whether it has succeeded. */
-export function readReconfiguration(simulation: Simulation, action: Action) {
-  if (action.kind !== 'etcdctl' && action.kind !== 'request') return undefined
-  const request = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
-  const outcome = RECONFIGURATION.test(request) && simulation.stepMonitor.outcomeOf(action.id)
-  return outcome ? { request, isDone: hasSucceeded(outcome) } : undefined
-}
+/** For each state, the function that returns the step which has left a machine in it. */
+const RULES = [
+  ['off', findPowerOff],
+  ['cut-off', findLastingFault],
+  ['removed', findRemoval],
+  ['wiped', findLostData],
+  ['readdressed', findChangedSetting],
+  ['off', findMissingStart],
+] as const
 
 /** Lists the machines, among these, that a step has left unable to work by now. */
-export function listWaivers(simulation: Simulation, machines: readonly string[]): Waiver[] {
-  const { leader } = clusterStatus(listActiveMembers(simulation))
-  const { members, voters } = simulation.world.membership.current
+export const listWaivers = (run: Simulation, machines: readonly string[]): Waiver[] =>
+  [...new Set(machines)].flatMap((machine) => {
+    if (run.machine(machine) === undefined) return []
+    for (const [state, findStep] of RULES) {
+      const step = findStep(run, machine)
+      if (step) return { kind: 'waiver', machine, state, cause: toCause(step) }
+    }
+    return []
+  })
+
+const findStepOn = (run: Simulation, machine: string, test: (action: Action) => unknown) =>
+  recordsOf(run, 'action.applied').findLast(
+    ({ event: { action } }) => 'machine' in action && action.machine === machine && test(action),
+  )
+
+/** A change of members powers its machine off while that is not on the list. */
+function findPowerOff(run: Simulation, machine: string): TraceRecord | undefined {
+  if (run.machine(machine)?.power !== 'off') return undefined
+  return findStepOn(run, machine, (action) => isPowerCut(action) || isMemberChange(action))
+}
+
+/** Only a step starts etcd where nothing has tried to yet, or on a machine without systemd. */
+function findMissingStart(run: Simulation, machine: string): TraceRecord | undefined {
+  const { power, programs = [] } = run.machine(machine) ?? {}
+  const start = recordsOf(run, 'etcd.started', machine).at(-1)
+  if (power === 'booting' || programs.some(isEtcd)) return undefined
+  if (start === undefined) return findListing(run, (text) => namesMachine(run, text, machine))
+  const end = findStepOn(run, machine, endsEtcd)
+  return end && end.seq > start.seq && !programs.includes('init') ? end : undefined
+}
+
+/** Returns the request or the `--initial-cluster` that has put a member on the list. */
+const findListing = (run: Simulation, namesMember: (text: string) => boolean) =>
+  listReconfigurations(run).findLast(({ request }) => namesMember(request)) ??
+  recordsOf(run, 'etcd.configured').find(
+    ({ event }) => event.bootstrapMode === 'new' && namesMember(event.cluster),
+  ) ??
+  [...run.eventsOfKind(new Set(['app.requested']))].findLast(
+    ({ event }) => 'path' in event && /member\/?add/i.test(event.path),
+  )
+
+function findLastingFault(run: Simulation, machine: string): TraceRecord | undefined {
+  const { leader } = clusterStatus(listActiveMembers(run))
+  const { members, voters } = run.world.membership.current
   // The leader needs its clients, and a member its leader. A machine that has yet to join may know
   // only one of the voters.
-  const listPeers = (machine: string) => {
-    if (machine === leader?.machine) return ['operator']
-    return leader && members.includes(machine) ? [leader.machine] : voters
-  }
-  const isCutOff = (machine: string) =>
-    simulation.world.activeFaults.some(
-      ({ action }) =>
-        disturbs(action, machine, machine) ||
-        listPeers(machine).some(
-          (peer) => disturbs(action, machine, peer) && !disturbs(action, peer, peer),
-        ),
-    )
-  // Only a step starts etcd where nothing has tried to yet, or on a machine without systemd.
-  const problems = simulation.healthProblems() ?? []
-  const awaitsStep = (name: string) =>
-    problems.some(
-      ({ machine, kind }) =>
-        machine === name &&
-        (kind === 'not-started' ||
-          (kind === 'not-running' && !simulation.machine(name)?.programs.includes('init'))),
-    )
-  return [...new Set(machines)].flatMap((machine) => {
-    if (simulation.machine(machine)?.power === 'off') return { machine, cause: 'off' }
-    if (isCutOff(machine)) return { machine, cause: 'cut-off' }
-    if (hasLeftListedPort(simulation, machine)) return { machine, cause: 'readdressed' }
-    const cause = findLastingChange(simulation, machine, simulation.now)
-    return cause || awaitsStep(machine) ? { machine, cause: cause ?? 'off' } : []
-  })
+  const needed = leader && members.includes(machine) ? [leader.machine] : voters
+  const peers = machine === leader?.machine ? ['operator'] : needed
+  const fault = run.world.activeFaults.find(
+    ({ action }) =>
+      disturbs(action, machine, machine) ||
+      peers.some((peer) => disturbs(action, machine, peer) && !disturbs(action, peer, peer)),
+  )
+  return recordsOf(run, 'action.applied').find(
+    ({ t, event }) => t === fault?.since && event.action.kind === fault.action.kind,
+  )
+}
+
+/** Returns the step that has taken a machine off the member list, or whose failure has kept it off. */
+export function findRemoval(
+  run: Simulation,
+  machine: string,
+  at = run.now,
+): TraceRecord | undefined {
+  const { membership } = run.world
+  // The last member of etcd 0.4 can remove itself, and then no member is left to report the new list.
+  const isStandby = run.members().some((one) => one.machine === machine && one.view.standby)
+  if (!isStandby && membership.at(at)?.members.includes(machine)) return undefined
+  const addedAt = membership.addedAt(machine, at)
+  const wasMember = membership.at(addedAt)?.members.includes(machine)
+  const requests = listReconfigurations(run, at).filter(({ request, isDone }) =>
+    namesMachine(run, request, machine)
+      ? /remove|update|^DELETE/.test(request) || !isDone
+      : wasMember && request.includes('activeSize'),
+  )
+  return [...(wasMember ? listDisasterRecoveries(run) : []), ...requests].findLast(
+    ({ t }) => t >= addedAt && t <= at,
+  )
+}
+
+/** Returns the step that has erased or edited a member's data, unless it has made progress since or was replaced. */
+function findLostData(run: Simulation, machine: string): TraceRecord | undefined {
+  const { membership } = run.world
+  const step = findStepOn(run, machine, changesDisk)
+  if (step === undefined || step.t < membership.addedAt(machine, run.now)) return undefined
+  const restart = recordsOf(run, 'etcd.started', machine).find(({ seq }) => seq > step.seq)
+  const applied = recordsOf(run, 'raft.applied', machine).filter(
+    ({ event }) => event.clusterId === membership.current.clusterId,
+  )
+  const reached = applied.findLast(({ seq }) => seq < (restart?.seq ?? Infinity))?.event.index ?? 0
+  return (applied.at(-1)?.event.index ?? 0) > reached ? undefined : step
+}
+
+/** Returns true if the `--initial-cluster` of a joining process is not the committed member list. */
+export function hasOutdatedPeers(run: Simulation, start: RecordOf<'etcd.configured'>, at: SimTime) {
+  const listed = Object.values(run.world.membership.at(at)?.peerUrls ?? {}).flat()
+  const known = start.event.cluster.split(',').map((pair) => pair.slice(pair.indexOf('=') + 1))
+  return known.sort().join() !== listed.sort().join()
 }
 
 /**
- * Returns true if a member no longer listens on the peer port at which it is listed. It can still follow
- * a leader over the streams that it opens itself, but cannot receive a snapshot.
+ * Returns the step since which a machine's settings contradict the committed member list. One that has
+ * left its listed port can follow a leader over the streams that it opens, but cannot receive a snapshot.
  */
-function hasLeftListedPort(simulation: Simulation, machine: string): boolean {
-  const listed = listActiveMembers(simulation)
-    .find((member) => member.machine === machine)
-    ?.view.members.find((entry) => simulation.world.membership.machineOf(entry) === machine)
-  if (listed === undefined) return false
-  const wasListening = recordsOf(simulation, 'etcd.configured', machine).map(({ event }) =>
-    event.peerListen.map(portOf).includes(portOf(listed.peerUrl)),
-  )
-  return wasListening.includes(true) && wasListening.at(-1) === false
+function findChangedSetting(run: Simulation, machine: string): TraceRecord | undefined {
+  const { peerUrls, members } = run.world.membership.current
+  const start = recordsOf(run, 'etcd.configured', machine).at(-1)
+  const change = findStepOn(run, machine, (action) => 'change' in action && action.change)
+  if (start === undefined || start.seq < (change?.seq ?? 0)) return change
+  const { bootstrapMode, storedMemberId, peerListen, cluster } = start.event
+  if (bootstrapMode === 'existing' && cluster.includes('=') && !hasServed(run, start))
+    return hasOutdatedPeers(run, start, run.now)
+      ? (findLastReconfiguration(run, run.now) ?? change)
+      : undefined
+  const isServed = (url: string) =>
+    start.event.peerUrls.includes(url) && peerListen.map(portOf).includes(portOf(url))
+  const listed = storedMemberId ? peerUrls[storedMemberId] : Object.values(peerUrls).flat()
+  if (listed?.some(isServed) || !members.includes(machine)) return undefined
+  return change ?? findLastReconfiguration(run, run.now)
 }
 
-const listUnhealthy = (simulation: Simulation): readonly string[] =>
-  simulation.healthProblems()?.map(({ machine }) => machine) ?? []
+const hasServed = (run: Simulation, { machine, seq }: TraceRecord): boolean =>
+  recordsOf(run, 'server.listening', machine).some((one) => one.seq > seq)
+
+/** Returns a waiver for each voter at an address that no machine has, if a step has listed it as a voter. */
+function listAbsentVoters(run: Simulation): readonly Waiver[] {
+  const { voters, voterIds, peerUrls } = run.world.membership.current
+  const served = recordsOf(run, 'etcd.configured').flatMap(({ event }) => event.peerUrls)
+  return (voterIds.length > voters.length ? voterIds : []).flatMap((id) => {
+    const [url = ''] = peerUrls[id] ?? []
+    const step = findListing(run, (text) => text.includes(url) && !/learner/i.test(text))
+    if (step === undefined || served.includes(url)) return []
+    return { kind: 'waiver', machine: url, state: 'off', cause: toCause(step) }
+  })
+}
+
+const listUnhealthy = (run: Simulation): readonly string[] =>
+  run.healthProblems()?.map(({ machine }) => machine) ?? []
 
 /** Leaves out the machines of a generated fault that lasts for ever, because the user has asked for that. */
-export const listUnhealthyWaivers = (simulation: Simulation): readonly Waiver[] =>
-  listWaivers(simulation, listUnhealthy(simulation)).filter(
-    ({ machine, cause }) =>
-      !hasPermanentFault(simulation) ||
-      (cause !== 'cut-off' && !isDisturbedForever(simulation.world.activeFaults, machine, machine)),
+export const listUnhealthyWaivers = (run: Simulation): readonly Waiver[] =>
+  listWaivers(run, listUnhealthy(run)).filter(
+    ({ machine, state }) =>
+      !hasPermanentFault(run) ||
+      (state !== 'cut-off' && !isDisturbedForever(run.world.activeFaults, machine, machine)),
   )
 
-const hasPermanentFault = (simulation: Simulation): boolean =>
-  simulation.world.activeFaults.some(({ action }) => action.lastsForever)
+const hasPermanentFault = (run: Simulation): boolean =>
+  run.world.activeFaults.some(({ action }) => action.lastsForever)
 
 /**
  * Returns the waivers that account for an audit that has not finished: the other machines lack the
  * leader or a majority, or pass an audit of their own. Empty if the failure stands.
  */
-export function waiveRecovery(simulation: Simulation, check: RecoveryCheck): readonly Waiver[] {
-  const { current } = simulation.world.membership
+export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly Waiver[] {
+  const { current } = run.world.membership
   const { members, voters, voterIds } = current
   const required = [...new Set([...check.serving, ...voters])]
-  const waivers = listWaivers(simulation, [...required, ...listUnhealthy(simulation)])
-  // A step may have added a voter at an address that no machine has.
-  if (voterIds.length > voters.length)
-    waivers.push({ machine: 'a voter without a machine', cause: 'off' })
-  if (waivers.length === 0) return []
-  const causeOf = (name = '') => waivers.find(({ machine }) => machine === name)?.cause
-  const { leader } = clusterStatus(listActiveMembers(simulation))
-  const working = voters.filter((name) => !causeOf(name))
+  const absent = listAbsentVoters(run)
+  const waivers = [...listWaivers(run, [...required, ...listUnhealthy(run)]), ...absent]
+  if (waivers.length === 0 || voters.length + absent.length < voterIds.length) return []
+  const isWaived = (name = '') => waivers.some(({ machine }) => machine === name)
+  const { leader } = clusterStatus(listActiveMembers(run))
+  const working = voters.filter((name) => !isWaived(name))
   // Discovery needs every initial member, and not only a majority.
   const isUnregistered = ({ machine }: Waiver) =>
-    recordsOf(simulation, 'discovery.registered', machine).length === 0
+    recordsOf(run, 'discovery.registered', machine).length === 0
   const isIncomplete =
-    current.clusterId === null && simulation.scenario.discovery && waivers.some(isUnregistered)
-  if (isIncomplete || causeOf(leader?.machine) || !canElect(simulation, working)) return waivers
+    current.clusterId === null && run.scenario.discovery && waivers.some(isUnregistered)
+  if (isIncomplete || isWaived(leader?.machine) || !canElect(run, working)) return waivers
   const to = required.filter(
-    (name) => !causeOf(name) && (voters.includes(name) || !members.includes(name)),
+    (name) => !isWaived(name) && (voters.includes(name) || !members.includes(name)),
   )
   const { 'min-members': _, ...fields } = Object(check.audit?.audit)
   const audit = { audit: { ...fields, to } }
-  return runAudit(simulation.fork(), audit, AUDIT_US, 'audit-of-others') ? waivers : []
+  return runAudit(run.fork(), audit, AUDIT_US, 'audit-of-others') ? waivers : []
 }
 
 /**
  * Returns true if Raft promises a leader to these machines. They need a majority of the cluster's
  * voters. Only a member with the newest log is sure of their votes, and it counts its own Raft voters.
  */
-function canElect(simulation: Simulation, machines: readonly string[]): boolean {
-  const { connectivity, membership } = simulation.world
+function canElect(run: Simulation, machines: readonly string[]): boolean {
+  const { connectivity, membership } = run.world
   const group = connectivity.findLargestGroup(machines)
   if (!holdMajority(group, clusterVoters(membership.current))) return false
-  const views = listActiveMembers(simulation).flatMap(({ machine, view }) =>
+  const views = listActiveMembers(run).flatMap(({ machine, view }) =>
     group.includes(machine) && view.lastIndex > 0 ? view : [],
   )
   const newest = views.filter((view) => views.every((other) => compareLogs(view, other) >= 0))
   return (
     newest.length === 0 || newest.some((view) => holdMajority(group, raftVoters(view, membership)))
   )
-}
-
-/** Returns how the steps up to some time have changed a machine, if it has not worked as a member since. */
-export function findLastingChange(
-  simulation: Simulation,
-  machine: string,
-  at: SimTime,
-): WaiverCause | undefined {
-  const applied = recordsOf(simulation, 'action.applied').filter(({ t }) => t <= at)
-  const isReconfigured = applied.some(
-    ({ event: { action } }) =>
-      (isMemberChange(action) && !isFault(action)) || readReconfiguration(simulation, action),
-  )
-  const { members = [], clusterId } = simulation.world.membership.at(at) ?? {}
-  const isStandby = simulation
-    .members()
-    .some((one) => one.machine === machine && one.view.role === 'standby')
-  // The last member of etcd 0.4 can remove itself, and then no member is left to report the new list.
-  if (isReconfigured && (isStandby || !members.includes(machine))) return 'removed'
-  const workedAt = findLastJoin(simulation, machine, clusterId, at)
-  const causes = applied.flatMap(({ seq, event: { action } }) =>
-    seq > workedAt && 'machine' in action && action.machine === machine
-      ? (classifyChange(action) ?? [])
-      : [],
-  )
-  const hasFailedJoin = recordsOf(simulation, 'member-change.failed', machine).some(
-    ({ seq, t, event }) => addsMember(event.action) && seq > workedAt && t <= at,
-  )
-  return causes[0] ?? (hasFailedJoin ? 'removed' : undefined)
-}
-
-function classifyChange(action: Action): WaiverCause | undefined {
-  if (changesDisk(action)) return 'wiped'
-  return 'change' in action && action.change ? 'readdressed' : undefined
-}
-
-/**
- * Returns the `seq` of the event at which a machine last found a leader of the cluster, from which it
- * then applied an entry. 0 if it never has.
- */
-function findLastJoin(
-  simulation: Simulation,
-  machine: string,
-  clusterId: string | null | undefined,
-  at: SimTime,
-): number {
-  const applied = recordsOf(simulation, 'raft.applied', machine).filter(
-    ({ t, event }) => t <= at && event.clusterId === clusterId,
-  )
-  const starts = recordsOf(simulation, 'etcd.started', machine)
-  const found = recordsOf(simulation, 'raft.leader-changed', machine).findLast(({ seq }) => {
-    const end = starts.find((start) => start.seq > seq)?.seq ?? Infinity
-    return applied.some((one) => one.seq > seq && one.seq < end)
-  })
-  return found?.seq ?? 0
 }

@@ -1,10 +1,10 @@
 // Reads from a baseline when the cluster does something at which a fault may matter.
 
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import { listDisturbances } from '../../harness/engine/disturbances.ts'
+import { readReconfiguration } from '../../harness/engine/reconfigurations.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
-import { listDisturbances } from '../../harness/verdict/exits.ts'
-import { readReconfiguration } from '../../harness/verdict/waivers.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { endsEtcd, isRequestAction } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'

@@ -8,6 +8,7 @@ import { Simulation } from '../../harness/engine/simulation.ts'
 import { findLastChange } from '../../harness/report/subject.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
+import { selectCounted } from '../../harness/verdict/exemption.ts'
 import { decideCase } from '../../harness/verdict/search-verdict.ts'
 import { isDisruptive } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
@@ -236,10 +237,10 @@ function runCandidate(
     const signature = signatureOf(facts).replace(/step-\d+/, '')
     const isSymptom = kind === 'invariant' || found.some((one) => one.signature === facts.signature)
     if (hasModel && expectation !== undefined && !isSymptom)
-      return { key: `prediction ${formatCheckName(facts)} ${knownBug}`, at }
+      return { key: `prediction ${formatCheckName(facts)} ${knownBug?.name}`, at }
     if (baseline !== undefined || isSymptom)
       return {
-        key: `${signature} ${knownBug ?? (facts.isUnfinishedAudit && exemptions.length > 0)}`,
+        key: `${signature} ${knownBug?.name ?? (facts.isUnfinishedAudit && selectCounted(exemptions).length > 0)}`,
         at,
         isSymptom,
       }

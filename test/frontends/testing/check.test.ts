@@ -136,7 +136,7 @@ describe('check', () => {
     )
 
     expect(exemptions).toEqual([
-      { kind: 'waiver', cause: 'cut-off', runs: 1, seed: expect.any(Number) },
+      { kind: 'waiver', state: 'cut-off', runs: 1, seed: expect.any(Number) },
     ])
   })
 

@@ -29,6 +29,8 @@ test('a first start that leaves a WAL without members is named in the warning an
     }),
   )
 
-  expect(run.failures).toMatchObject([{ knownBug: 'wal-without-members' }])
+  expect(run.failures).toMatchObject([
+    { knownBug: expect.objectContaining({ name: 'wal-without-members' }) },
+  ])
   expect(run.warnings[0]?.message).toContain('known upstream bug wal-without-members')
 })

@@ -186,7 +186,7 @@ steps: [{ at: 2m10s, join: m3 }, { at: 2m20s, ${step} }]
 duration: 2m21s`),
     )
     simulation.runUntil(seconds(140) + afterUs)
-    return explainStuckCluster(simulation)
+    return explainStuckCluster(simulation)?.name
   }
 
   test('not if another member can still win with the vote of its victim', () => {
@@ -257,7 +257,9 @@ describe('a cluster that a known bug has left stuck', () => {
   test('explains an `eventually` that stays false', () => {
     const simulation = finish(vary(BUG, 'properties: [{ eventually: { healthy: true } }]'))
 
-    expect(decideCase(simulation, undefined).failures).toMatchObject([{ knownBug: BUG }])
+    expect(decideCase(simulation, undefined).failures).toMatchObject([
+      { knownBug: expect.objectContaining({ name: BUG }) },
+    ])
   })
 
   test('sets aside the clients of a test, even if a `sometimes` was never true', () => {
@@ -278,6 +280,9 @@ describe('a cluster that a known bug has left stuck', () => {
 })
 
 describe('the victims of a known bug', () => {
+  const nameVictims = (run: Simulation, bug: string) =>
+    listVictims(run, bug).map(({ machine }) => machine)
+
   test.each([
     [
       'registered-but-never-started',
@@ -318,7 +323,7 @@ describe('the victims of a known bug', () => {
       'cluster: { size: 1, bootstrap: discovery }\nduration: 10s\nsteps: [{ at: 6s, curl: { url: "http://10.10.10.1:7001/v2/admin/machines/m1", method: DELETE } }]',
     ],
   ])('%s: a machine that %s', (bug, _, machine, fields) => {
-    expect(listVictims(finish(vary(bug, fields)), bug)).toContain(machine)
+    expect(nameVictims(finish(vary(bug, fields)), bug)).toContain(machine)
   })
 
   const REMOVAL = 'removed-before-commit-spread'
@@ -326,7 +331,7 @@ describe('the victims of a known bug', () => {
     readFileSync(`test/fixtures/known-bugs/${name}.yaml`, 'utf8')
 
   test(`${REMOVAL}: a machine that cannot join`, () => {
-    expect(listVictims(finish(readFixture('removal-blocks-joiner')), REMOVAL)).toContain('m3')
+    expect(nameVictims(finish(readFixture('removal-blocks-joiner')), REMOVAL)).toContain('m3')
   })
 
   test(`${REMOVAL}: the removed member, while it runs again`, () => {
@@ -337,7 +342,7 @@ describe('the victims of a known bug', () => {
     while (!isBack() && simulation.now < seconds(40)) simulation.runUntil(simulation.now + ms(100))
 
     expect(isBack()).toBe(true)
-    expect(listVictims(simulation, REMOVAL)).toContain('m1')
+    expect(nameVictims(simulation, REMOVAL)).toContain('m1')
   })
 })
 
@@ -351,7 +356,7 @@ describe('the consequences of a known bug', () => {
       at: run.now,
       location: null,
       data: { machines: [machine] },
-    }).knownBug
+    }).knownBug?.name
 
   test('a split brain explains the history, the outage, later comparisons and a flood', () => {
     const bug = 'leader-commits-with-old-voters'
@@ -362,9 +367,9 @@ describe('the consequences of a known bug', () => {
       'the history is not linearizable',
     )
 
-    expect(knownBug).toBe(bug)
+    expect(knownBug?.name).toBe(bug)
     // Without its data, the failure cannot take its cause from a violation.
-    expect(explainFailure(simulation, { ...history, data: {} }).knownBug).toBe(bug)
+    expect(explainFailure(simulation, { ...history, data: {} }).knownBug?.name).toBe(bug)
     expect(listVictims(simulation, bug)).toHaveLength(5)
     expect(explain(simulation, 'invariant', 'kv-matches-model')).toBe(bug)
     expect(explain(simulation, 'limit', 'maxEvents')).toBe(bug)
@@ -380,7 +385,10 @@ describe('the consequences of a known bug', () => {
     }
 
     expect(decideCase(simulation, undefined, { isSearch: true }).failures).toContainEqual(
-      expect.objectContaining({ name: 'linearizable: true', knownBug: bug }),
+      expect.objectContaining({
+        name: 'linearizable: true',
+        knownBug: expect.objectContaining({ name: bug }),
+      }),
     )
   })
 
@@ -407,8 +415,8 @@ describe('the machines that get a waiver', () => {
       'cluster: { size: 2, spares: 1 }\nsteps: [{ at: 6s, etcdctl: move-leader $m1 }, { at: 7s, partition: [[m2], [m3]] }, { at: 8s, boot: m3 }]',
     ],
   ])('%s: one %s', (cause, _, text) => {
-    expect(listWaivers(finish(`${text}\nduration: 12s`), ['m3'])).toEqual([
-      { machine: 'm3', cause },
+    expect(listWaivers(finish(`${text}\nduration: 12s`), ['m3'])).toMatchObject([
+      { machine: 'm3', state: cause },
     ])
   })
 
@@ -426,8 +434,8 @@ describe('the machines that get a waiver', () => {
 steps: [{ at: 8s, join: { machine: m4, learner: true } }, { at: 14s, crash: ${machine} }, { at: 18.9s, kill: m4 }]
 duration: 19s`)
 
-    expect(waiveRecovery(simulation, { audit: { audit: true }, serving })).toEqual([
-      { machine, cause: 'off' },
+    expect(waiveRecovery(simulation, { audit: { audit: true }, serving })).toMatchObject([
+      { machine, state: 'off' },
     ])
   })
 
@@ -443,7 +451,7 @@ duration: 19s`)
     )
     const check = { audit: { audit: true }, serving: ['m1', 'm2', 'm3'] } as const
 
-    expect(waiveRecovery(simulation, check)).toEqual([{ machine: 'm3', cause: 'off' }])
+    expect(waiveRecovery(simulation, check)).toMatchObject([{ machine: 'm3', state: 'off' }])
   })
 })
 

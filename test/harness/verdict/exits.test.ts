@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { listErrorExits } from '../../../src/harness/verdict/evidence/system.ts'
-import { findUnexplainedExit } from '../../../src/harness/verdict/exits.ts'
+import { explainExits } from '../../../src/harness/verdict/exits.ts'
 import { Simulation } from '../../../src/index.ts'
 import { createSubject, parseText } from '../../search/subjects.ts'
 import { describeLong, longTest } from '../../support/long-suite.ts'
@@ -15,7 +15,7 @@ function finish(scenario: string, steps: readonly string[]): Simulation {
 function findReason(scenario: string, steps: readonly string[]): string | undefined {
   const simulation = finish(scenario, steps)
   expect(listErrorExits(simulation)).not.toEqual([])
-  return findUnexplainedExit(simulation, [])?.reason
+  return explainExits(simulation, []).unexplained?.reason
 }
 
 describe('a surplus machine that finds the cluster full', () => {
@@ -68,7 +68,7 @@ duration: 30s`
   const simulation = finish(scenario, ['{ at: 8s, kill: m1 }'])
 
   expect(listErrorExits(simulation)[0]?.reason).toContain('duplicated name')
-  expect(findUnexplainedExit(simulation, [])).toBeUndefined()
+  expect(explainExits(simulation, []).unexplained).toBeUndefined()
 })
 
 longTest('a lost disk excuses only the exit of its own machine', () => {
@@ -117,7 +117,7 @@ duration: 6s`
     { at: '2.011s', ...cut('leader'), duration: '209ms' },
   ])
 
-  expect(exemptions).toEqual([{ kind: 'set-aside', bug: 'added-but-never-joined' }])
+  expect(exemptions[0]).toMatchObject({ kind: 'set-aside', bug: 'added-but-never-joined' })
 })
 
 describe('a member whose SRV lookup fails', () => {

@@ -41,7 +41,9 @@ function outputOf({ trace }: Run, id: string): string | undefined {
   return undefined
 }
 
-const listCauses = ({ failures }: Run) => [...new Set(failures.map(({ knownBug }) => knownBug))]
+const listCauses = ({ failures }: Run) => [
+  ...new Set(failures.map(({ knownBug }) => knownBug?.name)),
+]
 
 describe('leader-commits-with-old-voters', () => {
   const BUG = 'leader-commits-with-old-voters'
@@ -140,7 +142,9 @@ describe('change-applied-after-snapshot', () => {
   test.each(V3_VERSIONS)('on %s, Raft lacks a voter although the list is right', (version) => {
     const run = runEdited(BUG, [onVersion(version), ...WITH_ONE_LEARNER], { failOnKnownBugs: true })
 
-    expect(run.failures).toMatchObject([{ name: 'voters-match-log', knownBug: BUG }])
+    expect(run.failures).toMatchObject([
+      { name: 'voters-match-log', knownBug: expect.objectContaining({ name: BUG }) },
+    ])
   })
 
   test.each(V3_VERSIONS)('on %s, Raft keeps a learner that has been removed', (version) => {
@@ -154,7 +158,7 @@ describe('change-applied-after-snapshot', () => {
     expect(run.failures).toContainEqual(
       expect.objectContaining({
         message: expect.stringMatching(/Raft has a learner that the log .* has removed/),
-        knownBug: BUG,
+        knownBug: expect.objectContaining({ name: BUG }),
       }),
     )
   })

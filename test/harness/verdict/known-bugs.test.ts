@@ -35,7 +35,7 @@ const loadFixture = (name: string) => loadScenario(`test/fixtures/known-bugs/${n
 
 /** Returns the known bugs that explain the failures of a fixture, and undefined for any other cause. */
 const explainFixture = (name: string) => [
-  ...new Set(runScenario(loadFixture(name)).failures.map(({ knownBug }) => knownBug)),
+  ...new Set(runScenario(loadFixture(name)).failures.map(({ knownBug }) => knownBug?.name)),
 ]
 
 const NOT_EXPECTED: Edit = [/^expected-failure:.*\n/m, '']
@@ -90,7 +90,7 @@ longTest('vote-lost-by-restart: a second leader without a second vote has anothe
   const bugs = [defect('goraft', { winsElection: () => true })]
   const { failures } = runEdited('vote-lost-by-restart', edits, { bugs })
 
-  expect(failures.map(({ name, knownBug }) => [name, knownBug])).toContainEqual([
+  expect(failures.map(({ name, knownBug }) => [name, knownBug?.name])).toContainEqual([
     'election-safety',
     undefined,
   ])
@@ -185,7 +185,7 @@ longTest.each([
 describeLong('snapshot-from-deposed-leader: a fork of the log', () => {
   const BUG = 'snapshot-from-deposed-leader'
   const listCauses = ({ failures }: Run) =>
-    failures.map(({ signature, knownBug }) => [signature.split(' ')[1], knownBug])
+    failures.map(({ signature, knownBug }) => [signature.split(' ')[1], knownBug?.name])
 
   /**
    * m3 falls behind and votes for m2. Then only m1, the deposed leader, reaches it for a while.
@@ -523,7 +523,7 @@ duration: 30s`
     const run = runEdited('snapshot-from-deposed-leader', [edit], { properties: [late] })
 
     expect(run.verdict.kind).toBe('failed')
-    expect(run.failures.map(({ name, knownBug }) => [name, knownBug])).toEqual([
+    expect(run.failures.map(({ name, knownBug }) => [name, knownBug?.name])).toEqual([
       ['exit', 'snapshot-from-deposed-leader'],
       ['no-late-fault', undefined],
     ])
@@ -547,7 +547,7 @@ duration: 30s`
     const edit: Edit = ['  - { at: 11s', '  - { at: 10.5s, etcdctl: get k }\n  - { at: 11s']
     const run = runEdited('txn-read-splits-members', [edit, ['put k old', 'put j old']], { bugs })
 
-    expect(run.failures.map(({ name, knownBug }) => [name, knownBug])).toContainEqual([
+    expect(run.failures.map(({ name, knownBug }) => [name, knownBug?.name])).toContainEqual([
       'kv-matches-model',
       undefined,
     ])
@@ -589,7 +589,9 @@ describe.each(
     const { verdict, failures } = runEdited(name, [NOT_EXPECTED], { failOnKnownBugs: true })
 
     expect(verdict.kind).toBe('failed')
-    expect(failures).toMatchObject([{ kind: 'invariant', knownBug: name }])
+    expect(failures).toMatchObject([
+      { kind: 'invariant', knownBug: expect.objectContaining({ name }) },
+    ])
   })
 
   test('which a later release does not have', () => {
@@ -819,7 +821,7 @@ describe.each([
 ])('the stale read %s', (name, affected) => {
   const listCauses = ({ violations }: Run) =>
     violations.flatMap(({ invariant, knownBug }) =>
-      invariant === 'revisions-increase' ? (knownBug ?? 'unexplained') : [],
+      invariant === 'revisions-increase' ? (knownBug?.name ?? 'unexplained') : [],
     )
 
   test.each(sampleCases(V3_VERSIONS))(

@@ -3,6 +3,7 @@ import { signatureOf } from '../../../harness/engine/failure.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { type Execution, hasFailed } from '../../../interop/exec/execution.ts'
 import type { RunReport } from '../reporters/run-report.ts'
+import { reportExemptions } from '../reporters/run-report.ts'
 
 const OUTPUT_LINES = 20
 
@@ -55,7 +56,7 @@ export function createReport(
     seed,
     bugs: [],
     verdict: verdict.kind,
-    ...(execution.exemptions.length > 0 && { exemptions: execution.exemptions }),
+    ...reportExemptions(execution.run, execution.exemptions),
     ...(verdict.knownBugs === undefined ? {} : { knownBugs: verdict.knownBugs }),
     stats: { endedAt, events, fingerprint, traceHash: null, seconds: execution.seconds },
     reasons: verdict.kind === 'passed' ? [] : verdict.reasons,

@@ -1,4 +1,3 @@
-import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { isSameJson } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount, formatShare } from '../../../base/text/format-count.ts'
@@ -77,7 +76,9 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const isNewExemption =
         report.exemptions !== undefined &&
         report.injected !== undefined &&
-        !known.some(({ exemptions }) => isSameJson(exemptions, report.exemptions))
+        !known.some(
+          (one) => one.exemptions && isSameJson(listKnownCauses(one), listKnownCauses(report)),
+        )
       if (cause !== undefined) known.push(report)
       const isShown =
         progress === undefined ||
@@ -186,9 +187,8 @@ function formatReport(
       ? `  ${formatChecked({ ...totals, faults, generated })}`
       : ''
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
-  if (verdict === 'passed')
-    return [head, ...(report.knownBugs ?? []).map((bug) => `  ${describeKnownBug(bug)}`)]
-  return [head, ...formatOutcome(report, output.name, isVerbose).map((line) => `  ${line}`)]
+  const outcome = verdict === 'passed' ? [] : formatOutcome(report, output.name, isVerbose)
+  return [head, ...[...outcome, ...(report.notes ?? [])].map((line) => `  ${line}`)]
 }
 
 /** A progress line that is redrawn in place. */

@@ -1,3 +1,4 @@
+import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatProperty } from '../../../analysis/invariants/property.ts'
 import { INVARIANT_NAMES } from '../../../analysis/invariants/registry.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
@@ -13,7 +14,14 @@ import type { DeterminismResult } from '../../../harness/run/determinism-check.t
 import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import type { FaultCounts } from '../../../harness/verdict/evidence/faults.ts'
-import { type Exemption, isSetAside, WAIVER_CAUSES } from '../../../harness/verdict/exemption.ts'
+import {
+  describeExemption,
+  type Exemption,
+  isSetAside,
+  selectCounted,
+  WAIVED_STATES,
+} from '../../../harness/verdict/exemption.ts'
+import { listKnownBugs } from '../../../harness/verdict/known-bugs/explain.ts'
 import type { RunGaps } from '../../../search/untested.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { withProgramName } from '../program-name.ts'
@@ -42,6 +50,8 @@ export interface RunReport {
   readonly idleBugs?: readonly string[]
   /** The checks that a search has set aside or waived. Absent if there are none. */
   readonly exemptions?: readonly Exemption[]
+  /** The known bugs, waivers and allowed exits that are not in `reasons`, each with its cause. Absent if there are none. */
+  readonly notes?: readonly string[]
   /** What a run of a search has left untested. */
   readonly gaps?: RunGaps
   /**
@@ -91,6 +101,20 @@ export interface RunReportInputs {
   readonly determinism: DeterminismResult | null
   readonly seconds: number
   readonly needsTraceHash: boolean
+}
+
+/** Returns the parts of a report that say what was exempt in a run that has not failed, and why. */
+export function reportExemptions(
+  { verdict, endState }: Run,
+  all: readonly Exemption[] = [],
+): Pick<RunReport, 'exemptions' | 'notes'> {
+  if (verdict.kind === 'failed') return {}
+  const exemptions = selectCounted(all)
+  const bugs = verdict.kind === 'passed' && verdict.knownBugs ? listKnownBugs([], endState()) : []
+  const notes = [...bugs.map((bug) => describeKnownBug(bug)), ...all.map(describeExemption)].filter(
+    (note) => verdict.kind === 'passed' || !verdict.reasons.includes(note),
+  )
+  return { ...(exemptions.length > 0 && { exemptions }), ...(notes.length > 0 && { notes }) }
 }
 
 /** Completes the report that `createBareReport` began. */
@@ -345,8 +369,12 @@ export const listKnownCauses = ({
   exemptions = [],
 }: RunReport): readonly string[] => [
   ...knownBugs.map((name) => `known upstream bug ${name}`),
-  ...exemptions.flatMap((one) =>
-    one.kind === 'waiver' ? `recovery waived for a machine that ${WAIVER_CAUSES[one.cause]},` : [],
+  ...new Set(
+    exemptions.flatMap((one) =>
+      one.kind === 'waiver'
+        ? `recovery waived for a machine that ${WAIVED_STATES[one.state]},`
+        : [],
+    ),
   ),
 ]
 

@@ -7,7 +7,12 @@ import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
 import { collectCoverage } from '../../../search/coverage.ts'
 import type { CaseOptions, CaseResult } from '../../../search/scenario-cases.ts'
 import { rethrowWithSeed, watchBugs } from '../../../search/tally.ts'
-import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
+import {
+  createRunReport,
+  hasExpectedOutcome,
+  type RunReport,
+  reportExemptions,
+} from '../reporters/run-report.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { FileGuard, type FileUse } from '../write-file.ts'
 import type { JobCases } from './cases.ts'
@@ -139,9 +144,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     return {
       ...report,
       ...(found && describeFaults(found, report)),
-      ...(found?.exemptions.length && report.verdict !== 'failed'
-        ? { exemptions: found.exemptions }
-        : {}),
+      ...(report.verdict !== 'failed' && reportExemptions(run, found?.exemptions)),
       ...(found?.gaps && { gaps: found.gaps }),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
       ...(found && report.verdict === 'failed' && { unshrunk: cases?.format(found) }),

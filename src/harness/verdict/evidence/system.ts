@@ -274,7 +274,7 @@ function examineHealth(
   // A generated fault may still be active at the end.
   if (asserted.includes('diagnosis') || (hasGeneratedFaults && hasFault)) return none
   const bug = explainStuckCluster(simulation)
-  const cause = bug === undefined ? '' : `, because of the known upstream bug ${bug}`
+  const cause = bug === undefined ? '' : `, because of the known upstream bug ${bug.name}`
   const reason = describeHealth(simulation) + cause
   const warn = (subject: string) => {
     const message = `The cluster ${subject}: ${reason}.`

@@ -2,15 +2,17 @@
 // lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
 // recover, and unsafe.ts and wrong-voters.ts those for violations and panics.
 
+import type { KnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { isMajority } from '../../../base/majority.ts'
 import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
-import type { ListedMember } from '../../../sim/host/member-view.ts'
+import type { ListedMember, MemberRole } from '../../../sim/host/member-view.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
 import { formMajority, holdMajority, raftVoters, type Voters } from '../../../world/voters.ts'
 import { describeViolation, endSentence, type FailureFacts } from '../../engine/failure.ts'
 import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
+import { toCause } from '../exemption.ts'
 import { type KnownBugRule, listCutOff } from './rule.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
@@ -35,7 +37,7 @@ export const isRecoveryAssertion = (
 
 /** Returns the failure, with `knownBug` if a known upstream bug explains it. */
 export function explainFailure(run: RunView, failure: FailureFacts): FailureFacts {
-  const knownBug = failure.knownBug ?? findCause(run, failure)
+  const knownBug = failure.knownBug ?? findBug(run, failure)
   return knownBug === undefined ? failure : { ...failure, knownBug }
 }
 
@@ -50,11 +52,18 @@ export function listKnownExits(run: RunView): readonly FailureFacts[] {
   })
 }
 
+/** Returns the first occurrence of each known bug in a run, beginning with those that explain its failures. */
+export function listKnownBugs(failures: readonly FailureFacts[], run?: RunView | null): KnownBug[] {
+  const others = run ? [...run.checks.exemptions, ...listKnownExits(run)] : []
+  const bugs = [...failures, ...others].flatMap(({ knownBug }) => knownBug ?? [])
+  return bugs.filter(({ name }, index) => bugs.findIndex((bug) => bug.name === name) === index)
+}
+
 export const needsWorkingCluster = (assertion: Assertion): boolean =>
   (assertion.kind === 'healthy' && assertion.expected) ||
   (assertion.kind === 'leader' && assertion.machine === 'any')
 
-function findCause(run: RunView, failure: FailureFacts): string | undefined {
+function findBug(run: RunView, failure: FailureFacts): KnownBug | undefined {
   const { expectation, data, at } = failure
   const asserts = (test: (assertion: Assertion) => boolean) => expectation?.assertions.every(test)
   if (failure.isUnfinishedAudit || asserts(isRecoveryAssertion)) return explainStuckCluster(run)
@@ -74,35 +83,52 @@ function findCause(run: RunView, failure: FailureFacts): string | undefined {
     run.violations().find((one) => isSame(one.data))
   const shared = anomaly && explainFailure(run, describeViolation(anomaly)).knownBug
   if (shared) return shared
-  return listRules(run).find(({ explains }) => explains?.(run, failure))?.name
+  for (const { name, explain } of listRules(run)) {
+    const cause = explain?.(run, failure)
+    if (cause) return { name, cause: toCause(cause) }
+  }
+  return undefined
 }
+
+/** Returns the machines that known upstream bugs keep out of the cluster now: all bugs, or one. */
+export const listVictims = (run: RunView, only?: string) =>
+  listRules(run).flatMap(({ name, findVictims, needsQuorumLoss }) => {
+    const victims = (name === (only ?? name) && findVictims?.(run)) || []
+    return victims.map(({ machine, cause }) => ({ machine, needsQuorumLoss, bug: { name, cause } }))
+  })
 
 /** Returns the known upstream bug that keeps the cluster from recovering now, if there is one. */
-export function explainStuckCluster(run: RunView): string | undefined {
-  const found = listRules(run)
-    .map((rule) => ({ ...rule, victims: rule.findVictims?.(run) ?? [] }))
-    .filter(({ victims }) => victims.length > 0)
-  if (found.length === 0 || !isStuckBecauseOf(run, found)) return undefined
+export function explainStuckCluster(
+  run: RunView,
+  victims = listVictims(run),
+): KnownBug | undefined {
+  if (victims.length === 0 || !isStuckBecauseOf(run, victims)) return undefined
+  const isEnough = ({ name }: KnownBug) =>
+    isStuckBecauseOf(
+      run,
+      victims.filter(({ bug }) => bug.name === name),
+    )
   // If no bug is enough by itself, several have taken a member each.
-  return (found.find((bug) => isStuckBecauseOf(run, [bug])) ?? found[0])?.name
+  return victims.map(({ bug }) => bug).find(isEnough) ?? victims[0]?.bug
 }
 
-/** Returns true if a known upstream bug keeps some machine out of the cluster now. */
-export const hasVictims = (run: RunView): boolean =>
-  listRules(run).some(({ findVictims }) => findVictims?.(run).length)
-
-/** Returns the machines that one known upstream bug keeps out of the cluster now. */
-export const listVictims = (run: RunView, bug: string): readonly string[] =>
-  listRules(run).flatMap(({ name, findVictims }) => (name === bug && findVictims?.(run)) || [])
-
-/** Returns the known upstream bug that keeps the cluster or one of these machines from making progress. */
-export const explainMissingProgress = (
+/**
+ * Returns the known upstream bug that keeps these machines from making progress: it has cost the cluster
+ * its quorum, or has disabled all of them, or one of them while the cluster has a leader.
+ */
+export function explainMissingProgress(
   run: RunView,
   machines: readonly string[],
-): string | undefined =>
-  explainStuckCluster(run) ??
-  listRules(run).find(({ findVictims }) => findVictims?.(run).some((one) => machines.includes(one)))
-    ?.name
+): KnownBug | undefined {
+  const victims = listVictims(run)
+  const outage = explainStuckCluster(
+    run,
+    victims.map((one) => ({ ...one, needsQuorumLoss: true })),
+  )
+  const bugs = machines.map((name) => victims.find(({ machine }) => machine === name)?.bug)
+  const isEnough = bugs.every(Boolean) || clusterStatus(listActiveMembers(run)).leader
+  return outage ?? (isEnough ? bugs.find(Boolean) : undefined)
+}
 
 /** A follower of a working leader is at most this many entries behind. */
 const MAX_LAG = 1
@@ -114,11 +140,8 @@ const MAX_COMMIT_US = seconds(2)
  * Returns true if the absence of the bugs' victims accounts for the state of the cluster: either only
  * they are missing from a majority, or the cluster works and only they are missing from it.
  */
-function isStuckBecauseOf(
-  run: RunView,
-  bugs: readonly (KnownBugRule & { readonly victims: readonly string[] })[],
-): boolean {
-  const victims = bugs.flatMap((bug) => bug.victims)
+function isStuckBecauseOf(run: RunView, found: ReturnType<typeof listVictims>): boolean {
+  const victims = found.map(({ machine }) => machine)
   const { machines, discovery } = run.scenario
   const cutOff = listCutOff(run)
   const members = listActiveMembers(run).filter(({ machine }) => !cutOff.includes(machine))
@@ -126,16 +149,18 @@ function isStuckBecauseOf(
   const machineOf = (entry: ListedMember) => membership.machineOf(entry) ?? entry.name
   const { leader, following, notFollowing } = clusterStatus(members)
   const isVictim = (machine: string) => victims.includes(machine)
+  const hasRole = (name: string, role: MemberRole) =>
+    members.some(({ machine, view }) => machine === name && view.role === role)
   const isAbsent = (machine: string) =>
     // A leader of etcd 0.4 that removes itself becomes a standby before the others learn of that.
-    (!leader && members.some((one) => one.machine === machine && one.view.role === 'standby')) ||
+    (!leader && hasRole(machine, 'standby')) ||
     run.machine(machine)?.power !== 'on' ||
     cutOff.includes(machine) ||
     isDisturbedForever(run.world.activeFaults, machine, leader?.machine ?? 'operator')
   const lacksQuorum = (voters: Voters): boolean => {
     const others = voters.listMachines().filter((one) => !isVictim(one) && !isAbsent(one))
-    const group = connectivity.findLargestGroup(others)
-    // If the others are not connected among themselves, the outage has another cause too.
+    const group = connectivity.findLargestGroup(others.filter((one) => !hasRole(one, 'stopped')))
+    // If the others have stopped or are not connected among themselves, the outage has another cause too.
     const isOnlyCause =
       group.length === others.length && holdMajority([...group, ...victims], voters)
     return isOnlyCause && !holdMajority(group, voters)
@@ -179,6 +204,6 @@ function isStuckBecauseOf(
     ({ t, event: { term, index } }) =>
       term === leader.view.term && index > leader.view.commitIndex && t < run.now - MAX_COMMIT_US,
   )
-  const keptOut = bugs.flatMap((bug) => (bug.needsQuorumLoss ? [] : bug.victims))
+  const keptOut = found.flatMap(({ machine, needsQuorumLoss }) => (needsQuorumLoss ? [] : machine))
   return !isCommitOverdue && missing.length > 0 && missing.every((one) => keptOut.includes(one))
 }

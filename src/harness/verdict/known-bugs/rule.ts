@@ -1,8 +1,23 @@
+import type { Cause } from '../../../analysis/invariants/cause.ts'
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listActiveMembers, type RunView } from '../../engine/run-view.ts'
+import { toCause } from '../exemption.ts'
+
+/** A machine that a known upstream bug keeps out of the cluster. */
+export interface Victim {
+  readonly machine: string
+  readonly cause: Cause
+}
+
+/** Returns the victim of an event, which by default is the machine of that event. */
+export const toVictim = (cause: TraceRecord, machine = cause.machine): Victim => ({
+  machine: machine ?? '',
+  cause: toCause(cause),
+})
 
 /** Recognizes a known upstream bug by the whole chain of events that causes it. */
 export interface KnownBugRule {
@@ -13,12 +28,23 @@ export interface KnownBugRule {
    * Returns the machines that the bug keeps out of the cluster at the end of the run. The bug
    * explains a cluster that does not recover only if their absence does.
    */
-  readonly findVictims?: (run: RunView) => readonly string[]
+  readonly findVictims?: (run: RunView) => readonly Victim[]
   /** If true, this bug does not explain a stuck cluster that still has a quorum. */
   readonly needsQuorumLoss?: boolean
-  /** Returns true if the bug explains this failure: this check, on these machines, at this time. */
-  readonly explains?: (run: RunView, failure: FailureFacts) => boolean
+  /** Returns the event that has set off the bug, if it explains this failure: this check, on these machines, at this time. */
+  readonly explain?: (run: RunView, failure: FailureFacts) => TraceRecord | undefined
 }
+
+export const isEtcd04 = (version: EtcdVersion): boolean => version === '0.4'
+
+/** Returns true if members have committed different entries up to an index. Until then, their stores must agree. */
+export const hasForked = (run: RunView, index = Infinity): boolean =>
+  run
+    .violations()
+    .some(
+      ({ invariant, data }) =>
+        invariant === 'committed-entries-durable' && (data?.index ?? 0) <= index,
+    )
 
 /** Returns a predicate for the events between two sequence numbers, both excluded. */
 export const between =

@@ -1,40 +1,35 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
-// to which the whole chain of events has happened.
+// to which the whole chain of events has happened, each with the step or event that began it.
 
+import { formatAction } from '../../../analysis/render/format-action.ts'
 import { REMOVED_TERM } from '../../../base/term.ts'
-import { type SimTime, seconds } from '../../../base/time.ts'
+import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import { lacksVersionTimeout, profileOf } from '../../../etcd/server/profile.ts'
+import { memberKey } from '../../../etcd/v04/member.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import { compareLogs, type MemberView } from '../../../sim/host/member-view.ts'
-import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
 import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import { formMajority, raftVoters } from '../../../world/voters.ts'
+import { findDisturbance, SLACK_US } from '../../engine/disturbances.ts'
 import {
   listActiveMembers,
   listForcedStarts,
   type RunView,
   recordsOf,
 } from '../../engine/run-view.ts'
-import { between, type KnownBugRule, listCutOff } from './rule.ts'
+import { toCause } from '../exemption.ts'
+import { between, isEtcd04, type KnownBugRule, listCutOff, toVictim, type Victim } from './rule.ts'
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
-  {
-    name: 'registered-but-never-started',
-    affects: hasV3Api,
-    findVictims: findRejectedMembers,
-  },
-  {
-    name: 'wal-without-members',
-    affects: hasV3Api,
-    findVictims: findMembersWithoutLog,
-  },
+  { name: 'registered-but-never-started', affects: hasV3Api, findVictims: findRejectedMembers },
+  { name: 'wal-without-members', affects: hasV3Api, findVictims: findMembersWithoutLog },
   {
     name: 'joiners-wait-for-each-other',
     affects: lacksVersionTimeout,
@@ -50,70 +45,33 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     affects: lacksVersionTimeout,
     findVictims: findMembersStuckInShutdown,
   },
-  {
-    name: 'removed-before-commit-spread',
-    affects: hasV3Api,
-    findVictims: findRemovedButNeeded,
-  },
+  { name: 'removed-before-commit-spread', affects: hasV3Api, findVictims: findRemovedButNeeded },
   {
     name: 'forced-start-undone',
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).readsVotersFromDatabase,
     findVictims: findUndoneForcedStarts,
   },
-  {
-    name: 'told-it-was-removed',
-    affects: (version) => version === '0.4',
-    findVictims: findMembersInRemovedTerm,
-  },
-  {
-    name: 'token-state-without-cluster',
-    affects: (version) => version === '0.4',
-    findVictims: findUsersOfSpentToken,
-  },
+  { name: 'told-it-was-removed', affects: isEtcd04, findVictims: findMembersInRemovedTerm },
+  { name: 'token-state-without-cluster', affects: isEtcd04, findVictims: findUsersOfSpentToken },
   {
     name: 'added-but-never-joined',
-    affects: (version) => version === '0.4',
+    affects: isEtcd04,
     findVictims: findMembersThatNeverJoined,
     needsQuorumLoss: true,
   },
-  {
-    name: 'stuck-snapshotting',
-    affects: (version) => version === '0.4',
-    findVictims: findMembersStuckAfterSnapshot,
-  },
-  {
-    name: 'logs-block-election',
-    affects: (version) => version === '0.4',
-    findVictims: findMembersWithBlockingLog,
-  },
-  {
-    name: 'removed-member-hangs',
-    affects: (version) => version === '0.4',
-    findVictims: findMembersHungAfterRemoval,
-  },
-  {
-    name: 'standby-without-cluster',
-    affects: (version) => version === '0.4',
-    findVictims: findStandbysWithoutCluster,
-  },
+  { name: 'stuck-snapshotting', affects: isEtcd04, findVictims: findMembersStuckAfterSnapshot },
+  { name: 'logs-block-election', affects: isEtcd04, findVictims: findMembersWithBlockingLog },
+  { name: 'removed-member-hangs', affects: isEtcd04, findVictims: findMembersHungAfterRemoval },
+  { name: 'standby-without-cluster', affects: isEtcd04, findVictims: findStandbysWithoutCluster },
 ]
 
 const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
   ...new Set(records.flatMap(({ machine }) => machine ?? [])),
 ]
 
-const listFaults = (run: RunView) =>
-  recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
-
-/** Allows for the messages that are in flight or being retried when a fault starts or ends. */
-const FAULT_SLACK_US = seconds(1)
-
-const hasFaultDuring = (run: RunView, from: SimTime, to: SimTime): boolean =>
-  listFaults(run).some(({ t, event: { action } }) => {
-    const end = t + (isFault(action) ? (action.durationUs ?? run.now) : 0)
-    return t <= to + FAULT_SLACK_US && end >= from - FAULT_SLACK_US
-  })
+const findLastStart = (run: RunView, machine: string) =>
+  recordsOf(run, 'etcd.configured', machine).at(-1)
 
 /** Returns the event with which the etcd process that caused an event ended, if it has ended. */
 function findEnd(
@@ -128,10 +86,10 @@ function findEnd(
     .sort((a, b) => a.seq - b.seq)[0]
 }
 
-/** Returns true if the etcd process that caused an event was ended by a fault, and not by itself. */
-function wasKilled(run: RunView, record: TraceRecord): boolean {
-  const event = findEnd(run, record)?.event
-  return event !== undefined && (event.kind !== 'process.exited' || event.signal !== null)
+/** Like `findEnd`, but only for a process that was ended by a fault, and not by itself. */
+function findKill(run: RunView, record: TraceRecord): TraceRecord | undefined {
+  const end = findEnd(run, record)
+  return end?.event.kind === 'process.exited' && end.event.signal === null ? undefined : end
 }
 
 /** Returns the requests of a machine that got no response, or one of a failing server. */
@@ -152,26 +110,24 @@ function listLostRequests(run: RunView, machine: string | null) {
  *
  * Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
  */
-function findRejectedMembers(run: RunView): readonly string[] {
-  return machinesOf(recordsOf(run, 'discovery.failed')).filter((machine) => {
+function findRejectedMembers(run: RunView): readonly Victim[] {
+  return machinesOf(recordsOf(run, 'discovery.failed')).flatMap((machine) => {
     const failures = recordsOf(run, 'discovery.failed', machine)
     const rejection = failures.find(({ event }) => event.reason === 'previously-registered')
-    if (rejection === undefined || failures.some(({ event }) => event.reason === 'cluster-full')) {
-      return false
-    }
-    if (recordsOf(run, 'raft.applied', machine).length > 0) return false
+    const isSurplus = failures.some(({ event }) => event.reason === 'cluster-full')
+    if (!rejection || isSurplus || recordsOf(run, 'raft.applied', machine).length > 0) return []
     const lost = listLostRequests(run, machine)
     const [registration] = recordsOf(run, 'discovery.registered', machine)
     if (registration === undefined) {
-      return lost.some(({ seq, event }) => event.method !== 'GET' && seq < rejection.seq)
+      const write = lost.find(({ seq, event }) => event.method !== 'GET' && seq < rejection.seq)
+      return write ? toVictim(write) : []
     }
     const endSeq = findEnd(run, registration)?.seq ?? rejection.seq
     const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
     // A failed DNS lookup has no `http.requested`.
-    const hasLostRequest = [...lost, ...recordsOf(run, 'http.failed', machine)].some(
-      between(registration.seq, endSeq),
-    )
-    return endSeq < rejection.seq && (wasKilled(run, registration) || (gaveUp && hasLostRequest))
+    const failed = gaveUp ? [...recordsOf(run, 'http.failed', machine), ...lost] : []
+    const cause = findKill(run, registration) ?? failed.find(between(registration.seq, endSeq))
+    return cause && endSeq < rejection.seq ? toVictim(cause) : []
   })
 }
 
@@ -182,7 +138,7 @@ function findRejectedMembers(run: RunView): readonly string[] {
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode; measured on 3.4.23 and 3.5.30.
  */
-function findMembersWithoutLog(run: RunView): readonly string[] {
+function findMembersWithoutLog(run: RunView): readonly Victim[] {
   const crashes = recordsOf(run, 'cluster.bootstrapped').flatMap(({ machine, seq }) => {
     const crash = recordsOf(run, 'machine.crashed', machine).find(between(seq))
     const losesEntries =
@@ -205,7 +161,7 @@ function findMembersWithoutLog(run: RunView): readonly string[] {
       )
     )
   })
-  return machinesOf(victims)
+  return victims.map((cause) => toVictim(cause))
 }
 
 /**
@@ -214,7 +170,7 @@ function findMembersWithoutLog(run: RunView): readonly string[] {
  *
  * Source: etcd v3.5.30, embed/etcd.go, StartEtcd; etcdserver/cluster_util.go, getVersion; measured.
  */
-function findDeadlockedJoiners(run: RunView): readonly string[] {
+function findDeadlockedJoiners(run: RunView): readonly Victim[] {
   const joiners = run
     .members()
     .flatMap(({ machine, view }) => (view.joinWait ? { machine, ...view.joinWait } : []))
@@ -223,7 +179,10 @@ function findDeadlockedJoiners(run: RunView): readonly string[] {
     const peer = joiners.find(({ unanswered }) => unanswered.includes(request))
     return peer !== undefined && leadsToCycle(peer.request, [...seen, request])
   }
-  return joiners.filter(({ request }) => leadsToCycle(request, [])).map(({ machine }) => machine)
+  return joiners.flatMap(({ machine, request }) => {
+    const start = findLastStart(run, machine)
+    return start && leadsToCycle(request, []) ? toVictim(start) : []
+  })
 }
 
 /**
@@ -235,25 +194,29 @@ function findDeadlockedJoiners(run: RunView): readonly string[] {
  *
  * Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of two.
  */
-function findRemovedButNeeded(run: RunView): readonly string[] {
+function findRemovedButNeeded(run: RunView): readonly Victim[] {
   const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const removals = recordsOf(run, 'member.removed')
-  return removals.flatMap(({ machine, seq, event: { peerId, peerMachine } }) => {
+  return removals.flatMap((removal) => {
+    const { machine, seq, t } = removal
+    const { peerId, peerMachine } = removal.event
     const index = recordsOf(run, 'membership.applied', machine).find(between(seq))?.event.index ?? 0
     const exit = findEnd(run, { machine: peerMachine, seq })
     if (exit === undefined) return []
     const restarted = members.find((member) => member.machine === peerMachine)?.view
     const isUnaware = ({ machine: survivor, view }: (typeof members)[number]): boolean => {
       const own = removals.find((one) => one.machine === survivor && one.event.peerId === peerId)
-      const hasFault =
-        own === undefined ? listFaults(run).some(between(0, exit.seq)) : wasKilled(run, own)
+      const hosts = [survivor, machine, peerMachine]
+      const fault = own ? findKill(run, own) : findDisturbance(run, hosts, t, exit.t)
       const getsNoVote =
         restarted === undefined ||
         (restarted.appliedIndex >= index && restarted.lastIndex > view.lastIndex)
-      return hasFault && view.commitIndex < index && getsNoVote
+      return fault !== undefined && view.commitIndex < index && getsNoVote
     }
     return members.some(isUnaware)
-      ? [peerMachine, ...findBlockedJoiners(run, peerId, exit.seq)]
+      ? [peerMachine, ...findBlockedJoiners(run, peerId, exit.seq)].map((one) =>
+          toVictim(removal, one),
+        )
       : []
   })
 }
@@ -271,12 +234,15 @@ function findBlockedJoiners(run: RunView, removedId: string, exitSeq: number): r
   )
 }
 
-/** The peer may have been removed since it was asked. */
-function hasSilentPeer(run: RunView, machine: string): boolean {
-  const { activeFaults, membership } = run.world
-  const { members, removed } = membership.current
-  const peers = [...members, ...Object.keys(removed)]
-  return activeFaults.some(({ action }) => peers.some((peer) => disturbs(action, machine, peer)))
+/** Returns the machine as a victim if a fault still silences one of the peers that it has asked. */
+function findSilentPeer(
+  run: RunView,
+  machine: string,
+  peers: readonly string[],
+): readonly Victim[] {
+  return run.world.activeFaults
+    .filter(({ action }) => peers.some((peer) => disturbs(action, machine, peer)))
+    .map(({ since, action }) => ({ machine, cause: { at: since, text: formatAction(action) } }))
 }
 
 /**
@@ -285,10 +251,13 @@ function hasSilentPeer(run: RunView, machine: string): boolean {
  *
  * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster; measured.
  */
-function findJoinersWithSilentPeer(run: RunView): readonly string[] {
-  return run
-    .members()
-    .flatMap(({ machine, view }) => (view.joinWait && hasSilentPeer(run, machine) ? machine : []))
+function findJoinersWithSilentPeer(run: RunView): readonly Victim[] {
+  const { exchanges, hosts } = run.world.network
+  return run.members().flatMap(({ machine, view: { joinWait } }) => {
+    const exchange = joinWait && exchanges.get(joinWait.request)
+    const peer = exchange && hosts[exchange.connection.serverHost]
+    return peer ? findSilentPeer(run, machine, [peer.name]) : []
+  })
 }
 
 /**
@@ -297,12 +266,12 @@ function findJoinersWithSilentPeer(run: RunView): readonly string[] {
  *
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
  */
-function findMembersStuckInShutdown(run: RunView): readonly string[] {
-  return run
-    .members()
-    .flatMap(({ machine, view }) =>
-      view.shutdown === 'awaits-version' && hasSilentPeer(run, machine) ? machine : [],
-    )
+function findMembersStuckInShutdown(run: RunView): readonly Victim[] {
+  const { members, removed } = run.world.membership.current
+  // The peer may have been removed since it was asked.
+  const peers = [...members, ...Object.keys(removed)]
+  const waiting = run.members().filter(({ view }) => view.shutdown === 'awaits-version')
+  return waiting.flatMap(({ machine }) => findSilentPeer(run, machine, peers))
 }
 
 /**
@@ -311,7 +280,7 @@ function findMembersStuckInShutdown(run: RunView): readonly string[] {
  *
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
-function findMembersInRemovedTerm(run: RunView): readonly string[] {
+function findMembersInRemovedTerm(run: RunView): readonly Victim[] {
   const adoptions = recordsOf(run, 'raft.term-started').filter(
     ({ event }) => event.term === REMOVED_TERM,
   )
@@ -330,27 +299,29 @@ function findMembersInRemovedTerm(run: RunView): readonly string[] {
     return !joins.some(between(start.seq, candidacy?.seq))
   })
   const wasRemoved = recordsOf(run, 'member.removed').filter(isEarlier).some(isCandidate)
-  return hasUnawarePeer && !wasRemoved && listFaults(run).some(isEarlier)
-    ? machinesOf(adoptions)
-    : []
+  const cause = findDisturbance(run, machinesOf(recordsOf(run, 'etcd.configured')), 0, first.t)
+  if (!cause || !hasUnawarePeer || wasRemoved) return []
+  return machinesOf(adoptions).map((machine) => ({ machine, cause }))
 }
 
 /**
- * A process registers for discovery, and later learns that its member has been removed. It hangs even
- * if a later entry adds the member again.
+ * A process registers for discovery, and later applies the removal of its member, or learns of that from
+ * a vote reply. It hangs even if a later entry adds the member again.
  *
  * Source: etcd v0.4.9, server/peer_server.go, asyncRemove and Stop; recording active-size-changes.
  */
-function findMembersHungAfterRemoval(run: RunView): readonly string[] {
-  const removals = recordsOf(run, 'member.removed')
+function findMembersHungAfterRemoval(run: RunView): readonly Victim[] {
   return run.members().flatMap(({ machine, view }) => {
-    // A member reports only the removal of its peers, and a leader may be alone in applying its own.
-    const wasRemoved =
-      !view.members.some(({ name }) => name === view.name) ||
-      removals.some(({ event }) => event.peerMachine === machine)
-    if (view.role !== 'stopped' || !wasRemoved) return []
-    const start = recordsOf(run, 'etcd.configured', machine).at(-1)?.seq ?? 0
-    return recordsOf(run, 'discovery.registered', machine).some(between(start)) ? machine : []
+    const isSinceStart = between(findLastStart(run, machine)?.seq ?? 0)
+    const hasRegistered = recordsOf(run, 'discovery.registered', machine).some(isSinceStart)
+    if (view.role !== 'stopped' || !hasRegistered) return []
+    const removals = recordsOf(run, 'store.changed').filter(
+      ({ event }) => event.operation === 'delete' && event.key === memberKey(view.name),
+    )
+    const own = removals.findLast((one) => one.machine === machine && isSinceStart(one))
+    const hasGoneOn = recordsOf(run, 'raft.applied', machine).some(({ t }) => t > (own?.t ?? 0))
+    const cause = view.term === REMOVED_TERM ? removals.at(-1) : !hasGoneOn && own
+    return cause ? toVictim(cause, machine) : []
   })
 }
 
@@ -360,18 +331,17 @@ function findMembersHungAfterRemoval(run: RunView): readonly string[] {
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do.
  */
-function findUsersOfSpentToken(run: RunView): readonly string[] {
+function findUsersOfSpentToken(run: RunView): readonly Victim[] {
   const users = machinesOf(recordsOf(run, 'discovery.registered'))
   const leaders = machinesOf(recordsOf(run, 'raft.became-leader'))
   const [found] = recordsOf(run, 'discovery.state-found')
   if (found === undefined || users.some((machine) => leaders.includes(machine))) return []
   const [created] = recordsOf(run, 'discovery.state-created')
-  const hasLostResponse = (machine: string) =>
-    listLostRequests(run, machine).some(
-      ({ seq, event }) => seq < found.seq && event.path.includes('/_state'),
-    )
-  const isInterrupted = created ? wasKilled(run, created) : users.some(hasLostResponse)
-  return isInterrupted ? users : []
+  const lost = users.flatMap((machine) => listLostRequests(run, machine))
+  const cause = created
+    ? findKill(run, created)
+    : lost.find(({ seq, event }) => seq < found.seq && event.path.includes('/_state'))
+  return cause ? users.map((machine) => toVictim(cause, machine)) : []
 }
 
 /**
@@ -380,36 +350,33 @@ function findUsersOfSpentToken(run: RunView): readonly string[] {
  *
  * Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
  */
-function findMembersThatNeverJoined(run: RunView): readonly string[] {
+function findMembersThatNeverJoined(run: RunView): readonly Victim[] {
   const additions = recordsOf(run, 'member.added')
-  return [...new Set(additions.map(({ event }) => event.peerMachine))].filter((machine) => {
+  return [...new Set(additions.map(({ event }) => event.peerMachine))].flatMap((machine) => {
     const addedSeq = additions.find(({ event }) => event.peerMachine === machine)?.seq ?? 0
-    const start = recordsOf(run, 'etcd.configured', machine).at(-1)
+    const start = findLastStart(run, machine)
     const joins = [
       ...recordsOf(run, 'cluster.created', machine),
       ...recordsOf(run, 'cluster.join-accepted', machine),
     ]
-    if (start?.event.storedMemberId !== '' || joins.some(between(start.seq))) return false
+    if (start?.event.storedMemberId !== '' || joins.some(between(start.seq))) return []
     const lastJoin = joins.toSorted((a, b) => a.seq - b.seq).at(-1)
-    if (lastJoin !== undefined) {
-      const hasApplied = recordsOf(run, 'raft.applied', machine).some(between(lastJoin.seq))
-      return !hasApplied && wasKilled(run, lastJoin)
-    }
-    return listLostRequests(run, machine).some(
-      ({ seq, event }) => seq < addedSeq && event.path.endsWith('/join'),
-    )
+    if (lastJoin && recordsOf(run, 'raft.applied', machine).some(between(lastJoin.seq))) return []
+    const lost = listLostRequests(run, machine).filter(({ event }) => event.path.endsWith('/join'))
+    const cause = lastJoin ? findKill(run, lastJoin) : lost.findLast(between(0, addedSeq))
+    return cause ? toVictim(cause) : []
   })
 }
 
 /**
- * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
- * it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
+ * A member accepts the offer of a snapshot, and stays in the snapshotting state until it sees a higher
+ * term. A fault then makes it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
  * if the leader compacts its log before a heartbeat has carried the next entries. In that state it
  * never campaigns, so it cannot replace a leader that is lost or cut off.
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
-function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
+function findMembersStuckAfterSnapshot(run: RunView): readonly Victim[] {
   const leader = recordsOf(run, 'raft.became-leader').findLast(
     ({ machine }) => !isDiscoveryHost(machine),
   )?.machine
@@ -418,15 +385,23 @@ function findMembersStuckAfterSnapshot(run: RunView): readonly string[] {
     ({ machine, view }) => view.role === 'leader' && !listCutOff(run).includes(machine),
   )
   return run.members().flatMap(({ machine, view }) => {
-    if (view.role === 'snapshotting' && isLeaderLost) return [machine]
     const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
+    if (view.role !== 'snapshotting' || accepted === undefined) return []
+    if (recordsOf(run, 'raft.term-started', machine).some(between(accepted.seq))) return []
+    const sent = recordsOf(run, 'raft.snapshot-sent').find(
+      ({ seq, event }) => seq > accepted.seq && event.peerMachine === machine,
+    )
+    if (sent && isLeaderLost) return toVictim(sent, machine)
     const needed = snapshots.find(({ event }) => event.index > view.lastIndex)
-    if (accepted === undefined || needed === undefined || view.role !== 'snapshotting') return []
-    // The member was already behind when the leader took that snapshot, so later faults do not count.
-    const hasCause =
-      hasFaultDuring(run, accepted.t, Math.max(accepted.t, needed.t)) ||
-      wasCompactedBeforeHeartbeat(run, leader, view.lastIndex + 1, accepted.t)
-    return hasCause ? [machine] : []
+    if (needed === undefined) return []
+    // Only a fault counts that came after the member's last entry, and before the leader's snapshot.
+    const since = Math.max(accepted.t, recordsOf(run, 'raft.appended', machine).at(-1)?.t ?? 0)
+    const until = Math.max(since, needed.t) + SLACK_US
+    const isOvertaken = wasCompactedBeforeHeartbeat(run, leader, view.lastIndex + 1, accepted.t)
+    const cause = isOvertaken
+      ? toCause(needed)
+      : findDisturbance(run, [machine, needed.machine], since, until)
+    return cause ? { machine, cause } : []
   })
 }
 
@@ -458,7 +433,7 @@ function wasCompactedBeforeHeartbeat(
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest. Not compared with a run of
  * real etcd.
  */
-function findMembersWithBlockingLog(run: RunView): readonly string[] {
+function findMembersWithBlockingLog(run: RunView): readonly Victim[] {
   // A standby or a member that has stopped still has its log, but does not vote.
   const { following, notFollowing } = clusterStatus(listActiveMembers(run))
   const cutOff = listCutOff(run)
@@ -472,8 +447,13 @@ function findMembersWithBlockingLog(run: RunView): readonly string[] {
     return own.lastIndex > 0 && formMajority(votes, raftVoters(own, membership))
   }
   const [newest] = views.toSorted((a, b) => compareLogs(b, a))
-  if (newest === undefined || members.some(canWin)) return []
-  return members.flatMap(({ machine, view }) => (acceptsLog(view, newest) ? [] : machine))
+  const election = recordsOf(run, 'raft.became-leader').findLast(
+    ({ event }) => event.clusterId === newest?.clusterId && event.term === newest.lastTerm,
+  )
+  if (!newest || !election || members.some(canWin)) return []
+  return members.flatMap((one) =>
+    acceptsLog(one.view, newest) ? [] : toVictim(election, one.machine),
+  )
 }
 
 const lastTermOf = ({ lastTerm = 0 }: MemberView): number => lastTerm
@@ -496,8 +476,9 @@ export const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode.
  */
-function findUndoneForcedStarts(run: RunView): readonly string[] {
-  return listForcedStarts(run).flatMap(({ machine, seq }) => {
+function findUndoneForcedStarts(run: RunView): readonly Victim[] {
+  return listForcedStarts(run).flatMap((start) => {
+    const { machine, seq } = start
     const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
       recordsOf(run, kind, machine).some(between(seq))
     const view = run.members().find((member) => member.machine === machine)?.view
@@ -508,7 +489,7 @@ function findUndoneForcedStarts(run: RunView): readonly string[] {
       hasHappenedSince('etcd.configured') &&
       !hasHappenedSince('raft.became-leader')
     // Without the bug, the absence of the old voters would not matter.
-    return isUndone ? voters.listMachines() : []
+    return isUndone ? voters.listMachines().map((voter) => toVictim(start, voter)) : []
   })
 }
 
@@ -519,16 +500,13 @@ function findUndoneForcedStarts(run: RunView): readonly string[] {
  * Source: etcd v0.4.9, server/standby_server.go, SyncCluster and monitorCluster. Not compared with a
  * run of real etcd.
  */
-function findStandbysWithoutCluster(run: RunView): readonly string[] {
+function findStandbysWithoutCluster(run: RunView): readonly Victim[] {
   return run.members().flatMap(({ machine, view }) => {
     const [start] = recordsOf(run, 'standby.started', machine).filter(
       ({ event }) => event.leaderUrl === '',
     )
     if (start === undefined || view.standby?.peerUrls.length !== 0) return []
-    return recordsOf(run, 'http.failed', machine).some(
-      ({ t }) => t <= start.t && t >= start.t - FAULT_SLACK_US,
-    )
-      ? machine
-      : []
+    const failure = recordsOf(run, 'http.failed', machine).findLast(({ t }) => t <= start.t)
+    return failure && failure.t >= start.t - SLACK_US ? toVictim(failure) : []
   })
 }

@@ -1,60 +1,61 @@
-// The known upstream bugs that violate an invariant, or make etcd panic or exit.
+// The known upstream bugs that violate an invariant, or make etcd panic or exit. Each `find`
+// function returns the event that has set off its bug, if the failure follows from it.
 
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
-import { between, type KnownBugRule } from './rule.ts'
+import { between, hasForked, isEtcd04, type KnownBugRule, toVictim, type Victim } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'txn-read-splits-members',
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).appliesTxnReadsEverywhere,
-    explains: (run, failure) => isSplitBy('kv.reads-skipped', run, failure),
+    explain: (run, failure) => findSplitBy('kv.reads-skipped', run, failure),
   },
   {
     name: 'forced-start-splits-members',
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).forcesFromConsistentIndex,
-    explains: (run, failure) => isSplitBy('kv.writes-unlogged', run, failure),
+    explain: (run, failure) => findSplitBy('kv.writes-unlogged', run, failure),
   },
   {
     name: 'proxy-cannot-restart',
     affects: (version) => capabilitiesOf(version).hasProxy,
-    explains: isRestartOfFallbackProxy,
+    explain: findFallbackToProxy,
   },
   {
     name: 'forced-cluster-keeps-learner',
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).forcesOutLearners,
-    explains: isLearnerLeftByForce,
+    explain: findLearnerBeforeForce,
   },
   {
     name: 'snapshot-from-deposed-leader',
-    affects: (version) => version === '0.4',
-    explains: (run, failure) =>
-      isDamageBy(run, failure, listSnapshotInstalls(run), listOutdatedSnapshots(run)),
+    affects: isEtcd04,
+    explain: (run, failure) =>
+      findCauseOfDamage(run, failure, listSnapshotInstalls(run), listOutdatedSnapshots(run)),
     findVictims: findMembersDamagedBySnapshot,
   },
   {
     name: 'vote-lost-by-restart',
-    affects: (version) => version === '0.4',
-    explains: (run, failure) => isDamageBy(run, failure, listRestarts(run)),
+    affects: isEtcd04,
+    explain: (run, failure) => findCauseOfDamage(run, failure, listRestarts(run)),
     findVictims: (run) => findForkedMembers(run, listRestarts(run)),
   },
   {
     name: 'snapshot-installed-again',
-    affects: (version) => version === '0.4',
-    explains: isRollbackAfterRejoin,
+    affects: isEtcd04,
+    explain: findSnapshotAfterRejoin,
     findVictims: findMembersPanickingAfterRejoin,
   },
   {
     name: 'snapshot-drops-pending-write',
-    affects: (version) => version === '0.4',
-    explains: (run, failure) =>
-      isWriteDroppedBySnapshot(run, failure) || isSyncDroppedBySnapshot(run, failure),
+    affects: isEtcd04,
+    explain: (run, failure) =>
+      findSnapshotOverWrite(run, failure) ?? findSnapshotOverSync(run, failure),
   },
 ]
 
@@ -64,11 +65,11 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
  * Source: etcd v0.4.9, goraft, log.go, compact, which unlike truncate notifies no waiting request.
  * Not compared with a run of real etcd.
  */
-function isWriteDroppedBySnapshot(run: RunView, { name, data }: FailureFacts): boolean {
+function findSnapshotOverWrite(run: RunView, { name, data }: FailureFacts) {
   const [machine] = data?.machines ?? []
-  if (name !== 'calls-answered' || machine === undefined) return false
+  if (name !== 'calls-answered' || machine === undefined) return undefined
   const terms = recordsOf(run, 'raft.became-leader', machine).map(({ event }) => event.term)
-  return recordsOf(run, 'raft.snapshot-awaited', machine).some(({ seq }) => {
+  return recordsOf(run, 'raft.snapshot-awaited', machine).find(({ seq }) => {
     const entry = recordsOf(run, 'raft.appended', machine).findLast(between(0, seq))
     if (entry === undefined || !terms.includes(entry.event.term)) return false
     const isSince = between(entry.seq, seq)
@@ -84,15 +85,15 @@ function isWriteDroppedBySnapshot(run: RunView, { name, data }: FailureFacts): b
  * The same happens to a SYNC entry, which the trace omits: a leader steps down, and accepts a snapshot
  * before it has applied or truncated anything. That process never proposes another SYNC.
  */
-function isSyncDroppedBySnapshot(run: RunView, { name, data, at }: FailureFacts): boolean {
+function findSnapshotOverSync(run: RunView, { name, data, at }: FailureFacts) {
   const [machine] = data?.machines ?? []
-  if (name !== 'ttl-expires' || machine === undefined) return false
+  if (name !== 'ttl-expires' || machine === undefined) return undefined
   const start = recordsOf(run, 'etcd.configured', machine).findLast(({ t }) => t <= at)
   const progress = [
     ...recordsOf(run, 'raft.applied', machine),
     ...recordsOf(run, 'raft.truncated', machine),
   ]
-  return recordsOf(run, 'raft.became-follower', machine).some(({ seq, event }) => {
+  return recordsOf(run, 'raft.became-follower', machine).find(({ seq, event }) => {
     if (event.previousRole !== 'leader' || seq < (start?.seq ?? 0)) return false
     const snapshot = recordsOf(run, 'raft.snapshot-awaited', machine).find(between(seq))
     return snapshot !== undefined && !progress.some(between(seq, snapshot.seq))
@@ -104,15 +105,14 @@ function isSyncDroppedBySnapshot(run: RunView, { name, data, at }: FailureFacts)
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2 and identifyDataDirOrDie; measured.
  */
-function isRestartOfFallbackProxy(run: RunView, { at, signature = '' }: FailureFacts): boolean {
+function findFallbackToProxy(run: RunView, { at, signature = '' }: FailureFacts) {
   const exit = recordsOf(run, 'etcd.failed').find(
     ({ t, event }) => t === at && /both member and proxy directories/i.test(event.error),
   )
-  if (exit === undefined || !/^(system|expectation) exit/.test(signature)) return false
-  const fallback = recordsOf(run, 'discovery.failed', exit.machine).find(
-    ({ event }) => event.reason === 'cluster-full',
+  if (exit === undefined || !/^(system|expectation) exit/.test(signature)) return undefined
+  return recordsOf(run, 'discovery.failed', exit.machine).find(
+    ({ seq, event }) => event.reason === 'cluster-full' && seq < exit.seq,
   )
-  return fallback !== undefined && fallback.seq < exit.seq
 }
 
 /**
@@ -121,15 +121,15 @@ function isRestartOfFallbackProxy(run: RunView, { at, signature = '' }: FailureF
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, getIDs; measured.
  */
-function isLearnerLeftByForce(run: RunView, { expectation, at }: FailureFacts): boolean {
+function findLearnerBeforeForce(run: RunView, { expectation, at }: FailureFacts) {
   const forced = listForcedStarts(run).findLast(({ t }) => t <= at)
   if (forced === undefined || !expectation?.assertions.every(({ kind }) => kind === 'members'))
-    return false
+    return undefined
   const snapshot = recordsOf(run, 'raft.snapshot-taken', forced.machine).findLast(
     between(0, forced.seq),
   )
   const ended = [...recordsOf(run, 'member.removed'), ...recordsOf(run, 'member.promoted')]
-  return recordsOf(run, 'member.learner-added', forced.machine).some(
+  return recordsOf(run, 'member.learner-added', forced.machine).find(
     ({ seq, event }) =>
       seq < (snapshot?.seq ?? 0) && !ended.some((other) => other.event.peerId === event.peerId),
   )
@@ -142,20 +142,18 @@ const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-
  * The stores first differ at the entry that an event of this kind names. Later comparisons between
  * the members then fail too.
  */
-function isSplitBy(
+function findSplitBy(
   kind: 'kv.reads-skipped' | 'kv.writes-unlogged',
   run: RunView,
   { name, data, at }: FailureFacts,
-): boolean {
+) {
   const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
   // `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
   const isComparison =
     COMPARING_INVARIANTS.includes(name) &&
     (name !== 'kv-matches-model' || data?.revision !== undefined)
-  return (
-    isComparison &&
-    recordsOf(run, kind).some(({ t, event }) => t <= at && event.index === split?.data?.index)
-  )
+  if (!isComparison) return undefined
+  return recordsOf(run, kind).find(({ t, event }) => t <= at && event.index === split?.data?.index)
 }
 
 /**
@@ -184,25 +182,26 @@ function listOutdatedSnapshots(run: RunView): readonly RecordOf<'raft.snapshot-s
  * A moment at which a member of etcd 0.4 goes back to the term of its last entry. It forgets both
  * promises of the later terms: to follow no earlier leader, and to vote once.
  */
-interface TermLoss extends Pick<TraceRecord, 'machine' | 'seq' | 't'> {
+interface TermLoss extends TraceRecord {
+  readonly loser: string | null
   /** An index that was committed by then. */
   readonly index: number
 }
 
 /** Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run of real etcd. */
 const listSnapshotInstalls = (run: RunView): readonly TermLoss[] =>
-  recordsOf(run, 'raft.snapshot-sent').map(({ seq, t, event: { peerMachine, index } }) => ({
-    machine: peerMachine,
-    seq,
-    t,
-    index,
+  recordsOf(run, 'raft.snapshot-sent').map((sent) => ({
+    ...sent,
+    loser: sent.event.peerMachine,
+    index: sent.event.index,
   }))
 
 /** Source: etcd v0.4.9, goraft, server.go, Init. Not compared with a run of real etcd. */
 const listRestarts = (run: RunView): readonly TermLoss[] =>
-  recordsOf(run, 'etcd.configured').flatMap(({ machine, seq, t, event }) => {
-    const applied = recordsOf(run, 'raft.applied', machine).findLast(between(0, seq))
-    return event.storedMemberId === '' ? [] : { machine, seq, t, index: applied?.event.index ?? 0 }
+  recordsOf(run, 'etcd.configured').flatMap((start) => {
+    const applied = recordsOf(run, 'raft.applied', start.machine).findLast(between(0, start.seq))
+    const index = applied?.event.index ?? 0
+    return start.event.storedMemberId === '' ? [] : { ...start, loser: start.machine, index }
   })
 
 /** Two leaders can have committed different entries from `index` on. */
@@ -218,7 +217,7 @@ const listLogForks = (run: RunView, losses: readonly TermLoss[]): readonly LogFo
 
 /** The member has helped to elect one leader of a term before the loss, and another one after it. */
 function listSecondLeaders(run: RunView, cause: TermLoss): readonly LogFork[] {
-  const { machine: voter, seq, index } = cause
+  const { loser: voter, seq, index } = cause
   const elections = recordsOf(run, 'raft.became-leader')
   const votes = [
     ...recordsOf(run, 'raft.voted', voter).map((one) => ({ ...one, to: one.event.peerMachine })),
@@ -240,8 +239,8 @@ function listSecondLeaders(run: RunView, cause: TermLoss): readonly LogFork[] {
  * nothing but SYNC entries is not recognized, since the trace omits those.
  */
 function listDeposedCommits(run: RunView, cause: TermLoss): readonly LogFork[] {
-  const { seq } = cause
-  const lostTerm = findTerm(run, cause.machine, seq)
+  const { loser, seq } = cause
+  const lostTerm = findTerm(run, loser, seq)
   const deposed = recordsOf(run, 'raft.became-leader').filter(
     (election) => election.seq < seq && election.event.term < lostTerm,
   )
@@ -251,9 +250,11 @@ function listDeposedCommits(run: RunView, cause: TermLoss): readonly LogFork[] {
     )?.event.index
     if (index === undefined) return []
     const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
-    const isCommittedInOldTerm =
-      commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === term
-    return isCommittedInOldTerm ? [{ index, term, cause }] : []
+    if (commit === undefined || findTerm(run, machine, commit.seq) !== term) return []
+    const isAcknowledged = recordsOf(run, 'raft.appended', loser)
+      .filter(between(seq, commit.seq))
+      .some(({ event }) => event.term === term && event.index >= commit.event.index)
+    return isAcknowledged ? [{ index, term, cause }] : []
   })
 }
 
@@ -268,28 +269,26 @@ function findTerm(run: RunView, machine: string | null, seq: number): number {
 }
 
 /** Returns the members that have stayed on an outdated snapshot, or on a branch of the log. */
-function findMembersDamagedBySnapshot(run: RunView): readonly string[] {
-  const rolledBack = listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
-    recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
-  )
+function findMembersDamagedBySnapshot(run: RunView): readonly Victim[] {
+  const rolledBack = listOutdatedSnapshots(run).flatMap((sent) => {
+    const returns = recordsOf(run, 'raft.became-follower', sent.event.peerMachine)
+    return returns.some(between(sent.seq)) ? [] : toVictim(sent, sent.event.peerMachine)
+  })
   return [...rolledBack, ...findForkedMembers(run, listSnapshotInstalls(run))]
 }
 
 /** A member on another branch of the log rejects the leader's entries, since its own are committed. */
-function findForkedMembers(run: RunView, losses: readonly TermLoss[]): readonly string[] {
+function findForkedMembers(run: RunView, losses: readonly TermLoss[]): readonly Victim[] {
   const forks = listLogForks(run, losses)
   return run.members().flatMap(({ machine }) => {
     const last = recordsOf(run, 'raft.applied', machine).at(-1)?.event
-    const isForked = forks.some(({ index, term }) => last?.term === term && last.index >= index)
-    return isForked ? machine : []
+    const fork = forks.find(({ index, term }) => last?.term === term && last.index >= index)
+    return fork ? toVictim(fork.cause, machine) : []
   })
 }
 
 /** The invariants that a member violates when its log and store go back to an earlier index. */
 const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v2-watch-reliable']
-
-/** The invariants that compare the members at one log index. */
-const FORK_INVARIANTS = ['committed-entries-durable', 'state-machine-safety']
 
 /** The invariants that rest on one leader per term. */
 const ONE_LEADER_INVARIANTS = ['election-safety', 'log-matching']
@@ -301,54 +300,51 @@ const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
 const SAME_TERM_PANIC = /leader\.elected\.at\.same\.term\.(\d+)/
 
 /**
- * Returns true if a lost term or an outdated snapshot caused the failure. Such a snapshot makes its
+ * Returns the lost term or the outdated snapshot that caused the failure. Such a snapshot makes its
  * receiver panic or roll back. After a fork of the log, the members differ from that index on,
  * clients see both branches, and a leader panics if the other branch is longer than its own.
  */
-function isDamageBy(
+function findCauseOfDamage(
   run: RunView,
   failure: FailureFacts,
   losses: readonly TermLoss[],
   outdated: readonly RecordOf<'raft.snapshot-sent'>[] = [],
-): boolean {
+) {
   const { kind, name, data, at, expectation, signature } = failure
   const forks = listLogForks(run, losses)
-  const hasReceived = (machine: string | null, by: number): boolean =>
-    outdated.some(({ t, event }) => event.peerMachine === machine && t <= by)
-  const isForkedAt = (index: number, by: number): boolean =>
-    forks.some((fork) => fork.index <= index && fork.cause.t <= by)
-  const hasTwoLeaders = (term: number): boolean =>
-    losses.flatMap((loss) => listSecondLeaders(run, loss)).some((fork) => fork.term === term)
+  const findReceived = (machines: readonly (string | null)[], by: number) =>
+    outdated.find(({ t, event }) => machines.includes(event.peerMachine) && t <= by)
+  const findFork = (index: number, by: number) =>
+    forks.find((fork) => fork.index <= index && fork.cause.t <= by)?.cause
+  const findSecondVote = (term: number) =>
+    losses.flatMap((loss) => listSecondLeaders(run, loss)).find((fork) => fork.term === term)?.cause
   if (kind === 'invariant') {
     const { machines = [], index = 0, term = 0 } = data ?? {}
-    return (
-      (ONE_LEADER_INVARIANTS.includes(name) && hasTwoLeaders(term)) ||
-      (ROLLBACK_INVARIANTS.includes(name) && machines.some((one) => hasReceived(one, at))) ||
-      (FORK_INVARIANTS.includes(name) && isForkedAt(index, at))
-    )
+    if (ONE_LEADER_INVARIANTS.includes(name)) return findSecondVote(term)
+    const rollback = ROLLBACK_INVARIANTS.includes(name) ? findReceived(machines, at) : undefined
+    const comparesLogs = name === 'committed-entries-durable' || name === 'state-machine-safety'
+    return rollback ?? (comparesLogs && hasForked(run, index) ? findFork(index, at) : undefined)
   }
   if (expectation?.assertions.every((one) => one.kind === 'linearizable')) {
     const response = recordsOf(run, 'client.responded').find(
       ({ event }) => event.id === data?.requests?.[0],
     )
-    return response !== undefined && forks.some(({ cause }) => cause.seq < response.seq)
+    return response && forks.find(({ cause }) => cause.seq < response.seq)?.cause
   }
   const forbidsPanic = expectation?.assertions.every(
     (one) =>
       (one.kind === 'exit' && one.code === 2) ||
       (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
   )
-  if (forbidsPanic !== true && signature !== 'system exit 2') return false
+  if (forbidsPanic !== true && signature !== 'system exit 2') return undefined
   const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
-  return (
-    panics.length > 0 &&
-    panics.every(({ machine, t, event: { error } }) =>
-      error.includes('slice bounds')
-        ? hasReceived(machine, t)
-        : isForkedAt(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t) ||
-          hasTwoLeaders(Number(SAME_TERM_PANIC.exec(error)?.[1])),
-    )
+  const causes = panics.map(({ machine, t, event: { error } }) =>
+    error.includes('slice bounds')
+      ? findReceived([machine], t)
+      : (findFork(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t) ??
+        findSecondVote(Number(SAME_TERM_PANIC.exec(error)?.[1]))),
   )
+  return causes.every(Boolean) ? causes[0] : undefined
 }
 
 /**
@@ -358,17 +354,17 @@ function isDamageBy(
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
  */
-function isRollbackAfterRejoin(
+function findSnapshotAfterRejoin(
   run: RunView,
   failure: Pick<FailureFacts, 'name' | 'data' | 'at' | 'expectation'>,
-): boolean {
+) {
   const { name, data, at, expectation } = failure
   const snapshots = recordsOf(run, 'raft.snapshot-sent')
   const readsStore =
     expectation?.assertions.every(({ kind }) =>
       ['store', 'members', 'linearizable'].includes(kind),
     ) ?? [...ROLLBACK_INVARIANTS, 'state-machine-safety'].includes(name)
-  return snapshots.some(({ t, seq, event: { peerMachine, index } }) => {
+  return snapshots.find(({ t, seq, event: { peerMachine, index } }) => {
     const isReceiver = ({ event }: RecordOf<'raft.snapshot-sent' | 'member.removed'>) =>
       event.peerMachine === peerMachine
     const held = [
@@ -386,10 +382,11 @@ function isRollbackAfterRejoin(
 }
 
 /** Returns the machines whose etcd has last ended with that panic, which each restart repeats. */
-function findMembersPanickingAfterRejoin(run: RunView): readonly string[] {
+function findMembersPanickingAfterRejoin(run: RunView): readonly Victim[] {
   return run.machines().flatMap(({ name }) => {
     const panic = recordsOf(run, 'etcd.failed', name).at(-1)
     if (panic === undefined || run.members().some(({ machine }) => machine === name)) return []
-    return isRollbackAfterRejoin(run, { name: 'exit', at: panic.t }) ? name : []
+    const snapshot = findSnapshotAfterRejoin(run, { name: 'exit', at: panic.t })
+    return snapshot ? toVictim(snapshot, name) : []
   })
 }

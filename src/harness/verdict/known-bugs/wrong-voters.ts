@@ -1,30 +1,24 @@
 // The consequences of the two known upstream bugs that leave a member's Raft with the wrong voters. An
 // invariant reports each bug when it happens. These rules attribute a later split brain to it.
 
-import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
+import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
+import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
-import { type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
-import { between, type KnownBugRule } from './rule.ts'
+import { listActiveMembers, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
+import { between, hasForked, type KnownBugRule, toVictim } from './rule.ts'
 
 /** The invariants that two leaders with disjoint majorities violate. */
 const SPLIT_INVARIANTS = [
   'election-safety',
   'log-matching',
   'committed-entries-durable',
-  'state-machine-safety',
-  'membership-agrees',
   'revisions-increase',
 ]
 
-/** The invariants that compare members, and can fail once their logs have forked. */
-const FORK_INVARIANTS = [
-  ...SPLIT_INVARIANTS,
-  'raft-quorum',
-  'raft-promises-kept',
-  'kv-matches-model',
-]
+/** The invariants that compare what two members have applied. */
+const STATE_INVARIANTS = ['state-machine-safety', 'membership-agrees']
 
 /** Returns true if a machine that a bug has hit at one event still has the wrong voters at a later one. */
 type IsStillWrong = (run: RunView, machine: string, hitSeq: number, seq: number) => boolean
@@ -49,41 +43,37 @@ function createRule(name: KnownBugName, isStillWrong: IsStillWrong): KnownBugRul
   return {
     name,
     affects: hasV3Api,
-    explains(run, failure) {
-      const split = findSplit(run, name, isStillWrong)
-      return split !== undefined && failure.at >= split.at && followsFromSplit(run, failure)
-    },
+    explain: (run, failure) =>
+      followsFromSplit(run, failure) ? findSplit(run, name, isStillWrong, failure.at) : undefined,
     // Raft cannot reconcile members that have committed different entries.
-    findVictims: (run) =>
-      hasForked(run) && findSplit(run, name, isStillWrong)
-        ? run.machines().map((machine) => machine.name)
-        : [],
+    findVictims(run) {
+      const election = hasForked(run) && findSplit(run, name, isStillWrong, run.now)
+      if (!election) return []
+      const { leader } = clusterStatus(listActiveMembers(run))
+      const forked = run.machines().filter((one) => areForked(run, one.name, leader?.machine))
+      return forked.map((one) => toVictim(election, one.name))
+    },
   }
 }
 
 /**
- * Returns the first violation that shows two leaders at work, if a member with the wrong voters was one
- * of them: it has won an election with those voters, or has gone on leading while another member won one.
+ * Returns the election that has led to two leaders at work by some time, if a member with the wrong voters
+ * was one of them: it has won with those voters, or has gone on leading while another member won.
  */
-function findSplit(
-  run: RunView,
-  name: KnownBugName,
-  isStillWrong: IsStillWrong,
-): Violation | undefined {
+function findSplit(run: RunView, name: KnownBugName, isStillWrong: IsStillWrong, by: SimTime) {
   const split = run.violations().find(({ invariant }) => SPLIT_INVARIANTS.includes(invariant))
-  if (split === undefined) return undefined
+  if (split === undefined || split.at > by) return undefined
+  const hits = run.checks.exemptions.filter(({ knownBug }) => knownBug?.name === name)
   const elections = recordsOf(run, 'raft.became-leader').filter(({ t }) => t <= split.at)
-  const isInvolved = ({ knownBug, data, seq: hitSeq }: Violation) =>
-    knownBug === name &&
-    data?.machines?.some((machine) =>
-      elections.some(
-        (election) =>
-          election.seq > hitSeq &&
-          leadsAt(run, machine, election) &&
-          isStillWrong(run, machine, hitSeq, election.seq),
+  return elections.find((election) =>
+    hits
+      .filter(between(0, election.seq))
+      .some(({ data, seq }) =>
+        data?.machines?.some(
+          (one) => leadsAt(run, one, election) && isStillWrong(run, one, seq, election.seq),
+        ),
       ),
-    )
-  return run.checks.exemptions.some(isInvolved) ? split : undefined
+  )
 }
 
 /** Returns true if a machine is a leader just after an election, which may be its own. */
@@ -93,13 +83,25 @@ function leadsAt(run: RunView, machine: string, { seq }: RecordOf<'raft.became-l
   return own !== undefined && !ends.some(between(own.seq, seq))
 }
 
-const hasForked = (run: RunView): boolean =>
-  run.violations().some(({ invariant }) => invariant === 'committed-entries-durable')
+/** Returns true if a machine has kept a log entry where a peer, or by default any member, has applied another. */
+function areForked(run: RunView, machine = '', peer?: string): boolean {
+  const appended = recordsOf(run, 'raft.appended', machine)
+  const own = new Map(
+    appended.map(({ event }) => [`${event.clusterId} ${event.index}`, event.digest]),
+  )
+  return recordsOf(run, 'raft.applied', peer).some(
+    ({ event: { clusterId, index, digest } }) =>
+      (own.get(`${clusterId} ${index}`) ?? digest) !== digest,
+  )
+}
 
-/** Returns true if two leaders explain a failure. Unless their logs have forked, they explain fewer kinds. */
-function followsFromSplit(run: RunView, { kind, name, expectation }: FailureFacts): boolean {
-  if (kind === 'invariant')
-    return (hasForked(run) ? FORK_INVARIANTS : SPLIT_INVARIANTS).includes(name)
+/** Returns true if two leaders explain a failure. They explain nothing that a member gets wrong by itself. */
+function followsFromSplit(run: RunView, { kind, name, data, expectation }: FailureFacts): boolean {
+  if (STATE_INVARIANTS.includes(name))
+    return areForked(run, data?.machines?.[0], data?.machines?.[1])
+  // `kv-matches-model` names a revision when it compares the hashes of two members.
+  if (name === 'kv-matches-model') return data?.revision !== undefined && hasForked(run)
+  if (kind === 'invariant') return SPLIT_INVARIANTS.includes(name)
   if (expectation?.assertions.every((one) => one.kind === 'linearizable')) return true
   // A follower on the other branch rejects the same append for ever, which floods the run.
   return kind === 'limit' && name === 'maxEvents' && hasForked(run)

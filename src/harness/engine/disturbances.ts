@@ -1,0 +1,83 @@
+// When the steps of a run have disturbed which hosts. The verdict and the search both read this.
+
+import type { Cause } from '../../analysis/invariants/cause.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
+import type { Fault } from '../../world/actions/action.ts'
+import { endsEtcd, isFault, isHarmful } from '../../world/actions/action-properties.ts'
+import { type Effect, isEffective } from '../../world/actions/effects.ts'
+import { listHosts } from '../../world/actions/role-aliases.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import { type RunView, recordsOf } from './run-view.ts'
+
+/** A period in which a step has disturbed some hosts. */
+export interface Disturbance extends Pick<Effect, 'action' | 'origin'> {
+  readonly cause: Cause
+  readonly from: SimTime
+  /** The end of the step's effect, and of TCP's backoff after it. */
+  readonly until: SimTime
+  /** Later than `until` if the step has ended etcd, which took longer to serve again. */
+  readonly recoveredAt: SimTime
+}
+
+/** The time for a member that has opened its ports to elect a leader, or to catch up with one. */
+const SETTLE_US = seconds(5)
+
+/** Returns the time by which a member that was down serves again. Infinite if it has not restarted. */
+export const findRecovery = (run: RunView, host: string, after: SimTime): SimTime =>
+  (recordsOf(run, 'server.listening', host).find(({ t }) => t > after)?.t ?? Infinity) + SETTLE_US
+
+/** Lists the harmful steps that had an effect. */
+export function listDisturbances(run: RunView): readonly Disturbance[] {
+  return run.world.effects.all.flatMap((effect) => {
+    const { action, origin, at: from } = effect
+    if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
+    const endsAt = isFault(action) && !endsEtcd(action) ? findEnd(run, action, from) : from
+    const until = endsAt + maxStallAfter(endsAt - from)
+    // No event says when an application serves again.
+    const isOfApp = (host: string) =>
+      (action.kind === 'kill' && !isEtcd(action.program)) || !runsEtcd(run, host)
+    const recoveries = (endsEtcd(action) ? listHosts(action) : []).map((host) =>
+      isOfApp(host)
+        ? (isFault(action) ? findEnd(run, action, from) : from) + SETTLE_US
+        : findRecovery(run, host, from),
+    )
+    const cause = { at: from, text: formatAction(action) }
+    return { action, origin, cause, from, until, recoveredAt: Math.max(until, ...recoveries) }
+  })
+}
+
+const runsEtcd = (run: RunView, host: string): boolean =>
+  run.world.membership.current.members.includes(host) ||
+  recordsOf(run, 'etcd.started', host).length > 0
+
+/** Returns a time by which a fault has ended. */
+function findEnd(run: RunView, fault: Fault, from: SimTime): SimTime {
+  if (fault.durationUs !== undefined) return from + fault.durationUs
+  const isActive = run.world.activeFaults.some(
+    ({ since, action }) => since === from && action.kind === fault.kind,
+  )
+  const last = recordsOf(run, 'action.applied').findLast(
+    ({ t, event }) => t >= from && ['heal', 'resume'].includes(event.action.kind),
+  )
+  return isActive || last === undefined ? Infinity : last.t
+}
+
+/** Allows for the messages that are in flight or being retried when a fault starts or ends. */
+export const SLACK_US = seconds(1)
+
+/** Returns the last step that can have held up one of these hosts, or its messages, between two times. */
+export const findDisturbance = (
+  run: RunView,
+  hosts: readonly (string | null)[],
+  since: SimTime,
+  to: SimTime,
+): Cause | undefined =>
+  listDisturbances(run).findLast(
+    ({ action, from, recoveredAt }) =>
+      from <= to &&
+      recoveredAt >= since - SLACK_US &&
+      action.kind !== 'clock-skew' &&
+      listHosts(action).some((host) => host === '*' || hosts.includes(host)),
+  )?.cause

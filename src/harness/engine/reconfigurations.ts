@@ -1,0 +1,64 @@
+// The steps of a run that change a cluster's members or its data directories.
+
+import { hasSucceeded } from '../../analysis/requests/outcome.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { Action } from '../../world/actions/action.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
+import { listForcedStarts, recordsOf } from './run-view.ts'
+import type { Simulation } from './simulation.ts'
+
+/** The etcdctl commands and HTTP paths that change a cluster's members or its data directories. */
+const RECONFIGURATION =
+  /^(member (add|remove|update|promote)|snapshot|downgrade)|\/(members?|admin)\b/
+
+/** Returns the text of a request that changes the members or their data, and whether it has succeeded. */
+export function readReconfiguration(simulation: Simulation, action: Action) {
+  if (action.kind !== 'etcdctl' && action.kind !== 'request') return undefined
+  const target = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
+  const outcome = RECONFIGURATION.test(target) && simulation.stepMonitor.outcomeOf(action.id)
+  if (!outcome) return undefined
+  const request =
+    action.kind === 'etcdctl'
+      ? target
+      : `${action.method} ${target.replace(/^\w+:\/\/[^/]*/, '')} ${action.body}`
+  return { request, isDone: hasSucceeded(outcome) }
+}
+
+/** Lists the requests that `readReconfiguration` accepts, up to a time. */
+export const listReconfigurations = (simulation: Simulation, at = simulation.now) =>
+  recordsOf(simulation, 'action.applied').flatMap((record) => {
+    const change = readReconfiguration(simulation, record.event.action)
+    return change && record.t <= at && !/^GET/.test(change.request) ? { ...record, ...change } : []
+  })
+
+/** Returns true if a request has a machine's name or address, or the name or ID of a member on it. */
+export function namesMachine(simulation: Simulation, request: string, machine: string): boolean {
+  const additions = recordsOf(simulation, 'member.added')
+  const ids = additions.flatMap(({ event }) => (event.peerMachine === machine ? event.peerId : []))
+  // The JSON gateway takes member IDs in decimal.
+  const toHex = (word: string) => (/^\d+$/.test(word) ? BigInt(word).toString(16) : word)
+  return (request.match(/[\w.-]+/g) ?? []).some(
+    (word) =>
+      [machine, ...ids].some((id) => id === word || id === toHex(word)) ||
+      simulation.world.membership.machineOf({ name: word, peerUrl: `http://${word}` }) === machine,
+  )
+}
+
+/** Lists the forced starts and restores, each of which replaces a member list as a whole. */
+export const listDisasterRecoveries = (simulation: Simulation): readonly TraceRecord[] =>
+  [...listForcedStarts(simulation), ...recordsOf(simulation, 'snapshot.restored')].sort(
+    (a, b) => a.seq - b.seq,
+  )
+
+/** Returns the last step up to a time that has tried to change the member list, or started clients that do. */
+export function findLastReconfiguration(
+  simulation: Simulation,
+  at: SimTime,
+): TraceRecord | undefined {
+  const workloads = recordsOf(simulation, 'action.applied').filter(
+    ({ event: { action } }) => action.kind === 'workload' && action.mix.membership,
+  )
+  return [...listReconfigurations(simulation), ...workloads, ...listDisasterRecoveries(simulation)]
+    .sort((a, b) => a.seq - b.seq)
+    .findLast(({ t }) => t <= at)
+}
