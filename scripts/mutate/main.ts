@@ -24,22 +24,11 @@ import {
   sampleMutants,
   versionsOf,
 } from './mutants.ts'
+import { classifyPassed, OUTCOMES, type Outcome } from './outcome.ts'
 import type { Job, JobResult } from './worker.ts'
 
 /** Seeds per job. */
 const MAX_SEEDS = 1000
-
-const OUTCOMES = {
-  found: 'a run fails',
-  survived: 'runs differ, but pass',
-  'no effect': 'the changed code runs, but all fingerprints are the same',
-  'not reached': 'the changed code never runs',
-} as const
-
-interface Outcome {
-  readonly kind: keyof typeof OUTCOMES
-  readonly detail: string
-}
 
 const command = new Command('npm run mutate --')
   .argument('[ids...]', 'mutants to test instead of a sample, as printed by an earlier run')
@@ -129,11 +118,11 @@ async function testMutant(mutant: Mutant, probed: string): Promise<Outcome> {
     const seconds = failed.original.cpuSeconds.toFixed(1)
     return { kind: 'found', detail: `${seconds} s, ${nameOf(failed.run)}, ${failure}` }
   }
-  const changed = passed.filter(
-    ({ fingerprint }, index) => fingerprint !== affected[index]?.original.fingerprint,
-  )
-  if (changed.length === 0) return { kind: 'no effect', detail: `${total} runs` }
-  return { kind: 'survived', detail: `${changed.length} of ${total} runs differ` }
+  const pairs = affected.flatMap(({ run, original }, index) => {
+    const mutated = passed[index]
+    return mutated === undefined ? [] : { name: nameOf(run), original, mutated }
+  })
+  return classifyPassed(pairs, total)
 }
 
 async function findMutant(id: string): Promise<Mutant> {
@@ -172,5 +161,5 @@ const countOf = (kind: string): number => kinds.filter((other) => other === kind
 for (const [kind, meaning] of Object.entries(OUTCOMES)) {
   console.log(`${String(countOf(kind)).padStart(4)} ${kind} (${meaning})`)
 }
-const changing = countOf('found') + countOf('survived')
+const changing = countOf('found') + countOf('excused') + countOf('survived')
 console.log(`Found ${countOf('found')} of the ${changing} mutants that changed a run.`)

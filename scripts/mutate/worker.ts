@@ -9,6 +9,7 @@ import { tuneV8 } from '../../src/harness/files/v8-flags.ts'
 import { findMainFailure } from '../../src/search/attempt.ts'
 import { generateCases } from '../../src/search/generated.ts'
 import { cpuSeconds } from '../bench/measure.ts'
+import { nameExemptions, type RunSummary } from './outcome.ts'
 import { reached, takeAffecting } from './probes.ts'
 
 export interface Job {
@@ -17,8 +18,7 @@ export interface Job {
   readonly budgetSeconds: number
 }
 
-export interface PassedRun {
-  readonly fingerprint: string
+export interface PassedRun extends RunSummary {
   /** From the start of the process to the end of this run. */
   readonly cpuSeconds: number
   /** IDs of the probed mutants that might have changed this run. */
@@ -36,12 +36,13 @@ export interface JobResult {
 /** A run is taken to loop forever after this much real time. */
 const HANG_MS = 60_000
 
-/** Returns the fingerprint of a run, or why `etcdsim fuzz` would report it. */
-function fuzz({ version, seed }: Job['runs'][number]): string | { readonly failure: string } {
+/** Returns the summary of a run, or why `etcdsim fuzz` would report it. */
+function fuzz({ version, seed }: Job['runs'][number]): RunSummary | { readonly failure: string } {
   try {
-    const { run } = generateCases({ etcdVersion: version }, seed).run()
+    const { run, exemptions } = generateCases({ etcdVersion: version }, seed).run()
     const failure = run.verdict.kind === 'failed' ? findMainFailure(run.failures) : undefined
-    if (failure === undefined) return run.fingerprint
+    if (failure === undefined)
+      return { fingerprint: run.fingerprint, exemptions: nameExemptions(run.verdict, exemptions) }
     return { failure: `${formatCheckName(failure)}: ${failure.message}` }
   } catch (error) {
     return { failure: `exception: ${error}` }
@@ -63,8 +64,8 @@ for (const run of runs) {
     { timeout: HANG_MS },
   )
   const affectedBy = [...affectsEveryRun, ...takeAffecting()]
-  if (typeof outcome !== 'string') failure = outcome.failure
-  else passed.push({ fingerprint: outcome, cpuSeconds: cpuSeconds(), affectedBy })
+  if ('failure' in outcome) failure = outcome.failure
+  else passed.push({ ...outcome, cpuSeconds: cpuSeconds(), affectedBy })
 }
 const result: JobResult = { passed, failure, reached: [...reached] }
 process.stdout.write(JSON.stringify(result))
