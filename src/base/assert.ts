@@ -14,7 +14,7 @@ export function assertDefined<T>(value: T | undefined | null, message: string): 
   return value
 }
 
-/** A bug in etcdsim itself. The CLI exits with code 3. */
+/** A bug in etcdsim itself. The CLI exits with code 3. Inside a simulated etcd, it fails the run instead. */
 export class AssertionError extends Error {
   /** The message without the sentence that calls it a bug in etcdsim. */
   readonly summary: string

@@ -4,6 +4,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
+import { ASSERTION_PANIC } from '../../world/processes/failed-assertion.ts'
 import type { SourceLocation } from '../scenario/errors/issues.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import { describeNearest } from './assertions/nearest.ts'
@@ -143,6 +144,20 @@ export function describeViolation(violation: Violation): FailureFacts {
     causes,
     ...(knownBug === undefined ? {} : { knownBug }),
   }
+}
+
+/** Describes the first assertion that has failed in any etcd. No fault or known bug explains it. */
+export function describeFailedAssertion(view: RunView): readonly FailureFacts[] {
+  for (const { event, machine, t: at, seq } of view.eventsOfKind(
+    new Set(['etcd.failed']),
+    'unrepeated',
+  )) {
+    if (event.kind !== 'etcd.failed' || !event.error.startsWith(ASSERTION_PANIC)) continue
+    const message = `The simulated etcd on ${machine} has a defect. ${event.error.slice(ASSERTION_PANIC.length)}`
+    const hint = 'Report this, unless an injected bug has caused it.'
+    return [{ kind: 'system', name: 'assertion', message, hint, at, causes: [seq], location: null }]
+  }
+  return []
 }
 
 /** Returns the invariants that the scenario expects to be violated. */

@@ -181,6 +181,7 @@ export class Simulation {
       from?.world.fork(sink, String(options.seed)) ??
       SimulatedWorld.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
+    if (options.retainEvents === undefined) world.recordAssertions()
     world.sampler = {
       sample: (at) =>
         checker.checkLiveness(this.sample(at), trace.length, (violation) =>

@@ -10,12 +10,14 @@ const MAX_LISTED = 5
 const LABEL_WIDTH = 'Expected: '.length
 
 /**
- * Sorts failures by time, except that the user's own invariants come first. An exit of etcd comes
- * last, because it is among the events of the report anyway.
+ * Sorts failures by time, except that the user's own invariants and a failed assertion in etcd come
+ * first. An exit of etcd comes last, because it is among the events of the report anyway.
  */
 export function sortFailures<F extends PrintedFailure>(failures: readonly F[]): readonly F[] {
-  const rank = ({ kind, name }: F): number =>
-    kind === 'invariant' && !INVARIANT_NAMES.includes(name) ? 0 : kind === 'system' ? 2 : 1
+  const rank = ({ kind, name }: F): number => {
+    if (kind === 'system') return name === 'assertion' ? 0 : 2
+    return kind === 'invariant' && !INVARIANT_NAMES.includes(name) ? 0 : 1
+  }
   return failures.toSorted((a, b) => rank(a) - rank(b) || a.at - b.at)
 }
 

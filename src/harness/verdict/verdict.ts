@@ -23,6 +23,7 @@ import type { UnusedBug } from '../../world/hook-users.ts'
 import type { ExpectationResult } from '../engine/expectation-monitor.ts'
 import {
   describeExpectationFailure,
+  describeFailedAssertion,
   describeViolation,
   type FailureFacts,
   failureNameOf,
@@ -166,6 +167,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const failures = found
     .map((failure) => explainFailure(simulation, withSeedHint(simulation, failure)))
     .map((failure) => (scenario.file === null ? withTypeScriptHint(failure) : failure))
+  failures.unshift(...describeFailedAssertion(simulation))
   return {
     verdict: toVerdict(scenario, failures, simulation),
     failures,

@@ -88,7 +88,12 @@ export function startProcess(core: Core, id: ProcessId): void {
   if (config !== null) core.effects.countProcess(name, process.program)
   core.processObserver?.onStart(process, name, options)
   const { entry, system } = core.contextOf(process)
-  const state = entry.program.start(system as never, options)
+  let state: unknown
+  try {
+    state = entry.program.start(system as never, options)
+  } catch (thrown) {
+    core.handleThrown(process, thrown)
+  }
   // A program may exit during `start`.
   if (core.processes.get(id)?.status !== 'starting') return
   process.state = state

@@ -338,29 +338,36 @@ describe('the command', () => {
   })
 
   test.each([
-    ['own.mjs', 'state.a.b', /at .*own.mjs/],
-    ['assertion.mjs', '({ ...state, commit: 999 })', /the stored commit index is in the log/],
-  ])('names the seed in which the bug of %s causes an error', async (name, result, cause) => {
-    writeFileSync(
-      name,
-      withBug(`{ ...h, member: { ...h.member, restoreHardState: (state) => ${result} } }`),
-    )
-    const { code, err } = await etcdsim(
-      'fuzz',
-      '--generate',
-      'bootstrap',
-      '--kind',
-      'crash',
-      '--jobs',
-      '1',
-      '--module',
-      name,
-    )
+    ['own.mjs', 'state.a.b', 2, /at .*own.mjs/],
+    ['assertion.mjs', '({ ...state, commit: 999 })', 1, /the stored commit index is in the log/],
+  ])(
+    'names the seed in which the bug of %s causes an error',
+    async (name, result, exitCode, cause) => {
+      writeFileSync(
+        name,
+        withBug(`{ ...h, member: { ...h.member, restoreHardState: (state) => ${result} } }`),
+      )
+      const { code, out, err } = await etcdsim(
+        'fuzz',
+        '--generate',
+        'bootstrap',
+        '--kind',
+        'crash',
+        '--runs',
+        '1',
+        '--shrink-time',
+        '0s',
+        '--jobs',
+        '1',
+        '--module',
+        name,
+      )
 
-    expect([code, err]).toEqual([2, expect.stringMatching(cause)])
-    expect(err).toMatch(new RegExp(`Reproduce seed \\d+ with .*--module ${name}`))
-    expect(err).not.toMatch(/bug in etcdsim|export const/)
-  })
+      expect([code, out + err]).toEqual([exitCode, expect.stringMatching(cause)])
+      expect(out + err).toMatch(new RegExp(`--seed \\d+.*--module ${name}`))
+      expect(out + err).not.toMatch(/bug in etcdsim|export const/)
+    },
+  )
 
   longTest('lists only coverage points of the version', async () => {
     const { code, out } = await etcdsim('fuzz', '--seeds', '1..2')

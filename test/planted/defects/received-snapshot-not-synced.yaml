@@ -2,6 +2,7 @@ title: A follower loses power soon after it has installed a snapshot
 etcd-version: "3.6"
 limits: { catch-up-entries: 2 }
 cluster: { size: 3, flags: [--snapshot-count=5] }
+allow-etcd-failure: true
 steps:
   - { at: 8s, etcdctl: move-leader $m1 }
   - { at: 10s, stop: m3, duration: 10s }
