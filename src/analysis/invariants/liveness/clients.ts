@@ -4,14 +4,20 @@ import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { seconds } from '../../../base/time.ts'
 import { monotonicAt, wallClockAt } from '../../../sim/kernel/clock.ts'
 import { memberKey } from '../running-members.ts'
+import { type Call, requestOf } from '../v3/state.ts'
 import type { LivenessInvariant } from './obligation.ts'
 import type { Sample, SteadyMember } from './sample.ts'
 
 /** A run that could end waits for an expiry that is due this soon. */
 const SOON_US = seconds(2)
 
+const shadowOf = ({ v3 }: Sample, { machine, view }: SteadyMember) =>
+  v3.shadows.get(memberKey(machine, view.id ?? ''))
+
 /** Returns the v2 key and the lease that expire first, each with the time left on the leader's clock. */
-function listNextExpiries({ world, now, v3 }: Sample, { machine, view }: SteadyMember) {
+function listNextExpiries(sample: Sample, member: SteadyMember) {
+  const { world, now } = sample
+  const { machine, view } = member
   const clock = world.clockOf(machine)
   const keys = (view.nextExpiry ? [view.nextExpiry] : []).map(({ path, expirationUs }) => ({
     key: `${path} ${expirationUs}`,
@@ -20,14 +26,15 @@ function listNextExpiries({ world, now, v3 }: Sample, { machine, view }: SteadyM
     leftUs: expirationUs - wallClockAt(clock, now, world.worldConfig.startUs),
   }))
   // These deadlines come from the model of the v3 API, and not from the member's own timers.
-  const timers = [...(v3.shadows.get(memberKey(machine, view.id ?? ''))?.timers ?? [])]
+  const timers = [...(shadowOf(sample, member)?.timers ?? [])]
   const first = timers.sort(([, a], [, b]) => a.latestUs - b.latestUs).slice(0, 1)
   const leases = first.map(([id, { latestUs }]) => ({
     key: `${id} ${latestUs}`,
     due: `revoke the lease ${formatLeaseId(id)}`,
     leftUs: latestUs - monotonicAt(clock, now),
   }))
-  return [...keys, ...leases]
+  // A CORRUPT alarm refuses every revocation. `kv-matches-model` notices a refusal without that alarm.
+  return view.alarms?.includes('CORRUPT') ? keys : [...keys, ...leases]
 }
 
 export const ttlExpires: LivenessInvariant = {
@@ -38,9 +45,7 @@ export const ttlExpires: LivenessInvariant = {
   unit: 'waits',
   listObligations: (sample) =>
     sample.leaders.flatMap((member) => {
-      // A CORRUPT alarm makes the members refuse every revocation.
-      const expiries = member.view.alarms?.length ? [] : listNextExpiries(sample, member)
-      const near = expiries.filter(({ leftUs }) => leftUs <= SOON_US)
+      const near = listNextExpiries(sample, member).filter(({ leftUs }) => leftUs <= SOON_US)
       if (near.length === 0 || !sample.asWorkingLeader(member)) return []
       const because = 'its TTL has elapsed, and the leader is connected to a majority'
       return near.map(({ leftUs, ...expiry }) => ({
@@ -62,6 +67,27 @@ const listPromptCalls = ({ world }: Sample) =>
       serving === 'seen' && connection.serverOpen && PROMPT_CALL.test(request.path),
   )
 
+const MEMBERS_CALL = /^\/(v2\/members|etcdserverpb\.Cluster)/
+
+function isLinearizableRead(call: Call): boolean {
+  const txn = requestOf(call, 'etcdserverpb.KV/Txn')
+  const ranges = txn
+    ? [...txn.success, ...txn.failure].map(({ requestRange }) => requestRange)
+    : [requestOf(call, 'etcdserverpb.KV/Range')]
+  return (
+    call.method === 'etcdserverpb.Auth/Authenticate' ||
+    (!ranges.includes(undefined) && ranges.some((range) => !range?.serializable))
+  )
+}
+
+/** A read has no timeout once its member has a read index, and lacks the entries up to it. */
+function awaitsReadIndex(sample: Sample, member: SteadyMember, exchange: number): boolean {
+  const { readIndex = 0, appliedIndex } = member.view
+  const call = shadowOf(sample, member)?.calls.get(exchange)
+  // The calls of a member without a model are not recorded.
+  return readIndex > appliedIndex && (call === undefined || isLinearizableRead(call))
+}
+
 export const callsAnswered: LivenessInvariant = {
   name: 'calls-answered',
   label: 'a call is never answered',
@@ -74,10 +100,10 @@ export const callsAnswered: LivenessInvariant = {
       const member = sample.inRaft.find(({ machine, isServing }) => isServing && machine === host)
       if (member === undefined || connection.hasUnreadRequest) return []
       // A write on etcd 0.4 and a change of members have no timeout, and wait for a majority.
-      // So does a read, once it has an index that its member has yet to receive.
-      const { id: memberId, readIndex } = member.view
-      const isRead = readIndex !== undefined && /Range|Txn|Authenticate/.test(request.path)
-      const hasTimeout = memberId !== undefined && !isRead && !/Cluster|members/.test(request.path)
+      const hasTimeout =
+        member.view.id !== undefined &&
+        !MEMBERS_CALL.test(request.path) &&
+        !awaitsReadIndex(sample, member, id)
       if (!hasTimeout && !sample.hasWorkingLeader(member)) return []
       const due = `answer ${request.method} ${request.path}`
       return { member, key: id, due, because: 'its client is still waiting' }

@@ -24,6 +24,12 @@ export interface MachineRecord {
   readonly hasExited: boolean
   /** When the machine lost its power, if it has not started etcd since. */
   readonly offSince?: SimTime
+  /** The peer URLs through which it can join: those of its flags, unless discovery has listed others. */
+  readonly joinUrls: readonly string[]
+  /** The latest failed attempt to join, also of an earlier process, unless etcd has served since. */
+  readonly failedJoin:
+    | { readonly at: SimTime; readonly lengthUs: Micros; readonly urls: readonly string[] }
+    | undefined
 }
 
 export interface RunHistory {
@@ -43,8 +49,11 @@ export interface RunHistory {
 export const HISTORY_KINDS: readonly CheckerEventKind[] = [
   'action.applied',
   'dial.tls-failed',
+  'discovery.failed',
+  'discovery.peers-listed',
   'discovery.registered',
   'etcd.configured',
+  'etcd.failed',
   'http.requested',
   'machine.crashed',
   'machine.powered-off',
@@ -54,6 +63,13 @@ export const HISTORY_KINDS: readonly CheckerEventKind[] = [
   'raft.leader-changed',
   'server.listening',
 ]
+
+/** The errors with which etcd gives up on its peers. Others concern its own configuration. */
+const JOIN_ERROR =
+  /fail joining the cluster|cannot fetch cluster info|error validating peerURLs(?!.*resolve)/
+
+/** Converts an item of `--initial-cluster`, or of `-peers` on etcd 0.4. */
+const toPeerUrl = (peer: string): string => peer.split('=')[1] ?? `http://${peer}`
 
 /** Returns how long after its end a fault can still hold up a packet or an fsync. */
 function lingerOf(action: Action): Micros {
@@ -71,6 +87,10 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
   const update = (name: string | null, change: Partial<MachineRecord>) => {
     const record = machines.get(name ?? '')
     if (name !== null && record !== undefined) machines.set(name, { ...record, ...change })
+  }
+  const recordFailedJoin = (name: string) => {
+    const { startedAt = t, joinUrls: urls = [] } = machines.get(name) ?? {}
+    update(name, { failedJoin: { at: t, lengthUs: t - startedAt, urls } })
   }
   const damage = (name: string | null) => damaged.add(machines.get(name ?? '')?.memberId ?? '')
   if (event.kind === 'action.applied') {
@@ -90,7 +110,18 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
         requestedAt: t,
         hasTlsFailure: false,
         hasExited: false,
+        joinUrls: event.cluster.split(',').filter(Boolean).map(toPeerUrl),
+        failedJoin: machines.get(machine)?.failedJoin,
       })
+      break
+    case 'discovery.peers-listed':
+      if (event.peers.length > 0) update(machine, { joinUrls: event.peers })
+      break
+    case 'discovery.failed':
+      recordFailedJoin(machine)
+      break
+    case 'etcd.failed':
+      if (JOIN_ERROR.test(event.error)) recordFailedJoin(machine)
       break
     case 'discovery.registered':
       update(machine, { isRegistered: true })
@@ -102,7 +133,7 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
       if (isEtcd(event.program)) update(machine, { hasExited: true })
       break
     case 'server.listening':
-      update(machine, { isServing: true })
+      update(machine, { isServing: true, failedJoin: undefined })
       break
     case 'raft.leader-changed':
       update(machine, { memberId: event.memberId })

@@ -16,6 +16,7 @@ import type { InvariantGroup, Violation } from '../invariant.ts'
 import { ToleranceTimer } from '../tolerance.ts'
 import { callsAnswered, ttlExpires } from './clients.ts'
 import { HISTORY_KINDS, type RunHistory, recordEnd, recordEvent } from './history.ts'
+import { machineJoins } from './joining.ts'
 import { activeSizeRestored, discoveryCompletes, memberServes, memberStops } from './membership.ts'
 import type { LivenessInvariant, Obligation } from './obligation.ts'
 import {
@@ -35,6 +36,7 @@ const INVARIANTS: readonly LivenessInvariant[] = [
   transferEnds,
   entriesCommit,
   memberCatchesUp,
+  machineJoins,
   memberServes,
   memberStops,
   activeSizeRestored,

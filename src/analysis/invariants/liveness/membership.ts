@@ -4,6 +4,7 @@
 // server/standby_server.go, and server/peer_server.go, monitorActiveSize and monitorPeerActivity.
 
 import { seconds } from '../../../base/time.ts'
+import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { LivenessInvariant, Obligation } from './obligation.ts'
 import { findEntryOf, type Sample, type SteadyMember } from './sample.ts'
@@ -50,19 +51,36 @@ export const discoveryCompletes: LivenessInvariant = {
 /** A starting member asks the others one after another, and waits this long for each at most. */
 const PEER_QUERY_US = seconds(10)
 
+/**
+ * Before 3.6, a joining member waits without a timeout for a peer that has accepted its request. Returns
+ * true if a fault holds up that peer, or the one for which that peer is waiting in turn.
+ */
+function awaitsDisturbedPeer({ world, running }: Sample, joiner: string): boolean {
+  const chain = new Set([joiner])
+  for (const machine of chain) {
+    const wait = running.find((one) => one.machine === machine)?.view.joinWait
+    const peer = wait && world.network.exchanges.get(wait.request)?.target
+    if (peer === undefined) break
+    if (world.activeFaults.some(({ action }) => disturbs(action, machine, peer))) return true
+    chain.add(peer)
+  }
+  return false
+}
+
 export const memberServes: LivenessInvariant = {
   name: 'member-serves',
   label: 'a member never serves clients',
   description:
-    'A member that starts either exits or starts Raft, and serves clients once it is connected to a leader with a majority.',
+    'A member that starts either exits or runs Raft until it is removed, and serves clients once it is connected to a leader with a majority.',
   unit: 'waits',
   listObligations: (sample) =>
     sample.steady.flatMap((member): Obligation | [] => {
-      const { view, isServing } = member
-      const { activeFaults, network } = sample.world
+      const { machine, view, isServing } = member
+      const { membership, network } = sample.world
+      if (view.role === 'stopped' && !view.shutdown && !(machine in membership.current.removed))
+        return { member, key: 'run', due: 'run Raft', because: 'the cluster has not removed it' }
       if (view.role === 'initialized' || view.role === 'joining') {
-        // Before 3.6, a joining member waits without a timeout for a peer that has accepted its request.
-        if (view.joinWait !== undefined && activeFaults.length > 0) return []
+        if (awaitsDisturbedPeer(sample, machine)) return []
         const peers = network.hosts.length - sample.steady.length
         const because = 'no fault disturbs it'
         return { member, due: 'start Raft or exit', because, extraUs: peers * PEER_QUERY_US }

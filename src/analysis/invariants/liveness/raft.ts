@@ -3,6 +3,7 @@
 // Source: Raft thesis, 3.4, 3.5, 3.9, 3.10 and 6.2.
 
 import { formatNameList } from '../../../base/text/name-list.ts'
+import { compareLogs } from '../../../sim/host/member-view.ts'
 import { formMajority } from '../../../world/voters.ts'
 import type { LivenessInvariant } from './obligation.ts'
 import type { Sample, SteadyMember } from './sample.ts'
@@ -16,6 +17,26 @@ const hasLeader = (sample: Sample, member: SteadyMember): boolean =>
       sample.connectivity.canHear(member.machine, other.machine),
   )
 
+/**
+ * Returns the members that must vote for one candidate of etcd 3.x, if they are a majority of its
+ * voters. Their own voters do not matter: a learner may have missed its promotion.
+ */
+function findElectorate(sample: Sample, members: readonly SteadyMember[]) {
+  for (const candidate of members) {
+    const voters = sample.votersOf(candidate)
+    if (candidate.view.id === undefined || !voters.includes(candidate.view)) continue
+    const group = members.filter(
+      (one) =>
+        one === candidate ||
+        (compareLogs(candidate.view, one.view) >= 0 &&
+          sample.isConnected(candidate, one) &&
+          sample.isConnected(one, candidate)),
+    )
+    if (formMajority(group, voters)) return group
+  }
+  return undefined
+}
+
 export const leaderElected: LivenessInvariant = {
   name: 'leader-elected',
   label: 'a majority has no leader',
@@ -25,7 +46,7 @@ export const leaderElected: LivenessInvariant = {
     const leaderless = sample.inRaft.filter(
       (member) => member.view.role !== 'leader' && !hasLeader(sample, member),
     )
-    const majority = sample.findMajority(leaderless) ?? []
+    const majority = sample.findMajority(leaderless) ?? findElectorate(sample, leaderless) ?? []
     const machines = majority.map(({ machine }) => machine)
     return majority.slice(0, 1).map((member) => ({
       member,
@@ -72,6 +93,20 @@ export const entriesCommit: LivenessInvariant = {
     }),
 }
 
+/**
+ * Returns true if a member hears another one that is not connected to the leader. On etcd 0.4, which
+ * grants votes despite a leader, those two can take turns faster than either repairs the member's log.
+ */
+const hasRival = (sample: Sample, leader: SteadyMember, member: SteadyMember): boolean =>
+  leader.view.id === undefined &&
+  sample.running.some(
+    ({ machine, view }) =>
+      machine !== leader.machine &&
+      sample.votersOf(leader).includes(view) &&
+      sample.connectivity.canHear(member.machine, machine) &&
+      !sample.asWorkingLeader(leader)?.peers.some((peer) => peer.machine === machine),
+  )
+
 export const memberCatchesUp: LivenessInvariant = {
   name: 'member-catches-up',
   label: 'a member stays behind',
@@ -89,8 +124,7 @@ export const memberCatchesUp: LivenessInvariant = {
         .filter((member) => peers.includes(member))
         .map((member) => ({
           member,
-          // Two leaders that cannot reach each other can take turns faster than either repairs a log.
-          key: `${leader.machine} ${member.view.appliedIndex}`,
+          key: `${hasRival(sample, leader, member) ? leader.machine : ''} ${member.view.appliedIndex}`,
           due: `follow ${leader.machine} and apply its ${commitIndex} entries`,
           because: 'it is connected to that leader, which has a majority',
           data: { machines: [member.machine, leader.machine], term },
