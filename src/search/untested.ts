@@ -43,7 +43,7 @@ export type Untested =
   | {
       /** A check was dropped. */
       readonly kind: 'check'
-      /** The assertion that it corresponds to, such as `linearizable`. */
+      /** `linearizable`, or the name of an invariant. */
       readonly check: string
       /** The number of runs. */
       readonly runs: number
@@ -216,7 +216,7 @@ function describe(untested: Untested): string {
       return `${formatCount(untested.runs, 'run')} ended early${step}.`
     }
     case 'check':
-      return `${formatCount(untested.runs, 'run')} did not have to be ${untested.check}.`
+      return `${formatCount(untested.runs, 'run')} did not have to ${untested.check === 'linearizable' ? 'be' : 'satisfy'} ${untested.check}.`
   }
 }
 

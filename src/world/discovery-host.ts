@@ -5,6 +5,7 @@ import { PUBLIC_URL_VARIABLE } from '../etcd/discovery/service/response.ts'
 import { v3SizeKey } from '../etcd/discovery/v3/registry.ts'
 import { NO_ID } from '../etcd/mvcc/event.ts'
 import { beginWriteTxn, endWriteTxn, putKey } from '../etcd/mvcc/write.ts'
+import type { DatabaseRestored } from '../etcd/server/api-event.ts'
 import { KEYS_NAMESPACE } from '../etcd/server/apply/v2.ts'
 import { type Backend, createBackend, saveBackend } from '../etcd/server/apply/v3/backend.ts'
 import { restoreDataDir } from '../etcd/server/boot/restore.ts'
@@ -78,10 +79,14 @@ function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
     store,
   }
   const snapshot = { v3: saveBackend(backend), clusterVersion: null }
-  const { kind } = restoreDataDir(snapshot, options, disk, {
+  const result = restoreDataDir(snapshot, options, disk, {
     lookUpAddress: (ip) => ({ answer: ip }),
   })
-  assert(kind === 'restored', 'the settings of a discovery backend are valid')
+  assert(result.kind === 'restored', 'the settings of a discovery backend are valid')
+  const { members, digest } = result
+  const content = { origin: { keys: backend.keys.changes }, revisionBump: 0, digest }
+  const restored: DatabaseRestored = { kind: 'database.restored', members, ...content }
+  core.publishTransient(number, restored)
 }
 
 function createV3Token({ keys }: Backend, { size }: DiscoveryConfig, token: string): void {

@@ -15,7 +15,7 @@ import { checkLiveness, hasOpenObligation, liveness } from './liveness/liveness.
 import { Sample, type SampledRun } from './liveness/sample.ts'
 import type { StateProperty } from './property.ts'
 import { INVARIANT_NAMES, startChecks } from './registry.ts'
-import { v3Api } from './v3/v3-api.ts'
+import { MODEL_INVARIANTS, v3Api } from './v3/v3-api.ts'
 
 /** Violations beyond this number are counted but not retained. */
 const MAX_VIOLATIONS = 1000
@@ -161,6 +161,11 @@ export class Checker implements WorldSink {
   get exemptions(): readonly Violation[] {
     this.flush()
     return this.exempted
+  }
+
+  /** The invariants that could not be checked for a part of the run. */
+  get droppedChecks(): readonly string[] {
+    return this.stateOf(v3Api).hasLostModel ? MODEL_INVARIANTS : []
   }
 
   /** One result per invariant, in the order of `checks`, and then one per property. */

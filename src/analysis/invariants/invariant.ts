@@ -1,7 +1,7 @@
 import { describeArgument, isThenable } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
-import type { ApiEvent } from '../../etcd/server/api-event.ts'
+import type { ApiEvent, DatabaseRestored } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DiskStalled } from '../../sim/host/disk.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -12,7 +12,9 @@ import type { KnownBug } from './known-bugs.ts'
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers
  * see.
  */
-export type CheckerEvent = TraceRecord | TraceRecord<EtcdTransientEvent | ApiEvent | DiskStalled>
+export type CheckerEvent =
+  | TraceRecord
+  | TraceRecord<EtcdTransientEvent | ApiEvent | DatabaseRestored | DiskStalled>
 /** The event kinds that an invariant can subscribe to. */
 export type CheckerEventKind = CheckerEvent['event']['kind']
 

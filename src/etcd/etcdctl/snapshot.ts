@@ -6,7 +6,8 @@
 import { goQuote } from '../../base/go/quote.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
-import type { DatabaseSnapshot } from '../server/apply/v3/snapshot-db.ts'
+import type { DatabaseRestored } from '../server/api-event.ts'
+import { type DatabaseSnapshot, digestDatabase } from '../server/apply/v3/snapshot-db.ts'
 import { restoreDataDir } from '../server/boot/restore.ts'
 import { profileOf } from '../server/profile.ts'
 import { readDatabaseContent } from '../server/raft/storage.ts'
@@ -128,7 +129,13 @@ function restore(invocation: Invocation, system: ToolSystem): Task {
   }
   const result = restoreDataDir(source.snapshot, options, disk, system)
   if (result.kind === 'error') return exitWithError(result.message)
-  system.emit<SnapshotEvent>({ ...result, kind: 'snapshot.restored', file, dataDir })
+  const { clusterId, revision, members, digest } = result
+  const memberIds = members.map((member) => member.id)
+  const peerUrls = members.map((member) => member.peerUrls[0] ?? '')
+  const cluster = { clusterId, revision, memberIds, peerUrls }
+  system.emit<SnapshotEvent>({ kind: 'snapshot.restored', ...cluster, file, dataDir })
+  const content = { origin: { digest: digestDatabase(source.snapshot) }, revisionBump, digest }
+  system.emitTransient<DatabaseRestored>({ kind: 'database.restored', members, ...content })
   return exitOk()
 }
 

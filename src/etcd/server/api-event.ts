@@ -46,7 +46,7 @@ type ApiEventDetails =
   | {
       readonly kind: 'api.state-loaded'
       /**
-       * `start` means that the member started without an existing log, or with
+       * `start` means that the member started without an existing log, on a freshly restored one, or with
        * `--force-new-cluster`.
        */
       readonly reason: 'start' | 'restart' | 'snapshot'
@@ -74,6 +74,14 @@ type ApiEventDetails =
       readonly kind: 'api.state-saved'
       readonly isForPeer: boolean
       readonly index: number
+      readonly digest: number
+    }
+  /** The member sent its database as a backup, or left it on disk. It has the entries up to `index`. */
+  | {
+      readonly kind: 'api.database-saved'
+      readonly reason: 'backup' | 'exit'
+      readonly index: number
+      /** See `digestDatabase`. */
       readonly digest: number
     }
   /** The member applied an entry other than a v2 request. */
@@ -171,6 +179,19 @@ type ApiEventDetails =
     }
   /** The apply loop has taken or released the lessor's lock, which the scan for expired leases needs. */
   | { readonly kind: 'lease.locked'; readonly isLocked: boolean }
+
+/** A data directory was created for a member of a new cluster. */
+export interface DatabaseRestored {
+  readonly kind: 'database.restored'
+  /** The digest of a saved database, or the keys with which a discovery service starts. */
+  readonly origin:
+    | { readonly digest: number }
+    | { readonly keys: readonly { readonly key: string; readonly value: string }[] }
+  readonly revisionBump: number
+  readonly members: readonly { readonly id: HexId; readonly peerUrls: readonly string[] }[]
+  /** The digest that `api.state-loaded` has for this directory. */
+  readonly digest: number
+}
 
 interface Source {
   readonly member: HexId

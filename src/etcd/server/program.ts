@@ -165,8 +165,8 @@ export function createEtcdServer(rules: EtcdServerRules): Program<EtcdServer> {
     handlesSignals: true,
     start: (system, options) => ({ phase: startEtcd(rules, system, options) }),
     handle,
-    persist({ phase }, disk) {
-      if (phase.kind === 'member') closeDatabase(phase.server, disk)
+    persist({ phase }, system) {
+      if (phase.kind === 'member') closeDatabase(phase.server, system)
     },
     fastForwardLimits: ({ phase }, host) =>
       phase.kind === 'member' ? fastForwardLimits(phase.server, host) : [],

@@ -49,10 +49,13 @@ const MAX_POLLS = 100
  */
 export function startMember(boot: Boot, plan: RaftPlan, system: System): Server {
   const { config } = boot
+  const isRestored = plan.kind === 'restart' && takeRestoredMark(config, system)
   const server =
-    plan.kind === 'restart' ? restartMember(boot, system) : startNewMember(boot, plan, system)
+    plan.kind === 'restart'
+      ? restartMember(boot, isRestored, system)
+      : startNewMember(boot, plan, system)
   const { membership, transport, id: ownId } = server
-  const isResumed = plan.kind === 'restart' && !config.isNewClusterForced
+  const isResumed = plan.kind === 'restart' && !config.isNewClusterForced && !isRestored
   emitStateLoaded(server, isResumed ? 'restart' : 'start', system)
   if (plan.kind !== 'join') {
     const { clusterId } = membership
@@ -151,7 +154,7 @@ function startNewMember(
   return server
 }
 
-function restartMember(boot: Boot, system: System): Server {
+function restartMember(boot: Boot, isRestored: boolean, system: System): Server {
   const { config } = boot
   const stored = loadMember(config, system)
   const { storage } = stored
@@ -174,7 +177,6 @@ function restartMember(boot: Boot, system: System): Server {
   })
   if (hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
   const server = createServer(boot, loaded, system)
-  const isRestored = takeRestoredMark(config, system)
   if (isRestored) {
     const { index } = server.applied
     emitTransientEvent(system, { kind: 'raft.restored', name: config.name, index })

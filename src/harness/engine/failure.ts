@@ -57,13 +57,36 @@ export interface RunFailure {
 /** A suspicion that a run did not test what it was meant to. It fails the run only under `strict`. */
 export interface RunWarning {
   /** Which warning this is. */
-  readonly kind: 'idle-fault' | 'idle-assertion' | 'unhealthy' | 'not-simulated' | 'waived-recovery'
+  readonly kind:
+    | 'idle-fault'
+    | 'idle-assertion'
+    | 'unhealthy'
+    | 'not-simulated'
+    | 'not-checked'
+    | 'waived-recovery'
   /** Identifies the step, assertion or state that the warning is about, equally for all seeds. */
   readonly subject: string
   /** The warning, as one line. */
   readonly message: string
   /** Null if the warning has no line in a scenario file. */
   readonly location: SourceLocation | null
+}
+
+/** Returns the warnings about the settings that were not simulated and the invariants that were not checked. */
+export function warnOfOmissions(run: {
+  readonly warnings: readonly string[]
+  readonly droppedChecks: readonly string[]
+}): readonly RunWarning[] {
+  const warn = (kind: RunWarning['kind'], message: string) => ({
+    kind,
+    subject: message,
+    message,
+    location: null,
+  })
+  const ofSettings = run.warnings.map((message) => warn('not-simulated', message))
+  if (run.droppedChecks.length === 0) return ofSettings
+  const message = `Not checked on a member that loaded a state of which etcdsim has no model: ${run.droppedChecks.join(', ')}.`
+  return [...ofSettings, warn('not-checked', message)]
 }
 
 /** A `RunFailure`, with what the verdict and the report need to know about it. */

@@ -296,6 +296,11 @@ export class Simulation {
     return this.parts.notSimulated.warnings
   }
 
+  /** @internal The invariants that could not be checked for a part of the run. */
+  get droppedChecks(): readonly string[] {
+    return this.parts.checker.droppedChecks
+  }
+
   /**
    * Starts recording `raftHistory`. This slows the run down, but does not change it.
    *

@@ -98,7 +98,7 @@ export function decideCase(
     failures,
     found,
     exemptions: [...counted, ...exits.allowed],
-    droppedChecks: history.isDropped ? ['linearizable'] : [],
+    droppedChecks: [...(history.isDropped ? ['linearizable'] : []), ...simulation.droppedChecks],
     warnings: [...decision.warnings, ...warnings],
   }
 
@@ -279,7 +279,7 @@ function decideBaseline(simulation: Simulation, options: VerdictOptions): CaseDe
     ...options,
     otherFailures: [...otherFailures, ...found],
   })
-  return { ...decision, found, exemptions: [], droppedChecks: [] }
+  return { ...decision, found, exemptions: [], droppedChecks: simulation.droppedChecks }
 }
 
 /** Fails a generated scenario that works, and whose steps have gone as predicted, if it ends with other members. */

@@ -31,6 +31,7 @@ import {
   formatReason,
   listExpectedViolations,
   type RunWarning,
+  warnOfOmissions,
   withTypeScriptHint,
 } from '../engine/failure.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -147,14 +148,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
           ...(options.bodyWarnings ?? []),
         ]),
     ...system.warnings,
-    ...simulation.warnings.map(
-      (message): RunWarning => ({
-        kind: 'not-simulated',
-        subject: message,
-        message,
-        location: null,
-      }),
-    ),
+    ...warnOfOmissions(simulation),
   ]
 
   // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.

@@ -8,7 +8,7 @@
 
 import type { EtcdVersion } from '../../base/version.ts'
 import type { NetworkInput, RejectedHandshake } from '../network/environment.ts'
-import type { Disk, WriteId } from './disk.ts'
+import type { WriteId } from './disk.ts'
 import type { Expirable, MemberView } from './member-view.ts'
 import type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
 import type { RaftView } from './raft-view.ts'
@@ -81,7 +81,7 @@ export interface Program<S, O = StartOptions, H extends System = System> {
    * `state` that the real program keeps in a database file. Writing it only now avoids copying that
    * state at every change.
    */
-  persist?(state: S, disk: Disk): void
+  persist?(state: S, system: System): void
   /**
    * Limits how far an idle period may be fast-forwarded. Needed if the program acts when a counter
    * or clock passes a threshold, rather than on a timer.

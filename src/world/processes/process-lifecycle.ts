@@ -146,7 +146,7 @@ export function releaseProcess(
 ): void {
   if (process.status === 'running') {
     const { entry, system } = core.contextOf(process)
-    entry.program.persist?.(process.state, system.disk)
+    entry.program.persist?.(process.state, system)
   }
   process.status = 'ended'
   core.touched?.push(process)

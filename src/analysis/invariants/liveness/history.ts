@@ -36,6 +36,8 @@ export interface RunHistory {
   readonly machines: Map<string, MachineRecord>
   /** The members that have lost or changed their data. Raft promises them nothing. */
   readonly damaged: Set<string>
+  /** The damaged members that have since begun a new era, after a restore or by a forced start. */
+  readonly recovered: Set<string>
   /** The largest size that each token has had. A waiting member does not notice a smaller one. */
   readonly tokenSizes: Map<string, number>
   /** The time from which no earlier fault can delay anything. It may lie ahead. */
@@ -48,6 +50,7 @@ export interface RunHistory {
 
 export const HISTORY_KINDS: readonly CheckerEventKind[] = [
   'action.applied',
+  'cluster.bootstrapped',
   'dial.tls-failed',
   'discovery.failed',
   'discovery.peers-listed',
@@ -122,6 +125,13 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
       break
     case 'etcd.failed':
       if (JOIN_ERROR.test(event.error)) recordFailedJoin(machine)
+      break
+    case 'cluster.bootstrapped':
+      if (
+        machines.get(machine)?.config.bootstrapMode === 'restart' &&
+        damaged.delete(event.memberId)
+      )
+        history.recovered.add(event.memberId)
       break
     case 'discovery.registered':
       update(machine, { isRegistered: true })

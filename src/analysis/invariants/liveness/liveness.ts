@@ -66,6 +66,7 @@ export const liveness: InvariantGroup<LivenessState> = {
     history: {
       machines: new Map(),
       damaged: new Set(),
+      recovered: new Set(),
       tokenSizes: new Map(),
       calmFrom: 0,
       electedAt: 0,
@@ -82,6 +83,7 @@ export const liveness: InvariantGroup<LivenessState> = {
       ...history,
       machines: new Map(history.machines),
       damaged: new Set(history.damaged),
+      recovered: new Set(history.recovered),
       tokenSizes: new Map(history.tokenSizes),
     },
     timers: new Map([...timers].map(([key, timer]) => [key, timer?.fork()])),

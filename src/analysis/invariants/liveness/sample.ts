@@ -12,6 +12,7 @@ import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import { formMajority, raftVoters, type Voters } from '../../../world/voters.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
+import { memberKey } from '../running-members.ts'
 import type { V3State } from '../v3/state.ts'
 import type { MachineRecord, RunHistory } from './history.ts'
 
@@ -67,6 +68,7 @@ export class Sample {
         !isShared &&
         !record.hasExited &&
         !history.damaged.has(view.id ?? view.name) &&
+        !(history.recovered.has(view.id ?? '') && this.listsOtherEra(member)) &&
         this.connectivity.isConnected(machine, machine, view.timeouts)
       if (!isSteady) return []
       const { config, startedAt, isServing, isRegistered, requestedAt } = record
@@ -75,6 +77,15 @@ export class Sample {
     const { following, notFollowing } = clusterStatus(this.steady)
     this.inRaft = [...following, ...notFollowing].filter(({ view }) => view.shutdown === undefined)
     this.leaders = this.inRaft.filter(({ view }) => view.role === 'leader')
+  }
+
+  /** Returns true if a peer runs on the data of another era, in which this member has lost its log. */
+  private listsOtherEra(member: RunningMember): boolean {
+    const eraOf = ({ machine, view }: RunningMember) =>
+      this.v3.shadows.get(memberKey(machine, view.id ?? ''))?.era.id
+    return this.running.some(
+      (peer) => findEntryOf(peer.view, member.view) !== undefined && eraOf(peer) !== eraOf(member),
+    )
   }
 
   /** Returns the host that accepts a member's connections to a URL, if its links are sound and fast enough. */

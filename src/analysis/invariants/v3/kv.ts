@@ -1,6 +1,7 @@
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import type { Message } from '../../../etcd/api/schema.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { execute, type V3Request } from '../../models/v3.ts'
 import { containsKey } from '../../models/v3-kv.ts'
 import { findContradiction, findDifference, isDefiniteError } from './compare.ts'
@@ -77,7 +78,8 @@ export function checkAgainstModel(context: Context, call: Call, outcome: Outcome
   const read = readOf(call)
   if (read === undefined && !(call.method in LOGGED_CALLS)) return
   const invariant = invariantFor(call)
-  context.state.checked[invariant] += 1
+  // This count shows that `linearizable` had a history, to which the discovery service does not belong.
+  if (!isDiscoveryHost(context.shadow.machine)) context.state.checked[invariant] += 1
   const expected = read && execute(context.history.model, read, 0, context.profile)
   const problem = expected ? findContradiction(outcome, expected) : checkWrite(call, outcome)
   if (problem === undefined) return
@@ -147,17 +149,12 @@ function hasRefusedOverlap(
 /** Checks that members which hash the same range of revisions return the same hash. */
 export function checkHash(context: Context, call: Call, response: TypedMessage): void {
   const { state, shadow } = context
-  const { machine, settings } = shadow
+  const { machine, era } = shadow
   const request = requestOf(call, 'etcdserverpb.Maintenance/HashKV')
-  if (
-    request === undefined ||
-    request.revision < 0 ||
-    state.recreatedClusters.has(settings.clusterId)
-  )
-    return
+  if (request === undefined || request.revision < 0) return
   const { hash = 0, compactRevision } = responseOf('etcdserverpb.Maintenance/HashKV', response)
   const revision = request.revision || revisionOf(response)
-  const key = `${settings.clusterId} ${revision} ${compactRevision}`
+  const key = `${era.id} ${revision} ${compactRevision}`
   const first = state.hashes.get(key) ?? { hash, machine }
   if (state.hashes.size < MAX_RETAINED) state.hashes.set(key, first)
   if (first.hash === hash) return
@@ -188,13 +185,16 @@ export function recordPut({ state: { puts } }: Context, call: Call): void {
 
 /** Checks that a put takes effect at most once, even if its client never learns the outcome. */
 export function checkPutOnce(context: Context, put: Message<'PutRequest'>, index: number): void {
-  const { puts, lastPutIndexes, recreatedClusters } = context.state
-  const { clusterId } = context.shadow.settings
-  if (index <= (lastPutIndexes.get(clusterId) ?? 0) || recreatedClusters.has(clusterId)) return
-  lastPutIndexes.set(clusterId, index)
-  const uncommitted = puts.get(signatureOf(put))
-  if (uncommitted === undefined) return
-  if (uncommitted > 0) puts.set(signatureOf(put), uncommitted - 1)
+  const { puts, committedPuts, lastPutIndexes } = context.state
+  const { era } = context.shadow
+  if (index <= (lastPutIndexes.get(era.id) ?? 0)) return
+  lastPutIndexes.set(era.id, index)
+  const sent = puts.get(signatureOf(put))
+  if (sent === undefined) return
+  // Each era counts for itself, because a forced start replays the log of the previous one.
+  const key = `${era.id} ${signatureOf(put)}`
+  const committed = committedPuts.get(key) ?? 0
+  if (committed < sent) committedPuts.set(key, committed + 1)
   else {
     const problem = `a Put of ${put.key} was committed more often than clients sent it`
     context.report('kv-matches-model', problem, { index, keys: [put.key] })

@@ -148,6 +148,8 @@ export function checkRevocation(
   const { id } = operation.request
   const renewal = state.renewals.get(id)
   if (refusal !== undefined || renewal === undefined || !history.model.leases.has(id)) return
+  // A restored cluster has the lease IDs of its source, which may still run.
+  if (renewal.era.recovery !== context.shadow.era.recovery) return
   const leftUs = renewal.at + seconds(renewal.ttlSeconds) - now
   if (renewal.term <= expiry.term || leftUs <= 0) return
   const lease = formatLeaseId(id)

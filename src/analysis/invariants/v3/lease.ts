@@ -179,7 +179,7 @@ export function checkRenewal(context: Context, id: string): void {
   if (checkpointSeconds > 0 && !state.hasVolatileCheckpoints)
     expectEntry(context, id, 'lease-checkpoint')
   if (state.renewals.size < MAX_RETAINED)
-    state.renewals.set(id, { at: now, term: shadow.timerTerm, ttlSeconds })
+    state.renewals.set(id, { at: now, term: shadow.timerTerm, ttlSeconds, era: shadow.era })
 }
 
 /** A lease that has been renewed may have been renewed again throughout a fast-forward. */

@@ -23,7 +23,7 @@ const MAX_TERMS = 256
 const MAX_CONFIRMATIONS = 64
 
 const NO_SUPPORT: Support = { votedFor: 0, acknowledged: 0, confirmations: [], confirmedAt: -1 }
-export const NO_PROMISES: RaftTrack['promised'] = { term: 0, vote: 0, index: 0 }
+export const NO_PROMISES: RaftTrack['promised'] = { term: 0, vote: 0, index: 0, indexInTerm: 0 }
 
 /** Creates the `RaftTrack` of a member whose process has just started. */
 export function startRaftTrack(
@@ -148,14 +148,18 @@ export function checkMessages(context: Context, event: ApiEventOf<'raft.messages
       support.set(raft.id, { ...given, confirmations: [...recent, { message, at: context.now }] })
       continue
     }
-    if (term > raft.promised.term) raft.promised = { ...raft.promised, term, vote: 0 }
+    if (term > raft.promised.term)
+      raft.promised = { ...raft.promised, term, vote: 0, indexInTerm: 0 }
     if (kind === 'app-resp') {
       if (index > given.acknowledged) support.set(raft.id, { ...given, acknowledged: index })
+      if (term === raft.promised.term && index > raft.promised.indexInTerm)
+        raft.promised = { ...raft.promised, indexInTerm: index }
       if (index > raft.promised.index && term === raft.promised.term && index <= event.last.index) {
         raft.promised = { ...raft.promised, index }
       }
     } else if (kind === 'vote') {
       support.set(raft.id, { ...given, candidacy: { index, term: message.logTerm } })
+      forgetEarlierEras(context, term)
       startTerm(state, settings.clusterId, term)
       checkCandidate(context, message)
       checkVote(context, term, settings.raft.id)
@@ -165,6 +169,23 @@ export function checkMessages(context: Context, event: ApiEventOf<'raft.messages
       const candidate = support.get(state.memberIds.get(to) ?? '')?.candidacy
       if (candidate !== undefined) checkUpToDate(context, event.last, candidate, term)
     }
+  }
+}
+
+/**
+ * Drops the votes for a new candidate, and the acknowledgements for a new leader, that an earlier era
+ * has left in the same term. `Support` is not kept by era, because the members of two eras accept each
+ * other's messages.
+ */
+function forgetEarlierEras({ state, shadow, source }: Context, term: number): void {
+  const { raft, settings, era } = shadow
+  if (era.recovery === 0) return
+  const support = supportIn(state, settings.clusterId, term)
+  for (const id of raft.voterSets.flat()) {
+    const given = support.get(id)
+    if (given === undefined) continue
+    if (source.leaderTerm === term) support.set(id, { ...given, acknowledged: 0 })
+    else if (given.votedFor === settings.raft.id) support.set(id, { ...given, votedFor: 0 })
   }
 }
 
@@ -184,7 +205,6 @@ function checkAddressee(
   const id = state.memberIds.get(to)
   // The leader of a term is unknown if the term has been forgotten.
   if (id === undefined || support.get(id)?.isLeader || state.support.size >= MAX_TERMS) return
-  if (state.recreatedClusters.has(context.shadow.settings.clusterId)) return
   const problem = `etcd acknowledged a message from a member that is not the leader of term ${term}`
   context.report('raft-promises-kept', problem, { term })
 }
@@ -246,8 +266,7 @@ type EntryId = ApiEventOf<'raft.messages-sent'>['last']
 function checkUpToDate(context: Context, own: EntryId, candidate: EntryId, term: number): void {
   // Skip the check if the member has just appended entries, which may have arrived after it decided
   // on its vote.
-  const { raft, settings } = context.shadow
-  if (raft.hasNewEntries || context.state.recreatedClusters.has(settings.clusterId)) return
+  if (context.shadow.raft.hasNewEntries) return
   if ((candidate.term - own.term || candidate.index - own.index) >= 0) return
   const problem = `etcd voted in term ${term} for a candidate whose log is behind its own`
   context.report('raft-promises-kept', problem, { term })
@@ -376,11 +395,9 @@ function trackUnsynced(
  * leader of a later term may overwrite such an entry.
  */
 function checkLogLength(context: Context, term: number): void {
-  const { state, shadow } = context
-  const { raft, settings } = shadow
-  if (raft.promised.index === 0 || state.recreatedClusters.has(settings.clusterId)) return
-  const { acknowledged } = supportIn(state, settings.clusterId, term).get(raft.id) ?? NO_SUPPORT
-  if (raft.lastIndex >= acknowledged) return
+  const { raft } = context.shadow
+  const acknowledged = raft.promised.indexInTerm
+  if (term !== raft.promised.term || raft.lastIndex >= acknowledged) return
   const problem = `etcd cut its log back to index ${raft.lastIndex}, after acknowledging index ${acknowledged} in the same term`
   context.report('raft-promises-kept', problem, { term })
 }
@@ -397,6 +414,7 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   }
   if (raft.leaderTerm !== term) {
     raft.electedAt = context.now
+    forgetEarlierEras(context, term)
     raft.termStart = entries.find((entry) => entry.term === term)?.index ?? 0
     requireQuorum(
       ({ votedFor }) => votedFor === settings.raft.id,

@@ -18,14 +18,14 @@ export function trackReadRequest(
   { state, shadow, profile, now }: Context,
   { token, isRetry }: ApiEventOf<'raft.read-requested'>,
 ): void {
-  const { raft, settings } = shadow
+  const { raft, era } = shadow
   const { number, tokens } = raft.lastRead
   raft.lastRead = isRetry
     ? { number, tokens: [...tokens, token] }
     : { number: number + 1, tokens: [token] }
   let latest = raft
   for (const other of state.shadows.values()) {
-    const isPeer = other.settings.clusterId === settings.clusterId
+    const isPeer = other.era.id === era.id
     if (isPeer && other.raft.leaderTerm > latest.leaderTerm) latest = other.raft
   }
   const { readRequests } = state

@@ -69,13 +69,13 @@ export interface Call {
   /** Whether the client has stopped reading the responses of the stream. */
   isPaused: boolean
   /**
-   * The highest revision that any client had received when the call arrived: from this cluster
+   * The highest revision that any client had received when the call arrived: in this era
    * (`floor`), and from any cluster (`globalFloor`).
    */
   readonly floor: SeenRevision | undefined
   readonly globalFloor: SeenRevision | undefined
-  /** The highest revision that a client had received from any member of this member's era; see `V3State.eras`. */
-  readonly eraFloor: SeenRevision | undefined
+  /** The highest revision that a client had received from any member with the same `Era.recovery`. */
+  readonly recoveryFloor: SeenRevision | undefined
   /** The number of ReadIndex requests that the member had made when the call arrived. */
   readonly readsBefore: number
   entry: CallEntry | undefined
@@ -208,6 +208,30 @@ export interface History {
   readonly alarmTypes: Set<number>
 }
 
+/** A request that a member's model has executed, linked to the one before it. */
+export interface ExecutedRequest {
+  readonly index: number
+  readonly operation: V3Request
+  readonly minTtlSeconds: number
+  readonly profile: Context['profile']
+  readonly previous: ExecutedRequest | undefined
+}
+
+/** The model of a snapshot or database: `history`, followed by `executed`. It is never modified. */
+export interface SavedState {
+  readonly id: string
+  readonly history: History
+  readonly executed?: ExecutedRequest | undefined
+}
+
+/** The life of a cluster from one bootstrap, restore or forced start. See eras.ts. */
+export interface Era {
+  readonly id: number
+  readonly since: SimTime
+  /** The ID of the cluster's last era that began with a disaster recovery, or 0. */
+  readonly recovery: number
+}
+
 /** The votes and acknowledgements that a member has sent in one term. */
 export interface Support {
   /** The Raft ID of the candidate that the member voted for, or 0. */
@@ -259,7 +283,13 @@ export interface RaftTrack {
    * The term, the vote in that term and the last log index that the member has reported to its
    * peers. All three must survive a restart.
    */
-  promised: { readonly term: number; readonly vote: number; readonly index: number }
+  promised: {
+    readonly term: number
+    readonly vote: number
+    readonly index: number
+    /** The last index that the member has acknowledged in `term` itself. */
+    readonly indexInTerm: number
+  }
   /** The voter IDs of each configuration that has been in effect since the last `Ready`. */
   voterSets: readonly (readonly string[])[]
   /** The members that Raft has taken from a database, at the last start or snapshot. */
@@ -320,8 +350,12 @@ export interface RaftTrack {
 export interface Shadow {
   readonly machine: string
   readonly settings: ApiEventOf<'api.state-loaded'>
-  /** Undefined if the member loaded a state that no member saved, such as a restored backup. */
+  readonly era: Era
+  /** Undefined if the checker has no model of the state that the member loaded; see `loadHistory`. */
   history: History | undefined
+  /** The state that the member last saved or loaded, and the last request that it has executed since. */
+  base: SavedState
+  executed: ExecutedRequest | undefined
   readonly raft: RaftTrack
   readonly calls: InFlightMap<Call>
   /** The watchers, by the exchange ID of their stream and then by watch ID. */
@@ -355,11 +389,10 @@ export interface Shadow {
 export interface V3State {
   /** The record of each member, by machine and member ID. */
   readonly shadows: Map<string, Shadow>
-  /**
-   * The latest snapshots that each member saved or loaded, by machine and member ID. The arrays are
-   * never modified.
-   */
-  readonly snapshots: Map<string, readonly { readonly id: string; readonly history: History }[]>
+  /** The retained states, in lists that are never modified. See saved-states.ts. */
+  readonly savedStates: Map<string, readonly SavedState[]>
+  /** The IDs of all states that were ever saved. */
+  readonly savedIds: Set<string>
   /** The votes and acknowledgements sent, by cluster ID and term, and then by decimal member ID. */
   readonly support: Map<string, Map<string, Support>>
   /** The latest ReadIndex requests, by token. */
@@ -368,11 +401,8 @@ export interface V3State {
   readonly memberIds: Map<number, string>
   /** By cluster ID: the highest term in which a member has started or campaigned. */
   readonly lastTerms: Map<string, number>
-  /**
-   * True once a member has loaded a state for which the checker has no model, such as a restored
-   * backup.
-   */
-  hasUnknownMembers: boolean
+  /** True once a member has run without a `history`. */
+  hasLostModel: boolean
   /**
    * True once the run has had a member that does not persist lease checkpoints across a restart.
    */
@@ -382,40 +412,32 @@ export interface V3State {
    * stays true after an upgrade, because the tombstones are still missing.
    */
   mayLoseTombstones: boolean
-  /** By cluster ID, revision and compacted revision: the first HashKV response. */
+  /** By era, revision and compacted revision: the first HashKV response. */
   readonly hashes: Map<string, { readonly hash: number; readonly machine: string }>
   /**
-   * The highest revision that any client has received: by cluster ID (`floors`), and from any
+   * The highest revision that any client has received: by era (`floors`), and from any
    * cluster (`globalFloor`).
    */
-  readonly floors: Map<string, SeenRevision>
+  readonly floors: Map<number, SeenRevision>
   globalFloor: SeenRevision | undefined
   /** By machine: the `bootstrapMode` of its latest etcd process. */
   readonly bootstrapModes: Map<string, string>
-  /**
-   * By member key, and by cluster ID for the members that have yet to start: the era. It is 0 at first.
-   * A disaster recovery begins another for the members that start on its data, and those that join them.
-   */
-  readonly eras: Map<string, number>
-  /** By era: the highest revision that any client has received. */
-  readonly eraFloors: Map<number, SeenRevision>
-  /**
-   * The IDs of clusters that were bootstrapped again or restored from a backup. Such a cluster has
-   * a second history, so checks that compare with the first are skipped.
-   */
-  readonly recreatedClusters: Set<string>
-  /** Members that have bootstrapped, by cluster and member ID. */
-  readonly initialMembers: Set<string>
-  /** By cluster ID: the highest index of a put that any member has applied. */
-  readonly lastPutIndexes: Map<string, number>
-  /**
-   * By key and value: the number of puts that clients sent, minus the number that were committed.
-   */
+  /** By cluster and member ID: the era that last listed the member. With a data directory: the era of that. */
+  readonly eras: Map<string, Era>
+  /** The members that have started, by era and member ID. */
+  readonly eraMembers: Set<string>
+  /** By `Era.recovery`: the highest revision that any client has received. */
+  readonly recoveryFloors: Map<number, SeenRevision>
+  /** By era: the highest index of a put that any member has applied. */
+  readonly lastPutIndexes: Map<number, number>
+  /** By era, key and value: the number of puts that were committed. */
+  readonly committedPuts: Map<string, number>
+  /** By key and value: the number of puts that clients sent. */
   readonly puts: Map<string, number>
   /** By lease ID: the last renewal by a leader. */
   readonly renewals: Map<
     string,
-    { readonly at: SimTime; readonly term: number; readonly ttlSeconds: number }
+    { readonly at: SimTime; readonly term: number; readonly ttlSeconds: number; readonly era: Era }
   >
   /** By their content: when a leader last gave each of the latest answers about a lease, oldest first. */
   readonly leaseAnswers: Map<string, SimTime>
@@ -437,7 +459,7 @@ export interface V3State {
   readonly reported: Set<string>
   /** The first violation which shows that the history is not linearizable. */
   anomaly: Violation | undefined
-  /** The first such violation that remains if each era is taken as a history of its own. */
+  /** The first such violation that remains if each disaster recovery begins a history of its own. */
   anomalyInEra: Violation | undefined
 }
 
@@ -471,7 +493,8 @@ export const cloneV3State = (state: V3State): V3State => ({
     timers: new Map(shadow.timers),
     expired: new Map(shadow.expired),
   })),
-  snapshots: new Map(state.snapshots),
+  savedStates: new Map(state.savedStates),
+  savedIds: new Set(state.savedIds),
   support: mapValues(state.support, (given) => new Map(given)),
   readRequests: new Map(state.readRequests),
   memberIds: new Map(state.memberIds),
@@ -480,9 +503,9 @@ export const cloneV3State = (state: V3State): V3State => ({
   floors: new Map(state.floors),
   bootstrapModes: new Map(state.bootstrapModes),
   eras: new Map(state.eras),
-  eraFloors: new Map(state.eraFloors),
-  recreatedClusters: new Set(state.recreatedClusters),
-  initialMembers: new Set(state.initialMembers),
+  eraMembers: new Set(state.eraMembers),
+  recoveryFloors: new Map(state.recoveryFloors),
+  committedPuts: new Map(state.committedPuts),
   lastPutIndexes: new Map(state.lastPutIndexes),
   puts: new Map(state.puts),
   renewals: new Map(state.renewals),

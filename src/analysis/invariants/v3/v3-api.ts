@@ -18,9 +18,10 @@ import { METHODS } from '../../../etcd/api/methods.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
 import { InFlightMap } from '../../../sim/network/in-flight.ts'
+import type { Action } from '../../../world/actions/action.ts'
 import { hasProperty } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { createV3Model, execute, type V3Request } from '../../models/v3.ts'
+import { execute, type V3Request } from '../../models/v3.ts'
 import { getKey } from '../../models/v3-kv.ts'
 import { STALL_KINDS, trackStalls } from '../disk-stalls.ts'
 import {
@@ -40,6 +41,7 @@ import {
   trackAuthChange,
   trackLogins,
 } from './auth.ts'
+import { enterEra, trackAddition, trackBootstrap } from './eras.ts'
 import {
   checkAgainstModel,
   checkAlarms,
@@ -86,11 +88,20 @@ import {
   trackReadRequest,
 } from './read-index.ts'
 import {
+  createHistory,
+  EMPTY_STATE,
+  loadHistory,
+  restoreDatabase,
+  retainCopied,
+  retainReceived,
+  saveDatabase,
+  saveSnapshot,
+} from './saved-states.ts'
+import {
   type ApiEventOf,
   type Call,
   type CallEntry,
   type Context,
-  cloneHistory,
   cloneV3State,
   type History,
   nameOf,
@@ -187,17 +198,19 @@ const LINEARIZABILITY: readonly V3InvariantName[] = ['kv-matches-model', 'revisi
 
 /** Deadlines are checked at most this often. */
 const DEADLINE_CHECK_INTERVAL_US = ms(50)
-/**
- * The number of snapshots retained per member, counted separately for its disk and for its peers.
- * Several are needed because a power failure can bring back an older snapshot.
- */
-const MAX_SNAPSHOTS = 6
+
+/** The invariants that are not checked, or only in part, on a member that has no model. */
+export const MODEL_INVARIANTS: readonly string[] = Object.keys(INVARIANTS).filter(
+  (name) => name !== 'raft-promises-kept' && name !== 'revisions-increase',
+)
 
 export const v3Api: InvariantGroup<V3State> = {
   invariants: Object.entries(INVARIANTS).map(([name, info]) => ({ name, ...info })),
   kinds: [
     'api.state-loaded',
     'api.state-saved',
+    'api.database-saved',
+    'database.restored',
     'api.applied',
     'api.change-checked',
     'api.received',
@@ -225,12 +238,13 @@ export const v3Api: InvariantGroup<V3State> = {
   ],
   create: () => ({
     shadows: new Map(),
-    snapshots: new Map(),
+    savedStates: new Map(),
+    savedIds: new Set(),
     support: new Map(),
     readRequests: new Map(),
     memberIds: new Map(),
     lastTerms: new Map(),
-    hasUnknownMembers: false,
+    hasLostModel: false,
     hasVolatileCheckpoints: false,
     mayLoseTombstones: false,
     hashes: new Map(),
@@ -238,9 +252,9 @@ export const v3Api: InvariantGroup<V3State> = {
     globalFloor: undefined,
     bootstrapModes: new Map(),
     eras: new Map(),
-    eraFloors: new Map(),
-    recreatedClusters: new Set(),
-    initialMembers: new Set(),
+    eraMembers: new Set(),
+    recoveryFloors: new Map(),
+    committedPuts: new Map(),
     lastPutIndexes: new Map(),
     puts: new Map(),
     renewals: new Map(),
@@ -268,17 +282,15 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   const { event, machine, t: now } = record
   if (event.kind === 'action.applied') {
     const { action } = event
-    if (hasProperty(action, 'edits-disk'))
-      for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
+    trackDiskStep(state, action, record.seq)
     if (action.kind === 'expire' && action.target.kind === 'lease')
       state.expireStep = { at: now, prefix: action.target.prefix }
   }
   if (machine === null || event.kind === 'action.applied') return undefined
   if (event.kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
-  else if (event.kind === 'cluster.bootstrapped') {
-    trackBootstrap(state, machine, event)
-    trackRecovery(state, machine, event, record.seq)
-  } else if (event.kind === 'raft.snapshot-restored') {
+  else if (event.kind === 'database.restored') restoreDatabase(state, event)
+  else if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event, record)
+  else if (event.kind === 'raft.snapshot-restored') {
     const raft = state.shadows.get(memberKey(machine, event.memberId))?.raft
     if (raft !== undefined) raft.restored = { index: event.index, at: now, staleChanges: [] }
   } else if (event.kind === 'disk.stalled') trackStalls(state.stalls, record)
@@ -296,48 +308,13 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   return undefined
 }
 
-function trackBootstrap(
-  { initialMembers, recreatedClusters, floors, shadows }: V3State,
-  machine: string,
-  {
-    clusterId,
-    memberId,
-    memberIds,
-  }: { clusterId: string; memberId: string; memberIds: readonly string[] },
-): void {
-  const isRepeated =
-    memberIds.length === 1 ? floors.has(clusterId) : initialMembers.has(`${clusterId} ${memberId}`)
-  if (isRepeated) recreatedClusters.add(clusterId)
-  // A start from a restored backup looks like a restart, but has no term and no vote, so the
-  // member's earlier promises no longer apply.
-  const before = shadows.get(memberKey(machine, memberId))
-  if (before !== undefined) before.raft.promised = NO_PROMISES
-  initialMembers.add(`${clusterId} ${memberId}`)
+function trackDiskStep(state: V3State, action: Action, seq: number): void {
+  if (action.kind === 'backup-disk' || action.kind === 'copy-dir' || action.kind === 'move-dir')
+    retainCopied(state, action.machine, seq)
+  if (!hasProperty(action, 'edits-disk')) return
+  for (const { machine, raft } of state.shadows.values())
+    if (machine === action.machine) raft.promised = NO_PROMISES
 }
-
-/** Begins a new era if a member bootstraps a cluster from stored data, after `snapshot restore` or `--force-new-cluster`. */
-function trackRecovery(
-  { eras, bootstrapModes }: V3State,
-  machine: string,
-  {
-    clusterId,
-    memberId,
-    memberIds,
-  }: { clusterId: string; memberId: string; memberIds: readonly string[] },
-  seq: number,
-): void {
-  if (bootstrapModes.get(machine) !== 'restart') return
-  const key = memberKey(machine, memberId)
-  // The members of a restored cluster start one after another, and all belong to the era of the first.
-  const begun = eras.get(clusterId)
-  const isJoining =
-    memberIds.length > 1 && begun !== undefined && eras.get(`${key} recovered`) !== begun
-  const era = isJoining ? begun : seq
-  for (const name of [clusterId, key, `${key} recovered`]) eras.set(name, era)
-}
-
-const eraOf = ({ eras }: V3State, { machine, settings }: Shadow): number =>
-  eras.get(memberKey(machine, settings.source.member)) ?? 0
 
 function onApiEvent(
   state: V3State,
@@ -351,7 +328,6 @@ function onApiEvent(
   const isStart = event.kind === 'api.state-loaded' && event.reason !== 'snapshot'
   if (isStart) {
     state.shadows.set(key, createShadow(state, machine, event))
-    if (event.reason === 'start') state.eras.set(key, state.eras.get(event.clusterId) ?? 0)
     state.hasVolatileCheckpoints ||= event.checkpoints !== 'persisted'
     state.mayLoseTombstones ||= !event.profile.keepsTombstoneAtCompaction
   }
@@ -385,9 +361,15 @@ function onApiEvent(
   const history = shadow.history ?? NO_HISTORY
   const { profile } = event.kind === 'api.applied' ? event : shadow.settings
   const context: Context = { state, shadow, history, profile, source, now, report }
+  if (event.kind === 'api.database-saved') {
+    // A process can be killed before it has done what is due, so its deadlines are not checked here.
+    saveDatabase(context, event)
+    return undefined
+  }
   if (shadow.history !== undefined) checkTimers(context, event)
   if (event.kind === 'api.received') receive(context, call, event, seq)
   else if (event.kind === 'raft.ready') {
+    if (event.ready.snapshot !== undefined) retainReceived(context, event.ready.snapshot.index)
     checkReads(context, event)
     checkReady(context, event)
     checkLeaseEntries(context, event)
@@ -399,11 +381,11 @@ function onApiEvent(
   else if (event.kind === 'raft.stopped') shadow.raft.isStopped = true
   else if (event.kind === 'lease.locked') shadow.unlockedAt = event.isLocked ? NEVER : now
   else if (event.kind === 'api.state-loaded') {
-    restore(context, loadHistory(state, key, event), event)
-    if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)
+    restore(context, loadHistory(context, event), event)
+    if (isStart) checkRestart(context, event)
   } else if (event.kind === 'api.state-saved') {
     trackSavedVoters(context, event.index)
-    saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
+    saveSnapshot(context, event)
   }
   if (shadow.history !== undefined && event.kind !== 'api.state-loaded') check(context, call, event)
   if (call !== undefined && event.kind === 'api.sent') {
@@ -462,13 +444,6 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
 }
 
-const createHistory = (): History => ({
-  model: createV3Model(),
-  compactions: [],
-  tokensRevokedAt: new Map(),
-  alarmTypes: new Set(),
-})
-
 const NO_HISTORY = createHistory()
 
 function createShadow(state: V3State, machine: string, settings: Shadow['settings']): Shadow {
@@ -486,43 +461,9 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     unlockedAt: 0,
   }
   const times = { timerTerm: 0, backlogUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
-  return { machine, settings, history: undefined, raft, isPaused: false, ...open, ...times }
-}
-
-type SnapshotId = Pick<ApiEventOf<'api.state-saved'>, 'index' | 'digest'>
-
-function saveHistory(
-  { snapshots }: V3State,
-  member: string,
-  { index, digest }: SnapshotId,
-  history: History | undefined,
-): void {
-  if (history === undefined) return
-  const saved = { id: `${index} ${digest}`, history: cloneHistory(history) }
-  snapshots.set(member, [...(snapshots.get(member) ?? []).slice(1 - MAX_SNAPSHOTS), saved])
-}
-
-/**
- * Returns the model as it was when the loaded snapshot was saved, by this member or another.
- * Returns undefined if no member saved that snapshot.
- */
-function loadHistory(
-  state: V3State,
-  member: string,
-  loaded: ApiEventOf<'api.state-loaded'>,
-): History | undefined {
-  if (loaded.index === 0) return createHistory()
-  const own = state.snapshots.get(member) ?? []
-  const saved = [...own, ...[...state.snapshots.values()].flat()].find(
-    ({ id }) => id === `${loaded.index} ${loaded.digest}`,
-  )
-  if (saved === undefined) {
-    state.hasUnknownMembers = true
-    state.recreatedClusters.add(loaded.clusterId)
-    return undefined
-  }
-  if (!own.includes(saved)) saveHistory(state, member, loaded, saved.history)
-  return cloneHistory(saved.history)
+  const model = { history: undefined, base: EMPTY_STATE, executed: undefined }
+  const era = enterEra(state, machine, settings)
+  return { machine, settings, era, ...model, raft, isPaused: false, ...open, ...times }
 }
 
 function restore(
@@ -570,9 +511,9 @@ function receive(
     isTokenRevoked,
     isForbidden: false,
     isPaused: false,
-    floor: state.floors.get(shadow.settings.clusterId),
+    floor: state.floors.get(shadow.era.id),
     globalFloor: state.globalFloor,
-    eraFloor: state.eraFloors.get(eraOf(state, shadow)),
+    recoveryFloor: state.recoveryFloors.get(shadow.era.recovery),
     readsBefore: shadow.raft.lastRead.number,
     entry: undefined,
     arrivals: [now],
@@ -598,6 +539,7 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
   if (command.api === 'members') {
     expected = applyMemberChange(context, command.memberChange, refusal)
     trackVoters(context, index)
+    if (command.memberChange.kind === 'add') trackAddition(context, command.memberChange.member.id)
   } else if (command.api === 'v3') {
     const { user } = command.logged.authInfo
     if (call?.user !== undefined && user !== '' && user !== call.user) {
@@ -624,7 +566,9 @@ function applyRequest(context: Context, operation: V3Request, index: number) {
   const { electionTicks, tickUs } = shadow.settings
   // etcd's minimum lease TTL is one and a half election timeouts, rounded up to whole seconds.
   const minTtlSeconds = Math.ceil((Math.floor(1.5 * electionTicks) * tickUs) / seconds(1))
-  const result = execute(model, operation, minTtlSeconds, context.profile)
+  const { profile } = context
+  const result = execute(model, operation, minTtlSeconds, profile)
+  shadow.executed = { index, operation, minTtlSeconds, profile, previous: shadow.executed }
   if (result !== undefined && 'error' in result) return result
   if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
   else if (operation.kind === 'compaction') {
@@ -675,16 +619,16 @@ function checkOrder(
   record: CheckerEvent,
 ): void {
   const { state, shadow } = context
-  const { machine, settings } = shadow
+  const { machine, era } = shadow
   const revision = revisionOf(response)
   if (revision === 0) return
   const seen = { revision, machine, seq: record.seq }
   const isNewer = (known: SeenRevision | undefined) => revision > (known?.revision ?? 0)
   const isShared = !isDiscoveryHost(machine)
-  if (isNewer(state.floors.get(settings.clusterId))) state.floors.set(settings.clusterId, seen)
+  if (isNewer(state.floors.get(era.id))) state.floors.set(era.id, seen)
   if (isShared && isNewer(state.globalFloor)) state.globalFloor = seen
-  const era = eraOf(state, shadow)
-  if (isShared && isNewer(state.eraFloors.get(era))) state.eraFloors.set(era, seen)
+  if (isShared && isNewer(state.recoveryFloors.get(era.recovery)))
+    state.recoveryFloors.set(era.recovery, seen)
   if (!isLinearizable(call)) return
   state.checked['revisions-increase'] += 1
   // A put creates a new revision, so clients can have seen at most the revision before it.
@@ -700,17 +644,13 @@ function checkOrder(
           data: { machines: [machine, known.machine], revision },
           causes: [known.seq, call.seq, record.seq],
         })
-  const { floor, globalFloor, eraFloor } = call
-  if (
-    floor !== undefined &&
-    floor.revision > oldest &&
-    !state.recreatedClusters.has(settings.clusterId)
-  ) {
+  const { floor, globalFloor, recoveryFloor } = call
+  if (floor !== undefined && floor.revision > oldest) {
     const machines = [...new Set([machine, floor.machine])]
     const knownBug = explainStaleRead(context, call)
     context.report('revisions-increase', describe(floor), { machines, revision }, knownBug)
   } else if (isShared) {
     state.anomaly ??= findAnomaly(globalFloor)
-    state.anomalyInEra ??= findAnomaly(eraFloor)
+    state.anomalyInEra ??= findAnomaly(recoveryFloor)
   }
 }

@@ -9,9 +9,11 @@ import { addMember, createMembership, storeClusterVersion } from '../apply/membe
 import { createBackend, recoverBackend } from '../apply/v3/backend.ts'
 import type { DatabaseSnapshot } from '../apply/v3/snapshot-db.ts'
 import { type HexId, toRaftId } from '../ids.ts'
+import type { Member } from '../member.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
 import { parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
+import { digestState } from '../raft/apply-entry.ts'
 import { writeRestoredMember } from '../raft/storage.ts'
 import { createBootstrapPlan, createInitialMembers, validateBootstrap } from './bootstrap-mode.ts'
 
@@ -38,9 +40,9 @@ export type RestoreResult =
       readonly kind: 'restored'
       readonly clusterId: HexId
       readonly revision: number
-      readonly memberIds: readonly HexId[]
-      /** The first peer URL of each member, in the order of `memberIds`. */
-      readonly peerUrls: readonly string[]
+      readonly members: readonly Member[]
+      /** See `digestState`. */
+      readonly digest: number
     }
   | { readonly kind: 'error'; readonly message: string }
 
@@ -90,7 +92,6 @@ export function restoreDataDir(
     data: encodeSnapshotState(store, backend),
   }
   writeRestoredMember(options, { id, clusterId }, { snapshot, compacted: keys.compacted }, disk)
-  const memberIds = members.map((member) => member.id)
-  const peerUrls = members.map((member) => member.peerUrls[0] ?? '')
-  return { kind: 'restored', clusterId, revision: keys.revision, memberIds, peerUrls }
+  const digest = digestState({ store, backend })
+  return { kind: 'restored', clusterId, revision: keys.revision, members, digest }
 }

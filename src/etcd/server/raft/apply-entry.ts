@@ -146,7 +146,7 @@ export function emitStateSaved(server: RaftMember, isForPeer: boolean, system: S
  * Returns a 32-bit hash of the v2 and v3 stores. If the v3 store is unused, this is the hash of the
  * v2 store alone.
  */
-export function digestState({ store, backend }: RaftMember): number {
+export function digestState({ store, backend }: Pick<RaftMember, 'store' | 'backend'>): number {
   const digest = digestStore(store)
   const v3Digest = digestBackend(backend)
   return v3Digest === 0 ? digest : hashCombine(digest, v3Digest)

@@ -69,7 +69,13 @@ function addRequest(server: RaftMember, operation: V3Operation, system: System):
       size,
       leases: null,
     }
-    database.batch = { before, digest: digestBackend(backend), lastIndex: 0, requests: 0 }
+    database.batch = {
+      before,
+      digest: digestBackend(backend),
+      firstIndex: applied.index,
+      lastIndex: 0,
+      requests: 0,
+    }
   }
   const { batch } = database
   batch.lastIndex = applied.index

@@ -120,6 +120,7 @@ export interface DatabaseOperation {
 
 /** The v3 requests that have been applied since the last commit of the backend database. */
 interface DatabaseBatch {
+  readonly firstIndex: number
   before: Savepoint
   /** The backend's digest before the first request. Requests that change nothing need no fsync. */
   readonly digest: number

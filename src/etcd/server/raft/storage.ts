@@ -7,12 +7,13 @@ import { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
 import { emitEvent } from '../../shared/emit.ts'
+import { emitApiEvent } from '../api-event.ts'
 import { decodeSnapshotState, encodeSnapshotState, type SnapshotState } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { decodeEntry } from '../apply/entry.ts'
 import type { StoredMembers } from '../apply/membership.ts'
 import { createMembership, recoverMembership } from '../apply/membership.ts'
-import { type DatabaseSnapshot, saveDatabase } from '../apply/v3/snapshot-db.ts'
+import { type DatabaseSnapshot, digestDatabase, saveDatabase } from '../apply/v3/snapshot-db.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
@@ -157,14 +158,29 @@ export function storeBatch(
   system.disk.commit(databaseFile(config), file)
 }
 
+/** Returns the committed content of the database, and reports that to the invariant checkers. */
+export function exportDatabase(
+  server: RaftMember,
+  reason: 'backup' | 'exit',
+  system: System,
+): DatabaseSnapshot {
+  const { batch } = server.database
+  const content = saveDatabase(server, batch?.before)
+  const index = batch === null ? server.applied.index : batch.firstIndex - 1
+  const digest = digestDatabase(content)
+  emitApiEvent(server, { kind: 'api.database-saved', reason, index, digest }, system)
+  return content
+}
+
 /**
  * Stores the committed content in the database file when the member exits. Does nothing if WAL
  * replay has not yet reached the stored consistent index.
  */
-export function closeDatabase(server: RaftMember, disk: Disk): void {
+export function closeDatabase(server: RaftMember, system: System): void {
+  const { disk } = system
   const stored = readDatabase(server.config, disk)
   if (server.applied.index < stored.consistentIndex) return
-  const content = saveDatabase(server, server.database.batch?.before)
+  const content = exportDatabase(server, 'exit', system)
   const file: DatabaseFile = { ...stored, content }
   disk.commit(databaseFile(server.config), file)
 }

@@ -11,7 +11,7 @@ import { storageVersionOf } from '../../apply/cluster-version.ts'
 import { toMemberId } from '../../apply/membership.ts'
 import { formatAlarm } from '../../apply/v3/alarms.ts'
 import { digestBackend } from '../../apply/v3/backend.ts'
-import { buildSnapshotDb, saveDatabase } from '../../apply/v3/snapshot-db.ts'
+import { buildSnapshotDb } from '../../apply/v3/snapshot-db.ts'
 import { formatDecimalId, parseDecimalId, toRaftId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
@@ -19,6 +19,7 @@ import type { V3Call } from '../../raft/continuation.ts'
 import { commitDatabase } from '../../raft/database.ts'
 import { logTransferFinished } from '../../raft/events.ts'
 import { runRaftAction } from '../../raft/raft-node.ts'
+import { exportDatabase } from '../../raft/storage.ts'
 import type { ApiMember } from '../state.ts'
 import { awaitLock } from '../waits.ts'
 import { startDefragment } from './defragment.ts'
@@ -103,7 +104,7 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
     if (rejectNonAdmin(server, call, system) || awaitCommit(server, call, request, system)) return
     if (call.wantsPlainSnapshot !== true) sendSnapshot(server, call, system)
     else {
-      const blob = encodeUtf8(JSON.stringify(saveDatabase(server)))
+      const blob = encodeUtf8(JSON.stringify(exportDatabase(server, 'backup', system)))
       sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob }), system)
       closeRpcStream(server, call, system)
     }

@@ -1,5 +1,5 @@
 import { hashSync } from 'bcryptjs'
-import { hashToHexId } from '../../../../base/hash.ts'
+import { foldValue, hashToHexId } from '../../../../base/hash.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { encodeVarint } from '../../../../base/varint.ts'
 import type { AuthStore, Permission, User } from '../../../auth/store.ts'
@@ -39,6 +39,14 @@ export interface DatabaseSnapshot {
 export function saveDatabase({ backend, membership }: Replica, at?: Savepoint): DatabaseSnapshot {
   const v3 = at === undefined ? saveBackend(backend) : saveBackendAt(backend, at)
   return { v3, clusterVersion: membership.version, sizeBytes: (at ?? backend).size.file }
+}
+
+/** Returns a 32-bit hash that identifies the v3 content of a database. */
+export function digestDatabase({ v3 }: DatabaseSnapshot): number {
+  if (v3 === undefined) return 0
+  const { keys, leases, users, alarms } = v3
+  const content = [keys.digest, keys.revision, keys.compacted, leases, users, alarms]
+  return foldValue(0, JSON.stringify(content))
 }
 
 /**
