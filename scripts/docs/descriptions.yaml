@@ -44,6 +44,8 @@ events:
   cluster.bootstrapped: A member of etcd 3.x bootstrapped a cluster together with the other initial members.
   membership.applied: A member applied a membership change.
   membership.queued: A committed membership change waits in a member's apply queue, because its backend is busy.
+  wal.blocked: An fsync of a member's WAL has lasted for an election timeout.
+  wal.unblocked: The fsync that a `wal.blocked` reported has ended, after `lengthUs` in all.
   backend.blocked: A `commit` of the database, a `defrag` or saving a `snapshot` has kept a member from applying entries for an election timeout.
   backend.unblocked: A blocked member applies entries again. `lengthUs` includes the first election timeout.
   cluster.join-accepted: The cluster accepted a member's request to join.

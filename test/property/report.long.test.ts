@@ -26,6 +26,7 @@ const WORDINGS: readonly (readonly [RegExp, RegExp])[] = [
   [/^promotes member/, /^member.promoted/],
   [/^lists member/, /^member.updated/],
   [/^bootstraps cluster/, /^cluster.(created|bootstrapped)/],
+  [/^waits for an fsync/, /^wal.blocked/],
   [/^is blocked by/, /^backend.blocked/],
   [/^applies entries again/, /^backend.unblocked/],
   [/^cannot apply the committed membership change/, /^membership.queued/],

@@ -22,6 +22,7 @@ export interface HealthProblem {
    * - `starting`: it follows the leader, but does not serve clients yet.
    * - `cut-off`: the network drops its traffic to or from the leader.
    * - `blocked`: its backend has waited for the disk for an election timeout, so it applies nothing.
+   * - `awaits-wal`: it has waited for an fsync of its WAL for an election timeout.
    * - `alarm`: it refuses writes because of a NOSPACE or CORRUPT alarm.
    * - `separate-cluster`: it is in another cluster than the rest.
    * - `learner`: it has not been promoted.
@@ -37,6 +38,7 @@ export interface HealthProblem {
     | 'starting'
     | 'cut-off'
     | 'blocked'
+    | 'awaits-wal'
     | 'alarm'
     | 'separate-cluster'
     | 'learner'
@@ -86,6 +88,7 @@ function classifyMember(
   const { view } = member
   if (view.role === 'proxy') return 'proxy'
   if (view.isBlocked) return 'blocked'
+  if (view.awaitsWal) return 'awaits-wal'
   if (leader === undefined || view.leader === '') return 'no-leader'
   const isOtherLeader = view.role === 'leader' && member !== leader
   if (view.clusterId !== null && view.clusterId !== leader.view.clusterId) return 'separate-cluster'
@@ -117,6 +120,7 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   starting: (names) => `etcd on ${names} does not serve clients yet`,
   'cut-off': (names) => `the network separates ${names} from the leader`,
   blocked: (names) => `the backend of ${names} is blocked`,
+  'awaits-wal': (names) => `etcd on ${names} waits for an fsync of its WAL`,
   alarm: (names) => `an alarm blocks writes on ${names}`,
   'separate-cluster': (names) => `etcd on ${names} is outside the cluster of the rest`,
   learner: (names) => `the learner on ${names} does not vote or serve writes`,

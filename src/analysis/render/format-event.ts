@@ -263,7 +263,7 @@ const VERSION_REFUSALS = {
 
 type ClusterEvent =
   | Of<'server' | 'cluster' | 'member' | 'membership' | 'standby' | 'proxy'>
-  | Of<'raft' | 'backend'>
+  | Of<'raft' | 'backend' | 'wal'>
 
 function formatClusterEvent(event: ClusterEvent): string {
   switch (event.kind) {
@@ -282,6 +282,10 @@ function formatClusterEvent(event: ClusterEvent): string {
       return `cannot apply the committed membership change at index ${event.index} yet`
     case 'backend.blocked':
       return `is blocked by ${BLOCKING_WORK[event.by]}, and applies nothing`
+    case 'wal.blocked':
+      return 'waits for an fsync of its WAL'
+    case 'wal.unblocked':
+      return `finishes the fsync of its WAL after ${formatElapsed(event.lengthUs)}`
     case 'backend.unblocked':
       return `applies entries again after ${formatElapsed(event.lengthUs)}`
     case 'cluster.join-accepted':

@@ -67,6 +67,7 @@ function inspectServer(server: Server): MemberView {
     isLearner: membership.members.get(server.id)?.isLearner === true,
     alarms: backend.checks.guards.map((guard) => (guard === 'corrupt' ? 'CORRUPT' : 'NOSPACE')),
     isBlocked: server.database.blockage?.isLong === true,
+    awaitsWal: driver.walWait === 'long',
     readIndex: server.reads.round?.index ?? undefined,
     raftConfiguration: {
       count: raft.members.voters.length,

@@ -80,7 +80,13 @@ import {
 } from './raft/raft-node.ts'
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
 import { onSendSnapshotsTimer, SEND_SNAPSHOTS_TIMER } from './raft/send.ts'
-import { BLOCKAGE_TIMER, onBlockageTimer, trackBlockage } from './raft/slow-disk.ts'
+import {
+  BLOCKAGE_TIMER,
+  onBlockageTimer,
+  onWalBlockageTimer,
+  trackBlockage,
+  WAL_BLOCKAGE_TIMER,
+} from './raft/slow-disk.ts'
 import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
 import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
@@ -124,6 +130,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [SNAPSHOT_FILE_TIMER, thenResumeLoops(onSnapshotFileTimer)],
   [WAIT_TIMER, respondToCompleted],
   [BLOCKAGE_TIMER, onBlockageTimer],
+  [WAL_BLOCKAGE_TIMER, onWalBlockageTimer],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void

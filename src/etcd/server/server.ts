@@ -135,6 +135,7 @@ function createDriver(
     isDriving: false,
     isStopped: false,
     stall: null,
+    walWait: 'none',
     walBuffer: [],
     snapshotIndex,
     heartbeats: new Map(),

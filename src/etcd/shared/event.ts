@@ -137,6 +137,9 @@ type MemberEventDetails =
   /** etcd 3.x: this member's database or apply loop has waited for the disk for an election timeout. */
   | { readonly kind: 'backend.blocked'; readonly by: 'commit' | 'defrag' | 'snapshot' }
   | { readonly kind: 'backend.unblocked'; readonly lengthUs: number }
+  /** An fsync of the WAL has lasted for an election timeout. */
+  | { readonly kind: 'wal.blocked' }
+  | { readonly kind: 'wal.unblocked'; readonly lengthUs: number }
   /** etcd 3.x: the membership change at `index` is committed, but waits in this member's apply queue. */
   | { readonly kind: 'membership.queued'; readonly index: number }
   | { readonly kind: 'store.expired'; readonly key: string; readonly storeIndex: number }

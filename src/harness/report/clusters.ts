@@ -236,6 +236,7 @@ function describeRole(run: Simulation, { machine, view }: RunningMember): string
     formatRole(view),
     ...(role === 'follower' && leader === '' ? ['without a leader'] : []),
     ...alarms.map((alarm) => `with the alarm ${alarm}`),
+    ...(view.awaitsWal ? ['waits for an fsync'] : []),
     ...(isBlocked ? [formatBlockage(view)] : []),
     ...(run.machine(machine)?.paused ? ['paused'] : []),
   ].join(', ')

@@ -164,6 +164,7 @@ export class RowWriter {
       case 'etcd.configured':
         this.electionUs.set(`${record.machine} ${event.name}`, event.electionUs)
         return undefined
+      case 'wal.blocked':
       case 'backend.blocked': {
         // The event comes when the block has lasted for an election timeout.
         const lengthUs = this.electionUs.get(`${record.machine} ${event.name}`)

@@ -114,7 +114,7 @@ function findSymptom(run: RunView): Symptom | undefined {
   const outage = run.world.availability.outages.at(-1)
   if (problems.length === 0) return undefined
   if (isSplit(run)) return 'There are two clusters'
-  if (has('blocked')) return 'A member is slow to apply'
+  if (has('blocked', 'awaits-wal')) return 'A member is slow to apply'
   const isWaiting = !has('not-running') && members.some(({ role }) => role === 'discovering')
   if (outage?.until === null && !isWaiting) return 'There is no leader'
   if (problems.some((one) => one.kind === 'not-started' && isBooted(one)))

@@ -415,10 +415,14 @@ class Planner {
     for (const assertion of assertions) {
       const { kind } = assertion
       if (OUTCOME_ASSERTIONS.includes(kind)) continue
-      // A probe that fails says something about health, but nothing about keys or members.
-      const isShown = listAssertionProbes(assertion, this.listProbeTargets())
+      const successes = listAssertionProbes(assertion, this.listProbeTargets())
         .flatMap(({ id }) => outcomes.get(id) ?? [])
-        .some((outcome) => kind === 'healthy' || !hasFailed(outcome))
+        .map((outcome) => !hasFailed(outcome))
+      // A probe that fails rules out health, but says nothing about keys or members.
+      const isShown =
+        assertion.kind === 'healthy'
+          ? successes.length > 0 && !(assertion.expected && successes.includes(false))
+          : successes.includes(true)
       if (!isShown) this.skipped.add(`${kind} at ${at}`)
       else if (timing.kind !== 'at') this.skipped.add(`${kind} before ${at}`)
     }

@@ -70,6 +70,8 @@ export interface Disk {
    * @returns False if another process holds the lock.
    */
   lock(file: string): boolean
+  /** The longest time that a `sync` can take if it starts now. */
+  readonly maxSyncUs: Micros
   /** True if there is no space for a new file. Writes to existing files still succeed. */
   readonly isFull: boolean
 }

@@ -79,6 +79,8 @@ export interface MemberView {
    * entries for an election timeout. It may still lead, and `appliedIndex` falls behind `commitIndex`.
    */
   readonly isBlocked?: boolean
+  /** True if an fsync of the WAL has lasted for an election timeout, and has not ended. */
+  readonly awaitsWal?: boolean
   /**
    * 3.x only: the index that the member's linearizable reads wait for, once the leader has given it.
    *

@@ -114,6 +114,19 @@ export class ProcessDisk implements Disk {
     return upTo
   }
 
+  get maxSyncUs(): Micros {
+    let sumUs = this.core.worldConfig.network.fsyncLatency.to
+    for (const { action } of this.core.faults) {
+      if (
+        action.kind === 'slow-disk' &&
+        action.machine === this.machine.name &&
+        affects(action, 'wal')
+      )
+        sumUs += action.byUs
+    }
+    return sumUs
+  }
+
   beginFsync(file: DiskFile): Micros {
     const lengthUs = this.meetDelays(file)
     if (lengthUs > 0) this.reportStall('backend', lengthUs)

@@ -420,6 +420,8 @@ const TABLE: FieldTable = {
     by: ['text', allOf<Values<'backend.blocked', 'by'>>()('commit', 'defrag', 'snapshot')],
   },
   'backend.unblocked': { needs: ['etcd-3'], ...MEMBER, lengthUs: 'number' },
+  'wal.blocked': { needs: ['etcd-3'], ...MEMBER },
+  'wal.unblocked': { needs: ['etcd-3'], ...MEMBER, lengthUs: 'number' },
   'cluster.join-accepted': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, token: TOKEN },
   'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, reason: 'text' },
   'cluster.id-learned': { needs: [], ...MEMBER, clusterId: ID, token: TOKEN },

@@ -162,6 +162,7 @@ export class Lab {
         append: unsupported,
         lock: unsupported,
         isFull: false,
+        maxSyncUs: 0,
         truncate: unsupported,
         replace: unsupported,
         commit: unsupported,

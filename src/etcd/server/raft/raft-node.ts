@@ -48,7 +48,7 @@ import { isLocked } from './locks.ts'
 import { formatRaftPanic } from './log-line.ts'
 import { handleReadStates } from './read-index.ts'
 import { sendRaftMessages } from './send.ts'
-import { recordWalSync } from './slow-disk.ts'
+import { recordWalSync, timeWalSync } from './slow-disk.ts'
 import type { ApplyBatch, Proposal, RaftMember, UnfinishedReady } from './state.ts'
 import { persistReady } from './storage.ts'
 
@@ -328,6 +328,7 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
   const sendsImmediately = member.sendsBeforeSync(server.raft.role === 'leader') && !mustSyncFirst
   if (sendsImmediately) sendRaftMessages(server, rd.messages, system)
   const upTo = persistReady(server, rd, system)
+  if (upTo !== null) timeWalSync(server, system)
   emitAppendedEntries(server, rd.entries, system)
   handleReadStates(server, rd.readStates, system)
   const batch = toBatch(rd)

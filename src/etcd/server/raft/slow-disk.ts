@@ -16,12 +16,35 @@ import type { RaftMember } from './state.ts'
 /** Source: etcd v3.4.23, wal/wal.go, warnSyncDuration. */
 const SLOW_FSYNC_US = seconds(1)
 
+/** Timer for the moment at which an fsync of the WAL has lasted for an election timeout. */
+export const WAL_BLOCKAGE_TIMER = 'wal-blocked'
+
+/** Times the fsync that has just started. A healthy disk needs no timer. */
+export function timeWalSync({ config, driver }: RaftMember, system: System): void {
+  const electionUs = config.electionTicks * config.tickUs
+  if (system.disk.maxSyncUs < electionUs) return
+  driver.walWait = 'timed'
+  system.setTimer(WAL_BLOCKAGE_TIMER, 0, electionUs)
+}
+
+export function onWalBlockageTimer({ config, driver, id }: RaftMember, system: System): void {
+  if (driver.walWait !== 'timed') return
+  driver.walWait = 'long'
+  emitEvent(system, { kind: 'wal.blocked', name: config.name, memberId: id })
+}
+
 /**
  * Records the duration of a WAL fsync and warns if it was slow.
  *
  * Source: etcd v3.4.23, wal/wal.go, sync.
  */
-export function recordWalSync({ metrics }: RaftMember, durationUs: Micros, system: System): void {
+export function recordWalSync(server: RaftMember, durationUs: Micros, system: System): void {
+  const { metrics, driver, config, id: memberId } = server
+  const { walWait } = driver
+  driver.walWait = 'none'
+  if (walWait === 'timed') system.clearTimer(WAL_BLOCKAGE_TIMER, 0)
+  if (walWait === 'long')
+    emitEvent(system, { kind: 'wal.unblocked', name: config.name, memberId, lengthUs: durationUs })
   recordFsync(metrics, durationUs)
   if (durationUs <= SLOW_FSYNC_US) return
   const message = `sync duration of ${formatGoDuration(durationUs)}`

@@ -34,6 +34,8 @@ export interface RaftDriver {
   isStopped: boolean
   /** Null if the loop can process the next `Ready`. */
   stall: Stall | null
+  /** The state of an fsync of the WAL on a slow disk. It is `long` after an election timeout. */
+  walWait: 'none' | 'timed' | 'long'
   /** WAL records that are buffered in the process and not yet written. */
   walBuffer: WalRecord[]
   /** Index of the most recent snapshot. */
