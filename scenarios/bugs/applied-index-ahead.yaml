@@ -2,7 +2,7 @@ title: The applied index is persisted before the data it covers
 source: injected bug applied-index-ahead, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
-expected-failure: state-machine-safety
+expected-failure: [state-machine-safety, raft-promises-kept]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

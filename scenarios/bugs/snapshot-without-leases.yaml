@@ -2,7 +2,7 @@ title: Restoring a snapshot restores the keys but not their leases
 source: injected bug snapshot-without-leases
 etcd-version: "3.4"
 seed: "1"
-expected-failure: state-machine-safety
+expected-failure: [state-machine-safety, raft-promises-kept]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
