@@ -582,6 +582,26 @@ describe('the simulation of a blocked member', () => {
     expect(timesOf(run, 'backend.unblocked', { machine: 'm2' })).toEqual([END])
   })
 
+  test.for(ALL)(
+    'is unhealthy after waiting for its WAL for an election timeout (%s)',
+    (version) => {
+      const run = start(version, [
+        { at: '9s', 'slow-disk': { machine: 'm2', by: '5s', file: 'wal' }, duration: '2s' },
+        put(10, 'm1', '/a'),
+      ])
+      const problemsAt = (at: number) => {
+        run.runUntil(seconds(at))
+        return run.healthProblems()
+      }
+
+      expect([10.9, 11.2, 15.2].map(problemsAt)).toEqual([
+        [],
+        [{ kind: 'awaits-wal', machine: 'm2' }],
+        [],
+      ])
+    },
+  )
+
   test.for(ALL)('skips an idle week on a disk that stays slow (%s)', (version) => {
     const eventsBefore = countEvents()
     const run = simulate(

@@ -542,3 +542,19 @@ longTest(
     expect(restarted?.race).toMatch(/follows an internal event/)
   },
 )
+
+test('`healthy: true` is not confirmed while the probe of a member times out', () => {
+  const steps: TimedStep[] = [{ at: '5s', isolate: 'm1' }]
+  const expectations = [{ at: '5.1s', healthy: true }]
+  const input = scenario({
+    'etcd-version': '3.5',
+    cluster: 3,
+    steps,
+    expect: expectations,
+    duration: '6s',
+  })
+
+  expect(prepare(input, INSTALLED)).toMatchObject({
+    plan: { skipped: [expect.stringContaining('healthy at')] },
+  })
+})
