@@ -77,3 +77,10 @@ test('a member need not catch up while its leaders take turns', () => {
 test('a watcher need not catch up while its member is paused', () => {
   expect(runCase('paused-before-watcher-catches-up').run.violations).toEqual([])
 })
+
+test.each(['proxy-refresh-after-power-loss', 'former-sole-voter-elects-itself'])(
+  '%s goes as the generated operator allows',
+  (name) => {
+    expect(runCase(name).run.verdict.kind).toBe('passed')
+  },
+)

@@ -30,6 +30,7 @@ import {
   type MembersFetchResult,
   startMembersFetch,
 } from '../transport/members-fetch.ts'
+import { CONNECTION_CLOSE } from '../transport/request.ts'
 import {
   abortForwardedRequests,
   availableEndpoints,
@@ -131,6 +132,8 @@ function refresh(proxy: V2Proxy, system: System): void {
     urls: proxy.peerUrls,
     timeoutUs: FETCH_MEMBERS_TIMEOUT_US,
     logsErrors: true,
+    // A transport with a write timeout keeps no idle connections, so each refresh dials again.
+    headers: CONNECTION_CLOSE,
     dialer: { ...proxy.config.peerDialer, timeoutUs: proxy.config.proxyTimes.dialUs },
   }
   proxy.fetch = startMembersFetch(options, system) ?? null

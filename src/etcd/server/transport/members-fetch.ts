@@ -1,7 +1,12 @@
 import type { Micros } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { type ExchangeId, getHeader, type ResponseHead } from '../../../sim/network/http.ts'
+import {
+  type ExchangeId,
+  getHeader,
+  type Headers,
+  type ResponseHead,
+} from '../../../sim/network/http.ts'
 import type { HexId } from '../ids.ts'
 import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
@@ -19,6 +24,7 @@ export interface MembersFetch {
   readonly timeoutUs: Micros
   readonly logsErrors: boolean
   readonly dialer: PeerDialer
+  readonly headers?: Headers
   /** Index of the URL that is being tried. */
   position: number
   exchange: ExchangeId
@@ -43,7 +49,7 @@ const ALL_URLS_FAILED = 'could not retrieve cluster information from the given U
  * Source: etcd v3.4.23, etcdserver/cluster_util.go, getClusterFromRemotePeers.
  */
 export function startMembersFetch(
-  options: Pick<MembersFetch, 'urls' | 'timeoutUs' | 'logsErrors' | 'dialer'>,
+  options: Pick<MembersFetch, 'urls' | 'timeoutUs' | 'logsErrors' | 'dialer' | 'headers'>,
   system: System,
 ): MembersFetch | undefined {
   if (options.urls.length === 0) return undefined
@@ -53,7 +59,12 @@ export function startMembersFetch(
 }
 
 function sendRequest(fetch: MembersFetch, system: System): void {
-  const request = { method: 'GET', path: '/members', body: '' } as const
+  const request = {
+    method: 'GET',
+    path: '/members',
+    body: '',
+    headers: fetch.headers ?? [],
+  } as const
   fetch.head = null
   fetch.body = ''
   const peer = { url: fetch.urls[fetch.position] ?? '', dialer: fetch.dialer }

@@ -31,6 +31,11 @@ export interface Member {
   isLearner: boolean
   /** A `wiped` member is off, and has lost its disk. */
   state: 'running' | 'down' | 'unstarted' | 'wiped'
+  /**
+   * True if it has promoted a learner as the only voter, and has logged no write since. The commit index
+   * reaches the WAL only with the next entry, so after a power loss it can be the only voter again.
+   */
+  mayElectItself?: boolean
   /** When it last had all the data, and the members that it knew then. */
   settled?: { readonly at: number; readonly members: readonly Member[] }
 }
@@ -304,8 +309,11 @@ export class Life {
       this.expect({ members: this.listed, store: { ...this.data }, on: this.running })
       this.settledAt = this.now
       this.useProxy()
-      for (const member of this.members)
-        if (member.state === 'running') member.settled = { at: this.now, members: this.members }
+      for (const member of this.members) {
+        if (member.state !== 'running') continue
+        member.settled = { at: this.now, members: this.members }
+        member.mayElectItself = false
+      }
     }
     // A removed member that starts again can exit with code 1.
     const former = this.formerMembers.map(({ member }) => member.machine)

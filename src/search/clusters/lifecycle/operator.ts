@@ -219,6 +219,7 @@ const promote: Command = {
     else if (needsLeader) life.do({ etcdctl: { run, to }, 'allow-failure': true }, 0.5)
     else life.do({ promote: machine }, 0.5)
     life.expectSince(start, { event: { kind: 'member.promoted' } })
+    if (life.voters.length === 1) for (const voter of life.voters) voter.mayElectItself = true
     member.isLearner = false
     if (isLost) member.state = 'down'
     else runEtcdctl(life, `get ${key}`, machine)
@@ -274,6 +275,7 @@ const remove: Command = {
     else if (random.chance(60)) runEtcdctl(life, `member remove $${machine}`, to)
     else life.do({ 'remove-member': machine })
     life.retire(member, staysOn)
+    if (state === 'running') member.mayElectItself = false
     if (state !== 'running') {
       life.wait(1)
       return
@@ -286,8 +288,8 @@ const remove: Command = {
 }
 
 /**
- * A former member never serves again. It exits once a member that it knows has refused it. Only one
- * runs at a time, because several could be the majority of their old cluster.
+ * A former member never serves again, unless it can elect itself. It exits once a member that it knows
+ * has refused it. Only one runs at a time, because several could be the majority of their old cluster.
  */
 const startFormerMember: Command = {
   needsNoQuorum: true,
@@ -295,13 +297,13 @@ const startFormerMember: Command = {
     formerMembers.length > 0 && !formerMembers.some(({ isOn }) => isOn),
   write(life) {
     const former = life.random.pick(life.formerMembers)
-    const { machine, settled } = former.member
+    const { machine, settled, mayElectItself } = former.member
     const start = life.now
     life.do({ boot: machine }, BOOT + ELECTION)
     const isRefused = life.members.some((one) => isServing(one) && settled?.members.includes(one))
     if (isRefused && life.hasQuorum)
       life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
-    life.expectNoneSince(start, { kind: 'server.listening', machine })
+    if (!mayElectItself) life.expectNoneSince(start, { kind: 'server.listening', machine })
     // At the URL of a new member, it would give its old member list to the machines that join.
     former.isOn = !life.listed.includes(machine) && life.random.chance(50)
     if (!former.isOn) life.do({ crash: machine })
