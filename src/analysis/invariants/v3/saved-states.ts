@@ -2,6 +2,7 @@
 // leader, or a data directory that was restored from a backup or from a member's database file.
 // A digest only identifies a state. The content always comes from the checker's own model.
 
+import type { SimTime } from '../../../base/time.ts'
 import type { DatabaseRestored } from '../../../etcd/server/api-event.ts'
 import { changeMembers, cloneV3Model, createV3Model, execute } from '../../models/v3.ts'
 import { compact, put } from '../../models/v3-kv.ts'
@@ -84,7 +85,7 @@ export function retainCopied({ savedStates }: V3State, machine: string, seq: num
 }
 
 /** Derives the model of a restored data directory from that of its source. */
-export function restoreDatabase(state: V3State, event: DatabaseRestored): void {
+export function restoreDatabase(state: V3State, event: DatabaseRestored, at: SimTime): void {
   const { origin, members, revisionBump } = event
   const sourceId = 'digest' in origin ? databaseId(origin.digest) : undefined
   if (sourceId !== undefined && !state.savedIds.has(sourceId)) return
@@ -103,7 +104,7 @@ export function restoreDatabase(state: V3State, event: DatabaseRestored): void {
     model.kv.revision += revisionBump
     compact(model.kv, model.kv.revision)
   }
-  if (model.kv.compacted >= 0) history.compactions = [model.kv.compacted]
+  if (model.kv.compacted >= 0) history.compactions = [{ revision: model.kv.compacted, at }]
   state.savedStates.set(`restore:${id}`, [{ id, history }])
 }
 

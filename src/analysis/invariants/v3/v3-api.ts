@@ -288,7 +288,7 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   }
   if (machine === null || event.kind === 'action.applied') return undefined
   if (event.kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
-  else if (event.kind === 'database.restored') restoreDatabase(state, event)
+  else if (event.kind === 'database.restored') restoreDatabase(state, event, now)
   else if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event, record)
   else if (event.kind === 'raft.snapshot-restored') {
     const raft = state.shadows.get(memberKey(machine, event.memberId))?.raft
