@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { applyPatch, parsePatch } from 'diff'
 import { type BuildOptions, context } from 'esbuild'
 
-export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
+const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 export const DEFECTS_DIR = join(ROOT, 'test/planted/defects')
 /** A bundle in this folder finds the project's packages. */
 export const CACHE_DIR = join(ROOT, 'node_modules/.cache/mutate/')
