@@ -110,7 +110,13 @@ export function checkCheckpoint(context: Context, event: ApiEventOf<'lease.check
   if (event.seconds > most) context.report('lease-expires', `${problem} instead of ${most} s`)
 }
 
-const NO_REQUESTS: LeaseRequests = { revocations: 0, renewals: 0, unanswered: 0, keepAliveAt: 0 }
+const NO_REQUESTS: LeaseRequests = {
+  revocations: 0,
+  renewals: 0,
+  unanswered: 0,
+  keepAliveAt: 0,
+  streams: 0,
+}
 
 /** Changes the requests for a lease and returns the previous ones, or undefined if they are not retained. */
 function updateRequests(
@@ -128,10 +134,11 @@ function updateRequests(
 export function recordLeaseRequest(context: Context, call: Call): void {
   const renewed = requestOf(call, 'etcdserverpb.Lease/LeaseKeepAlive')
   if (renewed !== undefined)
-    updateRequests(context, renewed.id, ({ renewals, unanswered }) => ({
+    updateRequests(context, renewed.id, ({ renewals, unanswered, streams }) => ({
       renewals: renewals + 1,
       unanswered: unanswered + 1,
       keepAliveAt: context.now,
+      streams: streams + Number(call.at === context.now),
     }))
   const revoked = requestOf(call, 'etcdserverpb.Lease/LeaseRevoke')
   if (revoked !== undefined)
@@ -182,12 +189,25 @@ export function checkRenewal(context: Context, id: string): void {
     state.renewals.set(id, { at: now, term: shadow.timerTerm, ttlSeconds, era: shadow.era })
 }
 
-/** A lease that has been renewed may have been renewed again throughout a fast-forward. */
-export function allowSkippedRenewals({ shadows, renewals }: V3State, lengthUs: Micros): void {
+/**
+ * Allows for what a fast-forward may have repeated unseen: the retries of a revocation, and the renewals
+ * by a client that has an open stream or keeps opening new ones.
+ */
+export function allowSkippedRepeats(
+  { shadows, renewals, leaseRequests }: V3State,
+  lengthUs: Micros,
+): void {
+  const hasStream = [...shadows.values()].some(({ calls }) =>
+    calls.all().some(({ method }) => method === 'etcdserverpb.Lease/LeaseKeepAlive'),
+  )
   for (const { timers } of shadows.values())
-    for (const [id, timer] of timers)
-      if (renewals.has(id))
-        timers.set(id, { ...timer, latestUs: timer.latestUs + lengthUs, checkpointUs: undefined })
+    for (const [id, timer] of timers) {
+      const { attemptedUs, latestUs } = timer
+      if (renewals.has(id) && (hasStream || leaseRequests.get(id)?.streams !== 1))
+        timers.set(id, { ...timer, latestUs: latestUs + lengthUs, checkpointUs: undefined })
+      if (attemptedUs !== undefined && lengthUs >= RETRY_US)
+        timers.set(id, { ...(timers.get(id) ?? timer), attemptedUs: attemptedUs + lengthUs })
+    }
 }
 
 /** Returns true if the leader's proposals do not reach its log now. */

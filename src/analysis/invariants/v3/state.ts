@@ -168,6 +168,8 @@ export interface LeaseRequests {
   /** The number of keep-alives without a response, and when the last keep-alive arrived. */
   readonly unanswered: number
   readonly keepAliveAt: SimTime
+  /** The number of streams that have begun with a keep-alive for the lease. */
+  readonly streams: number
 }
 
 /** A scan's finding that a lease has expired. */

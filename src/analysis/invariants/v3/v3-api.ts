@@ -53,7 +53,7 @@ import {
   recordPut,
 } from './kv.ts'
 import {
-  allowSkippedRenewals,
+  allowSkippedRepeats,
   checkCheckpoint,
   checkLeaseAnswer,
   checkLeaseDeadlines,
@@ -273,7 +273,7 @@ export const v3Api: InvariantGroup<V3State> = {
     anomalyInEra: undefined,
   }),
   clone: cloneV3State,
-  onTimeSkipped: allowSkippedRenewals,
+  onTimeSkipped: allowSkippedRepeats,
   countChecked: ({ checked }, name) => checked[name as V3InvariantName],
   onEvent,
 }
