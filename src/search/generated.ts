@@ -7,12 +7,17 @@ import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
 import { seconds } from '../base/time.ts'
 import { isHealthy } from '../harness/engine/assertions/state.ts'
+import { recordsOf } from '../harness/engine/run-view.ts'
 import { Simulation } from '../harness/engine/simulation.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
 import { type Baseline, listLastingChanges, observeBaseline } from '../harness/verdict/baseline.ts'
+import { listErrorExits } from '../harness/verdict/evidence/system.ts'
+import { type ErrorExit, isRepetition } from '../harness/verdict/exits.ts'
 import { decideCase } from '../harness/verdict/search-verdict.ts'
+import { isDiscoveryHost } from '../world/host-roles.ts'
+import type { TraceRecord } from '../world/trace-record.ts'
 import type { Extensions } from './attempt.ts'
 import { generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
@@ -99,7 +104,30 @@ function observeGenerated(simulation: Simulation, members?: readonly string[]): 
     members,
     changes: listLastingChanges(simulation),
   }
-  return { ...observeBaseline(simulation, true), violated: [], isLinearizable: true, model }
+  const observed = observeBaseline(simulation, true)
+  const asserted = listErrorExits(simulation, 'asserted')
+  const exits = observed.exits.filter(
+    (exit) => asserted.some((one) => isRepetition(one, exit)) || hasLostBootRace(simulation, exit),
+  )
+  return { ...observed, exits, violated: [], isLinearizable: true, model }
+}
+
+/**
+ * Returns true for the exits that the generator cannot predict, because its machines boot at random times:
+ * others have filled the token, or on etcd 0.4, no peer had opened its ports when the machine started.
+ */
+function hasLostBootRace(simulation: Simulation, { machine, at }: ErrorExit): boolean {
+  const { discovery, etcdVersion, allowsEtcdFailure } = simulation.scenario
+  const isOfPeer = (one: TraceRecord) => one.machine !== machine && !isDiscoveryHost(one.machine)
+  const startedAt =
+    recordsOf(simulation, 'etcd.started', machine).findLast(({ t }) => t <= at)?.t ?? 0
+  if (!allowsEtcdFailure) return false
+  if (etcdVersion === '0.4')
+    return !recordsOf(simulation, 'server.listening').some(
+      (one) => isOfPeer(one) && one.t < startedAt,
+    )
+  const { members } = simulation.world.membership.current
+  return members.length === discovery?.size && !members.includes(machine)
 }
 
 /**

@@ -129,10 +129,10 @@ longTest(
 longTest('a full disk explains an exit for lack of space', () => {
   const simulation = finish('{ at: 0s, full-disk: m1, duration: 5s }')
 
-  expect(observeBaseline(simulation).exits.join()).toContain('no space left on device')
+  expect(observeBaseline(simulation).exits[0]?.reason).toContain('no space left on device')
   expect(decide(simulation, observeBaseline(finish('')))).toMatchObject({
     failures: [],
-    exemptions: [],
+    exemptions: [{ kind: 'exit', machine: 'm1', cause: { at: 0 } }],
   })
 })
 

@@ -3,6 +3,7 @@
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
+import { isMemberChange } from '../../world/actions/member-changes.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { listForcedStarts, recordsOf } from './run-view.ts'
 import type { Simulation } from './simulation.ts'
@@ -24,10 +25,13 @@ export function readReconfiguration(simulation: Simulation, action: Action) {
   return { request, isDone: hasSucceeded(outcome) }
 }
 
-/** Lists the requests that `readReconfiguration` accepts, up to a time. */
+/** Lists those requests up to a time, and steps such as `join`, which repeat theirs until they succeed. */
 export const listReconfigurations = (simulation: Simulation, at = simulation.now) =>
   recordsOf(simulation, 'action.applied').flatMap((record) => {
-    const change = readReconfiguration(simulation, record.event.action)
+    const { action } = record.event
+    const change = isMemberChange(action)
+      ? { request: `${action.kind} ${action.machine}`, isDone: true }
+      : readReconfiguration(simulation, action)
     return change && record.t <= at && !/^GET/.test(change.request) ? { ...record, ...change } : []
   })
 

@@ -189,53 +189,56 @@ function explainExit(history: History): Cause | undefined {
 /** Removes the IDs, addresses and numbers in which two errors with the same cause differ. */
 export const toExitKey = (reason: string): string => reason.replace(/[\da-f]*\d[\da-f]*/g, '')
 
+const isSameError = (a: ErrorExit, b: ErrorExit) => toExitKey(a.reason) === toExitKey(b.reason)
+export const isRepetition = (a: ErrorExit, b: ErrorExit) =>
+  a.machine === b.machine && isSameError(a, b)
+
+/** Returns the first exit of each machine with each error. */
+export const listDistinctExits = (run: Simulation): readonly ErrorExit[] =>
+  listErrorExits(run).filter((exit, _, all) => all.find((one) => isRepetition(one, exit)) === exit)
+
 /**
  * Returns the first exit without a cause, and those that were allowed before it, without repetitions.
- * @param intended The exits of the baseline. Each allows that error on one machine, which a fault may make another.
+ * @param intended The exits of the baseline. Each allows its error on one machine, which a fault may change.
  */
-export function explainExits(
-  run: Simulation,
-  intended: readonly ErrorExit[],
-): { readonly allowed: readonly AllowedExit[]; readonly unexplained?: ErrorExit } {
+export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
   const exits = listErrorExits(run)
-  const disturbances = exits.length === 0 ? [] : listDisturbances(run)
-  const allowed = new Map<string, AllowedExit>()
-  /** By machine and error: the baseline's machine whose part it has. */
-  const parts = new Map<string, ErrorExit>()
-  /** For each machine that has exited: why, and when it served again. */
+  const allowed: AllowedExit[] = []
+  const shared = [...intended]
+  const missing = intended.filter((one) => !exits.some((exit) => isRepetition(one, exit)))
+  /** For each machine that a fault has made exit: why, and when it served again. */
   const outages = new Map<string, { readonly cause: Cause; readonly until: SimTime }>()
   let bug: KnownBug | undefined
-  for (const exit of exits) {
-    const { machine, at, reason } = exit
-    const key = `${machine} ${toExitKey(reason)}`
+  const findFault = (exit: ErrorExit) => {
+    const { machine, at } = exit
     const start = recordsOf(run, 'etcd.configured', machine).findLast(({ t }) => t <= at)
+    if (start === undefined) return undefined
+    const outage = [...outages].find(([peer, { until }]) => peer !== machine && until >= start.t)
     const explainFailedPeer = () => {
-      const outage = [...outages].find(
-        ([peer, { until }]) => peer !== machine && until >= (start?.t ?? at),
-      )
       if (outage === undefined) bug ??= explainStuckSince(run, at)
       return (outage?.[1] ?? bug)?.cause
     }
-    const earlier = disturbances.filter(({ from }) => from <= at)
-    const usual = intended.filter((one) => toExitKey(one.reason) === toExitKey(reason))
-    const own = parts.get(key) ?? usual.find((one) => one.machine === machine)
-    let cause = own
-      ? undefined
-      : start && explainExit({ ...exit, run, earlier, start, explainFailedPeer })
+    const earlier = listDisturbances(run).filter(({ from }) => from <= at)
+    const cause = explainExit({ ...exit, run, earlier, start, explainFailedPeer })
     if (cause) outages.set(machine, { cause, until: findRecovery(run, machine, at) })
-    else {
-      const part = own ?? usual.find((one) => ![...parts.values()].includes(one))
-      if (part === undefined) return { allowed: [...allowed.values()], unexplained: exit }
-      parts.set(key, part)
-      cause = { at: part.at, text: `${part.machine} exits in the same way without faults` }
-    }
-    if (!allowed.has(key)) allowed.set(key, { kind: 'exit', machine, error: reason, cause })
+    return cause
   }
-  return { allowed: [...allowed.values()] }
+  const takeOver = (exit: ErrorExit) => {
+    const usual = missing.find((one) => isSameError(one, exit) && shared.includes(one))
+    if (usual) shared[shared.indexOf(usual)] = { ...usual, machine: exit.machine }
+    return usual && citeBaseline(usual)
+  }
+  for (const exit of exits) {
+    const usual = shared.find((one) => isRepetition(one, exit))
+    const cause = usual ? citeBaseline(usual) : (findFault(exit) ?? takeOver(exit))
+    if (cause === undefined) return { allowed, unexplained: exit }
+    if (exits.find((one) => isRepetition(one, exit)) === exit)
+      allowed.push({ kind: 'exit', machine: exit.machine, error: exit.reason, cause })
+  }
+  return { allowed }
 }
 
-/** Returns the first exit of each machine with each error. */
-export function listDistinctExits(run: Simulation): readonly ErrorExit[] {
-  const exits = listErrorExits(run).toReversed()
-  return [...new Map(exits.map((one) => [`${one.machine} ${toExitKey(one.reason)}`, one])).values()]
-}
+const citeBaseline = ({ machine, at }: ErrorExit): Cause => ({
+  at,
+  text: `${machine} exits in the same way without faults`,
+})

@@ -73,10 +73,10 @@ describe('recovery is waived', () => {
       '',
     ],
     [
-      'of a machine whose join has failed after it was added',
+      'of a machine that a step has listed at another port while it joined',
       'cluster: { size: 3, spares: 1 }\nsteps: [{ at: 10s, join: { machine: m4, timeout: 5s } }]\nduration: 20s',
       '[{ at: 10s, when: { kind: member.added }, isolate: m4, duration: 8s }, { at: 16s, etcdctl: "member update $m4 --peer-urls=http://10.10.10.4:9" }]',
-      'removed',
+      'readdressed',
     ],
   ])('%s', (_, scenario, faults, cause) => {
     const result = runWith(scenario, faults)
@@ -358,7 +358,7 @@ describe('the consequences of a known bug', () => {
       data: { machines: [machine] },
     }).knownBug?.name
 
-  test('a split brain explains the history, the outage, later comparisons and a flood', () => {
+  test('a split brain explains the history, the outage of the minority and a flood', () => {
     const bug = 'leader-commits-with-old-voters'
     const simulation = finish(vary(bug, 'expect: [{ at: 84s, linearizable: true }]'))
     const { failures } = decideCase(simulation, undefined)
@@ -370,8 +370,8 @@ describe('the consequences of a known bug', () => {
     expect(knownBug?.name).toBe(bug)
     // Without its data, the failure cannot take its cause from a violation.
     expect(explainFailure(simulation, { ...history, data: {} }).knownBug?.name).toBe(bug)
-    expect(listVictims(simulation, bug)).toHaveLength(5)
-    expect(explain(simulation, 'invariant', 'kv-matches-model')).toBe(bug)
+    expect(listVictims(simulation, bug)).toMatchObject([{ machine: 'm1' }, { machine: 'm3' }])
+    expect(explain(simulation, 'invariant', 'kv-matches-model')).toBeUndefined()
     expect(explain(simulation, 'limit', 'maxEvents')).toBe(bug)
     expect(explain(simulation, 'invariant', 'ttl-expires')).toBeUndefined()
   })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { listErrorExits } from '../../../src/harness/verdict/evidence/system.ts'
-import { explainExits } from '../../../src/harness/verdict/exits.ts'
+import { explainExits, listDistinctExits } from '../../../src/harness/verdict/exits.ts'
 import { Simulation } from '../../../src/index.ts'
 import { createSubject, parseText } from '../../search/subjects.ts'
 import { describeLong, longTest } from '../../support/long-suite.ts'
@@ -242,14 +242,6 @@ describeLong('a written cause excuses the exit', () => {
       ],
     ],
     [
-      'of a machine that a step has moved to a port which a failed update has not listed',
-      'cluster: 3\nduration: 20s',
-      [
-        '{ at: 8s, etcdctl: { run: member update abc --peer-urls=http://10.10.10.9:2380, to: m1 }, allow-failure: true }',
-        '{ at: 10s, reboot: { machine: m3, flags: ["--listen-peer-urls=http://10.10.10.9:2380"] } }',
-      ],
-    ],
-    [
       'of a joiner whose only peer is still down after a full disk',
       'etcd-version: "3.4"\ncluster: { size: 1, spares: 1, flags: [--snapshot-count=1] }\nduration: 17s',
       [
@@ -263,4 +255,26 @@ describeLong('a written cause excuses the exit', () => {
   ])('%s', (_, scenario, steps) => {
     expect(findReason(scenario, steps)).toBeUndefined()
   })
+})
+
+longTest('a failed change of another member does not excuse a machine with a wrong address', () => {
+  const steps = [
+    '{ at: 8s, etcdctl: { run: member remove abc, to: m1 }, allow-failure: true }',
+    '{ at: 10s, reboot: { machine: m3, flags: ["--listen-peer-urls=http://10.10.10.9:2380"] } }',
+  ]
+
+  expect(findReason('cluster: 3\nduration: 20s', steps)).toContain(
+    'cannot assign requested address',
+  )
+})
+
+test('an exit of the baseline is named as the cause, and allows that error on one machine only', () => {
+  const FULL = 'cluster: { size: 1, bootstrap: discovery, spares: 2 }\nduration: 10s'
+  const boot = (machines: string) => finish(FULL, [`{ at: 5s, boot: [${machines}] }`])
+  const intended = listDistinctExits(boot('m2'))
+
+  expect(explainExits(boot('m3'), intended).allowed).toMatchObject([
+    { machine: 'm3', cause: { text: 'm2 exits in the same way without faults' } },
+  ])
+  expect(explainExits(boot('m2, m3'), intended).unexplained).toMatchObject({ machine: 'm3' })
 })

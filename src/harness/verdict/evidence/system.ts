@@ -115,13 +115,18 @@ const listExecutedExits = (simulation: Simulation): readonly TraceRecord[] => [
 ]
 
 /** Returns the cluster's exits of etcd with an error, each with the error that etcd reported. */
-export const listErrorExits = (simulation: Simulation) =>
-  listExits(simulation, listExecutedExits(simulation)).map((exit) => ({
-    machine: exit.machine,
-    at: exit.at,
-    code: exit.code,
-    reason: findReason(exit),
-  }))
+export const listErrorExits = (simulation: Simulation, which?: 'asserted') =>
+  listExits(simulation, listExecutedExits(simulation))
+    .filter(
+      (exit) =>
+        !which || assertsExit({ simulation, expectations: simulation.expectations() }, exit),
+    )
+    .map((exit) => ({
+      machine: exit.machine,
+      at: exit.at,
+      code: exit.code,
+      reason: findReason(exit),
+    }))
 
 const isPanic = (exit: EtcdExit): boolean =>
   exit.code === PANIC_CODE && !FLAG_ERROR.test(findReason(exit))
@@ -191,7 +196,10 @@ function listUnintendedExits(
 }
 
 /** Returns true if an expectation matches an exit, the error that etcd reported with it, or its machine's diagnosis. */
-function assertsExit({ simulation, expectations }: EvidenceInput, exit: EtcdExit): boolean {
+function assertsExit(
+  { simulation, expectations }: Omit<EvidenceInput, 'hasGeneratedFaults'>,
+  exit: EtcdExit,
+): boolean {
   const { aliases } = simulation
   const matches = (assertion: Assertion): boolean => {
     switch (assertion.kind) {
