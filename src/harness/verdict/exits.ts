@@ -86,6 +86,21 @@ const sawPeerRestart: Explanation = ({ earlier, start, explainFailedPeer }) =>
 const missedPeers: Explanation = ({ earlier, start, explainFailedPeer }) =>
   earlier.findLast(({ recoveredAt }) => recoveredAt >= start.t)?.cause ?? explainFailedPeer()
 
+/** A join of etcd 0.4 needs a leader, and the members may still count one that a step has removed. */
+const foundNoLeader: Explanation = (history) => {
+  const { run, start, at } = history
+  const outage = run.world.availability.outages.find(
+    ({ from, until }) => from <= at && (until ?? at) >= start.t,
+  )
+  const removal =
+    outage &&
+    run
+      .machines()
+      .map(({ name }) => findRemoval(run, name, at))
+      .find(Boolean)
+  return missedPeers(history) ?? (removal && toCause(removal))
+}
+
 /** Returns the peer that has sent its member list to a joining machine. */
 const findAskedPeer = ({ run, machine, start, at }: History): string | undefined =>
   recordsOf(run, 'http.responded', machine).find(
@@ -155,7 +170,7 @@ const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>>
   'cluster-full': repeatedDiscovery,
   'no-peer-listed': repeatedDiscovery,
   'address-taken': repeatedDiscovery,
-  'no-peer-answers': missedPeers,
+  'no-peer-answers': foundNoLeader,
 }
 
 /** For the exits without a `discovery.failed` event, by the error that etcd reports. */
@@ -165,7 +180,7 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
   // A proxy gives up reading the registry.
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
-  [/fail joining the cluster/, missedPeers],
+  [/fail joining the cluster/, foundNoLeader],
   [/cannot fetch cluster info/, (past) => (findAskedPeer(past) ? undefined : lostAllPeers(past))],
   [DNS_ERROR, hadDnsFault],
   [/error validating peerURLs/, joinedChangedCluster],

@@ -28,7 +28,7 @@ import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
 import { examineFaults } from './evidence/faults.ts'
 import { describeExemption, type Exemption, WAIVED_STATES, type Waiver } from './exemption.ts'
 import { type ErrorExit, explainExits, toExitKey } from './exits.ts'
-import { explainMissingProgress, explainStuckCluster, listVictims } from './known-bugs/explain.ts'
+import { explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
 import {
   type Decision,
@@ -136,12 +136,11 @@ function setAside(simulation: Simulation, { name, cause }: KnownBug): Exemption 
 function explainPredictions(simulation: Simulation, decision: Decision): Decision {
   const { failures } = decision
   if (failures.length === 0) return decision
-  const machines = simulation.scenario.machines.map(({ name }) => name)
   // A step without a response fails only at the end, when later steps may have removed the cause.
   const sentAt = Math.min(
     ...failures.map(({ name, at }) => simulation.stepMonitor.outcomeOf(name)?.sentAt ?? at),
   )
-  const knownBug = explainMissingProgress(rewind(simulation, sentAt), machines)
+  const knownBug = explainStuckCluster(rewind(simulation, sentAt))
   const explained = failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
   const verdict = toVerdict(simulation.scenario, explained, simulation)
   return { ...decision, failures: explained, verdict }
