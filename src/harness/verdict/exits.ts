@@ -46,8 +46,9 @@ const hadFullDisk: Explanation = (history) =>
     ({ action, until }) => action.kind === 'full-disk' && until >= history.start.t,
   )?.cause
 
+/** A member that has a log resolves no name before it serves. */
 const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
-  earlier.findLast(
+  (start.event.storedMemberId === '' ? earlier : []).findLast(
     ({ action, until }) =>
       action.kind === 'dns' && [machine, '*'].includes(action.from) && until >= start.t,
   )?.cause

@@ -12,5 +12,6 @@ steps:
   - { at: 60s, partition: [[m1, m3], [m2, m4, m5]], duration: 20s }
   - { at: 74s, etcdctl: { run: put /owner right, to: m2 } }
   - { at: 76s, etcdctl: { run: put /owner left, to: m1 } }
+  - { at: 77s, isolate: m4 }
   - { at: 77s, crash: m4, duration: 100ms }
 duration: 79.5s

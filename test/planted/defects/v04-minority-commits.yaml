@@ -1,11 +1,12 @@
 title: A member restarts on the side of the majority, and never hears from the deposed leader
 etcd-version: "0.4"
 cluster: { size: 5, boot-at: [0s, 2s, 3s, 4s, 5s] }
+# m2 never campaigns, so m1 stays the leader of its side.
 machines:
-  - { name: m5, etcd: { flags: [-peer-election-timeout=60000] } }
+  - { name: m2, etcd: { flags: [-peer-election-timeout=60000] } }
 steps:
   - { at: 10s, partition: [[m1, m2], [m3, m4, m5]] }
+  - { at: 10s, isolate: m2, duration: 7s }
+  - { at: 10.1s, put: { key: /a, value: minority, to: m1, timeout: 1s }, allow-failure: true }
   - { at: 12s, crash: m5, duration: 1s }
-  - { at: 17s, put: { key: /a, value: majority, to: m3 } }
-  - { at: 18s, put: { key: /a, value: minority, to: m1, timeout: 1s }, allow-failure: true }
-duration: 20s
+duration: 25s
