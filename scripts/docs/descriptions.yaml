@@ -8,6 +8,7 @@ events:
   machine.paused: All processes of a machine were frozen.
   machine.resumed: A paused machine runs again.
   machine.wiped: The disk of a machine was erased.
+  disk.step: A program has finished one of the [disk steps](#disk-steps).
   clock.skewed: The clock of a machine was shifted, or its drift changed.
   config.applied: A machine applied its user-data.
   config.rejected: A machine could not parse its user-data.
@@ -187,6 +188,7 @@ event-fields:
   source: The unit or syslog identifier that logged the line.
   sources: The datasources that are polled.
   status: The HTTP status code.
+  step: One of the [disk steps](#disk-steps).
   store: A hash of the member's store after the entry.
   storedMemberId: The `memberId` of the member whose log is in the data directory. Empty if there is no log.
   storeIndex: An index of the v2 store.

@@ -24,6 +24,7 @@ import { TIMING_KEYS } from '../../src/harness/scenario/resolve/expectations.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
 import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
 import { FEATURE_NAMES } from '../../src/harness/scenario/vocabulary.ts'
+import { DISK_PROCEDURES } from '../../src/sim/host/disk-steps.ts'
 import { BUGS } from '../../src/world/bugs/registry.ts'
 import {
   EVENT_KINDS,
@@ -230,6 +231,21 @@ function eventsPage(): string {
       ['Field', 'Meaning'],
       names.toSorted().map((name) => [code(name), escapeText(describeField(name))]),
     ),
+    '## Disk steps',
+    'A `crash` or a `kill` with SIGKILL that waits for a `disk.step` of its own machine, without `after`, stops the process exactly there: the earlier steps are done, and no later one runs. An example is `{ at: 10s, when: { kind: disk.step, machine: m3, step: snapshot-file }, crash: m3, duration: 5s }`. `kill` hits the program that took the step. A killed `snapshot restore` exits with code 137.',
+    'Any other action, such as `stop`, `reboot`, `pause` or `wipe`, follows a microsecond later, when the process has run on to its next wait.',
+    'The trace has only the steps that the `when` of a scenario step waits for. Expectations and listeners for `disk.step` see them all.',
+    table(
+      ['Procedure', 'Step', 'The program has'],
+      Object.entries(DISK_PROCEDURES).flatMap(([procedure, steps]) =>
+        Object.entries(steps).map(([step, text], index) => [
+          index === 0 ? procedure : '',
+          code(step),
+          escapeText(text),
+        ]),
+      ),
+    ),
+    'On etcd 3.4, `restore-index` comes second, and there is no `restore-old-members` or `restore-members`.',
   )
 }
 

@@ -140,11 +140,12 @@ function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCr
   machine.init = 0
   machine.listeners = []
   core.record(machine.number, event)
+  const output = `Error: ${machine.name} was powered off while the command ran on it\n`
   for (const process of [...core.processes.values()]) {
     if (process.machine !== machine.number) continue
     if (process.status !== 'ended') {
       releaseProcess(core, process, { code: null, signal: null })
-      failRequest(core, machine, process)
+      failRequest(core, process, CONNECTION_LOST, output)
     }
     core.removeProcess(process)
   }
@@ -159,16 +160,20 @@ function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCr
 /** The exit code that ssh gives a command when it loses the connection. */
 const CONNECTION_LOST = 255
 
-/** Ends the request of a step whose client has lost its machine. It may still take effect. */
-function failRequest(core: Core, machine: Machine, { request, program }: Process): void {
+/** Ends the request of a step whose client was killed or has lost its machine. It may still take effect. */
+export function failRequest(
+  core: Core,
+  { machine, request, program }: Process,
+  code: number,
+  output: string,
+): void {
   if (!request?.isFinite) return
   const { id } = request
-  const output = `Error: ${machine.name} was powered off while the command ran on it\n`
   const event: WorldEvent =
     program === 'curl'
       ? { kind: 'client.failed', id, failure: 'reset' }
-      : { kind: 'etcdctl.exited', id, code: CONNECTION_LOST, output }
-  core.record(machine.number, event)
+      : { kind: 'etcdctl.exited', id, code, output }
+  core.record(machine, event)
 }
 
 export function backUpDisk(machine: Machine): void {

@@ -12,6 +12,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
+import { DISK_STEP_DESCRIPTIONS } from '../../sim/host/disk-steps.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { MemberChangeEvent } from '../../world/event.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
@@ -185,7 +186,7 @@ export function formatEvent(event: TraceEvent): string {
 }
 
 type HostEvent =
-  | Of<'machine' | 'clock' | 'config' | 'datasource' | 'unit' | 'process' | 'discovery'>
+  | Of<'machine' | 'disk' | 'clock' | 'config' | 'datasource' | 'unit' | 'process' | 'discovery'>
   | ProtocolEvent
 
 function formatHostEvent(event: HostEvent): string {
@@ -202,6 +203,8 @@ function formatHostEvent(event: HostEvent): string {
       return 'resumes'
     case 'machine.wiped':
       return 'disk is wiped'
+    case 'disk.step':
+      return `has ${DISK_STEP_DESCRIPTIONS[event.step]} (${event.step})`
     case 'clock.skewed':
       return `clock ${formatClockChange(event)}`
     case 'config.applied':

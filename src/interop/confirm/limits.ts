@@ -39,7 +39,9 @@ export function findActionLimit(action: Action): string | undefined {
   if (JSON.stringify(action).includes('\\u0000')) return 'a command line cannot contain a NUL byte'
   switch (action.kind) {
     case 'trigger':
-      return findActionLimit(action.action)
+      return action.when.some(({ kind }) => kind === 'disk.step')
+        ? 'a real process cannot be stopped at a disk.step'
+        : findActionLimit(action.action)
     case 'start':
     case 'kill':
       return action.program === 'etcd' ? undefined : 'only etcd is run'

@@ -1,5 +1,6 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import { type Micros, ms } from '../../base/time.ts'
+import type { DiskStep } from './disk-steps.ts'
 
 /** Sequence number of a write on one disk, starting at 1. */
 export type WriteId = number
@@ -56,6 +57,11 @@ export interface Disk {
    * slow disk adds to it, which are 0 on a healthy disk.
    */
   beginFsync(file: DiskFile): Micros
+  /**
+   * Reports that a step has just been done. If a fault stops the process here, the call throws a
+   * value that the program must let pass. It has no effect in `Program.persist`.
+   */
+  reach(step: DiskStep): void
   /** Returns the records of a log file in order; empty if the file does not exist. */
   records(file: string): readonly object[]
   /** Returns the content of a file written by `replace`; undefined if the file does not exist. */

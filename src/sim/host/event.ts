@@ -1,3 +1,5 @@
+import type { DiskStepReached } from './disk-steps.ts'
+
 /**
  * A trace event: a plain object whose kind is a dotted name in the past tense, such as
  * `http.requested`. Each folder declares its kinds in its own `event.ts`; `TraceEvent` is
@@ -8,7 +10,7 @@ export interface DomainEvent {
 }
 
 /** Events emitted by a machine's operating system. */
-export type HostEvent = JournalLine
+export type HostEvent = JournalLine | DiskStepReached
 
 /** A line was written to the machine's journal. */
 export interface JournalLine {

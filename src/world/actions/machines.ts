@@ -3,6 +3,7 @@ import type { Core } from '../core.ts'
 import type { Machine } from '../machines.ts'
 import {
   crashMachine,
+  failRequest,
   pauseMachine,
   powerOn,
   powerOnWhenOff,
@@ -164,11 +165,16 @@ export function respawnProgram(core: Core, action: Of<'respawn'>): void {
   if (!isRunning) startProgram(core, lastStart)
 }
 
+/** The exit code that a shell reports after SIGKILL. */
+const KILLED = 137
+
 /** Sends a signal to every process of a program on a machine. */
 export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>): void {
   const { number } = core.machineByName(machine)
   for (const process of [...core.processes.values()]) {
     if (process.machine !== number || process.program !== program) continue
+    if (signal === 'SIGKILL' && process.status !== 'ended')
+      failRequest(core, process, KILLED, 'Killed\n')
     signalProcess(core, process, signal)
   }
 }

@@ -1,4 +1,5 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
+import type { DiskStepReached } from '../../sim/host/disk-steps.ts'
 import { isAppCall } from '../app-call.ts'
 import { addressOf, type ScheduledStep } from '../config.ts'
 import type { Core } from '../core.ts'
@@ -26,7 +27,7 @@ export interface ArmedTrigger {
   readonly isCancelled?: boolean
 }
 
-/** The action of a trigger that has fired. */
+/** The action of a trigger that has fired. It is due at once only if it halts a process. */
 interface FiredStep extends ScheduledStep {
   readonly trigger: Trigger
 }
@@ -73,33 +74,35 @@ export class Triggers {
     return this.armed.some((armed) => now <= expiryOf(armed) && nextPattern(armed)?.kind === kind)
   }
 
+  /** Returns whether this event would advance a trigger. */
+  awaitsEvent(record: ObservedEvent, now: SimTime, aliases: RoleAliases): boolean {
+    return this.armed.some((armed) => isAdvancedBy(armed, record, now, aliases))
+  }
+
   /** Counts a recorded event, and returns the steps of the triggers that it fires. */
   observe(core: Core, record: ObservedEvent, aliases: RoleAliases): readonly FiredStep[] {
     if (!this.awaits(record.event.kind, core.now)) return NO_STEPS
     const steps: FiredStep[] = []
     this.armed = this.armed.flatMap((armed) => {
-      if (core.now > expiryOf(armed)) return [armed]
-      const pattern = nextPattern(armed)
-      if (pattern?.kind !== record.event.kind) return [armed]
-      const withMachines = renameMachines(pattern, (name) => aliases.machinesOf(name) ?? name)
-      if (!matchesPattern(withMachines, record)) return [armed]
+      if (!isAdvancedBy(armed, record, core.now, aliases)) return [armed]
       const { when, nth, afterUs, action } = armed.trigger
       const matched = armed.matched + 1
       if (matched < nth * when.length) return [{ ...armed, matched }]
-      // Steps run before all other events of the same microsecond, so the action cannot run earlier
-      // than the next microsecond.
-      const at = core.now + Math.max(1, afterUs)
-      this.fired = [...this.fired, { ...armed, matched, dueAt: at }]
       const { machine, event } = record
       const peer = String(
         'peerMachine' in event ? event.peerMachine : 'to' in event ? event.to : '',
       )
       const bound = bindEventHosts(core, action, machine ?? 'operator', peer)
+      const halting = bound && afterUs === 0 ? toHaltingAction(bound, record, aliases) : undefined
+      // Steps run before all other events of the same microsecond, so a queued action cannot run earlier
+      // than the next microsecond.
+      const at = halting ? core.now : core.now + Math.max(1, afterUs)
+      this.fired = [...this.fired, { ...armed, matched, dueAt: at }]
       if (bound === undefined) return []
       // A test's own clients run on the operator's host, which cannot be paused or crashed, so skip
       // an action that would target that host.
       const isSpared = isAppCall(event) && 'machine' in bound && bound.machine === 'operator'
-      if (!isSpared) steps.push({ at, action: bound, trigger: armed.trigger })
+      if (!isSpared) steps.push({ at, action: halting ?? bound, trigger: armed.trigger })
       return []
     })
     return steps
@@ -112,6 +115,39 @@ const expiryOf = ({ since, trigger, isCancelled }: ArmedTrigger): SimTime =>
   isCancelled ? -1 : since + (trigger.withinUs ?? NEVER)
 
 const nextPattern = ({ trigger: { when }, matched }: ArmedTrigger) => when[matched % when.length]
+
+function isAdvancedBy(
+  armed: ArmedTrigger,
+  record: ObservedEvent,
+  now: SimTime,
+  aliases: RoleAliases,
+): boolean {
+  const pattern = nextPattern(armed)
+  if (now > expiryOf(armed) || pattern?.kind !== record.event.kind) return false
+  return matchesPattern(
+    renameMachines(pattern, (name) => aliases.machinesOf(name) ?? name),
+    record,
+  )
+}
+
+/**
+ * Returns the action to apply if it stops a process at the disk step in `record`: a crash of that
+ * machine, or a SIGKILL. A `kill` of etcd, which is the default, hits the program that took the step.
+ */
+function toHaltingAction(
+  action: Action,
+  { machine, event }: ObservedEvent,
+  aliases: RoleAliases,
+): Action | undefined {
+  if (event.kind !== 'disk.step' || (action.kind !== 'crash' && action.kind !== 'kill'))
+    return undefined
+  const targets = aliases.machinesOf(action.machine) ?? [action.machine]
+  if (!targets.some((target) => target === machine)) return undefined
+  if (action.kind === 'crash') return action
+  const { program } = event as DiskStepReached
+  const isHit = action.signal === 'SIGKILL' && ['etcd', program].includes(action.program)
+  return isHit ? { ...action, program } : undefined
+}
 
 /**
  * Replaces `event-machine` and `event-peer` in an action. Returns undefined if the action uses

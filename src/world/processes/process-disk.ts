@@ -8,9 +8,10 @@ import {
   MIN_STALL_US,
   type WriteId,
 } from '../../sim/host/disk.ts'
+import { type DiskStep, type DiskStepReached, isFrequentStep } from '../../sim/host/disk-steps.ts'
 import { eventRank, WRITE_EVENT } from '../../sim/kernel/event-priority.ts'
 import type { Fault } from '../actions/action.ts'
-import type { Core } from '../core.ts'
+import { type Core, HALTED } from '../core.ts'
 import { getOrCreateDisk, type Machine } from '../machines.ts'
 import type { Process } from './processes.ts'
 
@@ -131,6 +132,23 @@ export class ProcessDisk implements Disk {
     const lengthUs = this.meetDelays(file)
     if (lengthUs > 0) this.reportStall('backend', lengthUs)
     return lengthUs
+  }
+
+  reach(step: DiskStep): void {
+    const { core, machine } = this
+    if (isFrequentStep(step) && !core.waiter.awaitsKind('disk.step')) return
+    const process = core.processes.get(this.process.id)
+    if (process === undefined || process.status === 'ended') return
+    const event: DiskStepReached = { kind: 'disk.step', step, program: process.program }
+    if (!core.waiter.awaits({ machine: machine.name, event })) {
+      if (!isFrequentStep(step)) core.publishTransient(machine.number, event)
+      return
+    }
+    const { length } = core.haltingSteps
+    core.record(machine.number, event)
+    if (core.haltingSteps.length === length) return
+    process.status = 'halted'
+    throw HALTED
   }
 
   private reportStall(of: DiskStalled['of'], lengthUs: Micros): void {

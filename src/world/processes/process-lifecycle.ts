@@ -94,7 +94,7 @@ export function startProcess(core: Core, id: ProcessId): void {
   } catch (thrown) {
     core.handleThrown(process, thrown)
   }
-  // A program may exit during `start`.
+  // A program may exit or be halted during `start`.
   if (core.processes.get(id)?.status !== 'starting') return
   process.state = state
   process.status = 'running'
@@ -144,11 +144,11 @@ export function releaseProcess(
   process: Process,
   exit: { readonly code: number | null; readonly signal: Signal | null },
 ): void {
-  if (process.status === 'running') {
+  process.status = 'ended'
+  if (process.state !== undefined) {
     const { entry, system } = core.contextOf(process)
     entry.program.persist?.(process.state, system)
   }
-  process.status = 'ended'
   core.touched?.push(process)
   process.code = exit.code
   process.signal = exit.signal

@@ -30,7 +30,8 @@ export interface Process {
    * process that has no parent (systemd) to restart it.
    */
   restartsOnExit: boolean
-  status: 'starting' | 'running' | 'ended'
+  /** A `halted` process has stopped at a disk step. Its fault ends it before the next event. */
+  status: 'starting' | 'running' | 'halted' | 'ended'
   /** True once the program has called `notifyReady`. */
   isReady: boolean
   /** Undefined before the program starts and after it exits. */

@@ -170,6 +170,7 @@ export class Lab {
         flush: unsupported,
         sync: unsupported,
         beginFsync: unsupported,
+        reach: unsupported,
         records: unsupported,
         value: unsupported,
         remove: unsupported,

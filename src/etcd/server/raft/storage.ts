@@ -259,6 +259,7 @@ export function writeRestoredMember(
   disk.replace(snapshotFile(location), { snapshot } satisfies SnapshotFile)
   disk.rewrite(walFile(location), [metadata, { term, vote: 0, commit: index }])
   disk.flush()
+  disk.reach('restore-wal')
 }
 
 /**
@@ -281,6 +282,7 @@ export function createWal(
   if (system.disk.records(walFile(config)).length > 0) system.disk.truncate(walFile(config), 0)
   for (const record of [metadata, ...records]) system.disk.append(walFile(config), record)
   system.disk.flush()
+  system.disk.reach('create-wal')
 }
 
 /** A member's persistent state, as loaded from disk. */
@@ -333,6 +335,7 @@ export function persistReady(server: RaftMember, rd: Ready, system: System): num
   const mustSync = server.rules.member.mustSync({ hasEntries: entries.length > 0, needsSync })
   if (!mustSync && snapshot === undefined) return null
   flushWal(server, system)
+  system.disk.reach('wal-append')
   return system.disk.sync()
 }
 
