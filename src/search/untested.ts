@@ -105,7 +105,7 @@ function listRequests(simulation: Simulation, calls: readonly ClientCall[]): rea
     const label = () => formatAction(action)
     if (isMemberChange(action) && action.kind !== 'replace-member')
       return { label: label(), from: t, until: t }
-    if (!isRequestAction(action) || !ids.has(action.id)) return []
+    if (!isRequestAction(action) || !ids.has(action.repetition?.step ?? action.id)) return []
     return { label: label(), from: t, until: stepMonitor.outcomeOf(action.id)?.endedAt ?? now }
   })
   const ofCalls = calls.map((call) => {

@@ -3,6 +3,7 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { Micros } from '../../base/time.ts'
 import type { Action, Fault } from '../../world/actions/action.ts'
 import { isAudit, isFault } from '../../world/actions/action-properties.ts'
+import { repetitionOf } from '../../world/actions/repetition.ts'
 import { formatPattern } from '../../world/pattern.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -224,6 +225,9 @@ const FORMATS = { ...FAULTS, ...OTHER_ACTIONS }
 export function formatAction(action: Action): string {
   const { format, formatOnset }: ActionFormat<never> = FORMATS[action.kind]
   const text = format(action as never)
+  const repetition = repetitionOf(action)
+  if (repetition !== undefined && repetition.count > 1)
+    return `${text} (${repetition.count} times, every ${formatElapsed(repetition.everyUs)})`
   if (!isFault(action)) return text
   const { durationUs, lastsForever } = action
   const length = lastsForever ? ' for ever' : ''

@@ -170,6 +170,26 @@ export function collectOutcomes(
   return outcomes
 }
 
+/**
+ * Returns a predicate for the events that a summary of a run leaves out. One request stands for a
+ * step with `repeat`: the first that did not succeed, or else the first.
+ */
+export function createRepetitionFilter(
+  outcomes: ReadonlyMap<string, RequestOutcome>,
+): (recorded: TraceRecord) => boolean {
+  const firstFailures = new Map<string, string>()
+  for (const outcome of outcomes.values()) {
+    const { id, repetition } = outcome.action
+    if (repetition && !firstFailures.has(repetition.step) && !hasSucceeded(outcome))
+      firstFailures.set(repetition.step, id)
+  }
+  return (recorded) => {
+    const id = requestIdOf(recorded) ?? ''
+    const step = outcomes.get(id)?.action.repetition?.step
+    return step !== undefined && id !== (firstFailures.get(step) ?? step)
+  }
+}
+
 /** Returns the output or response body as text, from an offset into `outcome.text`. */
 export const readOutput = ({ action, text }: RequestOutcome, offset = 0): string =>
   action.kind === 'etcdctl' ? text.slice(offset) : decodeUtf8(text.slice(offset))

@@ -60,7 +60,10 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
     fixedSeed: true,
     // A request whose result is asserted needs no `allow-failure`.
     steps: steps.map((step) =>
-      step.actions.every((action) => isRequestAction(action) && outcomes.get(action.id)?.endedAt)
+      step.actions.every(
+        (action) =>
+          isRequestAction(action) && !action.repetition && outcomes.get(action.id)?.endedAt,
+      )
         ? { ...step, check: { location: null } }
         : step,
     ),

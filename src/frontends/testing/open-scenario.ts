@@ -8,7 +8,7 @@ import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
-import { deadlineOf } from '../../harness/scenario/timing.ts'
+import { deadlineOf, lastActionAt } from '../../harness/scenario/timing.ts'
 import { isClusterUp } from '../../interop/apps/cluster.ts'
 import {
   documentFromScenario,
@@ -110,7 +110,7 @@ function toDocument(argument: ScenarioArgument): ScenarioDocument {
   const resolved = loadScenarioArgument(argument)
   const times = [
     ...resolved.machines.map(latestBootOf),
-    ...resolved.steps.map(({ at }) => at),
+    ...resolved.steps.map(lastActionAt),
     ...resolved.expect.map(({ timing }) => deadlineOf(timing)),
   ]
   const lastAt = Math.max(0, ...times.filter((time) => time < MAX_DURATION_US))

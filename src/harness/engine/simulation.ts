@@ -726,7 +726,10 @@ export class Simulation {
       events += stop.events
       const finished = this.world.startedWorkloads.filter((workload) => workload.isFinished)
       const isFinished =
-        finished.length >= workloads.length && this.now >= earliestEnd && !this.awaitsProgress
+        finished.length >= workloads.length &&
+        this.now >= earliestEnd &&
+        !this.stepMonitor.isRepeating &&
+        !this.awaitsProgress
       if (isFinished) this.decideExpectations()
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
         return { ...stop, events: first.events + events }

@@ -12,12 +12,12 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { getLifetime, isRequestAction } from '../../world/actions/action-properties.ts'
+import { getLifetime } from '../../world/actions/action-properties.ts'
 import type { PendingChange } from '../../world/actions/member-changes.ts'
-import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
-import { responseNameOf, StepIndex } from '../scenario/parse-steps.ts'
+import { listRequestIds, StepIndex } from '../scenario/parse-steps.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import { lastActionAt } from '../scenario/timing.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import { hasConnected } from './assertions/vacuous.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
@@ -46,6 +46,8 @@ export class StepMonitor implements WorldSink {
    * its name, and any other failure by its message.
    */
   readonly reported: Set<string>
+  /** The time by which the steps with `repeat` that have begun will have sent all their requests. */
+  lastRepetitionAt: SimTime
 
   constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
     this.scenario = scenario
@@ -54,18 +56,31 @@ export class StepMonitor implements WorldSink {
     this.index = new StepIndex(from?.index.steps ?? scenario.steps)
     this.failedChanges = [...(from?.failedChanges ?? [])]
     this.reported = new Set(from?.reported)
+    this.lastRepetitionAt = from?.lastRepetitionAt ?? 0
   }
 
   /** Monitors a step that was applied during the run, instead of being written in the scenario. */
   add(step: ScenarioStep): void {
     this.index.add(step)
-    const name = responseNameOf(step)
-    if (name !== undefined) this.requests.set(name, { step, outcome: null })
+    for (const id of listRequestIds(step)) this.requests.set(id, { step, outcome: null })
   }
 
   /** Returns null if the request has not been sent, and undefined if no step has that name. */
   outcomeOf(name: string): RequestOutcome | null | undefined {
     return this.requests.get(name)?.outcome
+  }
+
+  /** True while a step with `repeat` has requests to send, or waits for their responses. */
+  get isRepeating(): boolean {
+    return (
+      this.view.now < this.lastRepetitionAt ||
+      [...this.requests.values()].some(
+        ({ outcome }) =>
+          outcome?.action.repetition &&
+          outcome.endedAt === null &&
+          getLifetime(outcome.action) === 'finite',
+      )
+    )
   }
 
   emit(event: TraceRecord<DomainEvent>): void {
@@ -76,7 +91,11 @@ export class StepMonitor implements WorldSink {
     const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
     const request = id === undefined ? undefined : this.requests.get(id)
     if (id === undefined || request === undefined) return
-    this.requests.set(id, { ...request, outcome: advanceOutcome(request.outcome, recorded) })
+    const outcome = advanceOutcome(request.outcome, recorded)
+    this.requests.set(id, { ...request, outcome })
+    if (outcome?.action.repetition?.index !== 0) return
+    const lastAt = lastActionAt({ ...request.step, at: outcome.sentAt })
+    this.lastRepetitionAt = Math.max(this.lastRepetitionAt, lastAt)
   }
 
   /** No request starts or ends during a fast-forward. */
@@ -93,17 +112,20 @@ export class StepMonitor implements WorldSink {
       .sort((a, b) => a.at - b.at)
   }
 
-  /** Like `failures`, but examines only the named requests. */
+  /** Like `failures`, but examines only the named requests. A step fails at most once. */
   requestFailures(
     names: readonly string[],
     expectations: readonly ExpectationResult[] = [],
   ): readonly FailureFacts[] {
+    const failed = new Set<ScenarioStep>()
     return names
       .flatMap((name) => (this.reported.has(name) ? [] : (this.requests.get(name) ?? [])))
       .flatMap(({ step, outcome }) => {
         if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome, this.view))
           return []
         if (expectations.some((result) => coversFailure(result, outcome))) return []
+        if (failed.has(step)) return []
+        failed.add(step)
         return [describeRequestFailure(step, outcome, this.view, this.view.now)]
       })
       .sort((a, b) => a.at - b.at)
@@ -153,10 +175,7 @@ const isOn = (action: Action, machine: string | null): boolean =>
 
 const listRequests = ({ steps }: Scenario): readonly [string, MonitoredRequest][] =>
   steps.flatMap((step) =>
-    step.actions
-      .map(withoutTrigger)
-      .filter(isRequestAction)
-      .map(({ id }): [string, MonitoredRequest] => [id, { step, outcome: null }]),
+    listRequestIds(step).map((id): [string, MonitoredRequest] => [id, { step, outcome: null }]),
   )
 
 function isFailedOrStuck(outcome: RequestOutcome, view: RunView): boolean {
@@ -183,18 +202,25 @@ function describeRequestFailure(
   now: SimTime,
 ): FailureFacts {
   const { action, endedAt } = outcome
+  const { repetition } = action
+  const position = repetition ? ` (request ${repetition.index + 1} of ${repetition.count})` : ''
   const isPending = !hasFailed(outcome)
   const { status, exitCode } = toRequestResult(outcome)
   const [summary, remedy] = !isPending
-    ? ['A step failed', `If that is intended, assert its result with \`response: ${action.id}\``]
+    ? [
+        'A step failed',
+        repetition
+          ? 'Change the step'
+          : `If that is intended, assert its result with \`response: ${action.id}\``,
+      ]
     : getLifetime(action) === 'listening'
       ? ['A step never connected', 'Send it to a member that it can reach']
       : ['A step was still pending when the run ended', 'Give it more time']
   return {
     kind: 'step',
     name: action.id,
-    signature: `step ${action.id} ${isPending ? 'pending' : (status ?? exitCode)}`,
-    message: endSentence(`${summary}: ${describeRequest(outcome, view)}`),
+    signature: `step ${repetition?.step ?? action.id} ${isPending ? 'pending' : (status ?? exitCode)}`,
+    message: endSentence(`${summary}${position}: ${describeRequest(outcome, view)}`),
     expected:
       action.kind === 'etcdctl'
         ? 'exit-code: 0'

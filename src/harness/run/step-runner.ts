@@ -2,6 +2,7 @@
 // `serve` both use `StepRunner`, each with its own `StepClock`.
 
 import type { RequestOutcome } from '../../analysis/requests/outcome.ts'
+import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { isSameJson } from '../../base/json.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
@@ -14,10 +15,10 @@ import type { Simulation } from '../engine/simulation.ts'
 import { formatFailures } from '../report/format-failures.ts'
 import { formatReport } from '../report/format-report.ts'
 import { createFailureReport } from '../report/report.ts'
-import { responseNameOf } from '../scenario/parse-steps.ts'
+import { listRequestIds } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
-import { deadlineOf } from '../scenario/timing.ts'
+import { deadlineOf, lastActionAt } from '../scenario/timing.ts'
 import { decideVerdict } from '../verdict/verdict.ts'
 
 /** The longest time to wait for a request. */
@@ -72,6 +73,7 @@ export class StepRunner {
   /**
    * Schedules steps, and waits until those without a delay have run and their requests and changes
    * of members have ended. Returns the result of the last such request, or else of the changes.
+   * The result of a step with `repeat` is its first failure, if it has one.
    * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
    */
   async apply(steps: readonly ScenarioStep[], error: Error): Promise<RequestResult | undefined> {
@@ -85,16 +87,25 @@ export class StepRunner {
     const changes = steps.filter((step) => step.at <= dueAt && changesMembers(step))
     if (changes.length > 0) await this.waitForMemberChanges()
     const ineffective = listFailures()
-    const names = steps
-      .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
-      .flatMap((step) => responseNameOf(step) ?? [])
+    const due = steps.filter(
+      ({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'),
+    )
+    const sentAt = due.map(lastActionAt).reduce(laterIfFinite, 0)
+    if (sentAt > clock.now) await clock.runUntil(sentAt)
+    const names = due.flatMap(listRequestIds)
     await this.waitForRequests(names)
     const failed = simulation.stepMonitor.requestFailures(names)
     for (const { message } of ineffective) simulation.stepMonitor.reported.add(message)
-    for (const { name } of failed) simulation.stepMonitor.reported.add(name)
+    for (const ids of due.map(listRequestIds)) {
+      if (!failed.some(({ name }) => ids.includes(name))) continue
+      for (const id of ids) simulation.stepMonitor.reported.add(id)
+    }
     throwIfAny([...ineffective, ...failed], error)
-    const last = names.at(-1)
-    if (last !== undefined) return toRequestResult(simulation.stepMonitor.outcomeOf(last) ?? null)
+    const last = due.map(listRequestIds).findLast((ids) => ids.length > 0)
+    if (last !== undefined) {
+      const outcomes = last.flatMap((id) => simulation.stepMonitor.outcomeOf(id) ?? [])
+      return toRequestResult(outcomes.find((one) => !hasSucceeded(one)) ?? outcomes.at(-1) ?? null)
+    }
     return changes.length === 0 ? undefined : describeChanges(simulation, changes, dueAt)
   }
 
@@ -107,13 +118,15 @@ export class StepRunner {
     const { steps, expect, endsAt } = clock.lagging.scenario
     const allSteps = [...steps, ...this.steps]
     const deadlines = [endsAt, ...expect.map(({ timing }) => deadlineOf(timing))]
-    const end = [...deadlines, ...allSteps.map(({ at }) => at)].reduce(laterIfFinite, 0)
+    const end = [...deadlines, ...allSteps.map(lastActionAt)].reduce(laterIfFinite, 0)
     if (end > clock.now) await clock.runUntil(end)
     if (endsAt < MAX_DURATION_US) return
+    const sentAt = clock.lagging.stepMonitor.lastRepetitionAt
+    if (sentAt > clock.now) await clock.runUntil(sentAt)
     if (allSteps.some(changesMembers)) await this.waitForMemberChanges()
     await this.waitForWorkloads()
     const checked = allSteps.filter(({ check }) => check !== undefined)
-    const names = checked.flatMap((step) => responseNameOf(step) ?? [])
+    const names = checked.flatMap(listRequestIds)
     await this.waitForRequests(
       names.filter(
         (name) => !clock.lagging.stepMonitor.reported.has(name) && !this.isListening(name),
@@ -160,8 +173,10 @@ export class StepRunner {
 
   private async waitForRequests(names: readonly string[]): Promise<void> {
     const { clock, awaited } = this
-    const isDone = () =>
-      names.every((name) => hasResult(clock.lagging.stepMonitor.outcomeOf(name) ?? null))
+    const isPending = (name: string) =>
+      !hasResult(clock.lagging.stepMonitor.outcomeOf(name) ?? null)
+    // Later requests tend to end later, so this order finds a pending one soonest.
+    const isDone = () => names.findLast(isPending) === undefined
     if (isDone()) return
     for (const name of names) awaited.add(name)
     await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)

@@ -10,6 +10,7 @@ import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { canFail, isRequestAction } from '../../world/actions/action-properties.ts'
+import { formatRequestId } from '../../world/actions/repetition.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
 import { toPlainData, toSimError } from './build.ts'
@@ -36,6 +37,7 @@ import {
 import { resolveTrigger } from './resolve/triggers.ts'
 import type { Assertion, Expectation, Scenario, ScenarioStep } from './scenario.ts'
 import { type Step, type StepShape, scenarioSchema } from './schema.ts'
+import { lastActionAt } from './timing.ts'
 import { Vocabulary } from './vocabulary.ts'
 
 /**
@@ -219,7 +221,10 @@ export function withAddedStep(scenario: Scenario, step: { readonly at: string })
   const now = parseDuration(step.at) ?? 0
   const added = parseStepsText(JSON.stringify(step), '', { scenario, now })
   const steps = [...scenario.steps, ...added.map(({ check: _, ...unchecked }) => unchecked)]
-  const endsAt = Math.max(scenario.endsAt, now + MIN_RUN_AFTER_STEP_US)
+  const endsAt = Math.max(
+    scenario.endsAt,
+    Math.max(now, ...added.map(lastActionAt)) + MIN_RUN_AFTER_STEP_US,
+  )
   return { ...scenario, steps: steps.sort((a, b) => a.at - b.at), endsAt }
 }
 
@@ -241,6 +246,15 @@ export function namesDefinedBy(outer: Action): readonly string[] {
 /** Returns the name of a step's response, or undefined if the step sends no request. */
 export const responseNameOf = ({ actions }: ScenarioStep): string | undefined =>
   actions.map(withoutTrigger).find(isRequestAction)?.id
+
+/** Returns the IDs of all requests of a step, in the order in which they are sent. */
+export const listRequestIds = ({ actions }: ScenarioStep): readonly string[] =>
+  actions
+    .map(withoutTrigger)
+    .filter(isRequestAction)
+    .flatMap(({ id, repetition }) =>
+      Array.from({ length: repetition?.count ?? 1 }, (_, index) => formatRequestId(id, index)),
+    )
 
 function resolveEntries(
   value: unknown,

@@ -435,6 +435,15 @@ export const stepSchema = z.strictObject({
       'The step fails if the event does not occur this soon. Default: by the end of the run.',
     ),
   ...STEP_FIELDS,
+  repeat: z
+    .int()
+    .min(1)
+    .max(100_000)
+    .optional()
+    .describe(
+      'Sends a request this many times in all, and needs `every`. The requests do not wait for each other, and the step fails if any of them does. `when` delays only the first, and a role is selected once. Cannot be combined with `as`.',
+    ),
+  every: durationSchema.optional().describe('Time from one request of `repeat` to the next.'),
   duration: faultDurationSchema
     .optional()
     .describe(

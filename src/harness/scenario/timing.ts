@@ -1,6 +1,8 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Assertion, Expectation, Scenario, Timing } from './scenario.ts'
+import { repetitionOf } from '../../world/actions/repetition.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
+import type { Assertion, Expectation, Scenario, ScenarioStep, Timing } from './scenario.ts'
 
 /** Returns the latest time at which an expectation is decided. */
 export const deadlineOf = (timing: Timing): SimTime =>
@@ -88,3 +90,9 @@ export const isHistoryAssertion = (assertion: Assertion): assertion is HistoryAs
 /** Returns true if the assertion is met when the event or state that it describes does not occur. */
 export const isNegative = (assertion: Assertion, timing: Timing): boolean =>
   timing.kind === 'never' || (assertion.kind === 'event' && assertion.count === 0)
+
+/** Returns the time of a step or, with `repeat`, of its last request. `when` can delay it. */
+export function lastActionAt({ at, actions }: ScenarioStep): SimTime {
+  const [repetition] = actions.flatMap((action) => repetitionOf(withoutTrigger(action)) ?? [])
+  return repetition === undefined ? at : at + (repetition.count - 1) * repetition.everyUs
+}

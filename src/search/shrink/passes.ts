@@ -100,7 +100,7 @@ function changeTimes(
     const time = parseDuration(String(valueAt(input, path)))
     return time === undefined || to(time) === time ? [] : [setTime(path, to(time))]
   }
-  const lengths = [['duration'], ['within'], ['workload', 'for'], ['workload', 'pause']]
+  const lengths = [['duration'], ['within'], ['every'], ['workload', 'for'], ['workload', 'pause']]
   return [
     ...(input.steps ?? []).flatMap((_, index) => [
       ...map(['steps', index, 'at'], change),
@@ -169,6 +169,16 @@ const simplifySteps: Pass = function* (input) {
   }
 }
 
+/** Tries a single request, and then lowers `repeat` by a half, a quarter and so on. */
+const reduceRepeats: Pass = function* ({ steps = [] }) {
+  for (const [index, { repeat }] of steps.entries()) {
+    if (repeat === undefined) continue
+    const path = ['steps', index, 'repeat']
+    yield [remove(path), remove(['steps', index, 'every'])]
+    for (let fewer = repeat >> 1; fewer > 0; fewer >>= 1) yield [set(path, repeat - fewer)]
+  }
+}
+
 /** Rounds the times that have a fraction of a second. */
 const roundTimes: Pass = function* ({ steps = [] }) {
   for (const [index, step] of steps.entries()) {
@@ -204,6 +214,7 @@ export const REDUCING_PASSES = [
   useDefaultTiming,
   removeSettings,
   simplifySteps,
+  reduceRepeats,
 ].map(toShrinkPass)
 
 /**

@@ -170,6 +170,18 @@ export interface MachineChange {
   readonly flags?: readonly string[]
 }
 
+/** The position of a request among those of a step with `repeat`. */
+export interface Repetition {
+  /** The name of the step, which is the ID of its first request. */
+  readonly step: string
+  /** 0 for the first request. */
+  readonly index: number
+  /** The number of all requests. */
+  readonly count: number
+  /** The time from one request to the next. */
+  readonly everyUs: Micros
+}
+
 /**
  * Applies an action when an event occurs, instead of at a fixed time. It fires at most once, and
  * counts only the events that are recorded after it was armed.
@@ -322,6 +334,7 @@ export type InstantAction =
       readonly kind: 'request'
       /** Identifies the response in expectations and tests. */
       readonly id: string
+      readonly repetition?: Repetition
       readonly from: string
       readonly method: Method
       /** In `/v2/members/$name`, the variable expands to the ID of that machine's member. */
@@ -341,6 +354,7 @@ export type InstantAction =
       readonly tool?: 'etcdutl'
       /** Identifies the output in expectations and tests. */
       readonly id: string
+      readonly repetition?: Repetition
       readonly from: string
       /** Command-line arguments. `$name` expands to a member or lease ID; see `id-variables.ts`. */
       readonly args: readonly string[]
@@ -364,6 +378,7 @@ export type InstantAction =
       readonly kind: 'raw-request'
       /** Identifies the response in expectations and tests. */
       readonly id: string
+      readonly repetition?: Repetition
       readonly from: string
       readonly to: Endpoint
       readonly method: Method

@@ -125,6 +125,11 @@ describe('semantic errors', () => {
     ['bad url', withStep('{ at: 1s, curl: { url: "10.10.10.1:4001/version" } }')],
     ['unknown bug', withStep('{ at: 1s, bug: assume-dead-mean-new }')],
     ['duration on an instantaneous step', withStep('{ at: 1s, boot: m1, duration: 5s }')],
+    ['repeat without every', withStep('{ at: 1s, get: { key: /a }, repeat: 2 }')],
+    ['every without repeat', withStep('{ at: 1s, get: { key: /a }, every: 1s }')],
+    ['repeat of a fault', withStep('{ at: 1s, pause: m1, repeat: 2, every: 1s }')],
+    ['repeat with a name', withStep('{ at: 1s, get: { key: /a }, repeat: 2, every: 1s, as: a }')],
+    ['repeat beyond the end', withStep('{ at: 1s, get: { key: /a }, repeat: 99, every: 1s }')],
     ['bad fault duration', withStep('{ at: 1s, pause: m1, duration: 5 }')],
     ['unknown fault', withStep('{ at: 1s, heal: cut }')],
     [

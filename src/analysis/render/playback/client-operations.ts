@@ -1,7 +1,12 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { RequestAction } from '../../../world/actions/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
-import { type RequestOutcome, updateOutcomes } from '../../requests/outcome.ts'
+import {
+  collectOutcomes,
+  createRepetitionFilter,
+  type RequestOutcome,
+  updateOutcomes,
+} from '../../requests/outcome.ts'
 import {
   describeEtcdctlCall,
   formatEtcdctlExit,
@@ -48,7 +53,9 @@ export function findClientOperations(
 ): readonly ClientOperation[] {
   const outcomes = new Map<string, RequestOutcome>()
   const operations = new Map<RequestAction, ClientOperation & { states: OperationState[] }>()
+  const isFolded = createRepetitionFilter(collectOutcomes(events))
   for (const recorded of events) {
+    if (isFolded(recorded)) continue
     const outcome = updateOutcomes(outcomes, recorded)
     if (outcome === undefined) continue
     const { seq, event } = recorded

@@ -11,7 +11,12 @@ import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
-import { collectOutcomes, hasFailed, type RequestOutcome } from '../../requests/outcome.ts'
+import {
+  collectOutcomes,
+  createRepetitionFilter,
+  hasFailed,
+  type RequestOutcome,
+} from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
 import { describeEtcdctlCall, describeMemberRequest, formatEtcdctlExit } from '../format-etcdctl.ts'
 import {
@@ -88,7 +93,9 @@ export function findKeyEvents(
   }
   const tracker = new RegistryTracker()
   let registry: Readonly<Record<string, RegistryRow>> = {}
+  const isFolded = createRepetitionFilter(state.outcomes)
   for (const recorded of events) {
+    if (isFolded(recorded)) continue
     const { seq, t, machine, event } = recorded
     const own = { seq, endSeq: seq, t, machine }
     const before = registry

@@ -3,12 +3,17 @@ import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { PeerIdentity } from '../../../etcd/shared/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
+import { repetitionOf } from '../../../world/actions/repetition.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
+import {
+  collectOutcomes,
+  createRepetitionFilter,
+  type RequestOutcome,
+} from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
 import {
   describeEtcdctlCall,
@@ -135,6 +140,7 @@ export function buildWalkRows(
   const violationsBySeq = groupBySeq(violations)
   const leftOut = new Set<(typeof violations)[number]>()
   const maxRows = applicationLog.length > 0 ? Number.POSITIVE_INFINITY : MAX_ROWS
+  const isFolded = createRepetitionFilter(state.outcomes)
   let omitted = 0
   const add = (given: WalkRow | undefined): void => {
     const row = given && filter.apply(given)
@@ -168,7 +174,8 @@ export function buildWalkRows(
     if (recorded.event.kind !== 'journal.line') addArrowsBefore(recorded.t + 1)
     const details = replication?.next(recorded) ?? []
     const isNarrated = narrated.has(recorded.seq) && state.show === undefined
-    add(toRow(state, recorded) ?? (isNarrated ? narratedRow(recorded) : undefined))
+    const row = repetitionRow(recorded) ?? (isFolded(recorded) ? undefined : toRow(state, recorded))
+    add(row ?? (isNarrated ? narratedRow(recorded) : undefined))
     if (!isDiscoveryHost(recorded.machine)) details.forEach(add)
     for (const violation of violationsBySeq.get(recorded.seq) ?? [])
       if (filter.hasViolation(violation.invariant)) rows.push(violationRow(violation))
@@ -234,6 +241,12 @@ function groupBySeq<T extends { readonly seq: number }>(items: readonly T[]): Ma
     else group.push(item)
   }
   return groups
+}
+
+/** Announces all requests of a step with `repeat`, at the first. */
+function repetitionRow({ t, event }: TraceRecord): WalkRow | undefined {
+  if (event.kind !== 'action.applied' || repetitionOf(event.action)?.index !== 0) return undefined
+  return { kind: 'note', t, text: `! ${formatAction(event.action)}`, style: 'plain' }
 }
 
 function violationRow({ at, invariant, message }: Violation): WalkRow {
@@ -304,8 +317,10 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
 function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefined {
   const { t, machine, event } = recorded
   // External clients other than etcdctl often poll, so only their results are shown, not their
-  // requests.
-  if (machine === null || (machine === OPERATOR && state.commands.size === 0)) return undefined
+  // requests. The same goes for a step with `repeat`.
+  const isRepeated = (id: string) => state.outcomes.get(id)?.action.repetition !== undefined
+  if (machine === null || (machine === OPERATOR && [...state.commands.keys()].every(isRepeated)))
+    return undefined
   switch (event.kind) {
     case 'http.requested': {
       state.requests.set(event.exchange, event)

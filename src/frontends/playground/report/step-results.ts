@@ -4,7 +4,11 @@ import {
   type OperationState,
 } from '../../../analysis/render/playback/client-operations.ts'
 import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
-import { REQUEST_EVENT_KINDS } from '../../../analysis/requests/outcome.ts'
+import {
+  collectOutcomes,
+  createRepetitionFilter,
+  REQUEST_EVENT_KINDS,
+} from '../../../analysis/requests/outcome.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { isRequestAction } from '../../../world/actions/action-properties.ts'
@@ -46,7 +50,9 @@ export function listStepResults(
 }
 
 function listSteps({ trace }: Run, failures: readonly PlacedFailure[]): readonly StepResult[] {
-  const events = [...trace.of(new Set([...REQUEST_EVENT_KINDS, 'action.applied']))]
+  const all = [...trace.of(new Set([...REQUEST_EVENT_KINDS, 'action.applied']))]
+  const isFolded = createRepetitionFilter(collectOutcomes(all))
+  const events = all.filter((recorded) => !isFolded(recorded))
   const operations = new Map(findClientOperations(events, []).map((one) => [one.id, one]))
   return events.flatMap(({ t: at, seq, event }): StepResult[] => {
     if (event.kind !== 'action.applied') return []

@@ -440,6 +440,14 @@ const ISSUES = {
     message: () => '"duration" only applies to faults, and this step is instantaneous.',
     hint: () => 'Remove "duration", or use a fault such as "crash", "pause" or "isolate".',
   }),
+  SCENARIO_NAMED_REPEAT: defineIssue<object>({
+    message: () => '"as" names one response, and a step with "repeat" has several.',
+    hint: () => 'Remove "as", or send the request that you refer to in a step of its own.',
+  }),
+  SCENARIO_UNUSED_REPEAT: defineIssue<object>({
+    message: () => '"repeat" only applies to requests, such as "put", "curl" or "etcdctl".',
+    hint: () => 'Remove "repeat" and "every", and write the step once for each time.',
+  }),
   SCENARIO_UNKNOWN_FAULT: defineIssue<UnknownName>({
     message: (d) => `Unknown fault "${d.name}".`,
     hint: (d) =>

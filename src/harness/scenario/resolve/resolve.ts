@@ -41,6 +41,7 @@ import {
   stepSchema,
 } from '../schema.ts'
 import { resolveFirewallRule } from '../steps/firewall-rule.ts'
+import { lastActionAt } from '../timing.ts'
 import { resolveUserData } from '../user-data.ts'
 import { Vocabulary } from '../vocabulary.ts'
 import {
@@ -462,6 +463,8 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
   }
   for (const [index, step] of schedule.steps.entries()) {
     validateTime(['steps', index, 'at'], step.at)
+    if (step.check !== undefined && step.at <= endsAt)
+      validateTime(['steps', index, 'repeat'], lastActionAt(step))
     const workload = step.actions.find((action) => action.kind === 'workload')
     if (workload !== undefined && step.check !== undefined && step.at <= endsAt)
       validateTime(['steps', index, 'workload', 'for'], step.at + workload.lengthUs)

@@ -190,7 +190,7 @@ export function validateIdVariables(
       if (name === REVISION_VARIABLE) continue
       if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))
         continue
-      const named = [...known].filter((step) => !/^step-\d+$/.test(step))
+      const named = [...known].filter((step) => !isDefaultName(step))
       const names = new Set([...context.machines.keys(), ...listRolesAndAliases(context), ...named])
       names.delete('followers')
       const data = { name, known: [...names] }
@@ -244,7 +244,39 @@ export function resolveStepActions(
     const keyPath = type === 'select' ? [...path, type, 'as'] : [...path, 'as']
     context.errors.push(createIssue('SCENARIO_BAD_ALIAS', keyPath, { name: action.name }))
   }
-  return withNameAndDuration(context, path, shape, selected)
+  return withNameAndDuration(context, path, shape, withRepetition(context, path, shape, selected))
+}
+
+const isDefaultName = (name: string): boolean => /^step-\d+$/.test(name)
+
+/** Adds `repeat` and `every` to the request of a step. */
+function withRepetition(
+  context: ResolveContext,
+  path: DocumentPath,
+  { repeat: count, every, as }: Omit<StepShape, 'at'>,
+  actions: readonly Action[],
+): readonly Action[] {
+  const { errors } = context
+  if (count === undefined && every === undefined) return actions
+  if (count === undefined || every === undefined) {
+    const data =
+      count === undefined
+        ? { key: 'every', owner: '"repeat"' }
+        : { key: 'repeat', owner: '"every"' }
+    errors.push(createIssue('SCENARIO_UNUSED_KEY', [...path, data.key], data, 'key'))
+    return actions
+  }
+  if (actions.length > 0 && !actions.some(isRequestAction))
+    errors.push(createIssue('SCENARIO_UNUSED_REPEAT', [...path, 'repeat'], {}, 'key'))
+  // A saved scenario spells out default names, because they are part of the trace.
+  else if (as !== undefined && !isDefaultName(as))
+    errors.push(createIssue('SCENARIO_NAMED_REPEAT', [...path, 'as'], {}, 'key'))
+  const everyUs = resolveDuration(context, [...path, 'every'], every)
+  return actions.map((action) =>
+    isRequestAction(action)
+      ? { ...action, repetition: { step: action.id, index: 0, count, everyUs } }
+      : action,
+  )
 }
 
 /**

@@ -2,6 +2,7 @@ import { isSameJson } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { canFail, isFault, isRequestAction } from '../../../world/actions/action-properties.ts'
+import { repetitionOf } from '../../../world/actions/repetition.ts'
 import { renameHosts } from '../../../world/actions/role-aliases.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { renameMachines } from '../../../world/pattern.ts'
@@ -39,9 +40,11 @@ function serializeActions(
 ): readonly UntimedStep[] {
   const items = actions.map((outer) => {
     const action = withoutTrigger(outer)
+    const repetition = repetitionOf(action)
     return {
       ...(outer.kind === 'trigger' ? serializeTrigger(outer) : {}),
       ...serializeAction(action, context),
+      ...(repetition && { repeat: repetition.count, every: formatDuration(repetition.everyUs) }),
       ...serializeNameAndDuration(action),
       ...(check === undefined && canFail(action) ? { 'allow-failure': true } : {}),
     } as const

@@ -7,6 +7,7 @@ import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { formatPattern, matchesValue } from '../../../world/pattern.ts'
 import { type FailureFacts, failureNameOf } from '../../engine/failure.ts'
 import type { Simulation } from '../../engine/simulation.ts'
+import { listRequestIds } from '../../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import { RECOVERY_AUDIT } from '../recovery.ts'
@@ -32,7 +33,7 @@ export function examinePending(input: EvidenceInput): Finding<PendingEvidence> {
         kind: 'step',
         name: failureNameOf(actions.at(-1) ?? { kind: 'heal' }),
         signature: 'step pending',
-        message: `A step at ${formatDuration(at)} never ran: ${reason}.`,
+        message: `A step at ${formatDuration(at)} ${reason}.`,
         hint: 'Change the step, or add `allow-failure: true` to it.',
         at: simulation.now,
         location: check.location,
@@ -42,21 +43,24 @@ export function examinePending(input: EvidenceInput): Finding<PendingEvidence> {
   return { counts: { steps: pending.length }, failures: [...checkWorkloads(input), ...failures] }
 }
 
-/** Returns why a step has not run, or undefined if it has. */
+/** Says that a step has not run to its end, and why. Returns undefined if it has. */
 function explainPending(step: ScenarioStep, simulation: Simulation): string | undefined {
   const { now } = simulation
-  if (step.at > now) return `the run ended at ${formatDuration(now)}`
+  if (step.at > now) return `never ran: the run ended at ${formatDuration(now)}`
+  const ids = listRequestIds(step)
+  const sent = ids.findIndex((id) => simulation.stepMonitor.outcomeOf(id) === null)
+  if (sent > 0) return `did not finish: the run ended after ${sent} of its ${ids.length} requests`
   if (step.actions.every(({ kind }) => kind !== 'trigger')) return undefined
   const armed = simulation.world.armedTriggers.find(
     ({ trigger, since }) => since === step.at && step.actions.includes(trigger),
   )
   if (armed === undefined) return undefined
   const { trigger, dueAt } = armed
-  if (dueAt !== undefined) return `it is due at ${formatDuration(dueAt)}, after the end`
+  if (dueAt !== undefined) return `never ran: it is due at ${formatDuration(dueAt)}, after the end`
   const events = trigger.when.map(formatPattern).join(', then ')
   return trigger.withinUs === undefined || step.at + trigger.withinUs > now
-    ? `it is still waiting for ${events}`
-    : `it waited ${formatDuration(trigger.withinUs)} for ${events}`
+    ? `never ran: it is still waiting for ${events}`
+    : `never ran: it waited ${formatDuration(trigger.withinUs)} for ${events}`
 }
 
 /** Returns a clause that says what keeps the audit of the workload `id` from finishing. */
