@@ -8,6 +8,7 @@ events:
   machine.paused: All processes of a machine were frozen.
   machine.resumed: A paused machine runs again.
   machine.wiped: The disk of a machine was erased.
+  disk.wiped: One kind of file was deleted from a data directory.
   disk.step: A program has finished one of the [disk steps](#disk-steps).
   clock.skewed: The clock of a machine was shifted, or its drift changed.
   config.applied: A machine applied its user-data.
@@ -131,7 +132,7 @@ event-fields:
   etcdVersion: The minor version of the etcd process, such as `3.5`.
   exchange: A number that a request shares with its response or failure.
   failure: Why the connection failed, such as `refused`.
-  file: The path of the snapshot file.
+  file: The path of the snapshot file, or the kind of file that was wiped.
   flag: The name of the flag.
   format: The format of the user-data.
   from: The host that sent the response or the packets.

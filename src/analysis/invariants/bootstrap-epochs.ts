@@ -33,6 +33,7 @@ export const EPOCH_KINDS = [
   'raft.became-leader',
   'raft.leader-changed',
   'machine.wiped',
+  'disk.wiped',
   'machine.crashed',
 ] as const satisfies readonly TraceEvent['kind'][]
 
@@ -59,6 +60,7 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
   const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs } = epochs
   if (
     event.kind === 'machine.wiped' ||
+    (event.kind === 'disk.wiped' && event.file === 'wal') ||
     (event.kind === 'machine.crashed' && event.disk === 'wiped')
   ) {
     for (const key of clusterIds.keys()) if (machineOfKey(key) === machine) clusterIds.delete(key)

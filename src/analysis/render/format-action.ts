@@ -148,7 +148,10 @@ const OTHER_ACTIONS: {
     format: ({ machine, of }) =>
       `${machine} is restored from ${machine === of ? 'its backup' : `the backup of ${of}`}`,
   },
-  wipe: { shows: 'lane', format: formatCommand },
+  wipe: {
+    shows: 'lane',
+    format: ({ machine, file }) => `wipe ${file ? `the ${file} files of ` : ''}${machine}`,
+  },
   'corrupt-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is corrupted` },
   resume: { shows: 'lane', format: formatCommand },
   start: { shows: 'lane', format: ({ program, machine }) => `start ${program} on ${machine}` },

@@ -203,6 +203,8 @@ function formatHostEvent(event: HostEvent): string {
       return 'resumes'
     case 'machine.wiped':
       return 'disk is wiped'
+    case 'disk.wiped':
+      return `loses its ${event.file} files in ${event.dataDir}`
     case 'disk.step':
       return `has ${DISK_STEP_DESCRIPTIONS[event.step]} (${event.step})`
     case 'clock.skewed':

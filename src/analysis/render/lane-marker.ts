@@ -102,6 +102,10 @@ function toMachineMarker(event: TraceEvent): LaneMarker | undefined {
       return plain('●', 'resumed')
     case 'machine.wiped':
       return inactive('disk wiped')
+    case 'disk.wiped':
+      return plain('·', `${event.file} wiped`)
+    case 'disk.step':
+      return plain('·', event.step)
     case 'clock.skewed':
       return plain('·', ...clockLabel(event.byUs, event.driftPpm))
     default:

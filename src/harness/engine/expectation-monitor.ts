@@ -186,7 +186,14 @@ export class ExpectationMonitor implements WorldSink {
     return this.listCounting(kind).some(({ result, isOpen }) => result === null && isOpen)
   }
 
-  emitTransient({ event }: TraceRecord<DomainEvent>): void {
+  /** Returns true if any expectation counts events of this kind, at any time. */
+  namesKind(kind: string): boolean {
+    return this.listCounting(kind).length > 0
+  }
+
+  emitTransient(record: TraceRecord<DomainEvent>): void {
+    const { event } = record
+    if (event.kind === 'disk.step' && this.namesKind(event.kind)) this.emit(record)
     if (this.pendingCount > 0 && STORE_KINDS.has(event.kind)) this.isDue = true
   }
 

@@ -120,7 +120,9 @@ export class PropertyMonitor implements WorldSink {
     this.isDue ||= !STATELESS_KINDS.has(event.kind)
   }
 
-  emitTransient({ event }: TraceRecord<DomainEvent>): void {
+  emitTransient(record: TraceRecord<DomainEvent>): void {
+    const { event } = record
+    if (event.kind === 'disk.step' && this.countsKind(event.kind)) this.emit(record)
     this.isDue ||= STORE_KINDS.has(event.kind)
   }
 

@@ -182,6 +182,8 @@ export class Simulation {
       SimulatedWorld.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
     if (options.retainEvents === undefined) world.recordAssertions()
+    const isCounted = monitor.namesKind('disk.step') || this.properties.countsKind('disk.step')
+    world.observesDiskSteps = () => isCounted || this.listeners.observesDiskSteps
     world.sampler = {
       sample: (at) =>
         checker.checkLiveness(this.sample(at), trace.length, (violation) =>

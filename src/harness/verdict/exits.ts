@@ -7,7 +7,7 @@ import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { DNS_ERROR } from '../../base/text/dns-error.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
-import { changesDisk } from '../../world/actions/action-properties.ts'
+import { changesLog } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -54,7 +54,7 @@ const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
   )?.cause
 
 const lostData: Explanation = (history) =>
-  listOwn(history).findLast(({ action }) => changesDisk(action))?.cause
+  listOwn(history).findLast(({ action }) => changesLog(action))?.cause
 
 /** Lists the disturbances of the machine, of the discovery service, or of the links between them. */
 function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturbance[] {

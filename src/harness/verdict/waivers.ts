@@ -6,7 +6,12 @@ import type { SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { compareLogs } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { changesDisk, endsEtcd, isPowerCut } from '../../world/actions/action-properties.ts'
+import {
+  changesDisk,
+  changesLog,
+  endsEtcd,
+  isPowerCut,
+} from '../../world/actions/action-properties.ts'
 import { disturbs, isDisturbedForever } from '../../world/actions/active-faults.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -118,7 +123,10 @@ export function findRemoval(
 /** Returns the step that has erased or edited a member's data, unless it has made progress since or was replaced. */
 function findLostData(run: Simulation, machine: string): TraceRecord | undefined {
   const { membership } = run.world
-  const step = findStepOn(run, machine, changesDisk)
+  // A member that has kept its WAL either refuses to start, or has to recover.
+  const exit = recordsOf(run, 'etcd.failed', machine).at(-1)
+  const isRefusing = exit !== undefined && !hasServed(run, exit)
+  const step = findStepOn(run, machine, isRefusing ? changesDisk : changesLog)
   if (step === undefined || step.t < membership.addedAt(machine, run.now)) return undefined
   const restart = recordsOf(run, 'etcd.started', machine).find(({ seq }) => seq > step.seq)
   const applied = recordsOf(run, 'raft.applied', machine).filter(

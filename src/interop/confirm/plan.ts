@@ -21,6 +21,7 @@ import { formatRequest } from '../../harness/report/requests.ts'
 import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
+import type { MemberFile } from '../../sim/host/disk.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
 import type { Action } from '../../world/actions/action.ts'
 import {
@@ -126,6 +127,12 @@ export type Operation =
   | DiskOperation
   | { readonly kind: 'power-off'; readonly host: number }
   | { readonly kind: 'wipe'; readonly host: number }
+  | {
+      readonly kind: 'wipe-files'
+      readonly host: number
+      readonly file: MemberFile
+      readonly dataDir: string
+    }
   | { readonly kind: 'backup-disk'; readonly host: number }
   | { readonly kind: 'restore-disk'; readonly host: number; readonly of: number }
   | {
@@ -545,6 +552,9 @@ class Planner {
       case 'machine.wiped':
         // `restore-disk` erases the disk itself.
         if (this.pending.at(-1)?.kind !== 'restore-disk') this.pending.push({ kind: 'wipe', host })
+        return
+      case 'disk.wiped':
+        this.pending.push({ ...event, kind: 'wipe-files', host })
         return
       case 'machine.paused':
         this.pending.push({ kind: 'signal-host', host, signal: 'SIGSTOP' })

@@ -14,6 +14,7 @@ import { assertDefined } from '../../base/assert.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { MEMBER_PATHS } from '../../world/actions/wipe.ts'
 import type { DiscoveryConfig } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { Clients, type Response } from './clients.ts'
@@ -277,6 +278,12 @@ class Replay {
         return this.healDisk(operation.host)
       case 'wipe':
         return sandbox.remove(operation.host, '/')
+      case 'wipe-files':
+        return sandbox.removeMatching(
+          operation.host,
+          `${operation.dataDir}/member`,
+          MEMBER_PATHS[operation.file],
+        )
       case 'backup-disk':
         return sandbox.copy(operation.host, '/', this.storageOf(operation.host), '/')
       case 'restore-disk':

@@ -327,6 +327,13 @@ export class Sandbox {
       await this.remove(host, prefix + name)
   }
 
+  /** Removes what is below a directory and has a relative path that matches. */
+  async removeMatching(host: number, directory: string, pattern: RegExp): Promise<void> {
+    if (!existsSync(this.locate(host, directory))) return
+    for (const path of await readdir(this.locate(host, directory), { recursive: true }))
+      if (pattern.test(path)) await this.remove(host, posix.join(directory, path))
+  }
+
   /**
    * Returns the path by which this process reaches a file of a host. No program in the sandbox
    * creates symbolic links, so the path stays below the host's root.

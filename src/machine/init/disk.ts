@@ -30,6 +30,8 @@ export class StoredDisk {
   private syncing = new Map<ProcessId, WriteId>()
   /** The process that holds the lock on each file. */
   private locks = new Map<string, ProcessId>()
+  /** The deleted files that a process still has open. */
+  private unlinked = new Map<string, ProcessId>()
 
   append(file: string, record: object): WriteId {
     this.log(file).push(record)
@@ -65,6 +67,17 @@ export class StoredDisk {
     const before = this.files.get(file)
     this.files.delete(file)
     return this.recordWrite({ kind: 'restore-file', file, before })
+  }
+
+  /** Deletes a file durably: now, or when the process that has it open ends. */
+  unlink(file: string, user?: ProcessId): void {
+    if (user !== undefined) {
+      this.unlinked.set(file, user)
+      return
+    }
+    this.unlinked.delete(file)
+    this.files.delete(file)
+    this.undos = this.undos.filter(({ undo }) => undo.file !== file)
   }
 
   /** Returns the current records of a log file; empty if the file does not exist. */
@@ -112,6 +125,7 @@ export class StoredDisk {
   releaseProcess(process: ProcessId): void {
     this.markDurable(this.syncing.get(process) ?? 0)
     this.syncing.delete(process)
+    for (const [file, user] of this.unlinked) if (user === process) this.unlink(file)
     for (const [file, owner] of this.locks) if (owner === process) this.locks.delete(file)
   }
 
@@ -150,7 +164,7 @@ export class StoredDisk {
   copyDirectory(from: string, to: string, isMove: boolean): void {
     this.undos = []
     for (const [name, file] of [...this.files]) {
-      if (!name.startsWith(`${from}/`)) continue
+      if (!name.startsWith(`${from}/`) || this.unlinked.has(name)) continue
       this.files.set(`${to}${name.slice(from.length)}`, copyOf(file))
       if (isMove) this.files.delete(name)
     }
@@ -163,6 +177,7 @@ export class StoredDisk {
     this.undos = []
     this.syncing.clear()
     this.locks.clear()
+    for (const file of this.unlinked.keys()) this.unlink(file)
   }
 
   /** Returns a copy that shares the immutable records and values. */
@@ -173,6 +188,7 @@ export class StoredDisk {
     copy.lastId = this.lastId
     copy.syncing = new Map(this.syncing)
     copy.locks = new Map(this.locks)
+    copy.unlinked = new Map(this.unlinked)
     return copy
   }
 

@@ -1,3 +1,4 @@
+import type { MemberFile } from '../../sim/host/disk.ts'
 import type { ProcessId, Signal } from '../../sim/host/program.ts'
 
 /** Lifecycle events of a machine, its clock and its processes. */
@@ -8,6 +9,7 @@ export type MachineEvent =
   | { readonly kind: 'machine.paused' }
   | { readonly kind: 'machine.resumed' }
   | { readonly kind: 'machine.wiped' }
+  | { readonly kind: 'disk.wiped'; readonly file: MemberFile; readonly dataDir: string }
   | { readonly kind: 'clock.skewed'; readonly byUs: number; readonly driftPpm: number }
   | { readonly kind: 'process.started'; readonly process: ProcessId; readonly program: string }
   | {

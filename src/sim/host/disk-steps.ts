@@ -63,8 +63,8 @@ export const isFrequentStep = (step: DiskStep): boolean =>
   step === 'wal-append' || step === 'database-commit'
 
 /**
- * A program has finished a step. The event is recorded only if something waits for it. Otherwise it
- * is transient or, for a frequent step, omitted.
+ * A program has finished a step. The event is recorded only if a trigger waits for it. Otherwise it
+ * is transient, and that of a frequent step is omitted unless an observer asks for it.
  */
 export interface DiskStepReached {
   readonly kind: 'disk.step'

@@ -12,6 +12,10 @@ export type WriteId = number
 export const DISK_FILES = ['wal', 'database', 'defrag', 'snapshot'] as const
 export type DiskFile = (typeof DISK_FILES)[number]
 
+/** The kinds of file in a member's data directory, which `wipe` can delete separately. */
+export const MEMBER_FILES = ['database', 'wal', 'snapshot'] as const
+export type MemberFile = (typeof MEMBER_FILES)[number]
+
 /** A `Disk.sync` that takes less than this is not reported as a stall. */
 export const MIN_STALL_US = ms(10)
 

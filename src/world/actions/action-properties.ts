@@ -178,6 +178,10 @@ export const isFinalHeal = (action: Action): boolean =>
 export const endsEtcd = (action: Action): boolean =>
   hasProperty(action, 'shutdown') || action.kind === 'kill' || action.kind === 'upgrade'
 
+/** Returns true for the changes of a disk after which a member may have forgotten votes or entries. */
+export const changesLog = (action: Action): boolean =>
+  action.kind === 'wipe' ? (action.file ?? 'wal') === 'wal' : changesDisk(action)
+
 /** Returns true for the actions that erase or edit a machine's disk. */
 export const changesDisk = (action: Action): boolean =>
   action.kind === 'wipe' ||

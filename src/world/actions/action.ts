@@ -4,7 +4,7 @@ import type { KeyRequest } from '../../etcd/client/key-request.ts'
 import type { WorkloadConfig } from '../../etcd/workload/config.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
-import type { DiskFile } from '../../sim/host/disk.ts'
+import type { DiskFile, MemberFile } from '../../sim/host/disk.ts'
 import type { Expirable } from '../../sim/host/member-view.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { DnsFault } from '../../sim/network/dns-fault.ts'
@@ -240,8 +240,8 @@ export type InstantAction =
    * their in-memory state. Has no effect if there is no backup.
    */
   | { readonly kind: 'restore-disk'; readonly machine: string; readonly of: string }
-  /** Erases a machine's disk. A running etcd notices the empty data directory at its next start. */
-  | { readonly kind: 'wipe'; readonly machine: string }
+  /** Erases a machine's disk, or one kind of etcd's files. A running etcd notices at its next start. */
+  | { readonly kind: 'wipe'; readonly machine: string; readonly file?: MemberFile }
   /** Corrupts the last record of each log file. A running process notices at its next start. */
   | { readonly kind: 'corrupt-disk'; readonly machine: string }
   /** Renames or copies a directory. Has no effect if the directory does not exist. */

@@ -19,6 +19,7 @@ import { isPauseOn, isPermanentFault, keepsPaused, keepsPoweredOff } from './act
 import { findCommand, findRelay } from './clients.ts'
 import type { Effect } from './effects.ts'
 import { listExpiringProcesses } from './expire.ts'
+import { findMemberFiles } from './wipe.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 type InitialEffect = Pick<Effect, 'touched' | 'reason' | 'isFinal'>
@@ -136,10 +137,13 @@ const RULES: {
     later(
       `no etcd 3.x on ${machine} started or saved a snapshot while the disk was full, and other writes go to files that exist`,
     ),
-  wipe: (core, { machine }) =>
-    listFiles(core, machine).length === 0
+  wipe(core, { machine, file }) {
+    if (file && findMemberFiles(core.machineByName(machine), file).paths.length === 0)
+      return impossible(`${machine} had no ${file} file`)
+    return listFiles(core, machine).length === 0
       ? impossible(`the disk of ${machine} was empty`)
-      : atNextStart(machine, 'the wipe'),
+      : atNextStart(machine, 'the wipe')
+  },
   'backup-disk': (core, { machine }) =>
     now(listFiles(core, machine).length, `the disk of ${machine} was empty`),
   'restore-disk': (core, { machine, of }) =>

@@ -45,6 +45,7 @@ import {
   updateHostState,
 } from './hosts.ts'
 import * as machines from './machines.ts'
+import { wipeFiles } from './wipe.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
@@ -160,7 +161,10 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   },
   wipe: {
     hosts: onMachine,
-    apply: (core, { machine }) => wipeDisk(core, core.machineByName(machine)),
+    apply(core, { machine, file }) {
+      if (file === undefined) wipeDisk(core, core.machineByName(machine))
+      else wipeFiles(core, core.machineByName(machine), file)
+    },
   },
   'slow-disk': DISK_FAULT,
   'full-disk': DISK_FAULT,

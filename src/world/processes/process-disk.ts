@@ -136,12 +136,15 @@ export class ProcessDisk implements Disk {
 
   reach(step: DiskStep): void {
     const { core, machine } = this
-    if (isFrequentStep(step) && !core.waiter.awaitsKind('disk.step')) return
+    const isObserved = core.waiter.observesDiskSteps()
+    if (isObserved) core.observedStepAt = core.now
+    const isPublished = isObserved || !isFrequentStep(step)
+    if (!isPublished && !core.waiter.awaitsKind('disk.step')) return
     const process = core.processes.get(this.process.id)
     if (process === undefined || process.status === 'ended') return
     const event: DiskStepReached = { kind: 'disk.step', step, program: process.program }
     if (!core.waiter.awaits({ machine: machine.name, event })) {
-      if (!isFrequentStep(step)) core.publishTransient(machine.number, event)
+      if (isPublished) core.publishTransient(machine.number, event)
       return
     }
     const { length } = core.haltingSteps

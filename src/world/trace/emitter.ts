@@ -83,6 +83,16 @@ export class RunEvents implements WorldSink {
     if (this.registrations.has('*')) this.emitter.emit('*', args[0])
   }
 
+  get observesDiskSteps(): boolean {
+    return this.isUsed && this.emitter.listenerCount('disk.step') > 0
+  }
+
+  /** A listener for `disk.step`, unlike one for `*`, also gets the steps that are not recorded. */
+  emitTransient(record: TraceRecord<DomainEvent>): void {
+    if (record.event.kind === 'disk.step')
+      this.emitter.emit('disk.step', record as TraceRecordOf<'disk.step'>)
+  }
+
   /** Emits the events of a fast-forwarded period, if any of their kinds has a listener. */
   repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
     if (![...events.kinds].some((kind) => this.hasListener(kind))) return

@@ -5,6 +5,7 @@ import type { MemberChange } from '../../etcd/server/apply/membership.ts'
 import type { V2LogMethod } from '../../etcd/server/apply/v2.ts'
 import type { V3OperationKind } from '../../etcd/server/apply/v3/internal-raft-request.ts'
 import type { EtcdCommand } from '../../etcd/v04/apply/command.ts'
+import { MEMBER_FILES } from '../../sim/host/disk.ts'
 import { DISK_STEPS } from '../../sim/host/disk-steps.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
@@ -216,6 +217,7 @@ const TABLE: FieldTable = {
   'machine.paused': { needs: [] },
   'machine.resumed': { needs: [] },
   'machine.wiped': { needs: [] },
+  'disk.wiped': { needs: ['etcd-3'], file: ['text', MEMBER_FILES], dataDir: SETTING },
   'disk.step': { needs: ['etcd-3'], step: ['text', DISK_STEPS], program: PROGRAM },
   'clock.skewed': { needs: [], byUs: 'number', driftPpm: 'number' },
   'config.applied': {

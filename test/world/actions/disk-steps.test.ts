@@ -42,19 +42,19 @@ const writer: Program<object> = {
   clone: () => ({}),
 }
 
-function startWriter(step: Step): Simulation {
+function startWriter(step?: Omit<Step, 'at'>): Simulation {
   const machines = [1, 2].map((n) => ({ name: `m${n}`, 'private-ipv4': `10.0.0.${n}`, bare: true }))
   const run = Simulation.start(scenario({ ...BASE, machines, duration: '1h' }), {
     programs: [writer],
   })
-  run.apply(step)
+  if (step) run.apply(step)
   run.apply({ start: { machine: 'm1', program: 'writer' } })
   return run
 }
 
 const when = at('wal-append')
 
-test.each<[Step, string]>([
+test.each<[Omit<Step, 'at'>, string]>([
   [{ when: at('create-wal'), kill: 'm1' }, 'first'],
   [{ when: at('create-wal'), crash: 'm1' }, 'first'],
   [{ when, kill: 'event-machine' }, 'first before persisted'],
@@ -81,6 +81,15 @@ test('counts the steps of an otherwise idle period', () => {
   const run = startWriter({ when, nth: 300, kill: 'm1' })
   run.runUntil('1h')
   expect(eventsOf(run, 'process.exited').map(({ t }) => Math.floor(t / 1e6))).toEqual([3000])
+})
+
+test('a listener sees every step, and does not change the run', () => {
+  const [run, plain] = [startWriter(), startWriter()]
+  const steps: string[] = []
+  run.on('disk.step', ({ event }) => steps.push(event.step))
+  for (const one of [run, plain]) one.runUntil('1h')
+  expect(steps).toEqual(['create-wal', ...Array(359).fill('wal-append')])
+  expect(run.world.fingerprint).toBe(plain.world.fingerprint)
 })
 
 const cluster = (steps: Step[], more: Partial<ScenarioInput> = {}) =>
@@ -113,6 +122,12 @@ test('kill hits a restore, and spares the etcd beside it', () => {
   expect(eventsOf(run, 'etcdctl.exited').at(-1)?.event).toMatchObject({ code: 137 })
   expect(eventsOf(run, 'snapshot.restored')).toEqual([])
   expect(eventsOf(run, 'etcd.started')).toHaveLength(3)
+})
+
+test('an expectation sees a step that no trigger waits for', () => {
+  const verdictOf = (step: string) =>
+    runScenario(cluster([], { expect: [{ by: '20s', event: at(step) }] })).verdict.kind
+  expect(['wal-append', 'defrag-copy'].map(verdictOf)).toEqual(['passed', 'failed'])
 })
 
 test('suggests the name of a step', () => {

@@ -55,6 +55,7 @@ export const HISTORY_KINDS: readonly CheckerEventKind[] = [
   'discovery.failed',
   'discovery.peers-listed',
   'discovery.registered',
+  'disk.wiped',
   'etcd.configured',
   'etcd.failed',
   'http.requested',
@@ -158,6 +159,9 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
     case 'machine.powered-off':
       update(machine, { offSince: t })
       if (event.kind === 'machine.crashed' && event.disk === 'wiped') damage(machine)
+      break
+    case 'disk.wiped':
+      if (event.file === 'wal') damage(machine)
       break
     case 'machine.wiped':
       damage(machine)

@@ -334,7 +334,7 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
   if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
   if (isFault(action) && !(action.kind === 'discovery' && action.state === 'up'))
     state.faults = [...state.faults, action]
-  if (action.kind === 'wipe' && state.isOn.get(action.machine))
+  if (action.kind === 'wipe' && action.file === undefined && state.isOn.get(action.machine))
     return `The disk of ${action.machine} will be empty at its next start.`
   return isShown ? describeAction(isFault(action) ? withoutId(action) : action) : undefined
 }
@@ -373,7 +373,9 @@ function describeAction(action: AppliedAction): string {
     case 'join':
       return `${action.machine} is told to join the cluster${action.isLearner ? ' as a learner' : ''}.`
     case 'wipe':
-      return `The disk of ${action.machine} is wiped.`
+      return action.file
+        ? `${action.machine} loses its ${action.file} files.`
+        : `The disk of ${action.machine} is wiped.`
     case 'bug':
       return action.name === 'assume-dead-means-new'
         ? 'Injected bug: if no peer responds, etcd now bootstraps a new cluster.'

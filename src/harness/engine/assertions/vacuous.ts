@@ -67,7 +67,7 @@ function explainAbsence(
 }
 
 /** The events that can happen to a machine that is off. */
-const KINDS_WHILE_OFF = ['machine.powered-on', 'machine.wiped', 'action.applied']
+const KINDS_WHILE_OFF = ['machine.powered-on', 'machine.wiped', 'disk.wiped', 'action.applied']
 
 /** Returns the machines that an assertion names. It can match only while one of them is powered on. */
 function listSources(assertion: Assertion, view: RunView): readonly string[] {

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import { DISK_FILES } from '../../../sim/host/disk.ts'
+import { DISK_FILES, MEMBER_FILES } from '../../../sim/host/disk.ts'
 import type { Action, MachineChange } from '../../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../../world/app-call.ts'
 import { createIssue } from '../errors/issues.ts'
@@ -36,7 +36,7 @@ import {
   type StepContext,
 } from './define-step.ts'
 
-type SimpleMachineStep = 'stop' | 'wipe' | 'resume' | 'backup-disk' | 'full-disk' | 'corrupt-disk'
+type SimpleMachineStep = 'stop' | 'resume' | 'backup-disk' | 'full-disk' | 'corrupt-disk'
 
 /** A step type whose only argument is one or more machine names. */
 const machineStep = <K extends SimpleMachineStep>(kind: K, description: string) => ({
@@ -190,6 +190,12 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   }
 }
 
+function refuseFileOnV04({ context, path }: StepContext, file: string | undefined): void {
+  if (file === undefined || hasV3Api(context.etcdVersion)) return
+  const data = { feature: `"file: ${file}" on etcd 0.4`, instead: 'Remove "file", or use etcd 3.' }
+  context.errors.push(createIssue('SCENARIO_UNSUPPORTED', [...path, 'file'], data))
+}
+
 /** Steps that act on machines and their disks, clocks and processes. */
 export const MACHINE_STEPS = {
   boot: defineInstantStep(
@@ -205,9 +211,36 @@ export const MACHINE_STEPS = {
     ),
   ),
   reboot: defineInstantStep(bootStep('reboot', 'Shuts machines down cleanly, then boots them.')),
-  wipe: defineInstantStep(
-    machineStep('wipe', 'Erases the disks of machines. A running etcd notices at its next start.'),
-  ),
+  wipe: defineInstantStep({
+    schema: z
+      .union([
+        machineNamesSchema,
+        z.strictObject({
+          machine: targetMachines,
+          file: z
+            .enum(MEMBER_FILES)
+            .optional()
+            .describe(
+              'Deletes only one kind of file, from the data directory with which etcd last started. `snapshot` means the `.snap` and `.snap.db` files. Not on etcd 0.4. Default: the whole disk.',
+            ),
+        }),
+      ])
+      .describe('Erases the disks of machines. A running etcd notices at its next start.'),
+    resolve(step, input) {
+      if (typeof input === 'string' || Array.isArray(input)) {
+        return forEachMachine(step, input, (machine) => ({ kind: 'wipe', machine }))
+      }
+      const { machine: names, file } = input
+      refuseFileOnV04(step, file)
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
+        kind: 'wipe',
+        machine,
+        ...(file === undefined ? {} : { file }),
+      }))
+    },
+    serialize: ({ machine, file }: ActionOfKind<'wipe'>) =>
+      file === undefined ? machine : { machine, file },
+  }),
   'backup-disk': defineInstantStep(
     machineStep(
       'backup-disk',
@@ -347,13 +380,7 @@ export const MACHINE_STEPS = {
     resolve(step, { machine: names, by, file }) {
       const { context, path } = step
       const byUs = resolveDuration(context, [...path, 'by'], by)
-      if ((file ?? 'wal') !== 'wal' && !hasV3Api(context.etcdVersion)) {
-        const data = {
-          feature: `"file: ${file}" on etcd 0.4`,
-          instead: 'Remove "file", or use etcd 3.',
-        }
-        context.errors.push(createIssue('SCENARIO_UNSUPPORTED', [...path, 'file'], data))
-      }
+      if (file !== 'wal') refuseFileOnV04(step, file)
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'slow-disk',
         machine,
