@@ -48,6 +48,13 @@ Membership and bootstrap:
     etcd: Repeats the query after 5 s, and gets the answer
     simulator: The lookup times out
     evidence: source
+  publish-busy-loop:
+    direction: neutral
+    releases: ["3.6", "3.7"]
+    when: A member rejects its own publication with `too many requests`
+    etcd: Retries in a busy loop, and logs each attempt
+    simulator: Logs one attempt, and retries once it would be accepted
+    evidence: source
   publish-before-panic:
     direction: safer
     releases: ["3.6"]
@@ -346,12 +353,6 @@ Keys, watches and leases:
     etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
     simulator: Sends nothing
     evidence: source
-  writes-refused-after-snapshot:
-    direction: safer
-    when: A member of an idle cluster has received a snapshot that skips over 5,000 entries
-    etcd: "[Refuses writes](etcd-bugs.md#a-member-refuses-writes-after-a-snapshot) with `too many requests` until another entry arrives"
-    simulator: Accepts them
-    evidence: measured
 
 Authentication:
   jwt:

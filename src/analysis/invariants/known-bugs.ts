@@ -21,6 +21,10 @@ export const KNOWN_BUGS = {
     'a joining member asks its peers for their version without a timeout, and does not start while one of them stays silent',
   'shutdown-waits-for-frozen-peer':
     'a leader asks its peers for their version without a timeout, and if one stays silent, it can no longer exit after a signal or its removal',
+  'writes-refused-after-snapshot':
+    'after a snapshot that skips over 5,000 entries, a member rejects writes with `too many requests` until it applies another entry',
+  'joiner-of-idle-cluster':
+    'a starting member whose snapshot skips over 5,000 entries rejects its own publication with `too many requests`, and serves no client until it applies another entry',
   'proxy-cannot-restart':
     'a surplus machine that falls back to a proxy keeps its member directory, and refuses to start again with both directories (etcd issue 3827)',
   'removed-before-commit-spread':

@@ -30,4 +30,9 @@ export interface InternalLimits {
   readonly watchFragmentBytes?: number
   /** Seconds between two checkpoints of a lease, if they are enabled. Default: 300. */
   readonly leaseCheckpointSeconds?: number
+  /** How far the commit index may exceed the last applied entry before v3 proposals fail. Default: 5000. */
+  readonly applyBacklog?: number
 }
+
+/** Source: etcd v3.7.1, etcdserver/v3_server.go, maxGapBetweenApplyAndCommitIndex. */
+export const maxApplyBacklog = (limits: InternalLimits = {}): number => limits.applyBacklog ?? 5000

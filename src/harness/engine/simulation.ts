@@ -49,7 +49,7 @@ import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
-import { explainMissingProgress } from '../verdict/known-bugs/explain.ts'
+import { explainLivenessViolation } from '../verdict/known-bugs/explain.ts'
 import { isSameMemberState, LazyClusterView } from './cluster-view.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
@@ -187,7 +187,7 @@ export class Simulation {
     world.sampler = {
       sample: (at) =>
         checker.checkLiveness(this.sample(at), trace.length, (violation) =>
-          explainMissingProgress(this, violation.data?.machines ?? []),
+          explainLivenessViolation(this, violation),
         ),
       isWaiting: () => checker.isWaiting,
     }

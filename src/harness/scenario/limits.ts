@@ -22,6 +22,9 @@ export const limitsSchema = z
     'lease-checkpoint-seconds': limit(
       'Seconds between two checkpoints of a lease, if they are enabled. Default: 300.',
     ),
+    'apply-backlog': limit(
+      'How far the commit index may exceed the last applied entry before a member answers `too many requests`. Default: 5000.',
+    ),
   })
   .describe('Smaller values for internal constants of etcd, so that a short run reaches them.')
 
@@ -37,6 +40,7 @@ const KEYS: readonly (readonly [keyof LimitsShape, keyof InternalLimits])[] = [
   ['pending-revokes', 'pendingRevokes'],
   ['watch-fragment-bytes', 'watchFragmentBytes'],
   ['lease-checkpoint-seconds', 'leaseCheckpointSeconds'],
+  ['apply-backlog', 'applyBacklog'],
 ]
 
 export const resolveLimits = (shape: LimitsShape): InternalLimits =>

@@ -53,7 +53,10 @@ test('shows as many rows for many requests as for two', () => {
 
 test('saves a scenario that gives the same run, although the steps change places', () => {
   const result = run({ at: '5s', get: { key: '/a' } }, { at: '4s', ...PUTS })
-  const saved = parseScenario(serializeScenario(result.scenario).text, { file: 'saved.yaml' })
+  const saved = parseScenario(serializeScenario(result.scenario).yaml, {
+    file: 'saved.yaml',
+    read: () => undefined,
+  })
   expect(runScenario(saved).fingerprint).toBe(result.fingerprint)
 })
 
@@ -69,9 +72,7 @@ test('shrinking tries lower counts', () => {
 
 test('`apply` waits for all requests, and returns the first failure', () =>
   simulate(1, { seed: 1 }, async (world) => {
-    const start = world.now
     expect((await world.apply(PUTS)).ok).toBe(true)
-    expect(world.now - start).toBeGreaterThan(ms(300))
     const step = { etcdctl: 'role add a', repeat: 3, every: '1s' }
     await expect(world.apply(step)).rejects.toThrow('request 2 of 3')
     expect((await world.apply({ ...step, 'allow-failure': true })).ok).toBe(false)

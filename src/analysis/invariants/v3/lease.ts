@@ -5,6 +5,7 @@ import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { type Micros, NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import { decodeEntry } from '../../../etcd/server/apply/entry.ts'
+import { maxApplyBacklog } from '../../../etcd/shared/limits.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
 import { findStall } from '../disk-stalls.ts'
 import { findDifference } from './compare.ts'
@@ -35,8 +36,6 @@ const RETRY_US = seconds(3)
  */
 const MAX_TIMED_LEASES = 500
 const CHECKPOINT_INTERVAL_SECONDS = 300
-/** A member with more committed entries to apply than this proposes nothing. */
-const MAX_APPLY_BACKLOG = 5000
 
 const timerAt = (deadlineUs: Micros): LeaseTimer => ({
   earliestUs: deadlineUs,
@@ -213,14 +212,14 @@ export function allowSkippedRepeats(
 /** Returns true if the leader's proposals do not reach its log now. */
 function dropsProposals({
   state,
-  shadow: { raft, machine },
+  shadow: { raft, machine, settings },
   source,
   history,
   now,
 }: Context): boolean {
   const isRemoved = history.model.members.get(raft.id) === null
   const isOverloaded =
-    raft.commit - raft.applied > MAX_APPLY_BACKLOG &&
+    raft.commit - raft.applied > maxApplyBacklog(settings.limits) &&
     findStall(state.stalls, machine, 'backend', now) !== undefined
   return source.isTransferring || isRemoved || raft.isStopped || isOverloaded
 }

@@ -189,8 +189,8 @@ function selfStatsResponse(server: ApiMember, system: System): ApiResponse {
  * Source: etcd v3.4.23, etcdserver/api/v2stats/leader.go.
  */
 function leaderStatsResponse(server: ApiMember): ApiResponse {
-  const { raft, id, transport } = server
-  if (raft.leader !== raft.id) return jsonError(403, 'not current leader')
+  const { raft, leadership, id, transport } = server
+  if (leadership.publishedLeader !== raft.id) return jsonError(403, 'not current leader')
   // Go's JSON encoder sorts map keys as strings.
   const followers = [...transport.peers.values()]
     .sort((a, b) => compareStrings(a.id, b.id))

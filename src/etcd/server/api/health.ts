@@ -55,7 +55,7 @@ export function handleHealth(server: ApiMember, routed: RoutedRequest, system: S
       capnslog: [['W', PACKAGE, `/health error due to ${formatAlarm(alarm)}`]],
     })
     sendHealth(exchange, `ALARM ${alarmName(alarm.alarm)}`, system)
-  } else if (server.raft.leader === 0 && !isLocal) {
+  } else if (server.leadership.publishedLeader === 0 && !isLocal) {
     const capnslog = [['W', PACKAGE, '/health error; no leader (status code 503)']] as const
     logEvent(system, { level: 'warn', msg: 'serving /health false; no leader', capnslog })
     sendHealth(exchange, 'RAFT NO LEADER', system)

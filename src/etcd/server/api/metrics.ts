@@ -24,6 +24,7 @@ export function metricsResponse(server: ApiMember): ApiResponse {
 
 function collectSeries({
   raft,
+  leadership,
   applied,
   requests,
   metrics,
@@ -57,13 +58,13 @@ function collectSeries({
       'etcd_server_has_leader',
       'gauge',
       'Whether or not a leader exists.',
-      raft.leader === 0 ? 0 : 1,
+      leadership.publishedLeader === 0 ? 0 : 1,
     ],
     [
       'etcd_server_is_leader',
       'gauge',
       'Whether or not this member is a leader.',
-      raft.role === 'leader' ? 1 : 0,
+      leadership.publishedLeader === raft.id ? 1 : 0,
     ],
     [
       'etcd_server_leader_changes_seen_total',
@@ -81,7 +82,7 @@ function collectSeries({
       `${proposals}_committed_total`,
       'gauge',
       'The total number of consensus proposals committed.',
-      raft.log.committed,
+      metrics.committedIndex,
     ],
     [
       `${proposals}_failed_total`,

@@ -119,8 +119,10 @@ export function promoteForPeer(
   system: System,
 ): void {
   const error = validatePromotion(server, id, system)
-  const leader = server.membership.members.get(toMemberId(server.membership, server.raft.leader))
-  if (error === 'not-leader' && leader !== undefined) {
+  const leader = server.membership.members.get(
+    toMemberId(server.membership, server.leadership.publishedLeader),
+  )
+  if (error === 'not-leader' && leader !== undefined && leader.id !== server.id) {
     const { exchange } = recipient
     const deadlineUs = system.monotonic() + requestTimeoutUs(server)
     const attempt = { urls: leader.peerUrls, urlIndex: 0, status: 0, body: '' }

@@ -12,6 +12,7 @@
 // Upstream: etcd v3.4.23, embed/serve.go and etcdserver/api.
 
 import { formatGoDuration } from '../../../base/go/duration.ts'
+import { NEVER } from '../../../base/time.ts'
 import { unreachable } from '../../../base/unreachable.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
@@ -34,6 +35,7 @@ import {
   requestTimeoutUs,
   startLocalRead,
   startPendingReads,
+  TOO_MANY_REQUESTS,
 } from '../raft/propose.ts'
 import { handleRaftMessage, handleTransportReports } from '../raft/raft-node.ts'
 import { serveRaftRequest } from '../transport/handlers.ts'
@@ -153,7 +155,12 @@ const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
         fields: { ...publishFields(server), error },
         capnslog: [['E', 'etcdserver', `publish error: ${error}`]],
       })
-      publishAttributes(server, system)
+      if (error !== TOO_MANY_REQUESTS) publishAttributes(server, system)
+      else {
+        // Departure: etcd retries in a busy loop, and logs each attempt.
+        const until = { kind: 'not-overloaded' } as const
+        addWait(server, { exchange: 0, until, dueUs: NEVER, task: { kind: 'publish' } }, system)
+      }
     } else openClientPort(server, system)
   },
   'cluster-version': () => {},
@@ -213,6 +220,9 @@ function runTask(server: ApiMember, task: WaitingTask, isTimedOut: boolean, syst
     case 'promote':
       if (isTimedOut) failCall(server, task.forwarded.call, 'apply-timed-out', system)
       else attemptForward(server, task.forwarded, system)
+      return
+    case 'publish':
+      publishAttributes(server, system)
       return
     case 'promote-for-peer':
       if (isTimedOut) failPeerPromotion(server, task.request, 'apply-timed-out', system)

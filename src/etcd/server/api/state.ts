@@ -48,6 +48,7 @@ export interface Wait {
     /** The lease is gone, or this member no longer counts its time. */
     | { readonly kind: 'revoked'; readonly lease: string }
     | { readonly kind: 'deadline' }
+    | { readonly kind: 'not-overloaded' }
   /** Deadline on the monotonic clock, or `NEVER`. */
   readonly dueUs: Micros
   readonly task: WaitingTask
@@ -55,6 +56,7 @@ export interface Wait {
 
 /** What a member does at the end of a wait. */
 export type WaitingTask =
+  | { readonly kind: 'publish' }
   /** Routes a request. `isSaved` is set once the snapshot that it carries is on disk. */
   | { readonly kind: 'route'; readonly incoming: IncomingRequest; readonly isSaved: boolean }
   /** Passes a message from a peer's stream to Raft. */

@@ -300,7 +300,7 @@ function keysHeaders(server: ApiMember, index: number): Headers {
     ['Content-Type', 'application/json'],
     clusterIdHeader(server),
     ['X-Etcd-Index', String(index)],
-    ['X-Raft-Index', String(server.raft.log.committed)],
+    ['X-Raft-Index', String(server.applyLoop.queuedIndex)],
     ['X-Raft-Term', String(server.applied.term)],
   ]
 }

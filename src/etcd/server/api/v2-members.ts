@@ -71,7 +71,7 @@ function getResponse(server: ApiMember, path: string): ApiResponse {
       return jsonResponse(`${renderMembersJson(server)}\n`)
     case 'leader': {
       const leader = server.membership.members.get(
-        toMemberId(server.membership, server.raft.leader),
+        toMemberId(server.membership, server.leadership.publishedLeader),
       )
       if (leader === undefined) return jsonError(503, 'During election')
       return jsonResponse(`${renderMemberJson(leader)}\n`)

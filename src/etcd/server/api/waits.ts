@@ -7,6 +7,7 @@ import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import { isLocked } from '../raft/locks.ts'
 import type { PendingRequest } from '../raft/pending-requests.ts'
+import { isOverloaded } from '../raft/propose.ts'
 import { cancelClientReads } from '../raft/read-index.ts'
 import type { Lock } from '../raft/state.ts'
 import type { ApiMember, Wait, WaitingTask } from './state.ts'
@@ -70,6 +71,8 @@ export function isSatisfied(server: ApiMember, { until }: Wait): boolean {
       return server.applyLoop.finishedIndex >= until.index
     case 'revoked':
       return !server.backend.leases.isPrimary || !server.backend.leases.byId.has(until.lease)
+    case 'not-overloaded':
+      return !isOverloaded(server)
     case 'deadline':
       return false
   }

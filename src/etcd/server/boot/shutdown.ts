@@ -242,7 +242,7 @@ export function onShutdownTimer(server: Server, system: System): void {
   }
   const { to, sinceUs, signal } = leaving
   const elapsedUs = system.monotonic() - sinceUs
-  if (server.raft.leader === toRaftId(to)) {
+  if (server.leadership.publishedLeader === toRaftId(to)) {
     logTransferFinished(server.id, to, elapsedUs, system)
     stopAndExit(server, signal, system)
   } else if (elapsedUs >= requestTimeoutUs(server)) {

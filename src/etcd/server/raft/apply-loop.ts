@@ -39,7 +39,8 @@ export const SNAPSHOT_FILE_TIMER = 'snapshot-file'
 /** @param index - The applied index with which the member starts. */
 export const createApplyLoop = (index: number): ApplyLoop => ({
   queue: [],
-  queuedIndex: index,
+  queuedIndex: 0,
+  appliedEntryIndex: 0,
   finishedIndex: index,
   blockedSinceUs: null,
   heldLock: null,
@@ -123,6 +124,7 @@ function runEntry(server: RaftMember, entry: Entry, system: System): boolean {
   } else if (isLocked(server, 'database')) return false
   completeRequest(server.requests, id, result, system)
   applyLoop.finishedIndex = entry.index
+  applyLoop.appliedEntryIndex = entry.index
   if (applyLoop.blockedSinceUs === null) return true
   warnIfSlowApply(command, result, system.monotonic() - applyLoop.blockedSinceUs, system)
   applyLoop.blockedSinceUs = null

@@ -215,7 +215,13 @@ export function createLeadership(startedUs: number): Leadership {
     receivedAppends: 0,
     sentAppends: 0,
   } as const
-  return { leader: 0, isLeader: false, electedAtUs: Number.NEGATIVE_INFINITY, statistics }
+  return {
+    leader: 0,
+    publishedLeader: 0,
+    isLeader: false,
+    electedAtUs: Number.NEGATIVE_INFINITY,
+    statistics,
+  }
 }
 
 /**

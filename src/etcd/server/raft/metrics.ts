@@ -4,6 +4,8 @@ import type { Micros } from '../../../base/time.ts'
 export interface ServerMetrics {
   leaderChanges: number
   failedProposals: number
+  /** The commit index of the last `Ready` that has been saved. */
+  committedIndex: number
   /**
    * Histogram of WAL fsync durations, with buckets of up to 1, 2, 4 ... 8192 ms and one for longer
    * fsyncs.
@@ -21,7 +23,7 @@ export const FSYNC_BUCKETS_MS = Array.from({ length: 14 }, (_, power) => 2 ** po
 
 export function createServerMetrics(): ServerMetrics {
   const syncs = [...FSYNC_BUCKETS_MS.map(() => 0), 0]
-  return { leaderChanges: 0, failedProposals: 0, syncs, syncUs: 0 }
+  return { leaderChanges: 0, failedProposals: 0, committedIndex: 0, syncs, syncUs: 0 }
 }
 
 export function cloneServerMetrics(metrics: ServerMetrics): ServerMetrics {

@@ -1,6 +1,7 @@
 import { NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../api/errors.ts'
+import { maxApplyBacklog } from '../../shared/limits.ts'
 import { type ClusterRequest, encodeClusterProposal } from '../apply/cluster-request.ts'
 import {
   CLUSTER_VERSION_PATH,
@@ -50,6 +51,27 @@ export function proposeV2Request(
   submitProposal(server, { kind: 'request', id, data: encodeV2Proposal({ id, request }) }, system)
 }
 
+/**
+ * Returns true if the member rejects v3 proposals, because it seems far behind in applying. After a
+ * snapshot from the leader, that can last until the next entry.
+ *
+ * Source: etcd v3.4.23 to v3.7.1, etcdserver/v3_server.go, processInternalRaftRequestOnce.
+ */
+export const isOverloaded = ({ applyLoop, rules }: RaftMember): boolean =>
+  applyLoop.queuedIndex > applyLoop.appliedEntryIndex + maxApplyBacklog(rules.limits)
+
+export const TOO_MANY_REQUESTS = internalErrorMessage('too-many-requests')
+
+/** Fails a v3 request and returns true if the member is overloaded. */
+export function rejectIfOverloaded(server: RaftMember, waiting: PendingRequest): boolean {
+  if (!isOverloaded(server)) return false
+  server.requests.completed.push({
+    waiting,
+    outcome: { kind: 'timed-out', cause: TOO_MANY_REQUESTS },
+  })
+  return true
+}
+
 /** Proposes a v3 request. It completes when this member applies the entry, or times out. */
 export function proposeV3Request(
   server: RaftMember,
@@ -57,6 +79,7 @@ export function proposeV3Request(
   pending: PendingRequest,
   system: System,
 ): void {
+  if (rejectIfOverloaded(server, pending)) return
   const id = registerRequest(server, pending, system)
   submitProposal(
     server,
@@ -73,6 +96,7 @@ export function proposeClusterRequest(
   system: System,
 ): void {
   if (request.kind === 'downgrade' || profileOf(system).proposesClusterRequests) {
+    if (rejectIfOverloaded(server, pending)) return
     const id = registerRequest(server, pending, system)
     submitProposal(
       server,
@@ -218,11 +242,11 @@ function timeoutError(server: RaftMember, startedUs: number): string {
   if (startedUs > lostUs && startedUs < leadership.electedAtUs) {
     return `${TIMED_OUT}, possibly due to previous leader failure`
   }
-  if (raft.leader === 0) return TIMED_OUT
+  if (leadership.publishedLeader === 0) return TIMED_OUT
   const isConnected =
-    raft.role === 'leader'
+    leadership.publishedLeader === raft.id
       ? isConnectedToQuorumSince(server, startedUs)
-      : isConnectedSince(server, raft.leader, startedUs)
+      : isConnectedSince(server, leadership.publishedLeader, startedUs)
   return isConnected ? TIMED_OUT : `${TIMED_OUT}, possibly due to connection lost`
 }
 

@@ -260,7 +260,9 @@ function runReadyLoop(server: RaftMember, system: System): void {
   do {
     flushRaftEvents(server, system)
     flushProposals(server)
-    if (server.driver.stall !== null || !hasReady(server.raft)) break
+    if (server.driver.stall !== null) break
+    server.leadership.publishedLeader = server.raft.leader
+    if (!hasReady(server.raft)) break
     if (server.applyLoop.heldLock !== null && stallForLock(server, system)) break
     const rd = ready(server.raft)
     if (hasOnlyMessages(rd)) {
@@ -370,6 +372,7 @@ function applyQueued(server: RaftMember, system: System): void {
 /** Sends the remaining messages of a `Ready` and advances Raft. Returns false if it has to wait. */
 function finishReady(server: RaftMember, ready: UnfinishedReady, system: System): boolean {
   const { upTo, isSynced, batch, messages } = ready
+  if (upTo === null && batch !== null) server.metrics.committedIndex = batch.lastIndex
   const isWaiting =
     upTo !== null ||
     (batch !== null && awaitsApplyLoop(server, batch)) ||

@@ -64,10 +64,12 @@ export interface UnloggedWrites {
 export interface ApplyLoop {
   /** The first task is in progress. */
   readonly queue: (ApplyBatch | { readonly kind: 'send-snapshot'; readonly message: Message })[]
-  /** The last index that has been queued. Upstream: `committedIndex`. */
+  /** The last index that this process has queued, or 0. Upstream: `committedIndex`. */
   queuedIndex: number
   /** The last index whose entry has been applied, including any commit that it forces. */
   finishedIndex: number
+  /** The last entry that this process has applied, or 0. No snapshot raises it. Upstream: `appliedIndex`. */
+  appliedEntryIndex: number
   /** Monotonic time since which the current entry waits for the database, or null if it does not. */
   blockedSinceUs: Micros | null
   /** The lock that the current entry holds while it waits. */
@@ -180,6 +182,11 @@ export type Proposal =
 export interface Leadership {
   /** Raft ID of the leader, or 0 if there is none. */
   leader: number
+  /**
+   * The leader as the Raft loop last saw it. Requests read this instead of Raft's own state, which
+   * moves on during a stall. It is ahead of `leader` while the loop waits for a lock. Upstream: `lead`.
+   */
+  publishedLeader: number
   isLeader: boolean
   /** Monotonic time at which this member last became leader, or -Infinity if it never has. */
   electedAtUs: Micros

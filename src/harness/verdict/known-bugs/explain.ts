@@ -2,6 +2,7 @@
 // lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
 // recover, and unsafe.ts and wrong-voters.ts those for violations and panics.
 
+import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { KnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { isMajority } from '../../../base/majority.ts'
 import { seconds } from '../../../base/time.ts'
@@ -14,6 +15,7 @@ import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-vie
 import type { Assertion } from '../../scenario/scenario.ts'
 import { toCause } from '../exemption.ts'
 import { type KnownBugRule, listCutOff } from './rule.ts'
+import { SNAPSHOT_GAP_RULES } from './snapshot-gap.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
 import { WRONG_VOTERS_RULES } from './wrong-voters.ts'
@@ -24,8 +26,8 @@ function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRul
   const versions = [scenario, ...scenario.machines].map(
     ({ etcdVersion }) => etcdVersion ?? scenario.etcdVersion,
   )
-  return [...UNSAFE_RULES, ...WRONG_VOTERS_RULES, ...STUCK_RULES].filter(({ affects }) =>
-    versions.some(affects),
+  return [...UNSAFE_RULES, ...WRONG_VOTERS_RULES, ...STUCK_RULES, ...SNAPSHOT_GAP_RULES].filter(
+    ({ affects }) => versions.some(affects),
   )
 }
 
@@ -116,10 +118,7 @@ export function explainStuckCluster(
  * Returns the known upstream bug that keeps these machines from making progress: it has cost the cluster
  * its quorum, or has disabled all of them, or one of them while the cluster has a leader.
  */
-export function explainMissingProgress(
-  run: RunView,
-  machines: readonly string[],
-): KnownBug | undefined {
+function explainMissingProgress(run: RunView, machines: readonly string[]): KnownBug | undefined {
   const victims = listVictims(run)
   const outage = explainStuckCluster(
     run,
@@ -128,6 +127,18 @@ export function explainMissingProgress(
   const bugs = machines.map((name) => victims.find(({ machine }) => machine === name)?.bug)
   const isEnough = bugs.every(Boolean) || clusterStatus(listActiveMembers(run)).leader
   return outage ?? (isEnough ? bugs.find(Boolean) : undefined)
+}
+
+/** Returns the known upstream bug behind a liveness violation that has just been found. */
+export function explainLivenessViolation(
+  run: RunView,
+  violation: Omit<Violation, 'seq'>,
+): KnownBug | undefined {
+  for (const { name, explainLiveness } of listRules(run)) {
+    const cause = explainLiveness?.(run, violation)
+    if (cause) return { name, cause: toCause(cause) }
+  }
+  return explainMissingProgress(run, violation.data?.machines ?? [])
 }
 
 /** A follower of a working leader is at most this many entries behind. */

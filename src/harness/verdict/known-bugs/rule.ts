@@ -1,4 +1,5 @@
 import type { Cause } from '../../../analysis/invariants/cause.ts'
+import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
@@ -33,6 +34,11 @@ export interface KnownBugRule {
   readonly needsQuorumLoss?: boolean
   /** Returns the event that has set off the bug, if it explains this failure: this check, on these machines, at this time. */
   readonly explain?: (run: RunView, failure: FailureFacts) => TraceRecord | undefined
+  /** Like `explain`, but for a liveness violation at the moment that it is found, so that checking goes on. */
+  readonly explainLiveness?: (
+    run: RunView,
+    violation: Omit<Violation, 'seq'>,
+  ) => TraceRecord | undefined
 }
 
 export const isEtcd04 = (version: EtcdVersion): boolean => version === '0.4'

@@ -4,6 +4,7 @@ import { typedMessage } from '../../../api/typed-message.ts'
 import { printFatalError } from '../../../shared/emit.ts'
 import type { Continuation, ContinuationKind, V3Call } from '../../raft/continuation.ts'
 import type { RequestOutcome } from '../../raft/pending-requests.ts'
+import { TOO_MANY_REQUESTS } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 import { authenticate } from './auth.ts'
 import { sendMemberList } from './cluster.ts'
@@ -39,7 +40,10 @@ function toRpcStatus(outcome: RequestOutcome): RpcStatus | undefined {
   if (outcome.kind === 'leader-changed') return { code: 14, text: 'etcdserver: leader changed' }
   if (outcome.kind !== 'timed-out') return undefined
   const { cause } = outcome
-  return { code: cause.startsWith('etcdserver: ') ? 14 : 2, text: cause }
+  return {
+    code: cause.startsWith('etcdserver: ') && cause !== TOO_MANY_REQUESTS ? 14 : 2,
+    text: cause,
+  }
 }
 
 /** Serves a read, after any ReadIndex has completed, and logs it if it was slow. */

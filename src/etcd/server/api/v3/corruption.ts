@@ -69,7 +69,7 @@ export function startInitialCorruptionCheck(
 
 /** Starts a check on the leader. Other members only reschedule the timer. */
 export function onCorruptionTimer(server: ApiMember, system: System): void {
-  if (server.raft.leader !== server.raft.id) scheduleNextCheck(server, system)
+  if (server.leadership.publishedLeader !== server.raft.id) scheduleNextCheck(server, system)
   else startCheck(server, false, [...server.membership.members.values()], system)
 }
 

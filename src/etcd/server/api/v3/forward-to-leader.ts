@@ -68,8 +68,8 @@ export function attemptForward(
 
 /** Sends a request to the leader, or keeps it until another member leads or this one can answer. */
 function sendOrAwaitLeader(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
-  const { membership, raft, calls, config } = server
-  const leader = membership.members.get(toMemberId(membership, raft.leader))
+  const { membership, leadership, calls, config } = server
+  const leader = membership.members.get(toMemberId(membership, leadership.publishedLeader))
   if (leader !== undefined && leader.id !== server.id) {
     sendToLeader(server, { ...forwarded, urls: leader.peerUrls, urlIndex: 0 }, system)
     return
@@ -187,7 +187,12 @@ export function onForwardRetryTimer(server: ApiMember, system: System): void {
       failCall(server, forwarded.call, { code: 2, text: NOT_PRIMARY }, system)
     else if (hasTime) attemptForward(server, { ...forwarded, isRetry: true }, system)
     else
-      failCall(server, forwarded.call, server.raft.leader === 0 ? 'no-leader' : 'timed-out', system)
+      failCall(
+        server,
+        forwarded.call,
+        server.leadership.publishedLeader === 0 ? 'no-leader' : 'timed-out',
+        system,
+      )
   }
 }
 

@@ -2,7 +2,6 @@ import { formatLeaseId } from '../../../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { type Micros, ms, NEVER, seconds } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { internalErrorMessage } from '../../../api/errors.ts'
 import type { Message } from '../../../api/schema.ts'
 import { ANONYMOUS } from '../../../auth/permission.ts'
 import { ROOT } from '../../../auth/store.ts'
@@ -21,9 +20,9 @@ import { profileOf } from '../../profile.ts'
 import type { Continuation } from '../../raft/continuation.ts'
 import { isLocked } from '../../raft/locks.ts'
 import { peekRequestId } from '../../raft/pending-requests.ts'
-import { proposeV3Request } from '../../raft/propose.ts'
+import { proposeV3Request, rejectIfOverloaded } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
-import { isOverloaded, proposeInternal } from './propose.ts'
+import { proposeInternal } from './propose.ts'
 import { timeToNextPeriod } from './stream.ts'
 
 /** Timer for the leader's next scan for expired leases. */
@@ -199,11 +198,7 @@ function revokeNext(server: ApiMember, scan: number, system: System): void {
   if (id === undefined || !mayRevoke) return
   const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id, scan } } as const
   const pending = { exchange: 0, context, startedUs: system.monotonic() }
-  if (isOverloaded(server)) {
-    const cause = internalErrorMessage('too-many-requests')
-    requests.completed.push({ waiting: pending, outcome: { kind: 'timed-out', cause } })
-    return
-  }
+  if (rejectIfOverloaded(server, pending)) return
   const { users } = backend
   const operation = { kind: 'lease-revoke', request: { id } } as const
   const authInfo = users.isEnabled ? { user: ROOT, revision: users.revision } : ANONYMOUS

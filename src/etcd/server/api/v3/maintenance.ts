@@ -120,18 +120,18 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
 }
 
 function buildStatus(server: ApiMember) {
-  const { backend, raft, applied, membership, id, config } = server
+  const { backend, leadership, applied, membership, id, config } = server
   const { keys, size, alarms } = backend
-  const leader = toMemberId(membership, raft.leader)
-  const errors = raft.leader === 0 ? ['etcdserver: no leader'] : []
+  const leader = toMemberId(membership, leadership.publishedLeader)
+  const errors = leadership.publishedLeader === 0 ? ['etcdserver: no leader'] : []
   return {
     header: { revision: keys.revision },
     version: profileOf(config).release,
     dbSize: size.file,
     leader: leader === '' ? '0' : formatDecimalId(leader),
-    raftIndex: raft.log.committed,
+    raftIndex: server.applyLoop.queuedIndex,
     raftTerm: applied.term,
-    raftAppliedIndex: applied.index,
+    raftAppliedIndex: server.applyLoop.appliedEntryIndex,
     errors: [...errors, ...alarms.map(formatAlarm)],
     dbSizeInUse: size.used,
     isLearner: membership.members.get(id)?.isLearner ?? false,
@@ -185,15 +185,15 @@ function sendSnapshot(server: ApiMember, call: V3Call, system: System): void {
 
 /** Source: etcd v3.4.23, etcdserver/server.go, MoveLeader. */
 function moveLeader(server: ApiMember, call: V3Call, target: string, system: System): void {
-  const { raft, membership, id } = server
+  const { raft, leadership, membership, id } = server
   const member = membership.members.get(target)
-  if (raft.leader !== raft.id) failCall(server, call, 'not-leader', system)
+  if (leadership.publishedLeader !== raft.id) failCall(server, call, 'not-leader', system)
   else if (member === undefined || member.isLearner)
     failCall(server, call, 'bad-transferee', system)
   else {
     const to = toRaftId(target)
     logLine(system, 'I', 'etcdserver', `${id} starts leadership transfer from ${id} to ${target}`)
-    runRaftAction(server, () => transferLeader(raft, to), system)
+    if (target !== id) runRaftAction(server, () => transferLeader(raft, to), system)
     const transfer = { call, to, sinceUs: system.monotonic() }
     server.calls.transfers = [...server.calls.transfers, transfer]
     onLeaderTransferTimer(server, system)
@@ -205,11 +205,11 @@ function moveLeader(server: ApiMember, call: V3Call, target: string, system: Sys
  * interval.
  */
 export function onLeaderTransferTimer(server: ApiMember, system: System): void {
-  const { calls, raft, id, membership, config } = server
+  const { calls, leadership, id, membership, config } = server
   const { transfers } = calls
-  calls.transfers = transfers.filter(({ to }) => to !== raft.leader)
+  calls.transfers = transfers.filter(({ to }) => to !== leadership.publishedLeader)
   for (const { call, to, sinceUs } of transfers) {
-    if (to !== raft.leader) continue
+    if (to !== leadership.publishedLeader) continue
     logTransferFinished(id, toMemberId(membership, to), system.monotonic() - sinceUs, system)
     sendRpcResponse(server, call, typedMessage('HeaderResponse', {}), system)
   }

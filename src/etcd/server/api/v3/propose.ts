@@ -10,7 +10,12 @@ import { formatDecimalId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
 import type { Continuation, V3Call } from '../../raft/continuation.ts'
-import { awaitLinearizableRead, proposeV3Request, startLocalRead } from '../../raft/propose.ts'
+import {
+  awaitLinearizableRead,
+  isOverloaded,
+  proposeV3Request,
+  startLocalRead,
+} from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 import { failCall } from './reply.ts'
 
@@ -45,13 +50,6 @@ export function checkAdminToken(
   const authInfo = resolveAuthInfo(server, { token }, system)
   return 'error' in authInfo ? authInfo.error : checkAdminPermission(server.backend.users, authInfo)
 }
-
-/** Maximum number of committed but unapplied entries. Source: maxGapBetweenApplyAndCommitIndex. */
-const MAX_APPLY_BACKLOG = 5000
-
-/** Returns true if the member refuses to propose, because it is too far behind in applying. */
-export const isOverloaded = ({ applyLoop }: ApiMember): boolean =>
-  applyLoop.queuedIndex > applyLoop.finishedIndex + MAX_APPLY_BACKLOG
 
 /**
  * Proposes a v3 operation. The continuation runs when this member applies the entry or the request

@@ -261,7 +261,7 @@ export function dispatch(server: ApiMember, call: V3Call, message: object, syste
  * newStreamInterceptor.
  */
 function intercept(
-  { membership, id, raft, config }: ApiMember,
+  { membership, id, leadership, config }: ApiMember,
   { method }: V3Call,
   message: object | undefined,
   needsLeader: boolean,
@@ -273,7 +273,7 @@ function intercept(
       (method === 'etcdserverpb.Maintenance/Snapshot' && profileOf(config).servesSnapshotAsLearner)
     if (!isSerializableRead && !isAllowed) return 'learner'
   }
-  return needsLeader && raft.leader === 0 ? 'no-leader' : undefined
+  return needsLeader && leadership.publishedLeader === 0 ? 'no-leader' : undefined
 }
 
 const isSerializable = (message: object | undefined): boolean =>

@@ -72,9 +72,9 @@ export function timeToNextPeriod(sinceUs: Micros, periodUs: Micros): Micros {
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/interceptor.go, monitorLeader.
  */
 export function onLeaderMonitorTimer(server: ApiMember, system: System): void {
-  const { calls, raft } = server
+  const { calls, leadership } = server
   const requiringLeader = [...calls.streams.values()].filter(({ needsLeader }) => needsLeader)
-  calls.leaderlessCount = raft.leader === 0 ? calls.leaderlessCount + 1 : 0
+  calls.leaderlessCount = leadership.publishedLeader === 0 ? calls.leaderlessCount + 1 : 0
   if (requiringLeader.length === 0) {
     calls.leaderlessCount = 0
     return
