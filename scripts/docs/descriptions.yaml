@@ -81,7 +81,7 @@ events:
   store.changed: A member changed a v2 key.
   kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it receives in a snapshot. After a power loss, the last changes may be applied and reported again.
   kv.reads-skipped: Before etcd 3.7, a member applied a transaction without the reads for which the member that answers rejects it.
-  kv.writes-unlogged: On etcd 3.4, `--force-new-cluster` discarded the log from `index` on, although the member's database has writes from that part. Members that join by replaying the log never get them.
+  data-dir.read: A starting member has read its data directory. Its log runs from the snapshot at `snapshotIndex` to `lastIndex`, and it skips the entries up to `databaseIndex`.
   lease.extended: A new leader restarted the countdown of a lease.
   lease.granted: A member applied the grant of a lease.
   lease.expired: The leader found that a lease has expired, and proposed to revoke it.

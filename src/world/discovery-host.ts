@@ -8,7 +8,8 @@ import { beginWriteTxn, endWriteTxn, putKey } from '../etcd/mvcc/write.ts'
 import type { DatabaseRestored } from '../etcd/server/api-event.ts'
 import { KEYS_NAMESPACE } from '../etcd/server/apply/v2.ts'
 import { type Backend, createBackend, saveBackend } from '../etcd/server/apply/v3/backend.ts'
-import { restoreDataDir } from '../etcd/server/boot/restore.ts'
+import { planRestore, restoreDataDir } from '../etcd/server/boot/restore.ts'
+import { EMPTY_DATABASE } from '../etcd/server/files/database.ts'
 import { createStore, type Store } from '../etcd/v2store/store.ts'
 import { setKey } from '../etcd/v2store/write.ts'
 import { dataFilePaths } from '../etcd/v04/raft/data-files.ts'
@@ -56,7 +57,7 @@ function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
   const disk = new ProcessDisk(core, core.machine(number), { id: 0, program: 'etcd' })
   const get = (variable: string): string => env.get(`ETCD_${variable}`) ?? ''
   const store = createStore(hasV3Api(etcdVersion) ? '3.4' : '0.4')
-  const backend = createBackend(0)
+  const backend = createBackend()
   for (const token of discovery.tokens) {
     if (isV3Registry(discovery)) createV3Token(backend, discovery, token)
     else createV2Token(store, discovery, token)
@@ -78,14 +79,11 @@ function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
     etcdVersion,
     store,
   }
-  const snapshot = { v3: saveBackend(backend), clusterVersion: null }
-  const result = restoreDataDir(snapshot, options, disk, {
-    lookUpAddress: (ip) => ({ answer: ip }),
-  })
-  assert(result.kind === 'restored', 'the settings of a discovery backend are valid')
-  const { members, digest } = result
-  const content = { origin: { keys: backend.keys.changes }, revisionBump: 0, digest }
-  const restored: DatabaseRestored = { kind: 'database.restored', members, ...content }
+  const backup = { ...EMPTY_DATABASE, v3: saveBackend(backend) }
+  const plan = planRestore(backup, options, { lookUpAddress: (ip) => ({ answer: ip }) })
+  assert(plan.kind === 'planned', 'the settings of a discovery backend are valid')
+  restoreDataDir(plan, options, disk)
+  const restored: DatabaseRestored = { ...plan.event, origin: { keys: backend.keys.changes } }
   core.publishTransient(number, restored)
 }
 

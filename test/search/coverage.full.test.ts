@@ -7,7 +7,6 @@ import { generateCases } from '../../src/search/generated.ts'
 const NEVER_REACHED: Readonly<Record<string, string>> = {
   'kv.reads-skipped':
     'Workloads avoid `txn-read-splits-members`, after which the members differ for the rest of a run.',
-  'kv.writes-unlogged': 'Only etcd 3.4 has `forced-start-splits-members`.',
 }
 
 /** Between them, these have every API and every discovery protocol. */

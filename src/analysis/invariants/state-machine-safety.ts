@@ -14,6 +14,8 @@ export const stateMachineSafety = createAgreementInvariant({
   kind: 'raft.applied',
   read: (event) => {
     if (event.kind !== 'raft.applied' || event.clusterId === '') return undefined
+    // A member whose database is ahead is compared once it has reached that index.
+    if (event.store === null) return undefined
     return { clusterId: event.clusterId, index: event.index, value: event.store }
   },
   formatMessage: (machines, index) =>

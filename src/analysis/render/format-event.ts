@@ -17,6 +17,7 @@ import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { MemberChangeEvent } from '../../world/event.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { formatAction, formatClockChange, formatHealedFault } from './format-action.ts'
+import { formatDataDir } from './format-data-dir.ts'
 
 /** Formats a trace record as one short line, prefixed with the machine name if it has one. */
 export function formatRecord(recorded: TraceRecord): string {
@@ -170,8 +171,8 @@ export function formatEvent(event: TraceEvent): string {
       return `key ${event.key}: ${event.operation} at index ${event.storeIndex}`
     case 'kv.changed':
       return `key ${event.key}: ${event.operation} at revision ${event.revision}`
-    case 'kv.writes-unlogged':
-      return `discards its log from entry ${event.index} on, although its database has writes from there`
+    case 'data-dir.read':
+      return `finds in ${event.dataDir}: ${formatDataDir(event)}`
     case 'kv.reads-skipped':
       return `applies the transaction at index ${event.index} without its failing reads`
     case 'lease.granted':

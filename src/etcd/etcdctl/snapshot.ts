@@ -6,11 +6,9 @@
 import { goQuote } from '../../base/go/quote.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
-import type { DatabaseRestored } from '../server/api-event.ts'
-import { type DatabaseSnapshot, digestDatabase } from '../server/apply/v3/snapshot-db.ts'
-import { restoreDataDir } from '../server/boot/restore.ts'
+import { planRestore, restoreDataDir } from '../server/boot/restore.ts'
+import { type DatabaseFile, readDatabaseAt } from '../server/files/database.ts'
 import { profileOf } from '../server/profile.ts'
-import { readDatabaseContent } from '../server/raft/storage.ts'
 import { type Command, type Invocation, isFlagSet } from './args.ts'
 import {
   chainTask,
@@ -26,21 +24,20 @@ import type { FlagTable } from './flags.ts'
 import { humanizeBytes } from './printer.ts'
 import { etcdctlProfileOf } from './versions.ts'
 
-const revisionOf = ({ v3 }: DatabaseSnapshot): number => v3?.keys.revision ?? 1
+const revisionOf = ({ v3 }: DatabaseFile): number => v3.keys.revision
 
 /** A database to restore. Only a file written by `snapshot save` ends with a checksum. */
 type SnapshotSource =
-  | { readonly snapshot: DatabaseSnapshot; readonly hasChecksum: boolean }
+  | { readonly snapshot: DatabaseFile; readonly hasChecksum: boolean }
   | { readonly error: string }
 
-/** Reads a saved snapshot, or else the `member/snap/db` of a stopped member on this machine. */
+/** Reads a saved snapshot, or else the `member/snap/db` of a member on this machine. */
 function readSnapshot(file: string, call: 'open' | 'stat', system: ToolSystem): SnapshotSource {
-  const saved = system.backupStorage().value(file) as DatabaseSnapshot | undefined
+  const saved = system.backupStorage().value(file) as DatabaseFile | undefined
   if (saved !== undefined) return { snapshot: saved, hasChecksum: true }
-  const snapshot = readDatabaseContent(file, system.diskOf('etcd'))
+  const snapshot = readDatabaseAt(file, system.diskOf('etcd'))
   if (snapshot === undefined) return { error: `${call} ${file}: no such file or directory` }
-  if (snapshot !== 'in-use') return { snapshot, hasChecksum: false }
-  return { error: `${file} is in use; etcdsim can read it only after the member has exited` }
+  return { snapshot, hasChecksum: false }
 }
 
 /** Departure: the default command timeout applies; real etcdctl waits indefinitely. */
@@ -54,11 +51,11 @@ function save({ args: [file, ...more], endpoints, etcdVersion }: Invocation): Ta
     return exitWithError(text, EXIT.interrupted)
   }
   const write = (blob: string, system: ToolSystem): Task => {
-    const snapshot: DatabaseSnapshot = JSON.parse(decodeUtf8(blob))
+    const snapshot: DatabaseFile = JSON.parse(decodeUtf8(blob))
     system.backupStorage().commit(file, snapshot)
     system.emit<SnapshotEvent>({ kind: 'snapshot.saved', file, revision: revisionOf(snapshot) })
     const isVersioned = profileOf(system).minStorageVersion !== null
-    const version = isVersioned ? `Server version ${snapshot.clusterVersion}\n` : ''
+    const version = isVersioned ? `Server version ${snapshot.versions.cluster}\n` : ''
     return exitOk(`Snapshot saved at ${file}\n${version}`)
   }
   return unaryRpc(
@@ -79,11 +76,9 @@ function status({ args: [file, ...more] }: Invocation, system: ToolSystem): Task
   const source = readSnapshot(file, 'stat', system)
   if ('error' in source) return exitWithError(source.error)
   const { snapshot } = source
-  const { digest = 0, changes = [] } = snapshot.v3?.keys ?? {}
-  const size = humanizeBytes(snapshot.sizeBytes)
-  return exitOk(
-    `${[(digest >>> 0).toString(16), revisionOf(snapshot), changes.length, size].join(', ')}\n`,
-  )
+  const { digest, count } = snapshot.v3.keys
+  const size = humanizeBytes(snapshot.v3.size.file)
+  return exitOk(`${[(digest >>> 0).toString(16), revisionOf(snapshot), count, size].join(', ')}\n`)
 }
 
 const DEFAULT_PEER_URL = 'http://localhost:2380'
@@ -127,15 +122,15 @@ function restore(invocation: Invocation, system: ToolSystem): Task {
     revisionBump,
     etcdVersion: system.etcdVersion,
   }
-  const result = restoreDataDir(source.snapshot, options, disk, system)
-  if (result.kind === 'error') return exitWithError(result.message)
-  const { clusterId, revision, members, digest } = result
+  const plan = planRestore(source.snapshot, options, system)
+  if (plan.kind === 'error') return exitWithError(plan.message)
+  system.emitTransient(plan.event)
+  restoreDataDir(plan, options, disk)
+  const { metadata, v3, members } = plan
   const memberIds = members.map((member) => member.id)
   const peerUrls = members.map((member) => member.peerUrls[0] ?? '')
-  const cluster = { clusterId, revision, memberIds, peerUrls }
+  const cluster = { clusterId: metadata.clusterId, revision: v3.keys.revision, memberIds, peerUrls }
   system.emit<SnapshotEvent>({ kind: 'snapshot.restored', ...cluster, file, dataDir })
-  const content = { origin: { digest: digestDatabase(source.snapshot) }, revisionBump, digest }
-  system.emitTransient<DatabaseRestored>({ kind: 'database.restored', members, ...content })
   return exitOk()
 }
 

@@ -37,6 +37,8 @@ export interface Lessor {
   readonly byId: Map<LeaseId, Lease>
   /** The lease to which each key is attached. */
   readonly byKey: Map<string, LeaseId>
+  /** The writes to the database's leases. Saved states share this array, so it is only appended to. */
+  records: LeaseRecord[]
   /** True on the leader, the only member that tracks deadlines. */
   isPrimary: boolean
   /** 32-bit hash of all grants and revocations; initially 0. */
@@ -65,23 +67,30 @@ const LEASE_REVOKE_RATE = 1000
 const MAX_EXPIRIES_PER_SECOND = 750
 
 export function createLessor(): Lessor {
-  return { byId: new Map(), byKey: new Map(), isPrimary: false, digest: 0, isTimerStale: false }
+  return {
+    byId: new Map(),
+    byKey: new Map(),
+    records: [],
+    isPrimary: false,
+    digest: 0,
+    isTimerStale: false,
+  }
 }
 
-export function cloneLessor({ byId, byKey, ...rest }: Lessor): Lessor {
+export function cloneLessor({ byId, byKey, records, ...rest }: Lessor): Lessor {
   const copied = new Map<LeaseId, Lease>()
   for (const [id, lease] of byId) copied.set(id, { ...lease, keys: new Set(lease.keys) })
-  return { byId: copied, byKey: new Map(byKey), ...rest }
+  return { byId: copied, byKey: new Map(byKey), records: [...records], ...rest }
 }
 
-function createLease(id: LeaseId, ttlSeconds: number, keys: Set<string>): Lease {
+function createLease(id: LeaseId, ttlSeconds: number): Lease {
   const never = Number.POSITIVE_INFINITY
   return {
     id,
     ttlSeconds,
     expiryUs: never,
     foundExpiredUs: null,
-    keys,
+    keys: new Set(),
     checkpoint: NO_CHECKPOINT,
     nextCheckpointUs: never,
   }
@@ -97,9 +106,10 @@ export function grantLease(
   if (leases.byId.has(id)) return { error: 'lease-exists' }
   const seconds = Math.max(ttlSeconds, minTtlSeconds)
   const expiryUs = leases.isPrimary ? nowUs + seconds * SECOND_US : Number.POSITIVE_INFINITY
-  const lease: Lease = createLease(id, seconds, new Set())
+  const lease: Lease = createLease(id, seconds)
   lease.expiryUs = expiryUs
   leases.byId.set(id, lease)
+  addRecord(leases, toRecord(lease))
   // The minimum follows from a member's own election timeout, so members can differ in `seconds`.
   leases.digest = foldNumber(hashText(id, leases.digest), ttlSeconds)
   leases.isTimerStale = true
@@ -114,6 +124,7 @@ export function revokeLease(leases: Lessor, id: LeaseId): readonly string[] | un
   const lease = leases.byId.get(id)
   if (lease === undefined) return undefined
   leases.byId.delete(id)
+  addRecord(leases, { id, ttlSeconds: null, checkpointSeconds: 0 })
   leases.digest = hashText(id, leases.digest)
   leases.isTimerStale = true
   for (const key of lease.keys) leases.byKey.delete(key)
@@ -247,36 +258,56 @@ export function takeDueCheckpoint(lease: Lease, nowUs: number): number | undefin
   return seconds <= 0 || seconds >= lease.ttlSeconds ? undefined : seconds
 }
 
-/** A snapshot of the lessor. */
+export function checkpointLease(
+  leases: Lessor,
+  lease: Lease,
+  checkpoint: Lease['checkpoint'],
+): void {
+  lease.checkpoint = checkpoint
+  if (checkpoint.isPersisted) addRecord(leases, toRecord(lease))
+}
+
+/** A lease as the database stores it: without its deadline and its keys. */
+interface LeaseRecord {
+  readonly id: LeaseId
+  /** Null once the lease is revoked. */
+  readonly ttlSeconds: number | null
+  /** The persisted remaining TTL, or 0. */
+  readonly checkpointSeconds: number
+}
+
+const toRecord = ({ id, ttlSeconds, checkpoint }: Lease): LeaseRecord => ({
+  id,
+  ttlSeconds,
+  checkpointSeconds: checkpoint.isPersisted ? checkpoint.seconds : 0,
+})
+
+/** Appends a record, and starts a new array once most records are outdated. */
+function addRecord(leases: Lessor, record: LeaseRecord): void {
+  if (leases.records.length < 2 * leases.byId.size) leases.records.push(record)
+  else leases.records = [...leases.byId.values()].map(toRecord)
+}
+
+/** The leases in a database: the result of the first `count` records. */
 export interface SavedLeases {
   readonly digest: number
-  readonly leases: readonly {
-    readonly id: LeaseId
-    readonly ttlSeconds: number
-    readonly keys: readonly string[]
-    /** The checkpointed remaining TTL, if it is persisted. */
-    readonly checkpointSeconds?: number
-  }[]
+  readonly records: readonly LeaseRecord[]
+  readonly count: number
 }
 
-/** Takes a snapshot. Deadlines are not saved. */
-export function saveLeases({ byId, digest }: Lessor): SavedLeases {
-  const leases = [...byId.values()].map(({ id, ttlSeconds, keys, checkpoint }) => {
-    const saved = { id, ttlSeconds, keys: [...keys] }
-    return checkpoint.isPersisted ? { ...saved, checkpointSeconds: checkpoint.seconds } : saved
-  })
-  return { digest, leases }
+export function saveLeases({ digest, records }: Lessor): SavedLeases {
+  return { digest, records, count: records.length }
 }
 
-export function recoverLeases(saved: SavedLeases): Lessor {
-  const leases = createLessor()
-  leases.digest = saved.digest
-  for (const { id, ttlSeconds, keys, checkpointSeconds } of saved.leases) {
-    const lease = createLease(id, ttlSeconds, new Set(keys))
-    if (checkpointSeconds !== undefined)
-      lease.checkpoint = { seconds: checkpointSeconds, isPersisted: true }
-    leases.byId.set(id, lease)
-    for (const key of keys) leases.byKey.set(key, id)
+/** Returns the saved leases. The caller attaches their keys. */
+export function recoverLeases({ digest, records, count }: SavedLeases): Lessor {
+  const leases = { ...createLessor(), digest, records: records.slice(0, count) }
+  for (const { id, ttlSeconds, checkpointSeconds: seconds } of leases.records) {
+    if (ttlSeconds === null) leases.byId.delete(id)
+    else {
+      const checkpoint = { seconds, isPersisted: true }
+      leases.byId.set(id, { ...createLease(id, ttlSeconds), checkpoint })
+    }
   }
   return leases
 }

@@ -72,11 +72,11 @@ export interface SavedMvcc {
 }
 
 export function saveMvcc({ revision, compacted, changes, digest }: Mvcc): SavedMvcc {
-  return { revision, compacted, changes, digest }
+  return { revision, compacted, changes, count: changes.length, digest }
 }
 
-export function recoverMvcc({ revision, compacted, changes, digest }: SavedMvcc): Mvcc {
+export function recoverMvcc({ revision, compacted, changes, count, digest }: SavedMvcc): Mvcc {
   const store = createMvcc()
-  for (const change of changes) appendChange(store, change)
+  for (const change of changes.slice(0, count)) appendChange(store, change)
   return Object.assign(store, { revision, compacted, digest })
 }

@@ -17,6 +17,7 @@ import type { InternalLimits } from '../shared/limits.ts'
 import type { MembershipError } from './api/membership-errors.ts'
 import type { EntryCommand } from './apply/entry.ts'
 import type { MemberChangeError, StoredMembers } from './apply/membership.ts'
+import type { DatabaseFile } from './files/database.ts'
 import type { HexId } from './ids.ts'
 import type { V3Config } from './options/v3-config.ts'
 import type { ServerProfile } from './profile.ts'
@@ -41,9 +42,29 @@ export interface RaftVoters {
   readonly learnerIds: readonly HexId[]
 }
 
+/** Identifies a snapshot or a database by its index and a 32-bit hash of its content. */
+export interface ContentId {
+  readonly index: number
+  readonly digest: number
+}
+
+export const identifyDatabase = ({ consistentIndex, v3 }: DatabaseFile): ContentId => ({
+  index: consistentIndex,
+  digest: v3.digest,
+})
+
+/** Identifies the state of a member. Its database can be ahead of the rest. */
+export interface StateId {
+  /** The applied index; 0 for an empty state. */
+  readonly index: number
+  /** 32-bit hash of the v2 store, which together with `index` identifies a snapshot. */
+  readonly digest: number
+  readonly database: ContentId
+}
+
 type ApiEventDetails =
   /** The member started, or replaced its state with a snapshot from the leader. */
-  | {
+  | (StateId & {
       readonly kind: 'api.state-loaded'
       /**
        * `start` means that the member started without an existing log, on a freshly restored one, or with
@@ -56,10 +77,6 @@ type ApiEventDetails =
       /** The members that Raft has from the database, until the member has applied the log that far. */
       readonly raftMembers: StoredMembers | null
       readonly raftVoters: RaftVoters
-      /** The applied index; 0 for an empty state. */
-      readonly index: number
-      /** 32-bit hash of the state, which together with `index` identifies a snapshot. */
-      readonly digest: number
       readonly profile: ServerProfile
       readonly electionTicks: number
       readonly tickUs: Micros
@@ -68,26 +85,20 @@ type ApiEventDetails =
       readonly checkpoints: V3Config['checkpoints']
       /** The internal limits that the run overrides. An absent limit has the value of real etcd. */
       readonly limits: InternalLimits
-    }
+    })
   /** The member took a snapshot, for its disk or for a peer. */
-  | {
-      readonly kind: 'api.state-saved'
-      readonly isForPeer: boolean
-      readonly index: number
-      readonly digest: number
-    }
-  /** The member sent its database as a backup, or left it on disk. It has the entries up to `index`. */
+  | (StateId & { readonly kind: 'api.state-saved'; readonly isForPeer: boolean })
+  /** The member committed its database, or sent it as a backup. */
   | {
       readonly kind: 'api.database-saved'
-      readonly reason: 'backup' | 'exit'
-      readonly index: number
-      /** See `digestDatabase`. */
-      readonly digest: number
+      readonly reason: 'commit' | 'backup'
+      readonly database: ContentId
     }
+  /** The member passed over a v3 request, because its index is not above that of the database. */
+  | { readonly kind: 'api.skipped'; readonly index: number; readonly term: number }
   /** The member applied an entry other than a v2 request. */
   | {
       readonly kind: 'api.applied'
-      readonly profile: ServerProfile
       readonly index: number
       readonly term: number
       readonly command: EntryCommand
@@ -180,17 +191,19 @@ type ApiEventDetails =
   /** The apply loop has taken or released the lessor's lock, which the scan for expired leases needs. */
   | { readonly kind: 'lease.locked'; readonly isLocked: boolean }
 
-/** A data directory was created for a member of a new cluster. */
+/** A data directory is about to be created for a member of a new cluster. */
 export interface DatabaseRestored {
   readonly kind: 'database.restored'
-  /** The digest of a saved database, or the keys with which a discovery service starts. */
+  readonly dataDir: string
+  /** A saved database, or the keys with which a discovery service starts. */
   readonly origin:
-    | { readonly digest: number }
+    | ContentId
     | { readonly keys: readonly { readonly key: string; readonly value: string }[] }
   readonly revisionBump: number
   readonly members: readonly { readonly id: HexId; readonly peerUrls: readonly string[] }[]
-  /** The digest that `api.state-loaded` has for this directory. */
-  readonly digest: number
+  /** The digests that `api.state-loaded` has for this directory. */
+  readonly storeDigest: number
+  readonly databaseDigest: number
 }
 
 interface Source {

@@ -40,8 +40,8 @@ export interface MemberRules extends V3Rules, MembershipRules {
    * @param lastTerm - Term of the last log entry, or 0 if the log is empty.
    */
   restoreHardState(stored: HardState, lastTerm: number): HardState
-  /** Returns the applied index of a member that restarts from a snapshot. */
-  appliedIndexOnRestart(snapshotIndex: number, committed: number): number
+  /** Returns the index up to which a member that restarts takes its snapshot or database to be applied. */
+  appliedIndexOnRestart(storedIndex: number, committed: number): number
   /** Whether a v2 quorum read goes through the Raft log. */
   readonly readsThroughLog: boolean
   /** Returns the first index that a v2 watch delivers. 0 means the next change. */
@@ -82,17 +82,17 @@ interface V3Rules {
   /**
    * Whether a v3 request is applied a second time.
    *
-   * @param lastBefore - The commit index that this process found in its WAL when it started.
+   * @param lastBefore - The consistent index of the database when this process opened it.
    */
   appliesAgain(index: number, lastBefore: number): boolean
   /** Whether a put with a different lease detaches the key from its previous lease. */
   readonly detachesFromOldLease: boolean
-  /** Returns the keys that a member loads from its own snapshot or the leader's. */
+  /** Returns the keys that a member loads from its own database or the leader's. */
   restoreKeys(saved: SavedMvcc): SavedMvcc
   /** Returns the permission cache of a member that has installed a snapshot from the leader. */
   permissionsAfterSnapshot(rebuilt: PermissionCache, previous: PermissionCache): PermissionCache
-  /** Whether snapshots include leases. */
-  readonly savesLeases: boolean
+  /** Whether a member loads the leases of its own database or the leader's. */
+  readonly restoresLeases: boolean
   /** Whether compaction keeps the latest revision of each key. */
   readonly keepsLatest: boolean
 }
@@ -122,7 +122,7 @@ export const REAL_MEMBER_RULES: MemberRules = {
   appliesBeforeSync: false,
   mustSync: ({ needsSync }) => needsSync,
   restoreHardState: (stored) => stored,
-  appliedIndexOnRestart: (snapshotIndex) => snapshotIndex,
+  appliedIndexOnRestart: (storedIndex) => storedIndex,
   readsThroughLog: true,
   v2WatchStartIndex: (waitIndex) => waitIndex,
   allowsRebootstrap: false,
@@ -138,7 +138,7 @@ export const REAL_MEMBER_RULES: MemberRules = {
   detachesFromOldLease: true,
   restoreKeys: (saved) => saved,
   permissionsAfterSnapshot: (rebuilt) => rebuilt,
-  savesLeases: true,
+  restoresLeases: true,
   keepsLatest: true,
   awaitsMemberChange: (isLeader) => !isLeader,
   learnersVote: false,

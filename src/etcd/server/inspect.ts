@@ -7,7 +7,7 @@ import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { storeIndex } from '../v2store/store.ts'
 import { canExpire } from './api/v3/expire.ts'
 import { toMemberId } from './apply/membership.ts'
-import { listReplayedMembers } from './apply/stored-members.ts'
+import { hasMembersAhead, listReplayedMembers } from './apply/stored-members.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { toRaftId } from './ids.ts'
 import { type Member, sortedMembers } from './member.ts'
@@ -55,11 +55,8 @@ function inspectServer(server: Server): MemberView {
   const leaderId = toMemberId(membership, raft.leader)
   const members = sortedMembers(membership.members.values())
   const listed = members.map(toListedMember)
-  const isRaftBehind = server.storedMembers !== null && !profileOf(config).readsVotersFromDatabase
+  const isRaftBehind = hasMembersAhead(server) && !profileOf(config).readsVotersFromDatabase
   const replayed = isRaftBehind ? listReplayedMembers(server) : undefined
-  const { stored } = server
-  const held = () =>
-    (stored !== null && server.applied.index < stored.index ? stored : backend).keys
   return {
     name: config.name,
     id: server.id,
@@ -110,18 +107,18 @@ function inspectServer(server: Server): MemberView {
     }),
     maxMessageBytes: maxMessageBytes(config.v3),
     canExpire: (target) => canExpire(backend, target),
-    getV3: (key) => keyAt(held(), key, held().revision)?.value,
+    getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
     storedState: () => ({
-      revision: held().revision,
-      compactedRevision: held().compacted,
-      keys: [...held().latest.values()].flatMap(({ change }) => {
+      revision: backend.keys.revision,
+      compactedRevision: backend.keys.compacted,
+      keys: [...backend.keys.latest.values()].flatMap(({ change }) => {
         const { key, value, modRevision: revision, lease, isDelete } = change
         return isDelete ? [] : [{ key, value, revision, isLeased: lease !== '0' }]
       }),
     }),
     changes: () =>
-      held()
-        .changes.slice(indexAfterRevision(held().changes, held().compacted))
+      backend.keys.changes
+        .slice(indexAfterRevision(backend.keys.changes, backend.keys.compacted))
         .map(({ modRevision: revision, key, value, isDelete }) => {
           return { revision, key, value: isDelete ? null : value }
         }),

@@ -105,6 +105,16 @@ interface MembershipRules {
   readonly readsMembersFromDatabase: boolean
   /** Whether it also takes Raft's voters and learners from that list. */
   readonly readsVotersFromDatabase: boolean
+  /** Whether a restart uses the newest `.snap` file that the WAL confirms, or else the WAL's last snapshot record. */
+  readonly readsSnapshotFiles: boolean
+  /** Whether the apply loop continues while the member's own snapshot is written. */
+  readonly savesSnapshotInBackground: boolean
+  /** Whether a `Ready` that commits some of its own entries is synced before they are applied. */
+  readonly syncsBeforeApplying: boolean
+  /** Whether each commit stores the applied index, or else only that of the last v3 write. */
+  readonly commitsAppliedIndex: boolean
+  /** Whether `snapshot restore` ends by storing the new members, and then the new consistent index. */
+  readonly restoresIndexLast: boolean
   /** Whether `--force-new-cluster` also removes the learners that are in the snapshot. */
   readonly forcesOutLearners: boolean
   /** Whether `--force-new-cluster` counts every entry that the backend has applied as committed. */
@@ -277,6 +287,11 @@ const V3_4: ServerProfile = {
   checksLearnersAtStart: false,
   readsMembersFromDatabase: false,
   readsVotersFromDatabase: false,
+  readsSnapshotFiles: true,
+  savesSnapshotInBackground: true,
+  syncsBeforeApplying: true,
+  commitsAppliedIndex: false,
+  restoresIndexLast: false,
   forcesOutLearners: false,
   forcesFromConsistentIndex: false,
   checksMessageRecipient: false,
@@ -351,6 +366,8 @@ const V3_5: ServerProfile = {
   promotionAwaitsApply: true,
   forwardsPromotionToken: true,
   servesSnapshotAsLearner: true,
+  commitsAppliedIndex: true,
+  restoresIndexLast: true,
   forcesOutLearners: true,
   forcesFromConsistentIndex: true,
   checksMessageRecipient: true,
@@ -405,6 +422,8 @@ const V3_6: ServerProfile = {
   keepsLearnerOnUpdate: true,
   checksLearnersAtStart: true,
   readsMembersFromDatabase: true,
+  savesSnapshotInBackground: false,
+  syncsBeforeApplying: false,
   servesGrpcOnPeerPort: false,
   runsOnlyDowngradeTarget: false,
   downgradeCrash: 'panic',
@@ -433,6 +452,7 @@ const V3_7: ServerProfile = {
   version: '3.7',
   advertisesSockets: true,
   readsVotersFromDatabase: true,
+  readsSnapshotFiles: false,
   minStorageVersion: '3.6.0',
   v2Requests: 'none',
   checksV2Keys: false,

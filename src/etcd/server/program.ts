@@ -59,12 +59,12 @@ import { LOOKUP_RETRY_TIMER } from './boot/lookups.ts'
 import { continueShutdown, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
 import type { EtcdServerRules } from './bug-hooks.ts'
+import { SEGMENT_ENTRIES } from './files/wal.ts'
 import { inspectEtcdServer } from './inspect.ts'
 import { inspectRaft } from './inspect-raft.ts'
 import { handleProxyInput, PROXY_TIMERS } from './proxy/proxy.ts'
-import { onSnapshotFileTimer, SNAPSHOT_FILE_TIMER } from './raft/apply-loop.ts'
 import {
-  commitDatabase,
+  commitBatch,
   DATABASE_COMMIT_TIMER,
   DATABASE_STEP_TIMER,
   onDatabaseStepTimer,
@@ -87,7 +87,7 @@ import {
   trackBlockage,
   WAL_BLOCKAGE_TIMER,
 } from './raft/slow-disk.ts'
-import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
+import { onSnapshotFileTimer, SNAPSHOT_FILE_TIMER, snapshotCountOf } from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
 import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
 import { cloneEtcdServer } from './server.ts'
@@ -124,7 +124,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
   [READ_DEADLINE_TIMER, onReadDeadline],
-  [DATABASE_COMMIT_TIMER, commitDatabase],
+  [DATABASE_COMMIT_TIMER, commitBatch],
   [SEND_SNAPSHOTS_TIMER, thenResumeLoops(onSendSnapshotsTimer)],
   [DATABASE_STEP_TIMER, thenResumeLoops(onDatabaseStepTimer)],
   [SNAPSHOT_FILE_TIMER, thenResumeLoops(onSnapshotFileTimer)],
@@ -172,9 +172,6 @@ export function createEtcdServer(rules: EtcdServerRules): Program<EtcdServer> {
     handlesSignals: true,
     start: (system, options) => ({ phase: startEtcd(rules, system, options) }),
     handle,
-    persist({ phase }, system) {
-      if (phase.kind === 'member') closeDatabase(phase.server, system)
-    },
     fastForwardLimits: ({ phase }, host) =>
       phase.kind === 'member' ? fastForwardLimits(phase.server, host) : [],
     inspect: inspectEtcdServer,
@@ -214,7 +211,8 @@ function handleBooting(etcd: EtcdServer, boot: Boot, input: ProgramInput, system
     const next = handleBootInput(boot, input, system)
     if (next?.kind === 'proxy') etcd.phase = next
     else if (next?.kind === 'member') {
-      etcd.phase = { kind: 'member', server: startMember(boot, next.plan, system) }
+      const server = startMember(boot, next.plan, system)
+      etcd.phase = server ? { kind: 'member', server } : { kind: 'ended' }
     }
   }
 }
@@ -274,8 +272,8 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
 }
 
 /**
- * Bounds a fast-forward: returns the entries left until the next snapshot and the microseconds left
- * until the next key expires.
+ * Bounds a fast-forward: returns the entries left until the next snapshot and until the WAL's
+ * segment is full, and the microseconds left until the next key expires.
  */
 function fastForwardLimits(
   { config, applied, driver, store }: Server,
@@ -283,7 +281,9 @@ function fastForwardLimits(
 ): readonly number[] {
   const entriesLeft = snapshotCountOf(config) - (applied.index - driver.snapshotIndex)
   const untilExpiry = (store.expiries.entries[0]?.expirationUs ?? NEVER) - system.wallClock()
-  return [entriesLeft, untilExpiry - 1]
+  // A segment ends only at a snapshot, so this limit matters only for a cycle that has one.
+  const segmentLeft = SEGMENT_ENTRIES - (driver.snapshotIndex - driver.wal.segment.startIndex)
+  return [entriesLeft, Math.max(0, segmentLeft - snapshotCountOf(config)), untilExpiry - 1]
 }
 
 function handleResponse(server: Server, input: ProgramInput, system: System): void {

@@ -2,18 +2,18 @@ import type { System } from '../../sim/host/system.ts'
 import { cloneV2Discovery } from '../discovery/v2/client.ts'
 import { cloneV3Discovery } from '../discovery/v3/client.ts'
 import { cloneRaft, createRaft } from '../raft/create.ts'
-import type { MemoryStorage } from '../raft/log/memory-storage.ts'
+import { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { recoverStore } from '../v2store/snapshot.ts'
 import { cloneStore, createStore } from '../v2store/store.ts'
 import { cloneV3ApiState, createV3ApiState } from './api/v3/state.ts'
 import { decodeSnapshotState } from './apply/apply.ts'
-import { openVersionRecord } from './apply/cluster-version.ts'
-import { cloneMembership, createMembership, recoverMembership } from './apply/membership.ts'
-import { toConfState, useStoredMembers } from './apply/stored-members.ts'
+import { cloneMembership, createMembership } from './apply/membership.ts'
+import { loadMembership, toConfState } from './apply/stored-members.ts'
 import { cloneBackend, createBackend, recoverBackend } from './apply/v3/backend.ts'
-import type { Boot, BootStep } from './boot/state.ts'
+import type { Boot, BootStep, StartingLog } from './boot/state.ts'
+import { readDatabase } from './files/database.ts'
+import { cloneWal, type Wal } from './files/wal.ts'
 import { toRaftId } from './ids.ts'
-import type { Config } from './options/config.ts'
 import { profileOf } from './profile.ts'
 import { cloneProxy } from './proxy/proxy.ts'
 import { createApplyLoop } from './raft/apply-loop.ts'
@@ -25,44 +25,36 @@ import { INITIAL_TICKER } from './raft/raft-node.ts'
 import { createPendingReads } from './raft/read-index.ts'
 import { createRaftConfig, ServerRaftContext } from './raft/settings.ts'
 import type { RaftDriver } from './raft/state.ts'
-import {
-  databaseFile,
-  type LoadedMember,
-  readConsistentIndex,
-  readDatabaseContent,
-  readStoredMembers,
-  readUnloggedWrites,
-} from './raft/storage.ts'
 import type { EtcdServer, ProcessPhase, Server } from './state.ts'
 import { drawPhase } from './timer-phase.ts'
 import { createTransportView } from './transport/request.ts'
 import { cloneTransport, createTransport } from './transport/state.ts'
 import { LINK_HEARTBEAT_US } from './transport/stream-writer.ts'
 
-/** Creates a member's state from its WAL and snapshot, or from empty storage for a new member. */
+/** Creates a member's state from its log, its snapshot and its database. */
 export function createServer(
   { config, rules, startedUs }: Boot,
-  { id, clusterId, storage, snapshot }: LoadedMember,
+  log: StartingLog,
   system: System,
 ): Server {
-  const saved = snapshot === null ? null : decodeSnapshotState(snapshot.data)
-  const membership = createMembership(clusterId, id)
-  if (saved !== null) recoverMembership(membership, saved.nodes)
-  const lastApplied = Math.max(readConsistentIndex(config, system), storage.hardState.commit)
-  const versions = openVersionRecord(config, lastApplied, system)
+  const { wal, snapshot, hardState } = log
+  const { id } = wal.metadata
+  const storage = createStorage(log)
+  const database = readDatabase(config.dataDir, system.disk)
+  const saved = snapshot && decodeSnapshotState(snapshot.data)
+  const membership = createMembership(wal.metadata.clusterId, id)
+  loadMembership(membership, saved?.nodes ?? [], database.members, system)
+  const { versions, consistentIndex } = database
   if (profileOf(system).hasBootstrapPhase)
     membership.version = versions.cluster ?? membership.version
-  const backend = createBackend(storage.hardState.commit)
-  if (saved?.v3 !== undefined) recoverBackend(backend, saved.v3, rules.member)
-  const { term = 0 } = snapshot ?? {}
-  const { commit } = storage.hardState
-  const index = snapshot === null ? 0 : rules.member.appliedIndexOnRestart(snapshot.index, commit)
-  const { readsMembersFromDatabase, readsVotersFromDatabase } = profileOf(system)
-  const inDatabase = readsMembersFromDatabase ? readStoredMembers(config, system) : undefined
-  const storedMembers = inDatabase !== undefined && inDatabase.index > index ? inDatabase : null
-  if (storedMembers !== null) useStoredMembers(membership, storedMembers)
-  const confState =
-    readsVotersFromDatabase && storedMembers ? toConfState(storedMembers) : undefined
+  const backend = createBackend()
+  recoverBackend(backend, database.v3, rules.member)
+  const resumeAt = (stored: number) =>
+    stored === 0 ? 0 : rules.member.appliedIndexOnRestart(stored, hardState.commit)
+  const index = resumeAt(snapshot?.index ?? 0)
+  const term = snapshot?.term ?? 0
+  const hasStoredVoters = profileOf(system).readsVotersFromDatabase && !log.isNew
+  const confState = hasStoredVoters ? toConfState(database.members) : undefined
   const raftContext = new ServerRaftContext()
   raftContext.system = system
   const settings = { ...createRaftConfig(config, rules, toRaftId(id)), applied: index }
@@ -73,10 +65,10 @@ export function createServer(
     id,
     raft,
     confState: raft.members.configuration,
-    store: saved === null ? createStore('3.4') : recoverStore(saved),
+    store: saved === undefined ? createStore('3.4') : recoverStore(saved),
     backend,
     membership,
-    storedMembers,
+    skipIndex: resumeAt(consistentIndex),
     transport: createTransport(
       createTransportView({ id, config, membership, rules }),
       drawPhase(system, LINK_HEARTBEAT_US),
@@ -87,12 +79,9 @@ export function createServer(
     migrationDueUs: 0,
     needsSnapshot: false,
     leaving: null,
-    driver: {
-      ...createDriver(storage, raftContext, index),
-      unlogged: readUnloggedWrites(config, system),
-    },
+    driver: createDriver(storage, wal, raftContext, index),
     applyLoop: createApplyLoop(index),
-    database: createDatabaseState(system.monotonic()),
+    database: createDatabaseState(database, system.monotonic()),
     requests: createPendingRequests(`${id}-${system.wallClock()}-`),
     leadership: createLeadership(system.wallClock()),
     reads: createPendingReads(),
@@ -109,24 +98,23 @@ export function createServer(
       processStartUs: startedUs,
     },
     pollsLeft: 0,
-    stored: readUnreplayedKeys(config, commit, system),
   }
 }
 
-function readUnreplayedKeys(config: Config, commit: number, system: System): Server['stored'] {
-  const index = readConsistentIndex(config, system)
-  const content = readDatabaseContent(databaseFile(config), system.disk)
-  if (index <= commit || typeof content !== 'object') return null
-  const backend = createBackend(0)
-  recoverBackend(backend, content.v3)
-  return { index, keys: backend.keys }
+function createStorage({ snapshot, entries, hardState }: StartingLog): MemoryStorage {
+  const storage = new MemoryStorage()
+  if (snapshot !== undefined) storage.applySnapshot(snapshot)
+  storage.append(entries)
+  storage.setHardState(hardState)
+  return storage
 }
 
 function createDriver(
   storage: MemoryStorage,
+  wal: Wal,
   raftContext: ServerRaftContext,
   snapshotIndex: number,
-): Omit<RaftDriver, 'unlogged'> {
+): RaftDriver {
   const nowUs = raftContext.system?.monotonic() ?? 0
   return {
     storage,
@@ -136,7 +124,7 @@ function createDriver(
     isStopped: false,
     stall: null,
     walWait: 'none',
-    walBuffer: [],
+    wal,
     snapshotIndex,
     heartbeats: new Map(),
     proposals: [],
@@ -209,13 +197,13 @@ function cloneServer(server: Server): Server {
 function cloneDriver(driver: RaftDriver): RaftDriver {
   const raftContext = new ServerRaftContext()
   raftContext.events = [...driver.raftContext.events]
-  const { storage, ticker, walBuffer } = driver
+  const { storage, ticker, wal } = driver
   return {
     ...driver,
     storage: storage.clone(),
     raftContext,
     ticker: { ...ticker },
-    walBuffer: [...walBuffer],
+    wal: cloneWal(wal),
     heartbeats: new Map(driver.heartbeats),
   }
 }

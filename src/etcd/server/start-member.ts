@@ -2,17 +2,21 @@ import { ms } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
 import { discoveryToken } from '../discovery/discovery-url.ts'
 import { bootstrap } from '../raft/node.ts'
-import { emitEvent, emitTransientEvent } from '../shared/emit.ts'
+import { emitEvent, emitTransientEvent, printFatalError } from '../shared/emit.ts'
 import { publishAttributes, respondToCompleted, routeRequest } from './api/router.ts'
 import { startCompactor } from './api/v3/compactor.ts'
 import { startCorruptionMonitor, startInitialCorruptionCheck } from './api/v3/corruption.ts'
 import { exitIfDowngraded, recordClusterVersion, shortVersion } from './apply/cluster-version.ts'
 import { panicOnInvalidUrls } from './apply/conf-change.ts'
+import { useStoredMembers } from './apply/stored-members.ts'
 import { warnIfDiscoveryIgnored } from './boot/boot.ts'
 import { createFirstWal, toRaftPeers } from './boot/create-wal.ts'
-import type { Boot, RaftPlan } from './boot/state.ts'
+import { forceNewCluster, listLoggedMembers } from './boot/force-new-cluster.ts'
+import type { Boot, RaftPlan, StartingLog } from './boot/state.ts'
+import { readDatabase, updateDatabase } from './files/database.ts'
+import { cloneWal, type WalContent } from './files/wal.ts'
 import { compareIds, toRaftId } from './ids.ts'
-import { logEvent, logLine } from './logger.ts'
+import { logEvent, logLine, logRaftLine } from './logger.ts'
 import type { Config } from './options/config.ts'
 import { printOutputLines } from './options/output-line.ts'
 import { formatBoundAddress } from './options/urls.ts'
@@ -20,12 +24,6 @@ import { profileOf } from './profile.ts'
 import { emitStateLoaded } from './raft/apply-entry.ts'
 import { flushRaftEvents } from './raft/events.ts'
 import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
-import {
-  forceNewCluster,
-  loadMember,
-  logCompactedRevision,
-  takeRestoredMark,
-} from './raft/storage.ts'
 import { deferStorageMigration } from './raft/version-monitor.ts'
 import { createServer } from './server.ts'
 import type { Server } from './state.ts'
@@ -43,17 +41,20 @@ const POLL_INTERVAL_US = ms(50)
 const MAX_POLLS = 100
 
 /**
- * Starts a member: Raft, the peer transport and the background tasks.
+ * Starts a member: Raft, the peer transport and the background tasks. Returns undefined if Raft
+ * rejects the stored state, in which case the process has exited.
  *
  * Source: etcd v3.4.23, etcdserver/server.go, NewServer and Start.
  */
-export function startMember(boot: Boot, plan: RaftPlan, system: System): Server {
+export function startMember(boot: Boot, plan: RaftPlan, system: System): Server | undefined {
   const { config } = boot
-  const isRestored = plan.kind === 'restart' && takeRestoredMark(config, system)
+  const { isRestored } = readDatabase(config.dataDir, system.disk)
+  if (isRestored) updateDatabase(config.dataDir, { isRestored: false }, system.disk)
   const server =
     plan.kind === 'restart'
-      ? restartMember(boot, isRestored, system)
+      ? restartMember(boot, plan.content, isRestored, system)
       : startNewMember(boot, plan, system)
+  if (server === undefined) return undefined
   const { membership, transport, id: ownId } = server
   const isResumed = plan.kind === 'restart' && !config.isNewClusterForced && !isRestored
   emitStateLoaded(server, isResumed ? 'restart' : 'start', system)
@@ -79,7 +80,8 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   }
   startTicker(server, system)
   printOutputLines(config.serverNotices, system)
-  if (plan.kind === 'restart') logCompactedRevision(config, system)
+  const { compacted } = server.backend.keys
+  if (compacted >= 0) logLine(system, 'I', 'mvcc', `restore compact to ${compacted}`)
   // Without a snapshot, the member list is empty until the log has been replayed.
   const knownMembers = [...membership.members.values()]
   const checksCorruption = plan.kind === 'restart' && config.v3.isInitialCorruptCheckEnabled
@@ -93,6 +95,8 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   startCompactor(server, system)
   startCorruptionMonitor(server, system)
   adjustTicks(server, members.length, system)
+  if (plan.kind === 'restart' && config.isNewClusterForced && !server.driver.isStopped)
+    system.disk.reach('force-apply')
   if (checksCorruption && knownMembers.length > 0)
     startInitialCorruptionCheck(server, knownMembers, system)
   for (const held of boot.held) routeRequest(server, held, system)
@@ -124,7 +128,7 @@ function startNewMember(
 ): Server {
   const { config } = boot
   const { kind, id, clusterId, members } = plan
-  const storage = createFirstWal(boot, plan, system)
+  const log = createFirstWal(boot, plan, system)
   // Departure: if two members register the same name in v3 discovery, real etcd runs Raft under the
   // ID that the member list has for that name. Here that ID is only logged. In both cases the
   // member cannot take part in an election.
@@ -135,14 +139,17 @@ function startNewMember(
     fields: { 'local-member-id': named?.id ?? id, 'cluster-id': clusterId },
     capnslog: [['I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`]],
   })
-  const server = createServer(boot, { id, clusterId, storage, snapshot: null }, system)
+  const server = createServer(boot, log, system)
   server.membership.initialMembers = members
+  // The list comes from the flags, since the entries that would add these members are skipped.
+  if (server.skipIndex > 0 && profileOf(system).readsMembersFromDatabase)
+    useStoredMembers(server.membership, { members, removed: [] })
   for (const member of members) server.membership.idsByRaftId.set(toRaftId(member.id), member.id)
   if (kind === 'join') {
     deferStorageMigration(server, system)
     return server
   }
-  if (storage.lastIndex === 0) bootstrap(server.raft, toRaftPeers(members))
+  if (log.entries.length === 0) bootstrap(server.raft, toRaftPeers(members))
   const ids = members.map((member) => member.id)
   const details = {
     memberId: id,
@@ -154,40 +161,67 @@ function startNewMember(
   return server
 }
 
-function restartMember(boot: Boot, isRestored: boolean, system: System): Server {
+function restartMember(
+  boot: Boot,
+  { wal, snapshot, entries }: WalContent,
+  isRestored: boolean,
+  system: System,
+): Server | undefined {
   const { config } = boot
-  const stored = loadMember(config, system)
-  const { storage } = stored
-  const lastTerm = storage.term(storage.lastIndex) ?? 0
-  storage.setHardState(boot.rules.member.restoreHardState(storage.hardState, lastTerm))
-  const loaded = config.isNewClusterForced ? forceNewCluster(config, stored, system) : stored
+  const { name, isNewClusterForced } = config
+  const lastTerm = (entries.at(-1) ?? snapshot)?.term ?? 0
+  const hardState = boot.rules.member.restoreHardState(wal.hardState, lastTerm)
+  const stored = { wal: cloneWal(wal), snapshot, entries, hardState, isNew: false }
+  const log = isNewClusterForced ? forceNewCluster(stored, system) : stored
+  logRestart(config, log, system)
+  if (panicOnCommitIndex(log, system)) return undefined
+  const server = createServer(boot, log, system)
+  if (isRestored)
+    emitTransientEvent(system, { kind: 'raft.restored', name, index: server.applied.index })
+  if (isRestored || isNewClusterForced) {
+    const { id, clusterId } = wal.metadata
+    const members = isNewClusterForced ? [id] : listLoggedMembers(log, system).map((one) => one.id)
+    const details = { memberId: id, clusterId, token: null, memberIds: members.sort(compareIds) }
+    emitEvent(system, { kind: 'cluster.bootstrapped', name, ...details })
+  }
+  return server
+}
+
+function logRestart(config: Config, { wal, hardState }: StartingLog, system: System): void {
+  const { id, clusterId } = wal.metadata
   const verb = config.isNewClusterForced ? 'forcing restart of' : 'restarting'
-  const position = `in cluster ${loaded.clusterId} at commit index ${loaded.storage.hardState.commit}`
-  const { hasBootstrapPhase } = profileOf(system)
+  const position = `in cluster ${clusterId} at commit index ${hardState.commit}`
   logEvent(system, {
     level: 'info',
     msg: config.isNewClusterForced ? 'forcing restart member' : 'restarting local member',
     fields: {
-      'cluster-id': loaded.clusterId,
-      'local-member-id': loaded.id,
-      'wal-commit-index': config.isNewClusterForced ? storage.hardState.commit : undefined,
-      'commit-index': loaded.storage.hardState.commit,
+      'cluster-id': clusterId,
+      'local-member-id': id,
+      'wal-commit-index': config.isNewClusterForced ? wal.hardState.commit : undefined,
+      'commit-index': hardState.commit,
     },
-    capnslog: [['I', 'etcdserver', `${verb} member ${loaded.id} ${position}`]],
+    capnslog: [['I', 'etcdserver', `${verb} member ${id} ${position}`]],
   })
-  if (hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
-  const server = createServer(boot, loaded, system)
-  if (isRestored) {
-    const { index } = server.applied
-    emitTransientEvent(system, { kind: 'raft.restored', name: config.name, index })
-  }
-  if (isRestored || config.isNewClusterForced) {
-    const { id, clusterId } = loaded
-    const members = config.isNewClusterForced ? [id] : [...server.membership.members.keys()]
-    const details = { memberId: id, clusterId, token: null, memberIds: members.sort(compareIds) }
-    emitEvent(system, { kind: 'cluster.bootstrapped', name: config.name, ...details })
-  }
-  return server
+  if (profileOf(system).hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
+}
+
+/**
+ * Panics and returns true if the commit index is beyond the log.
+ *
+ * Source: etcd-io/raft, raft.go, loadState.
+ */
+function panicOnCommitIndex(
+  { wal, snapshot, entries, hardState: { commit } }: StartingLog,
+  system: System,
+): boolean {
+  const first = snapshot?.index ?? 0
+  const last = first + entries.length
+  if (commit <= last) return false
+  const text = `${wal.metadata.id} state.commit ${commit} is out of range [${first}, ${last}]`
+  logRaftLine(system, 'C', text)
+  printFatalError(system, `panic: ${text}`)
+  system.exit(2)
+  return true
 }
 
 /**

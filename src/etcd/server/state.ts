@@ -1,4 +1,3 @@
-import type { Mvcc } from '../mvcc/mvcc.ts'
 import type { ApiMember } from './api/state.ts'
 import type { NonMemberPhase } from './boot/state.ts'
 import type { V2SyncMember } from './raft/v2-sync.ts'
@@ -19,10 +18,4 @@ export type ProcessPhase = NonMemberPhase | { readonly kind: 'member'; readonly 
 export interface Server extends ApiMember, V2SyncMember, VersionMonitorMember {
   /** Remaining polls for active peers before `adjustTicks` gives up. */
   pollsLeft: number
-  /**
-   * The keys that the backend database had at start-up, if it was ahead of the commit index in the
-   * WAL. The simulated backend is rebuilt from the log, and lacks those keys until the member has
-   * applied the entry at `index`.
-   */
-  readonly stored: { readonly index: number; readonly keys: Mvcc } | null
 }

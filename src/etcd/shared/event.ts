@@ -149,7 +149,7 @@ type MemberEventDetails =
       readonly key: string
       readonly storeIndex: number
     }
-  /** This member applied a change of a v3 key. Not emitted when it replays its log at a restart. */
+  /** This member applied a change of a v3 key. A restart repeats it if the database lacks it. */
   | {
       readonly kind: 'kv.changed'
       readonly operation: 'put' | 'delete'
@@ -158,9 +158,24 @@ type MemberEventDetails =
     }
   /** The member applies the transaction at `index` without the reads that would have failed it. */
   | { readonly kind: 'kv.reads-skipped'; readonly index: number }
-  /** `--force-new-cluster` cuts the log before `index`, although the database has later writes. */
-  | { readonly kind: 'kv.writes-unlogged'; readonly index: number }
-  /** This member applied the grant of a lease. Not emitted when it replays its log at a restart. */
+  /** A starting member has read its WAL, or has created one beside an existing database. */
+  | {
+      readonly kind: 'data-dir.read'
+      readonly dataDir: string
+      /** The indexes of the `.snap` files. */
+      readonly snapshotFiles: readonly number[]
+      /** The snapshot from which the member reads its log. Both are 0 without one. */
+      readonly snapshotIndex: number
+      readonly snapshotTerm: number
+      /** The end of that log, or the last entry before a gap. */
+      readonly lastIndex: number
+      readonly lastTerm: number
+      readonly indexAfterGap: number | null
+      readonly commitIndex: number
+      /** The consistent index of the database. */
+      readonly databaseIndex: number
+    }
+  /** This member applied the grant of a lease. A restart repeats it if the database lacks it. */
   | { readonly kind: 'lease.granted'; readonly lease: string; readonly ttlUs: number }
   /** A new leader restarted the countdown of a lease, which now expires in `ttlUs`. */
   | {
@@ -349,8 +364,8 @@ export interface RaftApplied extends MemberIdentity {
   readonly term: number
   /** 32-bit hash of the entry's term and command, as in `raft.appended`. */
   readonly digest: number
-  /** 32-bit hash of the store after applying the entry. */
-  readonly store: number
+  /** 32-bit hash of the store after applying the entry, or null if the database already has later entries. */
+  readonly store: number | null
 }
 
 /**

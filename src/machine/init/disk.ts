@@ -52,9 +52,10 @@ export class StoredDisk {
     return this.put(file, { kind: 'value', value })
   }
 
-  /** Replaces the value of a file durably. The file must have no pending write. */
-  commit(file: string, value: object): void {
-    this.files.set(file, { kind: 'value', value })
+  /** Replaces or deletes a file durably. The file must have no pending write. */
+  commit(file: string, value: object | undefined): void {
+    if (value === undefined) this.files.delete(file)
+    else this.files.set(file, { kind: 'value', value })
   }
 
   /** Replaces all records of a log file. */

@@ -42,9 +42,9 @@ export interface Disk {
   replace(file: string, value: object): WriteId
   /**
    * Replaces the content of a file in a transaction with its own fsync, as a database does. The new
-   * content is durable at once, and writes to other files are not affected.
+   * content is durable at once, and writes to other files are not affected. Undefined deletes the file.
    */
-  commit(file: string, value: object): void
+  commit(file: string, value: object | undefined): void
   /** Replaces all records of a log file atomically, as in log compaction. */
   rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId
   /**

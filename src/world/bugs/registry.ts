@@ -101,7 +101,7 @@ export const BUGS: readonly InjectedBug[] = [
   {
     name: 'applied-index-ahead',
     ...replaceHook('member', 'appliedIndexOnRestart', (index, commit) =>
-      Math.min(index + 1, commit),
+      index < commit ? index + 1 : index,
     ),
     description:
       'The applied index is persisted before the data it covers. A member that restarts from a ' +
@@ -208,7 +208,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 12651: leases are missing on one member after its restart.
   {
     name: 'snapshot-without-leases',
-    ...replaceHook('member', 'savesLeases', false),
+    ...replaceHook('member', 'restoresLeases', false),
     description:
       'Snapshots contain keys but no leases. A member that restores from a snapshot disagrees ' +
       'with the other members about which leases exist.',

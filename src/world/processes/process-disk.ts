@@ -66,7 +66,7 @@ export class ProcessDisk implements Disk {
     return this.stored.replace(file, value)
   }
 
-  commit(file: string, value: object): void {
+  commit(file: string, value: object | undefined): void {
     this.stored.commit(file, value)
   }
 

@@ -1,4 +1,4 @@
-import { flushWal } from '../../../src/etcd/server/raft/storage.ts'
+import { flushWal } from '../../../src/etcd/server/files/wal.ts'
 import type { Server } from '../../../src/etcd/server/state.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { Recording } from './recording.ts'
@@ -39,6 +39,6 @@ export function flushAtPersistedCommit(
 ): void {
   const { walBuffer, storage, isStopped } = server.driver
   if (walBuffer.length > 0 && storage.hardState.commit === persistedCommit && !isStopped) {
-    flushWal(server, system)
+    flushWal(server.driver.wal, system.disk)
   }
 }

@@ -1,11 +1,13 @@
-// Keeps the model of each state that a member can load later: a snapshot on its disk or from its
-// leader, or a data directory that was restored from a backup or from a member's database file.
+// Keeps the model of each state that a member can load later: its database, a snapshot on its disk or
+// from its leader, or a restored backup. The members come from the snapshot, and the rest from the database.
 // A digest only identifies a state. The content always comes from the checker's own model.
 
 import type { SimTime } from '../../../base/time.ts'
-import type { DatabaseRestored } from '../../../etcd/server/api-event.ts'
-import { changeMembers, cloneV3Model, createV3Model, execute } from '../../models/v3.ts'
+import type { ContentId, DatabaseRestored } from '../../../etcd/server/api-event.ts'
+import { changeMembers, createV3Model, execute } from '../../models/v3.ts'
 import { compact, put } from '../../models/v3-kv.ts'
+import { trackAlarms } from './auth.ts'
+import type { Lineage } from './state.ts'
 import {
   type ApiEventOf,
   type Context,
@@ -22,7 +24,7 @@ import {
  * The number of states that are retained per data directory and purpose. Several are needed because a
  * power failure can bring back an older snapshot.
  */
-const MAX_STATES = { disk: 6, peer: 6, received: 6, exit: 2, backup: 64 } as const
+const MAX_STATES = { disk: 6, peer: 6, received: 6, commit: 1, backup: 64 } as const
 
 export const createHistory = (model = createV3Model()): History => ({
   model,
@@ -31,13 +33,21 @@ export const createHistory = (model = createV3Model()): History => ({
   alarmTypes: new Set(),
 })
 
-export const EMPTY_STATE: SavedState = { id: '', history: createHistory() }
+export const EMPTY_LINEAGE: Lineage = {
+  base: createHistory(),
+  executed: undefined,
+  lastRequest: { index: 0, term: 0 },
+}
 
-const snapshotId = (index: number, digest: number): string => `${index} ${digest}`
-const databaseId = (digest: number): string => `database ${digest}`
+type Part = 'snapshot' | 'database'
 
+const formatId = (part: Part, { index, digest }: ContentId): string => `${part} ${index} ${digest}`
+const isSameId = (a: ContentId | undefined, b: ContentId | undefined): boolean =>
+  a?.index === b?.index && a?.digest === b?.digest
+
+const directoryKey = (machine: string, dataDir: string): string => `${machine} ${dataDir} `
 const listKey = ({ machine, settings }: Shadow, purpose: keyof typeof MAX_STATES): string =>
-  `${machine} ${settings.source.member} ${settings.dataDir} ${purpose}`
+  `${directoryKey(machine, settings.dataDir)}${settings.source.member} ${purpose}`
 
 function retain(
   { state, shadow }: Context,
@@ -45,55 +55,74 @@ function retain(
   saved: SavedState,
 ): void {
   const key = listKey(shadow, purpose)
-  const others = (state.savedStates.get(key) ?? []).filter(({ id }) => id !== saved.id)
+  const others = (state.savedStates.get(key) ?? []).filter(
+    (one) => !isSameId(one.snapshot, saved.snapshot) || !isSameId(one.database, saved.database),
+  )
   state.savedStates.set(key, [...others, saved].slice(-MAX_STATES[purpose]))
 }
 
-const listStates = ({ savedStates }: V3State) => [...savedStates.values()].flat()
+/** Returns the retained states whose list has a key with this prefix. */
+const listStates = ({ savedStates }: V3State, prefix = '') =>
+  [...savedStates].flatMap(([key, list]) => (key.startsWith(prefix) ? list : []))
 
 export function saveSnapshot(context: Context, event: ApiEventOf<'api.state-saved'>): void {
   const { state, shadow } = context
-  const id = snapshotId(event.index, event.digest)
-  state.savedIds.add(id)
+  const { index, digest, database, isForPeer } = event
+  state.savedIds.add(formatId('snapshot', event))
+  if (isForPeer) state.savedIds.add(formatId('database', database))
   if (shadow.history === undefined) return
-  shadow.base = { id, history: cloneHistory(shadow.history) }
+  shadow.base = cloneHistory(shadow.history)
   shadow.executed = undefined
-  retain(context, event.isForPeer ? 'peer' : 'disk', shadow.base)
+  const { base, executed, lastRequest } = shadow
+  const saved = { database, snapshot: { index, digest }, base, executed, lastRequest }
+  retain(context, isForPeer ? 'peer' : 'disk', saved)
 }
 
-/** Few databases are ever restored, so the model is not copied, but rebuilt by `restoreDatabase`. */
+/** Few commits are ever loaded, so the model is not copied, but rebuilt by `replay`. */
 export function saveDatabase(context: Context, event: ApiEventOf<'api.database-saved'>): void {
-  const { state, shadow } = context
-  const id = databaseId(event.digest)
-  state.savedIds.add(id)
-  if (shadow.history === undefined) return
-  let { executed } = shadow
-  while (executed !== undefined && executed.index > event.index) executed = executed.previous
-  retain(context, event.reason, { id, history: shadow.base.history, executed })
+  const { reason, database } = event
+  const { history, base, executed, lastRequest } = context.shadow
+  if (reason === 'backup') context.state.savedIds.add(formatId('database', database))
+  if (history !== undefined) retain(context, reason, { database, base, executed, lastRequest })
+}
+
+/** Checks that a member skips only requests that its database has. etcd compares nothing but the index. */
+export function checkSkipped(context: Context, { index, term }: ApiEventOf<'api.skipped'>): void {
+  const { lastRequest } = context.shadow
+  if (index <= lastRequest.index && term <= lastRequest.term) return
+  const problem = `etcd skipped the request at index ${index}, which its database does not have`
+  context.report('kv-matches-model', problem, { index })
 }
 
 /** Retains a snapshot from the leader, which a blocked or stopped member loads much later. */
 export function retainReceived(context: Context, index: number): void {
   for (const saved of listStates(context.state))
-    if (saved.id.startsWith(`${index} `)) retain(context, 'received', saved)
+    if (saved.snapshot?.index === index) retain(context, 'received', saved)
 }
 
 /** Retains the states of a machine permanently, because a step has put its files aside. */
-export function retainCopied({ savedStates }: V3State, machine: string, seq: number): void {
-  const own = [...savedStates].flatMap(([key, list]) => (key.startsWith(`${machine} `) ? list : []))
-  savedStates.set(`copy:${seq}`, own)
+export function retainCopied(state: V3State, machine: string, seq: number): void {
+  state.savedStates.set(`copy:${seq}`, listStates(state, `${machine} `))
 }
 
 /** Derives the model of a restored data directory from that of its source. */
-export function restoreDatabase(state: V3State, event: DatabaseRestored, at: SimTime): void {
+export function restoreDatabase(
+  state: V3State,
+  machine: string,
+  event: DatabaseRestored,
+  at: SimTime,
+): void {
   const { origin, members, revisionBump } = event
-  const sourceId = 'digest' in origin ? databaseId(origin.digest) : undefined
-  if (sourceId !== undefined && !state.savedIds.has(sourceId)) return
-  const id = snapshotId(members.length, event.digest)
-  state.savedIds.add(id)
-  const saved = sourceId ? listStates(state).findLast((one) => one.id === sourceId) : EMPTY_STATE
+  const snapshot = { index: members.length, digest: event.storeDigest }
+  // An interrupted restore leaves the index of the backup.
+  const indexes = 'keys' in origin ? [snapshot.index] : [snapshot.index, origin.index]
+  const databases = indexes.map((index) => ({ index, digest: event.databaseDigest }))
+  const saved = 'keys' in origin ? EMPTY_LINEAGE : findState(listStates(state), 'database', origin)
+  if (!saved && !('keys' in origin) && !state.savedIds.has(formatId('database', origin))) return
+  state.savedIds.add(formatId('snapshot', snapshot))
+  for (const database of databases) state.savedIds.add(formatId('database', database))
   if (saved === undefined) return
-  const history = replay(saved)
+  const history = createHistory(replay(saved).model)
   const { model } = history
   for (const { key, value } of 'keys' in origin ? origin.keys : [])
     put(model.kv, { ...PLAIN_PUT, key, value }, model.leases)
@@ -105,41 +134,84 @@ export function restoreDatabase(state: V3State, event: DatabaseRestored, at: Sim
     compact(model.kv, model.kv.revision)
   }
   if (model.kv.compacted >= 0) history.compactions = [{ revision: model.kv.compacted, at }]
-  state.savedStates.set(`restore:${id}`, [{ id, history }])
+  const directory = directoryKey(machine, event.dataDir)
+  for (const key of state.savedStates.keys())
+    if (key.startsWith(directory) && key.endsWith(' commit')) state.savedStates.delete(key)
+  const restored = databases.map((database) => ({
+    ...EMPTY_LINEAGE,
+    base: history,
+    snapshot,
+    database,
+  }))
+  state.savedStates.set(`${directory}restore`, restored)
 }
 
 const PLAIN_PUT = { lease: '0', prevKv: false, ignoreValue: false, ignoreLease: false } as const
 
-function replay({ history, executed }: SavedState): History {
-  const model = cloneV3Model(history.model)
+function replay({ base, executed }: Lineage): History {
+  const history = cloneHistory(base)
   const requests: ExecutedRequest[] = []
   for (let request = executed; request; request = request.previous) requests.push(request)
-  for (const { operation, minTtlSeconds, profile } of requests.reverse())
-    execute(model, operation, minTtlSeconds, profile)
-  return createHistory(model)
+  for (const request of requests.reverse()) executeRequest(history, request)
+  return history
+}
+
+/** Executes a request on the model, and records when it has compacted the store or changed the alarms. */
+export function executeRequest(history: History, request: ExecutedRequest) {
+  const { operation, minTtlSeconds, profile, at } = request
+  const { model } = history
+  const result = execute(model, operation, minTtlSeconds, profile)
+  if (result !== undefined && 'error' in result) return result
+  if (operation.kind === 'compaction')
+    history.compactions = [...history.compactions, { revision: model.kv.compacted, at }]
+  else if (operation.kind === 'alarm') trackAlarms(history, at)
+  return result
+}
+
+function findState(
+  states: readonly SavedState[],
+  part: Part,
+  id: ContentId,
+): SavedState | undefined {
+  if (id.index === 0) return { ...EMPTY_LINEAGE, database: id }
+  return states.find((one) => isSameId(one[part], id))
 }
 
 /**
- * Returns the model as it was when the loaded state was saved, by this member or another. Returns
- * undefined if it is no longer retained, or if the state was never saved, which is a violation.
+ * Returns the model as it was when the loaded snapshot and database were saved, by this member or
+ * another. Returns undefined if one is no longer retained, or was never saved, which is a violation.
  */
 export function loadHistory(
   context: Context,
-  { index, digest }: ApiEventOf<'api.state-loaded'>,
+  loaded: ApiEventOf<'api.state-loaded'>,
 ): History | undefined {
-  if (index === 0) return createHistory()
   const { state, shadow } = context
-  const id = snapshotId(index, digest)
-  const own = state.savedStates.get(listKey(shadow, 'disk')) ?? []
-  const saved = [...own, ...listStates(state)].find((one) => one.id === id)
-  if (saved === undefined) {
+  const restored = `${directoryKey(shadow.machine, loaded.dataDir)}restore`
+  const preferred =
+    loaded.reason === 'snapshot'
+      ? [listKey(shadow, 'received')]
+      : [listKey(shadow, 'commit'), restored]
+  const states = [...preferred, ''].flatMap((prefix) => listStates(state, prefix))
+  const find = (part: Part, id: ContentId) => {
+    const saved = findState(states, part, id)
+    // The commits of a member without a model are not recorded.
+    const mayBeSaved =
+      state.savedIds.has(formatId(part, id)) || (part === 'database' && state.hasLostModel)
+    const problem = `etcd loaded a ${part} at index ${id.index} that no member has saved`
+    if (!saved && !mayBeSaved) context.report('raft-promises-kept', problem, { index: id.index })
+    return saved
+  }
+  const snapshot = find('snapshot', loaded)
+  const database = find('database', loaded.database)
+  if (snapshot === undefined || database === undefined) {
     state.hasLostModel = true
-    const problem = `etcd loaded a state at index ${index} that no member has saved`
-    if (!state.savedIds.has(id)) context.report('raft-promises-kept', problem, { index })
     return undefined
   }
-  retain(context, 'disk', saved)
-  shadow.base = saved
-  shadow.executed = undefined
-  return cloneHistory(saved.history)
+  if (loaded.index > 0) retain(context, 'disk', snapshot)
+  retain(context, 'commit', database)
+  shadow.base = database.base
+  shadow.executed = database.executed
+  shadow.lastRequest = database.lastRequest
+  const history = replay(database)
+  return { ...history, model: { ...history.model, members: new Map(snapshot.base.model.members) } }
 }

@@ -4,7 +4,7 @@ import type { MethodName, RequestOf, ResponseOf } from '../../../etcd/api/method
 import type { Message, MessageInit } from '../../../etcd/api/schema.ts'
 import type { RpcResult, TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { Message as RaftMessage } from '../../../etcd/raft/message.ts'
-import type { ApiEvent } from '../../../etcd/server/api-event.ts'
+import type { ApiEvent, ContentId } from '../../../etcd/server/api-event.ts'
 import type { MemberChange } from '../../../etcd/server/apply/membership.ts'
 import type { InFlightMap } from '../../../sim/network/in-flight.ts'
 import { cloneV3Model, type V3Model, type V3Request } from '../../models/v3.ts'
@@ -212,18 +212,27 @@ export interface History {
 
 /** A request that a member's model has executed, linked to the one before it. */
 export interface ExecutedRequest {
-  readonly index: number
+  readonly at: SimTime
   readonly operation: V3Request
   readonly minTtlSeconds: number
   readonly profile: Context['profile']
   readonly previous: ExecutedRequest | undefined
 }
 
-/** The model of a snapshot or database: `history`, followed by `executed`. It is never modified. */
-export interface SavedState {
-  readonly id: string
-  readonly history: History
-  readonly executed?: ExecutedRequest | undefined
+/** The model of a database: `base`, followed by `executed`. */
+export interface Lineage {
+  /** Never modified. */
+  readonly base: History
+  readonly executed: ExecutedRequest | undefined
+  /** The last v3 request of this cluster's log that the database has seen. */
+  readonly lastRequest: { readonly index: number; readonly term: number }
+}
+
+/** The model of a database, and of the snapshot that was taken together with it, if there is one. */
+export interface SavedState extends Lineage {
+  readonly database: ContentId
+  /** The members of that snapshot are those of `base`. */
+  readonly snapshot?: ContentId
 }
 
 /** The life of a cluster from one bootstrap, restore or forced start. See eras.ts. */
@@ -355,9 +364,10 @@ export interface Shadow {
   readonly era: Era
   /** Undefined if the checker has no model of the state that the member loaded; see `loadHistory`. */
   history: History | undefined
-  /** The state that the member last saved or loaded, and the last request that it has executed since. */
-  base: SavedState
+  /** How to rebuild the model of the database, as in `Lineage`. */
+  base: History
   executed: ExecutedRequest | undefined
+  lastRequest: Lineage['lastRequest']
   readonly raft: RaftTrack
   readonly calls: InFlightMap<Call>
   /** The watchers, by the exchange ID of their stream and then by watch ID. */
@@ -393,7 +403,7 @@ export interface V3State {
   readonly shadows: Map<string, Shadow>
   /** The retained states, in lists that are never modified. See saved-states.ts. */
   readonly savedStates: Map<string, readonly SavedState[]>
-  /** The IDs of all states that were ever saved. */
+  /** The IDs of all snapshots and backups that were ever saved. */
   readonly savedIds: Set<string>
   /** The votes and acknowledgements sent, by cluster ID and term, and then by decimal member ID. */
   readonly support: Map<string, Map<string, Support>>
@@ -523,10 +533,6 @@ export const cloneV3State = (state: V3State): V3State => ({
 
 /** The inputs that all checks of one event share. */
 export interface Context {
-  /**
-   * The member's version profile. For a replayed entry, the profile of the version that first
-   * applied the entry.
-   */
   readonly profile: Shadow['settings']['profile']
   readonly state: V3State
   readonly shadow: Shadow

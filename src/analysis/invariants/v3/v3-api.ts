@@ -21,7 +21,7 @@ import { InFlightMap } from '../../../sim/network/in-flight.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { hasProperty } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { execute, type V3Request } from '../../models/v3.ts'
+import type { V3Request } from '../../models/v3.ts'
 import { getKey } from '../../models/v3-kv.ts'
 import { STALL_KINDS, trackStalls } from '../disk-stalls.ts'
 import {
@@ -88,8 +88,10 @@ import {
   trackReadRequest,
 } from './read-index.ts'
 import {
+  checkSkipped,
   createHistory,
-  EMPTY_STATE,
+  EMPTY_LINEAGE,
+  executeRequest,
   loadHistory,
   restoreDatabase,
   retainCopied,
@@ -212,6 +214,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.database-saved',
     'database.restored',
     'api.applied',
+    'api.skipped',
     'api.change-checked',
     'api.received',
     'api.sent',
@@ -288,7 +291,7 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   }
   if (machine === null || event.kind === 'action.applied') return undefined
   if (event.kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
-  else if (event.kind === 'database.restored') restoreDatabase(state, event, now)
+  else if (event.kind === 'database.restored') restoreDatabase(state, machine, event, now)
   else if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event, record)
   else if (event.kind === 'raft.snapshot-restored') {
     const raft = state.shadows.get(memberKey(machine, event.memberId))?.raft
@@ -359,10 +362,9 @@ function onApiEvent(
   }
   // Without a model, only the order of revisions can be checked.
   const history = shadow.history ?? NO_HISTORY
-  const { profile } = event.kind === 'api.applied' ? event : shadow.settings
+  const { profile } = shadow.settings
   const context: Context = { state, shadow, history, profile, source, now, report }
   if (event.kind === 'api.database-saved') {
-    // A process can be killed before it has done what is due, so its deadlines are not checked here.
     saveDatabase(context, event)
     return undefined
   }
@@ -431,7 +433,11 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   }
   shadow.activeAt = now
   if (event.kind === 'api.applied') apply(context, call, event)
-  else if (event.kind === 'api.change-checked') checkChangeDecision(context, event)
+  else if (event.kind === 'api.skipped') {
+    startTimers(context, event.term)
+    checkSkipped(context, event)
+    shadow.raft.applied = event.index
+  } else if (event.kind === 'api.change-checked') checkChangeDecision(context, event)
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
   else if (event.kind === 'lease.scanned') {
@@ -461,7 +467,7 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     unlockedAt: 0,
   }
   const times = { timerTerm: 0, backlogUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
-  const model = { history: undefined, base: EMPTY_STATE, executed: undefined }
+  const model = { history: undefined, ...EMPTY_LINEAGE }
   const era = enterEra(state, machine, settings)
   return { machine, settings, era, ...model, raft, isPaused: false, ...open, ...times }
 }
@@ -541,6 +547,7 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
     trackVoters(context, index)
     if (command.memberChange.kind === 'add') trackAddition(context, command.memberChange.member.id)
   } else if (command.api === 'v3') {
+    context.shadow.lastRequest = { index, term }
     const { user } = command.logged.authInfo
     if (call?.user !== undefined && user !== '' && user !== call.user) {
       context.report('auth-enforced', `a call of "${call.user}" was committed as "${user}"`)
@@ -566,17 +573,11 @@ function applyRequest(context: Context, operation: V3Request, index: number) {
   const { electionTicks, tickUs } = shadow.settings
   // etcd's minimum lease TTL is one and a half election timeouts, rounded up to whole seconds.
   const minTtlSeconds = Math.ceil((Math.floor(1.5 * electionTicks) * tickUs) / seconds(1))
-  const { profile } = context
-  const result = execute(model, operation, minTtlSeconds, profile)
-  shadow.executed = { index, operation, minTtlSeconds, profile, previous: shadow.executed }
+  const { profile, now: at } = context
+  shadow.executed = { at, operation, minTtlSeconds, profile, previous: shadow.executed }
+  const result = executeRequest(history, shadow.executed)
   if (result !== undefined && 'error' in result) return result
   if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
-  else if (operation.kind === 'compaction') {
-    history.compactions = [
-      ...history.compactions,
-      { revision: model.kv.compacted, at: context.now },
-    ]
-  } else if (operation.kind === 'alarm') trackAlarms(history, context.now)
   else if (operation.kind === 'lease-grant' || operation.kind === 'lease-revoke') {
     resetTimer(context, operation.request.id)
     planCheckpoint(context, operation.request.id)

@@ -11,6 +11,7 @@ import type { System } from '../../../sim/host/system.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import { recoverStore, type SavedStore, saveStore } from '../../v2store/snapshot.ts'
 import type { Store } from '../../v2store/store.ts'
+import type { DatabaseFile } from '../files/database.ts'
 import { toRaftId } from '../ids.ts'
 import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
@@ -26,17 +27,12 @@ import {
 import { applyMemberChange } from './conf-change.ts'
 import type { EntryCommand } from './entry.ts'
 import { crashDuringApply } from './fatal.ts'
-import {
-  forceVersionCheck,
-  recordMemberIds,
-  recoverMembership,
-  type StoredMembers,
-} from './membership.ts'
+import { forceVersionCheck } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
-import { useStoredMembers } from './stored-members.ts'
+import { loadMembership, withReplayedMembers } from './stored-members.ts'
 import { applyV2Request, KEYS_NAMESPACE, type V2LogRequest } from './v2.ts'
 import { applyOperation } from './v3/apply.ts'
-import { type Backend, recoverBackend, type SavedBackend, saveBackend } from './v3/backend.ts'
+import { recoverBackend } from './v3/backend.ts'
 
 /**
  * Applies a committed entry to the part of the state that its API owns.
@@ -61,7 +57,7 @@ export function applyCommand(replica: Replica, command: EntryCommand, system: Sy
       }
       return applyOperation(replica, command.logged, system)
     case 'members':
-      return applyMemberChange(replica, command, system)
+      return withReplayedMembers(replica, () => applyMemberChange(replica, command, system))
     case 'none':
       // A new leader's empty entry triggers a cluster version check.
       forceVersionCheck(system)
@@ -82,7 +78,7 @@ function canApplyV2Request({ method, path }: V2LogRequest, system: System): bool
  *
  * Source: etcd v3.5.30, etcdserver/server.go, assertNoV2StoreContent; v3.6.14, etcdmain/config.go.
  */
-export function validateV2Keys(config: Config, { nodes }: SnapshotState): string | undefined {
+export function validateV2Keys(config: Config, { nodes }: SavedStore): string | undefined {
   const { checksV2Keys, hasV2Api } = profileOf(config)
   const isTolerated = ['not-yet', 'write-only-skip-check'].includes(config.v2Deprecation)
   if (!checksV2Keys || isTolerated) return undefined
@@ -98,6 +94,7 @@ export function validateV2Keys(config: Config, { nodes }: SnapshotState): string
 export function applySnapshot(
   replica: Replica,
   { index, term, data, confState }: Snapshot,
+  database: DatabaseFile,
   system: System,
 ): void {
   const saved = decodeSnapshotState(data)
@@ -110,12 +107,12 @@ export function applySnapshot(
   // v2 watchers survive, but miss the events that the snapshot skips.
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
-  recoverMembership(replica.membership, saved.nodes)
-  replica.storedMembers = saved.members ?? null
-  if (saved.members !== undefined) useStoredMembers(replica.membership, saved.members)
+  loadMembership(replica.membership, saved.nodes, database.members, system)
+  replica.skipIndex = database.consistentIndex
   const { backend, rules } = replica
   const { granted } = backend.users
-  recoverBackend(backend, saved.v3, rules.member)
+  recoverBackend(backend, database.v3, rules.member)
+  backend.isReplaced = true
   backend.users.granted = rules.member.permissionsAfterSnapshot(backend.users.granted, granted)
   replica.applied = { index, term }
   replica.confState = confState
@@ -136,14 +133,6 @@ export function applySnapshot(
 }
 
 /**
- * Records the member IDs in a received snapshot. Raft reports these members by Raft ID before the
- * snapshot is applied.
- */
-export function recordSnapshotMemberIds({ membership }: Replica, { data }: Snapshot): void {
-  recordMemberIds(membership, decodeSnapshotState(data).nodes)
-}
-
-/**
  * Updates the transport's peers to match the membership after a snapshot.
  * Departure: etcd closes and reopens all connections.
  */
@@ -161,22 +150,7 @@ function syncPeers({ id: ownId, membership, transport }: Replica, system: System
   }
 }
 
-/** The contents of a snapshot. `v3` is absent if the v3 API has never been used. */
-export interface SnapshotState extends SavedStore {
-  readonly v3?: SavedBackend
-  /** In a snapshot for a peer: the members in the sender's database, if they are newer than the rest. */
-  readonly members?: StoredMembers | undefined
-}
+/** Serializes the v2 store, which includes the members, as the payload of a snapshot. */
+export const encodeSnapshotState = (store: Store): string => JSON.stringify(saveStore(store))
 
-/** Serializes the state machine as a snapshot payload. */
-export function encodeSnapshotState(
-  store: Store,
-  backend: Backend,
-  members?: StoredMembers,
-): string {
-  return JSON.stringify({ ...saveStore(store), v3: saveBackend(backend), members })
-}
-
-export function decodeSnapshotState(data: string): SnapshotState {
-  return JSON.parse(data) as SnapshotState
-}
+export const decodeSnapshotState = (data: string): SavedStore => JSON.parse(data)

@@ -3,8 +3,10 @@ import { printFatalError } from '../../shared/emit.ts'
 import type { HexId } from '../ids.ts'
 import { profileOf, type ServerProfile } from '../profile.ts'
 import { emitVersionRefused, recordDowngradeTarget, setClusterVersion } from './cluster-version.ts'
+import { crashDuringApply } from './fatal.ts'
 import { storeDowngradeTarget, updateAttributes } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
+import { storeMember } from './stored-members.ts'
 
 /**
  * A change to the cluster's metadata, in the form that etcd 3.5 added to the log. Older versions
@@ -39,7 +41,7 @@ export function applyClusterRequest(
   const { membership, store } = replica
   switch (request.kind) {
     case 'member-attributes':
-      updateAttributes(membership, store, { id: request.member, value: request.value })
+      applyAttributes(replica, request.member, request.value, system)
       break
     case 'cluster-version':
       setClusterVersion(replica, request.version, system)
@@ -49,6 +51,22 @@ export function applyClusterRequest(
       recordDowngradeTarget(replica, system)
   }
   return { kind: 'done' }
+}
+
+/**
+ * Applies the attributes that a member has published, and panics if it is neither listed nor removed.
+ *
+ * Source: etcd v3.4.23 to v3.7.1, api/membership/cluster.go, UpdateAttributes.
+ */
+export function applyAttributes(replica: Replica, id: HexId, value: string, system: System): void {
+  if (updateAttributes(replica.membership, replica.store, { id, value })) {
+    storeMember(replica, id)
+    return
+  }
+  const text = profileOf(system).hasJsonLogs
+    ? 'failed to update; member unknown'
+    : `error updating attributes of unknown member ${id}`
+  crashDuringApply(replica, { kind: 'panic', source: 'etcdserver/membership', text }, system)
 }
 
 const PANICS = {

@@ -8,9 +8,9 @@
 import type { System } from '../../../sim/host/system.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
 import type { EtcdVersionRefused } from '../../shared/event.ts'
+import { updateDatabase } from '../files/database.ts'
 import { logEvent } from '../logger.ts'
-import type { Config } from '../options/config.ts'
-import { profileOf, type ServerProfile } from '../profile.ts'
+import { profileOf } from '../profile.ts'
 import { storeClusterVersion } from './membership.ts'
 import type { Replica, VersionRecord } from './state-machine.ts'
 
@@ -32,61 +32,18 @@ export const isOlder = (a: string, b: string): boolean => shortVersion(a) < shor
 /** The cluster version while some member's version is still unknown. */
 export const MIN_CLUSTER_VERSION = '3.0.0'
 
-/** Departure: etcd keeps the cluster and storage versions in the backend database. */
-const versionFile = ({ dataDir }: Config): string => `${dataDir}/member/snap/versions`
-
-export function readVersionRecord(config: Config, system: System): VersionRecord | undefined {
-  return system.disk.value(versionFile(config)) as VersionRecord | undefined
-}
-
-/**
- * Returns the data directory's version record, updated with the etcd version of this process.
- *
- * @param lastIndex - Index of the last entry that the previous process applied.
- */
-export function openVersionRecord(
-  config: Config,
-  lastIndex: number,
-  system: System,
-): VersionRecord {
-  const { etcdVersion } = config
-  const stored = readVersionRecord(config, system) ?? {
-    cluster: null,
-    index: 0,
-    downgradeTarget: null,
-    storage: null,
-    etcdVersion,
-    earlier: [],
-  }
-  const previous =
-    stored.etcdVersion === etcdVersion ? [] : [{ etcdVersion: stored.etcdVersion, lastIndex }]
-  const record = { ...stored, etcdVersion, earlier: [...stored.earlier, ...previous] }
-  system.disk.commit(versionFile(config), record)
-  return record
-}
-
-/**
- * Returns the profile under which the current entry is applied. Real etcd never applies a
- * request twice, but the simulated backend is rebuilt from the log at each start. After an upgrade,
- * a replayed request must have the result that the earlier version gave it.
- */
-export function applyingProfile({ versions, applied }: Replica): ServerProfile {
-  return profileOf(versions.earlier.find(({ lastIndex }) => applied.index <= lastIndex) ?? versions)
-}
-
-/** Records that this member rejected the current entry, so that a replay rejects it too. */
-export function recordRejectedTxn(replica: Replica, system: System): void {
-  const { versions, applied, config } = replica
-  replica.versions = {
-    ...versions,
-    rejectedTxns: [...(versions.rejectedTxns ?? []), applied.index],
-  }
-  system.disk.commit(versionFile(config), replica.versions)
+/** Departure: the versions reach the database at once, and not with the next batch. */
+function storeVersions(replica: Replica, change: Partial<VersionRecord>, system: System): void {
+  replica.versions = { ...replica.versions, ...change }
+  updateDatabase(replica.config.dataDir, { versions: replica.versions }, system.disk)
 }
 
 /** Returns the storage version, or undefined if this version of etcd has none. */
-export function storageVersionOf({ versions }: Pick<Replica, 'versions'>): string | undefined {
-  const { minStorageVersion } = profileOf(versions)
+export function storageVersionOf({
+  versions,
+  config,
+}: Pick<Replica, 'versions' | 'config'>): string | undefined {
+  const { minStorageVersion } = profileOf(config)
   return minStorageVersion === null ? undefined : (versions.storage ?? minStorageVersion)
 }
 
@@ -140,18 +97,16 @@ function logClusterVersion(
 
 /** Saves the membership's cluster version, and migrates the storage to it. */
 export function recordClusterVersion(replica: Replica, system: System): void {
-  const { membership, config, versions, applied } = replica
+  const { membership, versions, applied } = replica
   if (versions.cluster === membership.version) return
-  replica.versions = { ...versions, cluster: membership.version, index: applied.index }
-  system.disk.commit(versionFile(config), replica.versions)
+  storeVersions(replica, { cluster: membership.version, index: applied.index }, system)
   migrateStorage(replica, system)
 }
 
 /** Saves the membership's downgrade target. */
 export function recordDowngradeTarget(replica: Replica, system: System): void {
   const { downgradeTarget } = replica.membership
-  replica.versions = { ...replica.versions, downgradeTarget }
-  system.disk.commit(versionFile(replica.config), replica.versions)
+  storeVersions(replica, { downgradeTarget }, system)
 }
 
 /**
@@ -165,8 +120,7 @@ export function migrateStorage(replica: Replica, system: System): void {
   const storage = versions.cluster ?? MIN_CLUSTER_VERSION
   if (minStorageVersion === null || isOlder(storage, minStorageVersion)) return
   if (storage === storageVersionOf(replica) || system.monotonic() < migrationDueUs) return
-  replica.versions = { ...versions, storage }
-  system.disk.commit(versionFile(config), replica.versions)
+  storeVersions(replica, { storage }, system)
   logEvent(system, {
     level: 'info',
     msg: 'updated storage version',

@@ -11,7 +11,6 @@ import { parseEtcdUrls } from '../options/urls.ts'
 import { profileOf } from '../profile.ts'
 import { releaseStreamDials } from '../transport/stream-reader.ts'
 import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
-import { applyingProfile } from './cluster-version.ts'
 import { crashDuringApply } from './fatal.ts'
 import {
   addMember,
@@ -22,6 +21,7 @@ import {
   validateMemberChange,
 } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
+import { findMembersToValidate, isInDatabase, storeMember } from './stored-members.ts'
 
 /** etcd's payload in the `context` field of a Raft conf change. */
 export interface ConfChangeContext {
@@ -84,18 +84,21 @@ export function applyMemberChange(
   { change, memberChange }: { readonly change: ConfChange; readonly memberChange: MemberChange },
   system: System,
 ): ApplyResult {
-  const reason = validateMemberChange(replica.membership, memberChange, replica.config.maxLearners)
+  const reason = validateMemberChange(
+    findMembersToValidate(replica),
+    memberChange,
+    replica.config.maxLearners,
+  )
   if (reason !== undefined) {
     applyConfChange(replica.raft, toNoop(change))
     return { kind: 'rejected', reason }
   }
   const appliesToRaft = memberChange.kind !== 'remove' || replica.rules.member.appliesRemovalToRaft
-  const isInRaft =
-    profileOf(system).readsVotersFromDatabase &&
-    replica.applied.index <= (replica.storedMembers?.index ?? 0)
+  const isInRaft = profileOf(system).readsVotersFromDatabase && isInDatabase(replica)
   if (!isInRaft)
     replica.confState = applyConfChange(replica.raft, appliesToRaft ? change : toNoop(change))
   updateMembership(replica, memberChange, system)
+  storeMember(replica, memberChange.member.id)
   const { name } = replica.config
   const { clusterId, members } = replica.membership
   const { index } = replica.applied
@@ -173,7 +176,7 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
       const existing = membership.members.get(id) ?? member
       // Without `keepsLearnerOnUpdate`, the member list now shows a learner as a voter, although it
       // is still a learner in Raft.
-      const isLearner = existing.isLearner && applyingProfile(replica).keepsLearnerOnUpdate
+      const isLearner = existing.isLearner && profileOf(config).keepsLearnerOnUpdate
       updateRaftAttributes(membership, store, { ...existing, peerUrls, isLearner })
       const urls = peerUrls.join(' ')
       emitEvent(system, {

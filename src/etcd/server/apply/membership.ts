@@ -2,6 +2,7 @@ import { memoize } from '../../../base/memoize.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { identifyPeer } from '../../shared/emit.ts'
 import type { PeerIdentity } from '../../shared/event.ts'
+import { peekNode } from '../../v2store/read.ts'
 import { removeKey } from '../../v2store/remove.ts'
 import type { Store } from '../../v2store/store.ts'
 import { createKey, setKey, updateKey } from '../../v2store/write.ts'
@@ -12,10 +13,12 @@ import type { Member } from '../member.ts'
 export interface Membership {
   readonly clusterId: HexId
   members: Map<HexId, Member>
+  /** The members in the database, including its open batch. */
+  stored: StoredMembers
   /** The member list known at first startup, before the conf change entries are applied. */
   initialMembers: readonly Member[]
   /** IDs of removed members, which can never rejoin. */
-  readonly removed: Set<HexId>
+  removed: Set<HexId>
   /** Maps Raft IDs to member IDs. Entries are never deleted, even for removed members. */
   readonly idsByRaftId: Map<number, HexId>
   /** The cluster version, such as "3.4.0"; null until it is decided. */
@@ -24,12 +27,15 @@ export interface Membership {
   downgradeTarget: string | null
 }
 
-/** The members as of a log index, in the backend database; see stored-members.ts. */
+/** The members in the backend database; see stored-members.ts. */
 export interface StoredMembers {
+  /** The index of the entry that last changed them. */
   readonly index: number
   readonly members: readonly Member[]
   readonly removed: readonly HexId[]
 }
+
+export const NO_STORED_MEMBERS: StoredMembers = { index: 0, members: [], removed: [] }
 
 /** Creates an empty membership that knows only the local member's ID. */
 export function createMembership(clusterId: HexId, ownId: HexId): Membership {
@@ -37,6 +43,7 @@ export function createMembership(clusterId: HexId, ownId: HexId): Membership {
   return {
     clusterId,
     members: new Map(),
+    stored: NO_STORED_MEMBERS,
     initialMembers: [],
     removed: new Set(),
     idsByRaftId,
@@ -54,11 +61,13 @@ export function toMemberId({ idsByRaftId }: Membership, raftId: number): HexId {
 export const describeMember = ({ id, name, peerUrls }: Member, system: System): PeerIdentity =>
   identifyPeer(system, { id, name, url: peerUrls[0] })
 
+const findMember = ({ members, initialMembers }: Membership, id: HexId): Member | undefined =>
+  members.get(id) ?? initialMembers.find((initial) => initial.id === id)
+
 /** Like `describeMember`, for a Raft ID. All fields are empty for 0 (none) or an unknown ID. */
 export function describePeer(membership: Membership, raftId: number, system: System): PeerIdentity {
   const id = toMemberId(membership, raftId)
-  const member =
-    membership.members.get(id) ?? membership.initialMembers.find((initial) => initial.id === id)
+  const member = findMember(membership, id)
   return identifyPeer(system, { id, name: member?.name ?? '', url: member?.peerUrls[0] })
 }
 
@@ -96,7 +105,7 @@ export type MemberChangeError = keyof typeof MEMBER_CHANGE_ERRORS
  * Source: etcd v3.4.23, etcdserver/api/membership/cluster.go, ValidateConfigurationChange.
  */
 export function validateMemberChange(
-  { members, removed }: Membership,
+  { members, removed }: Pick<Membership, 'members' | 'removed'>,
   { kind, member }: MemberChange,
   maxLearners: number,
 ): MemberChangeError | undefined {
@@ -201,18 +210,21 @@ function parseAttributes(value: string): Attributes {
  */
 const parseAttributesCached = memoize(parseAttributes)
 
-/** Applies a member's published attributes, unless the member has been removed. */
+/** Applies a member's published attributes, unless it has been removed. Returns false if it is unknown. */
 export function updateAttributes(
   membership: Membership,
   store: Store,
   { id, value }: { readonly id: HexId; readonly value: string },
-): void {
-  const member = membership.members.get(id)
-  if (member === undefined) return
+): boolean {
+  if (peekNode(store, memberPath(id)) !== undefined)
+    setKey(store, memberAttributesPath(id), permanent(value))
+  if (membership.removed.has(id)) return true
+  const member = findMember(membership, id)
+  if (member === undefined) return false
   const { peerUrls, isLearner } = member
   const { name, clientUrls } = parseAttributesCached(value)
   membership.members.set(id, { id, name, peerUrls, clientUrls, isLearner })
-  setKey(store, memberAttributesPath(id), permanent(value))
+  return true
 }
 
 export function storeClusterVersion(membership: Membership, store: Store, version: string): void {
@@ -238,7 +250,7 @@ export function forceVersionCheck(system: System): void {
 }
 
 /** A v2 store key in a snapshot. A directory has a null value. */
-interface SavedKey {
+export interface SavedKey {
   readonly path: string
   readonly value: string | null
 }

@@ -1,5 +1,4 @@
 import type { Micros } from '../../../base/time.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { RpcErrorName } from '../../api/errors.ts'
 import type { RpcResult } from '../../api/typed-message.ts'
@@ -11,7 +10,7 @@ import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import type { Transport } from '../transport/state.ts'
-import type { MemberChangeError, Membership, StoredMembers } from './membership.ts'
+import type { MemberChangeError, Membership } from './membership.ts'
 import type { Backend } from './v3/backend.ts'
 
 /**
@@ -32,8 +31,8 @@ export interface Replica {
   /** The v3 backend. */
   readonly backend: Backend
   readonly membership: Membership
-  /** The members from the database, while they are newer than the applied entries. */
-  storedMembers: StoredMembers | null
+  /** The consistent index of the database when it was opened. Entries up to it do not change the database. */
+  skipIndex: number
   readonly transport: Transport
   /** Open v2 watch requests, keyed by the store's watcher number. */
   readonly watches: Map<number, ExchangeId>
@@ -89,7 +88,7 @@ export type ApplyResult =
   /** A membership change was rejected at apply time. */
   | { readonly kind: 'rejected'; readonly reason: MemberChangeError }
 
-/** The cluster, storage and etcd versions that are recorded in a data directory. */
+/** The cluster and storage versions in the database. */
 export interface VersionRecord {
   /**
    * The last cluster version that was applied. Unlike `Membership.version`, it does not go back to
@@ -102,13 +101,4 @@ export interface VersionRecord {
   readonly downgradeTarget: string | null
   /** The storage version, or null if it has never been migrated. */
   readonly storage: string | null
-  /** The etcd version of the last process that used the data directory. */
-  readonly etcdVersion: EtcdVersion
-  /**
-   * The etcd versions that used the data directory before `etcdVersion`, oldest first, each with
-   * the index of the last entry that it applied.
-   */
-  readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
-  /** The indexes of the transactions that only this member rejected: see v3/skipped-reads.ts. */
-  readonly rejectedTxns?: readonly number[]
 }

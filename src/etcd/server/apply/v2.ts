@@ -10,8 +10,9 @@ import type { Store } from '../../v2store/store.ts'
 import { findNode } from '../../v2store/tree.ts'
 import { compareAndSwap, createKey, setKey, updateKey } from '../../v2store/write.ts'
 import { profileOf } from '../profile.ts'
+import { applyAttributes } from './cluster-request.ts'
 import { setClusterVersion } from './cluster-version.ts'
-import { CLUSTER_VERSION_PATH, memberAttributesPath, updateAttributes } from './membership.ts'
+import { CLUSTER_VERSION_PATH, memberAttributesPath } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
 
 /** Prefix of client keys in the v2 store. It is stripped from all responses. */
@@ -183,10 +184,9 @@ function applySync(
  * which is then treated as an ordinary key.
  */
 function applyToCluster(replica: Replica, { path, value }: V2LogRequest, system: System): boolean {
-  const { membership, store } = replica
   const [, id] = /^\/0\/members\/([0-9a-f]+)\/attributes$/.exec(path) ?? []
   if (id !== undefined && path === memberAttributesPath(id)) {
-    updateAttributes(membership, store, { id, value })
+    applyAttributes(replica, id, value, system)
     return true
   }
   if (path !== CLUSTER_VERSION_PATH) return false

@@ -2,7 +2,7 @@
 // Upstream: etcdmain/etcd.go, embed/etcd.go and `etcdserver.NewServer`.
 //
 // `startEtcd` runs the synchronous part: it binds the listeners (`listeners.ts`), opens the data
-// directory (`data-dir.ts`) and decides whether to bootstrap, join, restart or proxy
+// directory (`data-dir.ts`, `recover.ts`) and decides whether to bootstrap, join, restart or proxy
 // (`bootstrap-mode.ts`). Each wait after that is a `BootStep` (`state.ts`) that `handleBootInput`
 // advances: the database lock, DNS (`lookups.ts`), discovery, a peer's member list, the peers' versions
 // (`version-check.ts`), or the fsyncs that create the WAL (`create-wal.ts`). The result
@@ -26,6 +26,7 @@ import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3/client.
 import { emitEvent, emitTransientEvent, printFatalError } from '../../shared/emit.ts'
 import { countLearners } from '../apply/membership.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'
+import { readDatabase } from '../files/database.ts'
 import type { HexId } from '../ids.ts'
 import { computeMemberId } from '../ids.ts'
 import { type CapnslogLine, type LogEvent, logEvent, logLine } from '../logger.ts'
@@ -36,7 +37,6 @@ import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
-import { inspectDataDir, isWalCorrupt, readStoredMembers } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   type MembersFetchResult,
@@ -71,6 +71,7 @@ import {
 import {
   DATABASE_LOCK_TIMER,
   ensureDataDir,
+  inspectDataDir,
   openDatabase,
   warnAboutUnknownFiles,
 } from './data-dir.ts'
@@ -82,6 +83,7 @@ import {
 import { exitWithError, failStart, logServerClosed } from './exit.ts'
 import { bindListeners, bindMetrics } from './listeners.ts'
 import { checkWithLookups, LOOKUP_RETRY_TIMER } from './lookups.ts'
+import { recoverDataDir } from './recover.ts'
 import type { Boot, BootStep, MemberBoot, NonMemberPhase, RaftPlan } from './state.ts'
 import {
   advanceVersionCheck,
@@ -335,14 +337,13 @@ function firstStep(
         'failed to allocate space when creating new wal file (no space left on device)'
       logLine(system, 'E', 'wal', message)
     }
-    if (isWalCorrupt(config, system))
-      return failStart(config, 'server', 'walpb: crc mismatch', system)
-    if (exitIfDataIsUnsupported(config, system)) return undefined
-    const members = readStoredMembers(config, system)?.members ?? []
+    const content = recoverDataDir(config, system)
+    if (!content || exitIfDataIsUnsupported(config, content.snapshot, system)) return undefined
+    const { members } = readDatabase(config.dataDir, system.disk).members
     const error = validateLearnerCount(config, countLearners(members))
     if (error !== undefined) return failStart(config, 'server', error, system)
     if (!profileOf(system).hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
-    return createStartingStep({ kind: 'restart' }, system)
+    return createStartingStep({ kind: 'restart', content }, system)
   }
   if (branch === 'new') return checkBootstrap(config, system.monotonic(), system)
   const urls = initialUrlsMap(config)

@@ -8,7 +8,7 @@ import { formatMember, type Member, sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { parseUrlAddress } from '../options/urls.ts'
 import { profileOf } from '../profile.ts'
-import type { DataDirectory } from '../raft/storage.ts'
+import type { DataDirectory } from './data-dir.ts'
 import type { BootstrapPlan } from './state.ts'
 
 /** Peer URLs by member name, as in `--initial-cluster`. */

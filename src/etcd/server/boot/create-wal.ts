@@ -1,13 +1,14 @@
 import { ms } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import { createInitialEntries } from '../../raft/node.ts'
 import { encodeConfChangeContext } from '../apply/conf-change.ts'
+import { readDatabase } from '../files/database.ts'
+import { appendAndSync, createWal } from '../files/wal.ts'
 import { toRaftId } from '../ids.ts'
 import type { Member } from '../member.ts'
-import { createWal } from '../raft/storage.ts'
-import type { Boot, RaftPlan, StartingStep } from './state.ts'
+import { emitDataDirRead } from './recover.ts'
+import type { Boot, RaftPlan, StartingLog, StartingStep } from './state.ts'
 
 /** Converts the initial members of a cluster to the form that Raft bootstraps from. */
 export const toRaftPeers = (members: readonly Member[]) =>
@@ -21,16 +22,20 @@ export function createFirstWal(
   { config, rules }: Boot,
   { kind, id, clusterId, members }: Exclude<RaftPlan, { kind: 'restart' }>,
   system: System,
-): MemoryStorage {
-  const storage = new MemoryStorage()
+): StartingLog {
+  const { disk } = system
+  const wal = createWal(config.dataDir, { id, clusterId }, disk)
   const hasMembers = kind === 'bootstrap' && rules.member.createsWalWithMembers
   const entries = hasMembers ? createInitialEntries(toRaftPeers(members)) : []
-  if (hasMembers) {
-    storage.append(entries)
-    storage.setHardState({ term: 1, vote: 0, commit: entries.length })
-  }
-  createWal(config, { id, clusterId }, hasMembers ? [...entries, storage.hardState] : [], system)
-  return storage
+  if (hasMembers)
+    appendAndSync(wal, [...entries, { term: 1, vote: 0, commit: entries.length }], disk)
+  disk.reach('create-wal')
+  // A simulated database needs no buckets.
+  disk.reach('create-buckets')
+  const log = { wal, snapshot: undefined, entries, hardState: wal.hardState, isNew: true }
+  if (readDatabase(config.dataDir, disk).consistentIndex > 0)
+    emitDataDirRead(config, { ...log, afterGap: undefined }, system)
+  return log
 }
 
 /** Timer for the delay between the last start-up fsync and the start of Raft. */

@@ -1,9 +1,11 @@
 import { compareStrings } from '../../../base/sorted.ts'
 import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { databaseFile, EMPTY_DATABASE, NO_SPACE } from '../files/database.ts'
+import { inspectWal } from '../files/wal.ts'
+import type { HexId } from '../ids.ts'
 import { logLine } from '../logger.ts'
 import type { Config } from '../options/config.ts'
-import { checkDiskSpace, createDatabase, databaseFile, lockDatabase } from '../raft/storage.ts'
 
 /** Timer for the next attempt to lock the backend database. */
 export const DATABASE_LOCK_TIMER = 'database-lock'
@@ -40,7 +42,7 @@ export function openDatabase(
     system.exit(2)
     return undefined
   }
-  if (lockDatabase(config, system)) {
+  if (system.disk.lock(databaseFile(config.dataDir))) {
     createDatabase(config, system)
     return { kind: 'open' }
   }
@@ -51,8 +53,16 @@ export function openDatabase(
   return { kind: 'locked-out', waitStartUs: shouldWarn ? null : waitStartUs }
 }
 
+/** Creates the database file, unless there is one. etcd does this early, even before discovery. */
+function createDatabase({ dataDir }: Config, { disk }: System): void {
+  disk.flush()
+  if (disk.value(databaseFile(dataDir)) !== undefined) return
+  disk.commit(databaseFile(dataDir), EMPTY_DATABASE)
+  disk.reach('create-database')
+}
+
 function logLockWarning(config: Config, system: System): void {
-  const file = JSON.stringify(databaseFile(config))
+  const file = JSON.stringify(databaseFile(config.dataDir))
   const message = `another etcd process is using ${file} and holds the file lock`
   logLine(system, 'W', 'etcdserver', `${message}, or loading backend file is taking >10 seconds`)
   logLine(system, 'W', 'etcdserver', 'waiting for it to exit before starting...')
@@ -107,4 +117,59 @@ export function ensureDataDir(
   const advice = 'The recommended permission is "-rwx------"'
   const purpose = 'to prevent possible unprivileged access to the data'
   logLine(system, 'W', 'pkg/fileutil', `check file permission: ${message}. ${advice} ${purpose}.`)
+}
+
+/** The contents of the data directory at start-up. */
+export interface DataDirectory {
+  readonly hasMember: boolean
+  readonly hasProxy: boolean
+  readonly hasLog: boolean
+  /** Member ID in the WAL metadata, or empty if there is no WAL. */
+  readonly memberId: HexId
+}
+
+/**
+ * Inspects the data directory.
+ *
+ * @param paths - All files on the machine.
+ * @param discardsEmptyWal - Whether to ignore a WAL that has only its metadata.
+ *
+ * Source: etcd v3.4.23, etcdmain/etcd.go, identifyDataDirOrDie; etcdserver, wal.Exist.
+ */
+export function inspectDataDir(
+  config: Config,
+  paths: readonly string[],
+  discardsEmptyWal: boolean,
+  system: System,
+): DataDirectory {
+  const found = inspectWal(config.dataDir, system.disk)
+  const wal = discardsEmptyWal && found?.isEmpty ? undefined : found
+  return {
+    hasMember: paths.some((path) => path.startsWith(`${config.dataDir}/member/`)),
+    hasProxy: paths.some((path) => path.startsWith(`${config.dataDir}/proxy/`)),
+    hasLog: wal !== undefined,
+    memberId: wal?.id ?? '',
+  }
+}
+
+/**
+ * Returns the fatal error if a full disk prevents creating the backend database or the WAL.
+ *
+ * Source: etcd v3.4.23, mvcc/backend/backend.go, newBackend; etcdserver/raft.go, startNode.
+ */
+function checkDiskSpace(config: Config, system: System): DiskFullError | undefined {
+  if (!system.disk.isFull) return undefined
+  const file = databaseFile(config.dataDir)
+  if (!system.disk.files().includes(file)) {
+    const text = `cannot open database at ${file} (write ${file}: ${NO_SPACE})`
+    return { source: 'mvcc/backend', text }
+  }
+  const hasLog = inspectWal(config.dataDir, system.disk) !== undefined
+  return hasLog ? undefined : { source: 'etcdserver', text: `create wal error: ${NO_SPACE}` }
+}
+
+/** A disk-full error and the upstream package that logs it. */
+interface DiskFullError {
+  readonly source: string
+  readonly text: string
 }

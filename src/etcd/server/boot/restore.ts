@@ -1,21 +1,35 @@
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { Disk } from '../../../sim/host/disk.ts'
+import type { Disk, DiskStep } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { compactTo } from '../../mvcc/compaction.ts'
+import type { Snapshot } from '../../raft/message.ts'
+import { createInitialEntries } from '../../raft/node.ts'
 import { NO_MEMBERS } from '../../raft/tracker.ts'
-import { createStore, type Store } from '../../v2store/store.ts'
+import { createStore, digestStore, type Store } from '../../v2store/store.ts'
+import { type DatabaseRestored, identifyDatabase } from '../api-event.ts'
 import { encodeSnapshotState } from '../apply/apply.ts'
-import { addMember, createMembership, storeClusterVersion } from '../apply/membership.ts'
-import { createBackend, recoverBackend } from '../apply/v3/backend.ts'
-import type { DatabaseSnapshot } from '../apply/v3/snapshot-db.ts'
-import { type HexId, toRaftId } from '../ids.ts'
+import {
+  addMember,
+  createMembership,
+  NO_STORED_MEMBERS,
+  storeClusterVersion,
+} from '../apply/membership.ts'
+import {
+  createBackend,
+  recoverBackend,
+  type SavedBackend,
+  saveBackend,
+} from '../apply/v3/backend.ts'
+import { type DatabaseFile, EMPTY_DATABASE, updateDatabase } from '../files/database.ts'
+import { writeSnapshot } from '../files/snapshots.ts'
+import { appendAndSync, createWal, type WalMetadata } from '../files/wal.ts'
+import { toRaftId } from '../ids.ts'
 import type { Member } from '../member.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
 import { parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
-import { digestState } from '../raft/apply-entry.ts'
-import { writeRestoredMember } from '../raft/storage.ts'
 import { createBootstrapPlan, createInitialMembers, validateBootstrap } from './bootstrap-mode.ts'
+import { toRaftPeers } from './create-wal.ts'
 
 /** The flags of `snapshot restore`. */
 export interface RestoreOptions {
@@ -35,30 +49,31 @@ export interface RestoreOptions {
   readonly store?: Store
 }
 
-export type RestoreResult =
-  | {
-      readonly kind: 'restored'
-      readonly clusterId: HexId
-      readonly revision: number
-      readonly members: readonly Member[]
-      /** See `digestState`. */
-      readonly digest: number
-    }
-  | { readonly kind: 'error'; readonly message: string }
+/** What `restoreDataDir` writes. */
+export interface RestorePlan {
+  readonly kind: 'planned'
+  readonly metadata: WalMetadata
+  readonly members: readonly Member[]
+  readonly snapshot: Snapshot
+  /** The database as it is copied, and its content after any revision bump. */
+  readonly backup: DatabaseFile
+  readonly v3: SavedBackend
+  /** Describes the directory to the invariant checkers. */
+  readonly event: DatabaseRestored
+}
 
 /**
- * Creates the data directory of one member of a new cluster that starts with the snapshot's keys,
+ * Plans the data directory of one member of a new cluster that starts with the snapshot's keys,
  * leases, users and alarms. The old membership is dropped.
  *
  * Source: etcd v3.5.16, etcdutl/snapshot/v3_snapshot.go, Restore.
  */
-export function restoreDataDir(
-  saved: Pick<DatabaseSnapshot, 'v3' | 'clusterVersion'>,
+export function planRestore(
+  backup: DatabaseFile,
   options: RestoreOptions,
-  disk: Disk,
   dns: Pick<System, 'lookUpAddress'>,
-): RestoreResult {
-  const { name, revisionBump, store = createStore('3.4') } = options
+): RestorePlan | { readonly kind: 'error'; readonly message: string } {
+  const { name, dataDir, revisionBump, store = createStore('3.4') } = options
   const advertised = parseEtcdUrls(options.advertisePeerUrls.split(','))
   if (advertised.kind === 'error') return advertised
   const cluster = parseUrlsMap(options.initialCluster)
@@ -71,11 +86,11 @@ export function restoreDataDir(
   const { id, clusterId } = createBootstrapPlan(name, members)
   const membership = createMembership(clusterId, id)
   for (const member of members) addMember(membership, store, member)
-  if (profileOf(options).hasBootstrapPhase && saved.clusterVersion !== null) {
-    storeClusterVersion(membership, store, saved.clusterVersion)
+  if (profileOf(options).hasBootstrapPhase && backup.versions.cluster !== null) {
+    storeClusterVersion(membership, store, backup.versions.cluster)
   }
-  const backend = createBackend(0)
-  recoverBackend(backend, saved.v3)
+  const backend = createBackend()
+  recoverBackend(backend, backup.v3)
   const { keys } = backend
   if (revisionBump > 0) {
     keys.revision += revisionBump
@@ -89,9 +104,53 @@ export function restoreDataDir(
       ...NO_MEMBERS.configuration,
       voters: members.map((member) => toRaftId(member.id)),
     },
-    data: encodeSnapshotState(store, backend),
+    data: encodeSnapshotState(store),
   }
-  writeRestoredMember(options, { id, clusterId }, { snapshot, compacted: keys.compacted }, disk)
-  const digest = digestState({ store, backend })
-  return { kind: 'restored', clusterId, revision: keys.revision, members, digest }
+  const v3 = saveBackend(backend)
+  const event: DatabaseRestored = {
+    kind: 'database.restored',
+    dataDir,
+    origin: identifyDatabase(backup),
+    revisionBump,
+    members,
+    storeDigest: digestStore(store),
+    databaseDigest: v3.digest,
+  }
+  return { kind: 'planned', metadata: { id, clusterId }, members, snapshot, backup, v3, event }
+}
+
+/**
+ * Writes the files in the final directory. Nothing marks it as complete, and until the step
+ * `restore-index`, the database has the consistent index of the backup.
+ *
+ * Source: system call traces of 3.4.23, 3.5.30, 3.6.14 and 3.7.1.
+ */
+export function restoreDataDir(
+  { metadata, members, snapshot, backup, v3 }: RestorePlan,
+  options: RestoreOptions,
+  disk: Disk,
+): void {
+  const { dataDir } = options
+  const { index, term } = snapshot
+  const commit = (step: DiskStep, change: Partial<DatabaseFile>) => {
+    updateDatabase(dataDir, change, disk)
+    disk.reach(step)
+  }
+  const { restoresIndexLast } = profileOf(options)
+  commit('restore-database', { ...backup, versions: EMPTY_DATABASE.versions, isRestored: true })
+  if (restoresIndexLast) commit('restore-old-members', { members: NO_STORED_MEMBERS })
+  else commit('restore-index', { members: NO_STORED_MEMBERS, consistentIndex: index })
+  updateDatabase(dataDir, { v3 }, disk)
+  const wal = createWal(dataDir, metadata, disk)
+  disk.reach('restore-wal')
+  const entries = createInitialEntries(toRaftPeers(members))
+  appendAndSync(wal, [...entries, { term, vote: 0, commit: index }], disk)
+  disk.reach('restore-entries')
+  writeSnapshot(dataDir, snapshot, disk)
+  disk.reach('restore-file')
+  appendAndSync(wal, [{ snapshot }], disk)
+  disk.reach('restore-record')
+  if (!restoresIndexLast) return
+  commit('restore-members', { members: { index, members, removed: [] } })
+  commit('restore-index', { consistentIndex: index })
 }

@@ -6,6 +6,7 @@ import { abortPublish, respondToCompleted } from '../api/router.ts'
 import type { ApiMember } from '../api/state.ts'
 import { emitApiEvent } from '../api-event.ts'
 import { SHUTDOWN_TIMER } from '../apply/conf-change.ts'
+import { appendAndSync } from '../files/wal.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logInterrupt, logLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
@@ -14,7 +15,6 @@ import { logTransferFinished } from '../raft/events.ts'
 import { isBackendBusy } from '../raft/locks.ts'
 import { requestTimeoutUs } from '../raft/propose.ts'
 import { runRaftAction } from '../raft/raft-node.ts'
-import { flushWal } from '../raft/storage.ts'
 import type { Server } from '../state.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
 import { exitAsRemoved, logServerClosed } from './exit.ts'
@@ -87,9 +87,8 @@ function rejectPendingRequests(server: ApiMember, system: System): boolean {
 
 function stopServer(server: ApiMember, system: System): void {
   server.driver.isStopped = true
+  appendAndSync(server.driver.wal, [], system.disk)
   commitDatabase(server, system)
-  flushWal(server, system)
-  system.disk.flush()
   stopTransport(server.transport, system)
 }
 

@@ -2,8 +2,10 @@ import type { Micros } from '../../../base/time.ts'
 import type { StartOptions } from '../../../sim/host/program.ts'
 import type { V2DiscoveryClient } from '../../discovery/v2/client.ts'
 import type { V3DiscoveryClient } from '../../discovery/v3/client.ts'
+import type { HardState } from '../../raft/ready.ts'
 import type { IncomingRequest } from '../api/state.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'
+import type { WalContent } from '../files/wal.ts'
 import type { HexId } from '../ids.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
@@ -102,4 +104,11 @@ export type RaftPlan =
   | ({ readonly kind: 'bootstrap' } & BootstrapPlan)
   /** Starts with an empty log and catches up from the leader. Only the transport uses `members`. */
   | ({ readonly kind: 'join' } & BootstrapPlan)
-  | { readonly kind: 'restart' }
+  | { readonly kind: 'restart'; readonly content: WalContent }
+
+/** The open WAL, and the state that Raft starts with. */
+export interface StartingLog extends Omit<WalContent, 'afterGap'> {
+  readonly hardState: HardState
+  /** True if this process has created the WAL. */
+  readonly isNew: boolean
+}

@@ -1,18 +1,14 @@
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { validateV2Keys } from '../apply/apply.ts'
-import {
-  emitVersionRefused,
-  isOlder,
-  MIN_CLUSTER_VERSION,
-  readVersionRecord,
-} from '../apply/cluster-version.ts'
+import type { Snapshot } from '../../raft/message.ts'
+import { decodeSnapshotState, validateV2Keys } from '../apply/apply.ts'
+import { emitVersionRefused, isOlder, MIN_CLUSTER_VERSION } from '../apply/cluster-version.ts'
+import { readDatabase } from '../files/database.ts'
 import { logEvent } from '../logger.ts'
 import { sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { profileOf } from '../profile.ts'
 import { versionTimeoutUs } from '../raft/propose.ts'
-import { readSnapshotState } from '../raft/storage.ts'
 import {
   advanceMemberQuery,
   DOWNGRADE_ENABLED_PATH,
@@ -29,11 +25,14 @@ import type { Boot, BootstrapPlan, VersionCheckStep } from './state.ts'
  * Source: etcd v3.6.14, etcdserver/bootstrap.go, bootstrapBackend and recoverSnapshot;
  * storage/schema/schema.go, schemaChangesForVersion.
  */
-export function exitIfDataIsUnsupported(config: Config, system: System): boolean {
+export function exitIfDataIsUnsupported(
+  config: Config,
+  snapshot: Snapshot | undefined,
+  system: System,
+): boolean {
   const { release, minStorageVersion } = profileOf(system)
-  const cluster = readVersionRecord(config, system)?.cluster ?? MIN_CLUSTER_VERSION
-  const snapshot = readSnapshotState(config, system)
-  const error = snapshot && validateV2Keys(config, snapshot)
+  const cluster = readDatabase(config.dataDir, system.disk).versions.cluster ?? MIN_CLUSTER_VERSION
+  const error = snapshot && validateV2Keys(config, decodeSnapshotState(snapshot.data))
   if (error !== undefined) {
     logEvent(system, { level: 'error', msg: 'illegal v2store content', fields: { error } })
     emitVersionRefused('v2-data', cluster, system)

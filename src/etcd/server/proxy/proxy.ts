@@ -23,7 +23,6 @@ import { sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { resolveDiscoveryProxy } from '../options/discovery-proxy.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
-import { proxyFile } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   isMembersFetchInput,
@@ -40,6 +39,9 @@ import {
   RETEST_TIMER,
 } from './forward.ts'
 import type { ForwardedRequest, ProxiedRequest, V2Proxy } from './state.ts'
+
+/** Returns the path of the file in which a proxy stores the cluster's peer URLs. */
+const proxyFile = ({ dataDir }: Config): string => `${dataDir}/proxy/cluster`
 
 /** Timer for the next refresh of the member list. */
 const REFRESH_TIMER = 'proxy-refresh'

@@ -4,35 +4,66 @@ import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
+import type { StateId } from '../api-event.ts'
 import { emitApiEvent, type RaftVoters } from '../api-event.ts'
 import { applyCommand } from '../apply/apply.ts'
-import { applyingProfile } from '../apply/cluster-version.ts'
 import { decodeEntry, type EntryCommand } from '../apply/entry.ts'
 import { toMemberId } from '../apply/membership.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
+import { hasMembersAhead, isInDatabase } from '../apply/stored-members.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
 import { promoteLeases } from '../apply/v3/leases.ts'
 import { skipNeedlessReads } from '../apply/v3/skipped-reads.ts'
+import { readDatabase } from '../files/database.ts'
 import { profileOf } from '../profile.ts'
-import { addToBatch, commitBatchIfDue } from './database.ts'
+import { addToBatch, openBatch, usesDatabase } from './database.ts'
 import { findRequest } from './pending-requests.ts'
 import type { RaftMember } from './state.ts'
-import { commitMembers } from './storage.ts'
 
-/** Applies a committed entry. The database must not be locked if the entry needs it. */
-export function applyEntry(server: RaftMember, entry: Entry, system: System): ApplyResult {
+/**
+ * Applies a committed entry. The database must not be locked if the entry needs it.
+ *
+ * @returns Undefined if the database already has the request, which then gets no answer.
+ */
+export function applyEntry(
+  server: RaftMember,
+  entry: Entry,
+  system: System,
+): ApplyResult | undefined {
   const { index, term } = entry
-  for (const unlogged of server.driver.unlogged)
-    if (unlogged.index === index) applyUnloggedWrites(server, unlogged.writes, system)
-  const { name } = server.config
-  const clusterId = server.membership.clusterId
-  const { command: decoded, id, isSync, digest } = decodeEntry(entry)
+  const { command, id, isSync, digest } = decodeEntry(entry)
   server.applied = { index, term }
-  const { rules, backend, raft } = server
+  const { rules, backend, raft, skipIndex } = server
   if (raft.role === 'leader' && term === raft.term && !backend.leases.isPrimary) {
     promoteLeases(server, system)
   }
-  const { replayEndIndex } = backend
+  const isSkipped = isInDatabase(server) && !rules.member.appliesAgain(index, skipIndex)
+  let result: ApplyResult | undefined
+  if (isSkipped && command.api === 'v3')
+    emitApiEvent(server, { kind: 'api.skipped', index, term }, system)
+  else result = execute(server, command, id, system)
+  // A member that crashed partway through the entry has not applied it.
+  if (server.leaving?.kind === 'broken') return result
+  const emit = isSync ? emitTransientEvent : emitEvent
+  emit(system, {
+    kind: 'raft.applied',
+    name: server.config.name,
+    memberId: server.id,
+    clusterId: server.membership.clusterId,
+    index,
+    term,
+    digest,
+    store: index < skipIndex ? null : digestState(server),
+  })
+  return isSkipped && command.api === 'cluster' ? undefined : result
+}
+
+function execute(
+  server: RaftMember,
+  decoded: EntryCommand,
+  id: string,
+  system: System,
+): ApplyResult {
   const pending = findRequest(server.requests, id)
   const command =
     decoded.api === 'v3'
@@ -41,36 +72,12 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): Ap
           logged: skipNeedlessReads(server, decoded.logged, pending !== undefined, system),
         }
       : decoded
-  addToBatch(server, command, system)
-  const applied = applyCommand(server, command, system)
-  if (command.api !== 'v2') emitApplied(server, command, applied, pending?.exchange ?? 0, system)
-  if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
-    applyCommand(server, command, system)
-  }
-  if (command.api === 'members' || command.api === 'cluster') commitMembers(server, system)
-  commitBatchIfDue(server, command, applied, system)
-  // A member that crashed partway through the entry has not applied it.
-  if (server.leaving?.kind === 'broken') return applied
-  const emit = isSync ? emitTransientEvent : emitEvent
-  const store = digestState(server)
-  emit(system, {
-    kind: 'raft.applied',
-    name,
-    memberId: server.id,
-    clusterId,
-    index,
-    term,
-    digest,
-    store,
-  })
-  return applied
-}
-
-function applyUnloggedWrites(server: RaftMember, writes: readonly Entry[], system: System): void {
-  for (const entry of writes) {
-    const { command } = decodeEntry(entry)
-    emitApplied(server, command, applyCommand(server, command, system), 0, system)
-  }
+  const isBatched = usesDatabase(command) && !isInDatabase(server)
+  if (isBatched) openBatch(server, system)
+  const result = applyCommand(server, command, system)
+  if (command.api !== 'v2') emitApplied(server, command, result, pending?.exchange ?? 0, system)
+  if (isBatched && server.leaving?.kind !== 'broken') addToBatch(server, command, result, system)
+  return result
 }
 
 function emitApplied(
@@ -84,11 +91,7 @@ function emitApplied(
   const mayChangeVoters = command.api === 'members' || command.api === 'none'
   const raftVoters = mayChangeVoters ? describeRaftVoters(server) : undefined
   const details = { index, term, command, exchange, refusal: refusalOf(result), raftVoters }
-  emitApiEvent(
-    server,
-    { kind: 'api.applied', profile: applyingProfile(server), ...details },
-    system,
-  )
+  emitApiEvent(server, { kind: 'api.applied', ...details }, system)
 }
 
 function describeRaftVoters({ raft, membership }: RaftMember): RaftVoters {
@@ -119,7 +122,10 @@ export function emitStateLoaded(
     dataDir,
     raft: { id, term, vote, lastIndex: server.driver.storage.lastIndex },
     clusterId,
-    raftMembers: profileOf(system).readsVotersFromDatabase ? server.storedMembers : null,
+    raftMembers:
+      profileOf(system).readsVotersFromDatabase && hasMembersAhead(server)
+        ? server.membership.stored
+        : null,
     raftVoters: describeRaftVoters(server),
     profile: profileOf(system),
     electionTicks,
@@ -129,7 +135,7 @@ export function emitStateLoaded(
     checkpoints: v3.checkpoints,
     limits: server.rules.limits,
   }
-  const state = { index: server.applied.index, digest: digestState(server) }
+  const state = identifyState(server, system)
   emitApiEvent(server, { kind: 'api.state-loaded', ...settings, ...state }, system)
 }
 
@@ -138,8 +144,14 @@ export function emitStateLoaded(
  * of its current state.
  */
 export function emitStateSaved(server: RaftMember, isForPeer: boolean, system: System): void {
-  const state = { index: server.applied.index, digest: digestState(server) }
+  const state = identifyState(server, system)
   emitApiEvent(server, { kind: 'api.state-saved', isForPeer, ...state }, system)
+}
+
+function identifyState({ applied, store, backend, config }: RaftMember, system: System): StateId {
+  const { consistentIndex } = readDatabase(config.dataDir, system.disk)
+  const database = { index: consistentIndex, digest: digestBackend(backend) }
+  return { index: applied.index, digest: digestStore(store), database }
 }
 
 /**

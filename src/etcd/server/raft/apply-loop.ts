@@ -2,7 +2,7 @@
 // the committed entries of each `Ready` to an unbounded queue, and this loop works through it in order.
 //
 // Applying takes no time, so on a healthy disk the queue is empty between two inputs. The loop blocks
-// when it needs the database during a commit or a defragmentation, and while it writes a snapshot.
+// when it needs the database during a commit or a defragmentation, and from 3.6 on for its snapshot.
 // Each task is then run again from its start, and skips the work that it has already done.
 //
 // Upstream: etcd v3.4.23 and v3.7.1, etcdserver/server.go, run and applyAll.
@@ -14,12 +14,13 @@ import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { emitApiEvent } from '../api-event.ts'
 import { applySnapshot } from '../apply/apply.ts'
 import { decodeEntry, type EntryCommand } from '../apply/entry.ts'
+import { crashDuringApply } from '../apply/fatal.ts'
 import { describePeer } from '../apply/membership.ts'
-import { withReplayedMembers } from '../apply/stored-members.ts'
+import { installReceivedDatabase, NO_RECEIVED_DATABASE } from '../files/snapshots.ts'
 import { profileOf } from '../profile.ts'
 import { applyEntry, emitStateLoaded, emitStateSaved } from './apply-entry.ts'
-import { commitDatabase, usesDatabase } from './database.ts'
-import { isLocked } from './locks.ts'
+import { commitBatch, commitForSnapshot, usesDatabase } from './database.ts'
+import { awaitsOwnSnapshot, isLocked } from './locks.ts'
 import { completeRequest } from './pending-requests.ts'
 import { completeAppliedReads } from './read-index.ts'
 import { deliverToTransport } from './send.ts'
@@ -27,14 +28,11 @@ import { warnIfSlowApply } from './slow-disk.ts'
 import type { ApplyBatch, ApplyLoop, RaftMember } from './state.ts'
 import {
   captureSnapshot,
-  commitMembers,
   compactLogIfDue,
   isSnapshotDue,
+  purgeFiles,
   takeSnapshot,
 } from './storage.ts'
-
-/** Timer for the end of the fsyncs with which a member saves its own snapshot. */
-export const SNAPSHOT_FILE_TIMER = 'snapshot-file'
 
 /** @param index - The applied index with which the member starts. */
 export const createApplyLoop = (index: number): ApplyLoop => ({
@@ -45,7 +43,7 @@ export const createApplyLoop = (index: number): ApplyLoop => ({
   blockedSinceUs: null,
   heldLock: null,
   uncommitted: null,
-  snapshotFile: 'none',
+  saving: null,
 })
 
 export function enqueueBatch({ applyLoop }: RaftMember, batch: ApplyBatch): void {
@@ -80,13 +78,17 @@ export function runApplyLoop(server: RaftMember, system: System): void {
 function applyBatch(server: RaftMember, batch: ApplyBatch, system: System): boolean {
   const { snapshot, entries } = batch
   return (
-    (snapshot === undefined || installSnapshot(server, snapshot, system)) &&
-    withReplayedMembers(server, () => entries.every((entry) => runEntry(server, entry, system))) &&
+    (snapshot === undefined ||
+      (isSynced(server, batch) && installSnapshot(server, snapshot, system))) &&
+    entries.every((entry) => runEntry(server, entry, system)) &&
     // The member's own snapshot must not be ahead of what the Raft loop has saved.
     server.driver.stall?.ready?.batch !== batch &&
     snapshotIfDue(server, system)
   )
 }
+
+const isSynced = ({ driver: { stall } }: RaftMember, batch: ApplyBatch): boolean =>
+  stall?.ready?.batch !== batch || stall.ready.upTo === null
 
 /**
  * Replaces the state with a snapshot from the leader. Raft adopted the snapshot's voters when it
@@ -95,12 +97,22 @@ function applyBatch(server: RaftMember, batch: ApplyBatch, system: System): bool
 function installSnapshot(server: RaftMember, snapshot: Snapshot, system: System): boolean {
   const { index } = snapshot
   if (index <= server.applied.index) return true
-  if (!isDatabaseCommitted(server, system)) return false
-  applySnapshot(server, snapshot, system)
+  commitBatch(server, system)
+  if (isLocked(server, 'database')) return false
+  const database = installReceivedDatabase(server.config.dataDir, index, system.disk)
+  if (database === undefined) {
+    const text = `failed to open snapshot backend: ${NO_RECEIVED_DATABASE}`
+    crashDuringApply(server, { kind: 'panic', source: 'etcdserver', text }, system)
+    return false
+  }
+  system.disk.reach('receive-install')
+  purgeFiles(server, index, system)
+  server.database.consistentIndex = database.consistentIndex
+  server.database.digest = database.v3.digest
+  applySnapshot(server, snapshot, database, system)
   if (server.leaving?.kind === 'broken') return false
   server.applyLoop.finishedIndex = index
   server.driver.snapshotIndex = index
-  commitMembers(server, system)
   emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
   emitStateLoaded(server, 'snapshot', system)
   return true
@@ -115,18 +127,19 @@ function runEntry(server: RaftMember, entry: Entry, system: System): boolean {
   let result = applyLoop.uncommitted
   if (result === null) {
     if (mustBlock(server, command, false, system)) return false
-    result = applyEntry(server, entry, system)
+    result = applyEntry(server, entry, system) ?? null
     if (server.leaving?.kind === 'broken') return false
     if (mustBlock(server, command, true, system)) {
       applyLoop.uncommitted = result
       return false
     }
   } else if (isLocked(server, 'database')) return false
-  completeRequest(server.requests, id, result, system)
+  if (result !== null) completeRequest(server.requests, id, result, system)
   applyLoop.finishedIndex = entry.index
   applyLoop.appliedEntryIndex = entry.index
   if (applyLoop.blockedSinceUs === null) return true
-  warnIfSlowApply(command, result, system.monotonic() - applyLoop.blockedSinceUs, system)
+  if (result !== null)
+    warnIfSlowApply(command, result, system.monotonic() - applyLoop.blockedSinceUs, system)
   applyLoop.blockedSinceUs = null
   applyLoop.uncommitted = null
   holdLock(server, null, system)
@@ -177,40 +190,20 @@ function findHeldLock(
   return kind === 'lease-revoke' && isWritten ? 'lessor' : null
 }
 
-/** Starts a commit unless the database has everything, and returns true if none is in progress. */
-function isDatabaseCommitted(server: RaftMember, system: System): boolean {
-  commitDatabase(server, system)
-  return !isLocked(server, 'database')
-}
-
 /**
  * Takes the member's own snapshot if it is due: commits the database, and then syncs the snapshot
- * file and its record in the WAL. Reads wait only for the commit.
+ * file and its record in the WAL. Reads wait only for the commit. A snapshot that is still written
+ * in the background postpones the next one.
  *
  * Source: etcd v3.4.23, etcdserver/server.go, triggerSnapshot and snapshot.
  */
 function snapshotIfDue(server: RaftMember, system: System): boolean {
-  const { applyLoop } = server
-  if (!isSnapshotDue(server)) {
-    compactLogIfDue(server, system)
-    return true
+  if (server.applyLoop.saving === null) {
+    if (!isSnapshotDue(server)) compactLogIfDue(server, system)
+    else if (commitForSnapshot(server, system)) takeSnapshot(server, system)
+    else return false
   }
-  if (applyLoop.snapshotFile === 'none') {
-    if (!isDatabaseCommitted(server, system)) return false
-    const delayUs = system.disk.beginFsync('snapshot') + system.disk.beginFsync('wal')
-    if (delayUs > 0) {
-      applyLoop.snapshotFile = 'writing'
-      system.setTimer(SNAPSHOT_FILE_TIMER, 0, delayUs)
-    }
-  }
-  if (applyLoop.snapshotFile === 'writing') return false
-  applyLoop.snapshotFile = 'none'
-  if (takeSnapshot(server, system)) emitStateSaved(server, false, system)
-  return true
-}
-
-export function onSnapshotFileTimer({ applyLoop }: RaftMember): void {
-  applyLoop.snapshotFile = 'written'
+  return !awaitsOwnSnapshot(server)
 }
 
 /**
@@ -222,8 +215,8 @@ export function onSnapshotFileTimer({ applyLoop }: RaftMember): void {
  */
 function sendSnapshot(server: RaftMember, message: Message, system: System): boolean {
   if (server.raft.role !== 'leader') return true
-  if (!isDatabaseCommitted(server, system)) return false
-  const snapshot = captureSnapshot(server)
+  if (!commitForSnapshot(server, system)) return false
+  const snapshot = captureSnapshot(server, system)
   emitStateSaved(server, true, system)
   emitEvent(system, {
     kind: 'raft.snapshot-sent',

@@ -20,6 +20,10 @@ export function isLocked({ database, applyLoop, config }: RaftMember, lock: Lock
   }
 }
 
+/** Returns true while the apply loop waits until the member's own snapshot is written. */
+export const awaitsOwnSnapshot = ({ applyLoop, config }: RaftMember): boolean =>
+  applyLoop.saving !== null && !profileOf(config).savesSnapshotInBackground
+
 /** Returns true while the database or the apply loop waits for the disk. */
-export const isBackendBusy = ({ database, applyLoop }: RaftMember): boolean =>
-  database.operation !== null || applyLoop.snapshotFile === 'writing'
+export const isBackendBusy = (server: RaftMember): boolean =>
+  server.database.operation !== null || awaitsOwnSnapshot(server)

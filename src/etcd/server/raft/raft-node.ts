@@ -30,7 +30,6 @@ import { advance, hasReady, hasSoftStateChanged, ready } from '../../raft/raw-no
 import type { Ready } from '../../raft/ready.ts'
 import { printFatalError } from '../../shared/emit.ts'
 import { emitApiEvent } from '../api-event.ts'
-import { recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { logRaftLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
@@ -50,7 +49,7 @@ import { handleReadStates } from './read-index.ts'
 import { sendRaftMessages } from './send.ts'
 import { recordWalSync, timeWalSync } from './slow-disk.ts'
 import type { ApplyBatch, Proposal, RaftMember, UnfinishedReady } from './state.ts'
-import { persistReady } from './storage.ts'
+import { persistReady, receiveSnapshot } from './storage.ts'
 
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
@@ -136,13 +135,13 @@ export function handleRaftMessage(server: RaftMember, message: Message, system: 
     return
   }
   if (message.kind === 'app') recordAppendReceived(server, system)
-  if (message.snapshot !== undefined) recordSnapshotMemberIds(server, message.snapshot)
+  const snapshot = message.snapshot && receiveSnapshot(server, message.snapshot, system)
   prepareRaft(server, system)
   if (isRaftStopped(server)) return
   if (message.kind === 'heartbeat-resp' && message.context !== '')
     emitApiEvent(server, { kind: 'raft.confirmation-received', message }, system)
   try {
-    step(server.raft, message)
+    step(server.raft, snapshot ? { ...message, snapshot } : message)
   } catch (error) {
     handleRaftPanic(server, error, system)
   }
@@ -317,7 +316,7 @@ const needsHeldLock = (server: RaftMember): boolean =>
 
 /**
  * Handles one `Ready`: queues the committed entries while the new ones are being persisted. A
- * leader sends its messages immediately, a follower only after the fsync. Entries that are
+ * leader sends its messages immediately, a follower only after the fsync. Before 3.6, entries that are
  * committed by this same write, as in a single-member cluster, are queued after the fsync.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, start and shouldWaitWALSync.
@@ -326,10 +325,11 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
   emitReady(server, rd, system)
   handleSoftState(server, rd, system)
   const { member } = server.rules
-  const mustSyncFirst = !member.appliesBeforeSync && commitsUnstableEntries(rd)
+  const mustSyncFirst =
+    commitsUnstableEntries(rd) && profileOf(system).syncsBeforeApplying && !member.appliesBeforeSync
   const sendsImmediately = member.sendsBeforeSync(server.raft.role === 'leader') && !mustSyncFirst
   if (sendsImmediately) sendRaftMessages(server, rd.messages, system)
-  const upTo = persistReady(server, rd, system)
+  const upTo = persistReady(server, rd, mustSyncFirst, system)
   if (upTo !== null) timeWalSync(server, system)
   emitAppendedEntries(server, rd.entries, system)
   handleReadStates(server, rd.readStates, system)
@@ -404,6 +404,7 @@ export function handleFsyncComplete(server: RaftMember, upTo: WriteId, system: S
     return
   recordWalSync(server, system.monotonic() - stall.sinceUs, system)
   const { ready } = stall
+  if (ready.batch?.snapshot !== undefined) system.disk.reach('receive-hard-state')
   driver.stall = { ...stall, ready: { ...ready, upTo: null, isSynced: true, isQueued: true } }
   resumeLoops(server, system, ready.isQueued ? null : ready.batch)
 }

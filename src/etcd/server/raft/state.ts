@@ -2,10 +2,9 @@ import type { Micros } from '../../../base/time.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import type { Message, Snapshot } from '../../raft/message.ts'
-import type { HardState } from '../../raft/ready.ts'
 import type { MemberChange } from '../apply/membership.ts'
 import type { ApplyResult, Replica } from '../apply/state-machine.ts'
-import type { Savepoint } from '../apply/v3/backend.ts'
+import type { Wal } from '../files/wal.ts'
 import type { HexId } from '../ids.ts'
 import type { ServerMetrics } from './metrics.ts'
 import type { PendingRequest, PendingRequests } from './pending-requests.ts'
@@ -36,8 +35,7 @@ export interface RaftDriver {
   stall: Stall | null
   /** The state of an fsync of the WAL on a slow disk. It is `long` after an election timeout. */
   walWait: 'none' | 'timed' | 'long'
-  /** WAL records that are buffered in the process and not yet written. */
-  walBuffer: WalRecord[]
+  readonly wal: Wal
   /** Index of the most recent snapshot. */
   snapshotIndex: number
   /** Monotonic time of the last heartbeat to each peer. See `recordHeartbeatSent`. */
@@ -46,18 +44,6 @@ export interface RaftDriver {
   proposals: readonly Proposal[]
   /** The MsgSnap messages that the apply loop has not seen yet. */
   snapshots: readonly Message[]
-  readonly unlogged: readonly UnloggedWrites[]
-}
-
-/**
- * Writes that `--force-new-cluster` has discarded from the log, although the database has them. The
- * simulated backend is rebuilt from the log, so they are applied just before the entry at `index`.
- *
- * Departure: etcd also skips any later v3 request whose index is not above theirs.
- */
-export interface UnloggedWrites {
-  readonly index: number
-  readonly writes: readonly Entry[]
 }
 
 /** The state of the apply loop. */
@@ -76,8 +62,14 @@ export interface ApplyLoop {
   heldLock: 'lessor' | 'member-list' | 'auth' | null
   /** The result of the current entry, while the commit that it has forced is in progress. */
   uncommitted: ApplyResult | null
-  /** The progress of the member's own snapshot, on a slow disk. */
-  snapshotFile: 'none' | 'writing' | 'written'
+  /** The member's own snapshot, while it waits for a slow disk. */
+  saving: SavingSnapshot | null
+}
+
+export interface SavingSnapshot {
+  readonly snapshot: Snapshot
+  /** The file whose fsync is in progress. */
+  readonly syncing: 'snapshot' | 'wal'
 }
 
 /** The work that one `Ready` has for the apply loop. */
@@ -100,10 +92,12 @@ export type Lock = 'database' | 'quota' | 'lessor' | 'member-list' | 'auth'
 
 /** The transactions of the backend database. Its content is `Replica.backend`. */
 export interface Database {
-  /** Null if the database has committed every applied v3 request. */
+  /** Null if no entry has used the database since the last commit. */
   batch: DatabaseBatch | null
-  /** True if a member or the cluster version has been written since the last commit. */
-  hasNewMetadata: boolean
+  /** The backend's digest after the last v3 request. */
+  digest: number
+  /** The consistent index that the next commit stores, at least. */
+  consistentIndex: number
   /** Monotonic time of the periodic commit that was scheduled last, or else of the start. */
   batchDueUs: Micros
   /** The operation that holds the locks while it waits for the disk. */
@@ -116,20 +110,19 @@ export interface Database {
 
 export interface DatabaseOperation {
   readonly kind: 'commit' | 'defrag'
-  /** The steps that follow the current one. `copy` is the work of a defragmentation. */
-  readonly steps: readonly ('fsync' | 'copy')[]
+  /** The steps that follow the current one. `copy` and `replace` are the work of a defragmentation. */
+  readonly steps: readonly ('fsync' | 'store' | 'copy' | 'replace')[]
   /** The Defragment call. */
   readonly request?: PendingRequest
 }
 
-/** The v3 requests that have been applied since the last commit of the backend database. */
+/** The entries that have used the backend database since its last commit. */
 interface DatabaseBatch {
-  readonly firstIndex: number
-  before: Savepoint
-  /** The backend's digest before the first request. Requests that change nothing need no fsync. */
-  readonly digest: number
-  lastIndex: number
+  /** The length of the key history before the first entry. */
+  readonly changeCount: number
   requests: number
+  /** Requests that change nothing need no commit. */
+  hasWrites: boolean
 }
 
 /** Tracks Raft's logical clock. */
@@ -162,13 +155,6 @@ export interface UnfinishedReady {
   /** A follower's messages, which may be sent only once the write is durable. */
   readonly messages: readonly Message[]
 }
-
-/**
- * A WAL record other than the initial metadata.
- *
- * Source: etcd v3.4.23, wal/wal.go, Save (one record per entry, then one for the HardState).
- */
-export type WalRecord = Entry | HardState
 
 /** A proposal that is passed to Raft as soon as a leader is known. */
 export type Proposal =

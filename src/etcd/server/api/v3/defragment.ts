@@ -6,10 +6,10 @@
 import { formatGoDuration } from '../../../../base/go/duration.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
+import { databaseFile } from '../../files/database.ts'
 import { logEvent } from '../../logger.ts'
 import type { Continuation, V3Call } from '../../raft/continuation.ts'
 import { defragment } from '../../raft/database.ts'
-import { databaseFile } from '../../raft/storage.ts'
 import type { ApiMember } from '../state.ts'
 import { awaitLock } from '../waits.ts'
 import { sendRpcResponse } from './reply.ts'
@@ -36,8 +36,6 @@ export function finishDefragment(
   { call, sinceUs }: Continuation<'finish-defragment'>,
   system: System,
 ): void {
-  const { backend } = server
-  backend.size = { used: backend.size.used, file: backend.size.used }
   const took = formatGoDuration(system.monotonic() - sinceUs)
   const fields = { ...describeDatabase(server), took }
   logEvent(system, { level: 'info', msg: 'finished defragmenting directory', fields })
@@ -47,7 +45,7 @@ export function finishDefragment(
 }
 
 const describeDatabase = ({ config, backend: { size } }: ApiMember) => ({
-  path: databaseFile(config),
+  path: databaseFile(config.dataDir),
   'current-db-size-bytes': size.file,
   'current-db-size-in-use-bytes': size.used,
 })

@@ -16,10 +16,9 @@ import { formatDecimalId, parseDecimalId, toRaftId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
-import { commitDatabase } from '../../raft/database.ts'
+import { commitDatabase, exportDatabase } from '../../raft/database.ts'
 import { logTransferFinished } from '../../raft/events.ts'
 import { runRaftAction } from '../../raft/raft-node.ts'
-import { exportDatabase } from '../../raft/storage.ts'
 import type { ApiMember } from '../state.ts'
 import { awaitLock } from '../waits.ts'
 import { startDefragment } from './defragment.ts'
@@ -104,7 +103,7 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
     if (rejectNonAdmin(server, call, system) || awaitCommit(server, call, request, system)) return
     if (call.wantsPlainSnapshot !== true) sendSnapshot(server, call, system)
     else {
-      const blob = encodeUtf8(JSON.stringify(exportDatabase(server, 'backup', system)))
+      const blob = encodeUtf8(JSON.stringify(exportDatabase(server, system)))
       sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob }), system)
       closeRpcStream(server, call, system)
     }

@@ -3,7 +3,7 @@ import { ENUMS, type Message } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { parseDecimalId } from '../../ids.ts'
 import { logEvent, logLine } from '../../logger.ts'
-import { applyingProfile } from '../cluster-version.ts'
+import { profileOf } from '../../profile.ts'
 import { crashDuringApply } from '../fatal.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
@@ -42,7 +42,7 @@ const alarmsOf = ({ alarms }: Backend, type: number): readonly Alarm[] =>
  */
 export const applyAlarm: Applier<'alarm'> = (replica, request, system) => {
   const { backend } = replica
-  const { hasAlarmHeader, keepsChecksUnderAlarm } = applyingProfile(replica)
+  const { hasAlarmHeader, keepsChecksUnderAlarm } = profileOf(replica.config)
   const isIgnored =
     hasAlarmHeader && request.action === ACTION.ACTIVATE && request.alarm === ALARM_TYPE.NONE
   const alarms = isIgnored ? [] : changeAlarms(replica, request, system)
@@ -59,9 +59,8 @@ function changeAlarms(
   request: Message<'AlarmRequest'>,
   system: System,
 ): readonly Alarm[] {
-  const { backend, applied } = replica
+  const { backend } = replica
   const { action, memberId, alarm } = request
-  const isNew = applied.index > backend.replayEndIndex
   const fields = { alarm: alarmTypeName(alarm), from: parseDecimalId(memberId) ?? '' }
   const before = alarmsOf(backend, alarm).length
   const existing = backend.alarms.find(
@@ -77,16 +76,15 @@ function changeAlarms(
     }
     if (existing === undefined) backend.alarms = [...backend.alarms, raised]
     if (before > 0 || alarmsOf(backend, alarm).length !== 1) return [raised]
-    if (isNew)
-      logEvent(system, {
-        level: 'warn',
-        msg: 'alarm raised',
-        fields,
-        capnslog: [['W', 'etcdserver', `alarm ${fields.alarm} raised by peer ${fields.from}`]],
-      })
+    logEvent(system, {
+      level: 'warn',
+      msg: 'alarm raised',
+      fields,
+      capnslog: [['W', 'etcdserver', `alarm ${fields.alarm} raised by peer ${fields.from}`]],
+    })
     const guard = GUARDS.get(alarm)
     if (guard !== undefined) backend.checks = { guards: [guard], isChecked: false }
-    else if (isNew) {
+    else {
       logLine(system, 'E', 'etcdserver', `unimplemented alarm activation (${formatAlarm(raised)})`)
     }
     return [raised]
@@ -96,17 +94,15 @@ function changeAlarms(
   if (alarmsOf(backend, alarm).length > 0) return [existing]
   if (!GUARDS.has(alarm)) {
     const text = `unimplemented alarm deactivation (${formatAlarm(existing)})`
-    if (isNew) logLine(system, 'E', 'etcdserver', text)
+    logLine(system, 'E', 'etcdserver', text)
     return [existing]
   }
   backend.checks = DEFAULT_APPLY_CHECKS
-  if (isNew) {
-    logEvent(system, {
-      level: 'warn',
-      msg: 'alarm disarmed',
-      fields,
-      capnslog: [['I', 'etcdserver', `alarm disarmed action:DEACTIVATE ${formatAlarm(existing)}`]],
-    })
-  }
+  logEvent(system, {
+    level: 'warn',
+    msg: 'alarm disarmed',
+    fields,
+    capnslog: [['I', 'etcdserver', `alarm disarmed action:DEACTIVATE ${formatAlarm(existing)}`]],
+  })
   return [existing]
 }

@@ -12,12 +12,12 @@ import type { System } from '../../../../sim/host/system.ts'
 import type { RpcErrorName } from '../../../api/errors.ts'
 import type { RpcResult } from '../../../api/typed-message.ts'
 import type { AuthInfo } from '../../../auth/permission.ts'
-import { applyingProfile } from '../cluster-version.ts'
+import { profileOf } from '../../profile.ts'
 import type { ApplyResult, Replica } from '../state-machine.ts'
 import { applyAlarm } from './alarms.ts'
 import type { Applier } from './applier.ts'
 import { AUTH_APPLIERS } from './auth.ts'
-import { type AlarmGuard, checksAfterRestart } from './backend.ts'
+import type { AlarmGuard } from './backend.ts'
 import type { InternalRaftRequest, V3Operation, V3OperationKind } from './internal-raft-request.ts'
 import { compactionApplier, deleteRangeApplier, putApplier, txnApplier } from './kv.ts'
 import { leaseCheckpointApplier, leaseGrantApplier, leaseRevokeApplier } from './leases.ts'
@@ -49,27 +49,17 @@ export function applyOperation(
 ): ApplyResult {
   const { backend, config } = replica
   const { operation, authInfo } = logged
-  const isReplay = replica.applied.index <= backend.replayEndIndex
-  if (backend.isReplaying && !isReplay) {
-    backend.isReplaying = false
-    backend.checks = checksAfterRestart(backend.alarms)
-  }
   const { guards, isChecked } = backend.checks
-  const profile = applyingProfile(replica)
+  const profile = profileOf(replica.config)
   const cost = quotaCost(operation, profile)
   const error =
     checkGuards(guards, operation, cost) ??
     (isChecked ? checkOperationPermission(backend, authInfo, operation, profile) : undefined)
   const fitsQuota = !isChecked || isWithinQuota(backend, config, cost)
-  const changesBefore = backend.keys.revision + backend.users.revision
   const result = error === undefined ? runApplier(replica, logged, system) : { error }
   // As upstream, a request that exceeds the quota is applied but still returns the error.
   const finalResult: RpcResult = fitsQuota || 'error' in result ? result : { error: 'no-space' }
-  // After a restart, etcd does not replay entries up to the last change of keys or users, so the
-  // tokens that they issued are lost.
-  const isChanged = changesBefore !== backend.keys.revision + backend.users.revision
-  if (isReplay && isChanged) backend.tokens.clear()
-  if ('error' in finalResult && !isReplay && replica.leaving?.kind !== 'broken') {
+  if ('error' in finalResult && replica.leaving?.kind !== 'broken') {
     logFailedApply(logged, finalResult.error, system)
   }
   return { kind: 'v3', result: finalResult, refusal: error }

@@ -18,7 +18,7 @@ import {
 import { type AuthError, digestAuthStore, PERMISSION, ROOT } from '../../../auth/store.ts'
 import { type KeyRange, OPEN_RANGE_END } from '../../../mvcc/key-range.ts'
 import { logLine } from '../../logger.ts'
-import { applyingProfile } from '../cluster-version.ts'
+import { profileOf } from '../../profile.ts'
 import { crashDuringApply } from '../fatal.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
@@ -43,14 +43,14 @@ const headerOf = ({ keys }: Backend) => ({ revision: keys.revision })
  * empty response.
  */
 function finishAuthChange(
-  { backend, applied }: Replica,
+  { backend }: Replica,
   error: AuthError | undefined,
   text: string,
   system: System,
 ): RpcResult {
   if (error !== undefined) return { error }
   backend.usersDigest = digestAuthStore(backend.users)
-  if (applied.index > backend.replayEndIndex) logLine(system, 'N', 'auth', text)
+  logLine(system, 'N', 'auth', text)
   return typedMessage('HeaderResponse', { header: headerOf(backend) })
 }
 
@@ -104,7 +104,7 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     return finishAuthChange(replica, error, `deleted a user: ${name}`, system)
   },
   'user-change-password': (replica, { name, password }, system) => {
-    const hasNoHash = password === '' && applyingProfile(replica).hashesPasswordFirst
+    const hasNoHash = password === '' && profileOf(replica.config).hashesPasswordFirst
     const error = changePassword(replica.backend.users, name, hasNoHash ? null : password)
     if (error === undefined) invalidateTokens(replica.backend, name)
     return finishAuthChange(replica, error, `changed a password of a user: ${name}`, system)
@@ -125,7 +125,7 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     const { backend } = replica
     const stored = backend.users.roles.get(role)
     if (stored === undefined) return { error: 'role-not-found' }
-    const isAll = role === ROOT && applyingProfile(replica).showsRootPermission
+    const isAll = role === ROOT && profileOf(replica.config).showsRootPermission
     const perm = isAll ? [{ permType: PERMISSION.READWRITE, rangeEnd: OPEN_RANGE_END }] : stored
     return typedMessage('AuthRoleGetResponse', { header: headerOf(backend), perm })
   },
@@ -138,7 +138,7 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     return finishAuthChange(replica, error, `deleted role ${role}`, system)
   },
   'role-grant-permission': (replica, { name, perm }, system) => {
-    if (applyingProfile(replica).hasStrictAuth) {
+    if (profileOf(replica.config).hasStrictAuth) {
       if (perm === undefined) return { error: 'permission-not-given' }
       if (!isValidRange(perm)) return { error: 'invalid-auth-management' }
     }

@@ -78,15 +78,12 @@ export interface Backend {
   isWatched: boolean
   /** Set when a snapshot has replaced the state, until watchers have been restarted. */
   isReplaced: boolean
-  /** Entries up to this index are replayed from the WAL after a restart, without logging. */
-  readonly replayEndIndex: number
-  isReplaying: boolean
 }
 
 /** Size of an empty database, in bytes. */
 const EMPTY_SIZE = { file: 20_480, used: 16_384 } as const
 
-export function createBackend(replayEndIndex: number): Backend {
+export function createBackend(): Backend {
   return {
     keys: createMvcc(),
     leases: createLessor(),
@@ -100,8 +97,6 @@ export function createBackend(replayEndIndex: number): Backend {
     pendingChanges: [],
     isWatched: false,
     isReplaced: false,
-    replayEndIndex,
-    isReplaying: replayEndIndex > 0,
   }
 }
 
@@ -126,8 +121,10 @@ export function digestBackend({ keys, leases, usersDigest, alarms }: Backend): n
   return foldValue(hashCombine(hash, usersDigest), alarms)
 }
 
-/** The v3 state in a snapshot. */
+/** The v3 state in a database file. */
 export interface SavedBackend {
+  /** See `digestBackend`. */
+  readonly digest: number
   readonly keys: SavedMvcc
   readonly leases: SavedLeases
   readonly users: SavedAuthStore
@@ -135,11 +132,11 @@ export interface SavedBackend {
   readonly size: Backend['size']
 }
 
-/** Returns the v3 state for a snapshot, or undefined if the v3 API has never been used. */
-export function saveBackend(backend: Backend): SavedBackend | undefined {
-  if (digestBackend(backend) === 0) return undefined
+/** Returns the v3 state for a commit. The cost does not depend on the number of keys or leases. */
+export function saveBackend(backend: Backend): SavedBackend {
   const { keys, leases, users, alarms, size } = backend
   return {
+    digest: digestBackend(backend),
     keys: saveMvcc(keys),
     leases: saveLeases(leases),
     users: saveAuthStore(users),
@@ -148,46 +145,26 @@ export function saveBackend(backend: Backend): SavedBackend | undefined {
   }
 }
 
-/** Describes an earlier v3 state without copying the keys. A compaction invalidates it. */
-export interface Savepoint
-  extends Pick<SavedBackend, 'users' | 'alarms' | 'size'>,
-    Pick<SavedMvcc, 'revision' | 'digest'> {
-  readonly changeCount: number
-  /** Null if no lease has been granted, checkpointed or revoked since. */
-  readonly leases: SavedLeases | null
-}
-
-/** Returns the v3 state as it was at a savepoint. */
-export function saveBackendAt(backend: Backend, savepoint: Savepoint): SavedBackend {
-  const { revision, digest, changeCount, users, alarms, size } = savepoint
-  const changes = backend.keys.changes.slice(0, changeCount)
-  const lessor = recoverLeases(savepoint.leases ?? saveLeases(backend.leases))
-  for (const { key } of backend.keys.changes.slice(changeCount)) attachKey(lessor, key, '0')
-  for (const { key, lease, isDelete } of changes) attachKey(lessor, key, isDelete ? '0' : lease)
-  const keys = { revision, compacted: backend.keys.compacted, changes, digest }
-  return { keys, leases: saveLeases(lessor), users, alarms, size }
-}
-
 /**
- * Restores the v3 state from a snapshot, and reinstalls the guards of active alarms.
+ * Restores the v3 state from a database, and reinstalls the guards of active alarms.
  * Source: etcd v3.4.23, etcdserver/server.go, applySnapshot and restoreAlarms.
  */
 export function recoverBackend(
   backend: Backend,
-  saved: SavedBackend | undefined,
+  { keys, leases, users, alarms, size }: SavedBackend,
   rules: MemberRules = REAL_MEMBER_RULES,
 ): void {
-  const fresh = createBackend(0)
-  const { keys, leases, users, alarms, size } = saved ?? {}
-  backend.keys = keys === undefined ? fresh.keys : recoverMvcc(rules.restoreKeys(keys))
-  backend.leases = leases === undefined ? fresh.leases : recoverLeases(leases)
-  backend.users = users === undefined ? fresh.users : recoverAuthStore(users)
+  const changes = keys.changes.slice(0, keys.count)
+  backend.keys = recoverMvcc(rules.restoreKeys({ ...keys, changes }))
+  backend.leases = rules.restoresLeases ? recoverLeases(leases) : createLessor()
+  for (const { change } of backend.keys.latest.values())
+    if (!change.isDelete) attachKey(backend.leases, change.key, change.lease)
+  backend.users = recoverAuthStore(users)
   backend.usersDigest = digestAuthStore(backend.users)
-  backend.alarms = alarms ?? []
-  backend.size = size ?? EMPTY_SIZE
-  backend.checks = checksAfterRestart(backend.alarms)
+  backend.alarms = alarms
+  backend.size = size
+  backend.checks = checksAfterRestart(alarms)
   backend.pendingChanges = []
-  backend.isReplaced = true
 }
 
 /** Returns the checks that apply after a restart with these alarms active. */

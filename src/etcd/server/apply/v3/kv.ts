@@ -14,7 +14,7 @@ import {
 import { beginWriteTxn, endWriteTxn, type WriteTxn } from '../../../mvcc/write.ts'
 import { emitEvent } from '../../../shared/emit.ts'
 import { logEvent, logLine } from '../../logger.ts'
-import { applyingProfile } from '../cluster-version.ts'
+import { profileOf } from '../../profile.ts'
 import { crashDuringApply } from '../fatal.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
@@ -30,7 +30,7 @@ export const leaseCheck =
  * database.
  */
 export function commitWrite(replica: Replica, writing: WriteTxn, system: System): void {
-  const { backend, rules, applied, config, id } = replica
+  const { backend, rules, config, id } = replica
   const { leases } = backend
   const changes = endWriteTxn(writing)
   let size = 0
@@ -40,7 +40,6 @@ export function commitWrite(replica: Replica, writing: WriteTxn, system: System)
     if (shouldAttach) attachKey(leases, change.key, change.lease)
     if (backend.isWatched) backend.pendingChanges.push(change)
     size += storedSize(change)
-    if (applied.index <= backend.replayEndIndex) continue
     emitEvent(system, {
       kind: 'kv.changed',
       name: config.name,
@@ -85,7 +84,7 @@ export const deleteRangeApplier: Applier<'delete-range'> = (replica, request, sy
 export const txnApplier: Applier<'txn'> = (replica, request, system) => {
   const { backend } = replica
   const writing = beginWriteTxn(backend.keys)
-  const profile = applyingProfile(replica)
+  const profile = profileOf(replica.config)
   const response = applyTransaction(writing, request, leaseCheck(backend), profile)
   if ('kind' in response) {
     // A partially applied txn cannot be rolled back, so etcd panics.
@@ -112,12 +111,12 @@ const MAX_CACHED_HASHES = 10
  * unreadable during that time.
  */
 export const compactionApplier: Applier<'compaction'> = (replica, { revision }, system) => {
-  const { backend, applied, rules } = replica
+  const { backend, rules } = replica
   const { keys } = backend
-  const { keepsTombstoneAtCompaction: keepsTombstone, cachesCompactionHashes } =
-    applyingProfile(replica)
-  const isNew = applied.index > backend.replayEndIndex
-  const hash = cachesCompactionHashes && isNew ? hashKeys(keys, revision) : undefined
+  const { keepsTombstoneAtCompaction: keepsTombstone, cachesCompactionHashes } = profileOf(
+    replica.config,
+  )
+  const hash = cachesCompactionHashes ? hashKeys(keys, revision) : undefined
   const error = compactTo(keys, revision, { keepsLatest: rules.member.keepsLatest, keepsTombstone })
   if (error !== undefined) return error
   if (hash !== undefined && !isRejected(hash)) {
@@ -128,15 +127,13 @@ export const compactionApplier: Applier<'compaction'> = (replica, { revision }, 
   let used = 0
   for (const change of keys.changes) used += storedSize(change)
   backend.size = { ...backend.size, used: Math.min(backend.size.file, 16_384 + used) }
-  if (isNew) {
-    const tookUs = system.randomInt('compaction-time', 100, MAX_COMPACTION_US)
-    logLine(system, 'I', 'mvcc', `store.index: compact ${revision}`)
-    logEvent(system, {
-      level: 'info',
-      msg: 'finished scheduled compaction',
-      fields: { 'compact-revision': revision, took: `${tookUs}µs` },
-      capnslog: [['I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`]],
-    })
-  }
+  const tookUs = system.randomInt('compaction-time', 100, MAX_COMPACTION_US)
+  logLine(system, 'I', 'mvcc', `store.index: compact ${revision}`)
+  logEvent(system, {
+    level: 'info',
+    msg: 'finished scheduled compaction',
+    fields: { 'compact-revision': revision, took: `${tookUs}µs` },
+    capnslog: [['I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`]],
+  })
   return typedMessage('HeaderResponse', { header: { revision: keys.revision } })
 }

@@ -3,6 +3,7 @@ import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import {
+  checkpointLease,
   grantLease,
   type Lease,
   promoteLessor,
@@ -70,10 +71,8 @@ export const leaseGrantApplier: Applier<'lease-grant'> = (replica, { id, ttl }, 
   const lease = grantLease(leases, { id, ttlSeconds: ttl }, times)
   if ('error' in lease) return lease
   planCheckpoint(replica, lease, system)
-  if (replica.applied.index > backend.replayEndIndex) {
-    const ttlUs = lease.ttlSeconds * SECOND_US
-    emitEvent(system, { kind: 'lease.granted', ...identifyLease(replica, lease), ttlUs })
-  }
+  const ttlUs = lease.ttlSeconds * SECOND_US
+  emitEvent(system, { kind: 'lease.granted', ...identifyLease(replica, lease), ttlUs })
   const header = { revision: keys.revision }
   return typedMessage('LeaseGrantResponse', { header, id, ttl: lease.ttlSeconds })
 }
@@ -88,15 +87,15 @@ export const leaseCheckpointApplier: Applier<'lease-checkpoint'> = (
   { checkpoints },
   system,
 ) => {
-  const { backend, config, applied, membership } = replica
+  const { backend, config, membership } = replica
   const { leases, keys } = backend
   const isPersisted =
     config.v3.checkpoints === 'persisted' ||
     !isOlder(membership.version ?? MIN_CLUSTER_VERSION, '3.6.0')
   for (const { id, remainingTtl: seconds } of checkpoints) {
     const lease = leases.byId.get(id)
-    if (lease === undefined || (!isPersisted && applied.index <= backend.replayEndIndex)) continue
-    lease.checkpoint = { seconds, isPersisted }
+    if (lease === undefined) continue
+    checkpointLease(leases, lease, { seconds, isPersisted })
     planCheckpoint(replica, lease, system)
   }
   return typedMessage('HeaderResponse', { header: { revision: keys.revision } })

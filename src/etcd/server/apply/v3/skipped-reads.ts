@@ -8,7 +8,7 @@ import type { System } from '../../../../sim/host/system.ts'
 import type { Message } from '../../../api/schema.ts'
 import { checkTransaction } from '../../../mvcc/transaction.ts'
 import { emitEvent } from '../../../shared/emit.ts'
-import { applyingProfile, recordRejectedTxn } from '../cluster-version.ts'
+import { profileOf } from '../../profile.ts'
 import type { Replica } from '../state-machine.ts'
 import type { InternalRaftRequest } from './internal-raft-request.ts'
 import { leaseCheck } from './kv.ts'
@@ -29,9 +29,9 @@ export function skipNeedlessReads(
   system: System,
 ): InternalRaftRequest {
   const { operation, authInfo } = logged
-  if (operation.kind !== 'txn') return logged
-  const { backend, applied, versions, config, id } = replica
-  const profile = applyingProfile(replica)
+  if (operation.kind !== 'txn' || isAwaited) return logged
+  const { backend, applied, config, id } = replica
+  const profile = profileOf(replica.config)
   if (profile.appliesTxnReadsEverywhere) return logged
   const isRejected = (txn: Message<'TxnRequest'>): boolean =>
     (backend.checks.isChecked &&
@@ -41,9 +41,6 @@ export function skipNeedlessReads(
   const request = { compare, success: withoutReads(success), failure: withoutReads(failure) }
   if (!isRejected(operation.request) || isRejected(request)) return logged
   const { index } = applied
-  if (isAwaited) recordRejectedTxn(replica, system)
-  if (isAwaited || versions.rejectedTxns?.includes(index)) return logged
-  if (index > backend.replayEndIndex)
-    emitEvent(system, { kind: 'kv.reads-skipped', name: config.name, memberId: id, index })
+  emitEvent(system, { kind: 'kv.reads-skipped', name: config.name, memberId: id, index })
   return { ...logged, operation: { kind: 'txn', request } }
 }

@@ -1,5 +1,5 @@
 import { hashSync } from 'bcryptjs'
-import { foldValue, hashToHexId } from '../../../../base/hash.ts'
+import { hashToHexId } from '../../../../base/hash.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { encodeVarint } from '../../../../base/varint.ts'
 import type { AuthStore, Permission, User } from '../../../auth/store.ts'
@@ -10,44 +10,16 @@ import type { Mvcc } from '../../../mvcc/mvcc.ts'
 import { formatDecimalId } from '../../ids.ts'
 import type { Member } from '../../member.ts'
 import type { Replica } from '../state-machine.ts'
-import {
-  type Alarm,
-  type SavedBackend,
-  type Savepoint,
-  saveBackend,
-  saveBackendAt,
-} from './backend.ts'
+import type { Alarm } from './backend.ts'
 import { type Bucket, buildBoltFile } from './bolt-file.ts'
 
 type Entries = Bucket['entries']
 
 /**
- * gRPC metadata with which the simulated etcdctl asks for a `DatabaseSnapshot`, which is cheaper to
+ * gRPC metadata with which the simulated etcdctl asks for a `DatabaseFile`, which is cheaper to
  * write and read than the bbolt file that other clients receive.
  */
 export const PLAIN_SNAPSHOT_HEADER = 'plain-snapshot'
-
-/** The content of a file written by `snapshot save`. It has no v2 data. */
-export interface DatabaseSnapshot {
-  /** Absent if the v3 API has never been used. */
-  readonly v3?: SavedBackend | undefined
-  readonly clusterVersion: string | null
-  readonly sizeBytes: number
-}
-
-/** Returns the content of the database at a savepoint. Default: the current content. */
-export function saveDatabase({ backend, membership }: Replica, at?: Savepoint): DatabaseSnapshot {
-  const v3 = at === undefined ? saveBackend(backend) : saveBackendAt(backend, at)
-  return { v3, clusterVersion: membership.version, sizeBytes: (at ?? backend).size.file }
-}
-
-/** Returns a 32-bit hash that identifies the v3 content of a database. */
-export function digestDatabase({ v3 }: DatabaseSnapshot): number {
-  if (v3 === undefined) return 0
-  const { keys, leases, users, alarms } = v3
-  const content = [keys.digest, keys.revision, keys.compacted, leases, users, alarms]
-  return foldValue(0, JSON.stringify(content))
-}
 
 /**
  * Exports a member's backend as a bbolt file (a byte string) that real `etcdctl snapshot restore`
