@@ -26,6 +26,8 @@ export interface ViolationData {
   readonly term?: number
   /** An index of the Raft log. */
   readonly index?: number
+  /** The index of a request that a member has wrongly skipped. */
+  readonly skippedIndex?: number
   /** An index of the v2 store. */
   readonly storeIndex?: number
   /** A revision of the v3 store. */

@@ -70,6 +70,16 @@ export const KNOWN_BUGS = {
     '--force-new-cluster does not remove a learner that is in the snapshot (etcd issue 20893)',
   'forced-start-splits-members':
     '--force-new-cluster after a crash discards writes from the log that the database has, so members that join never get them (etcd issue 14009)',
+  'forced-start-with-db-ahead':
+    '--force-new-cluster on a member whose database is ahead of its WAL panics, and leaves a gap in the WAL that makes every later start fail',
+  'overwritten-entries-return':
+    'a restart brings back overwritten entries above the snapshot, so the member votes for a candidate that lacks committed writes (etcd issue 22442)',
+  'interrupted-restore':
+    'a member starts from an incomplete restore, whose database still has the index of the backup, and skips that many entries',
+  'snapshot-records-out-of-order':
+    'a member that finishes its own snapshot after it has received a newer one restarts from the older, and cannot read its WAL',
+  'first-start-with-db-ahead':
+    'a member that fails at its first start, when only its database lists it, leads with a log that never adds it, so a member that joins commits alone',
   'txn-read-splits-members':
     'a transaction with a compacted, future or forbidden read fails on the member that answers it, while the others apply its writes (etcd issue 18667)',
   'told-it-was-removed':

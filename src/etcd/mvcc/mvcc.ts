@@ -67,7 +67,9 @@ export function appendChange(store: Mvcc, change: Change): void {
 export interface SavedMvcc {
   readonly revision: number
   readonly compacted: number
+  /** Shared with the store, which goes on appending. Only the first `count` changes belong here. */
   readonly changes: readonly Change[]
+  readonly count: number
   readonly digest: number
 }
 

@@ -7,6 +7,7 @@ import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { DNS_ERROR } from '../../base/text/dns-error.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
+import type { MemberFile } from '../../sim/host/disk.ts'
 import { changesLog } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -55,6 +56,11 @@ const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
 
 const lostData: Explanation = (history) =>
   listOwn(history).findLast(({ action }) => changesLog(action))?.cause
+
+const lostFile =
+  (file: MemberFile): Explanation =>
+  (history) =>
+    listOwn(history).findLast(({ action }) => action.kind === 'wipe' && action.file === file)?.cause
 
 /** Lists the disturbances of the machine, of the discovery service, or of the links between them. */
 function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturbance[] {
@@ -179,6 +185,9 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/no space left on device/, hadFullDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
+  [/backend from snapshot/, (past) => lostFile('database')(past) ?? lostFile('snapshot')(past)],
+  // Without its snapshot, a member reads a log that does not start at index 1.
+  [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostFile('snapshot')],
   // A proxy gives up reading the registry.
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
   [/fail joining the cluster/, foundNoLeader],

@@ -63,7 +63,7 @@ export interface Disk {
   beginFsync(file: DiskFile): Micros
   /**
    * Reports that a step has just been done. If a fault stops the process here, the call throws a
-   * value that the program must let pass. It has no effect in `Program.persist`.
+   * value that the program must let pass.
    */
   reach(step: DiskStep): void
   /** Returns the records of a log file in order; empty if the file does not exist. */

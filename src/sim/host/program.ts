@@ -77,12 +77,6 @@ export interface Program<S, O = StartOptions, H extends System = System> {
   /** Handles one input, updating `state` in place. Not called after `system.exit`. */
   handle(state: S, input: ProgramInput, system: H): void
   /**
-   * Called when the process exits for any reason, even a power loss. Writes to the disk the part of
-   * `state` that the real program keeps in a database file. Writing it only now avoids copying that
-   * state at every change.
-   */
-  persist?(state: S, system: System): void
-  /**
    * Limits how far an idle period may be fast-forwarded. Needed if the program acts when a counter
    * or clock passes a threshold, rather than on a timer.
    *

@@ -8,7 +8,7 @@ import type { Machine } from '../machines.ts'
 /** Matches the paths of each kind of file, relative to `member/`. */
 export const MEMBER_PATHS: Readonly<Record<MemberFile, RegExp>> = {
   database: /^snap\/db$/,
-  wal: /^wal$/,
+  wal: /^wal(\/.*)?$/,
   snapshot: /^snap\/.*\.snap(\.db)?$/,
 }
 

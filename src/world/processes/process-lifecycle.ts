@@ -145,10 +145,6 @@ export function releaseProcess(
   exit: { readonly code: number | null; readonly signal: Signal | null },
 ): void {
   process.status = 'ended'
-  if (process.state !== undefined) {
-    const { entry, system } = core.contextOf(process)
-    entry.program.persist?.(process.state, system)
-  }
   core.touched?.push(process)
   process.code = exit.code
   process.signal = exit.signal

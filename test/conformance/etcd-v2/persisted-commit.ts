@@ -37,8 +37,8 @@ export function flushAtPersistedCommit(
   persistedCommit: number | undefined,
   system: System,
 ): void {
-  const { walBuffer, storage, isStopped } = server.driver
-  if (walBuffer.length > 0 && storage.hardState.commit === persistedCommit && !isStopped) {
-    flushWal(server.driver.wal, system.disk)
+  const { wal, storage, isStopped } = server.driver
+  if (wal.buffer.length > 0 && storage.hardState.commit === persistedCommit && !isStopped) {
+    flushWal(wal, system.disk)
   }
 }

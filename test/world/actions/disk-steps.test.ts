@@ -22,7 +22,7 @@ const writer: Program<object> = {
   start(system) {
     const { disk } = system
     const found = disk.records('log').flatMap((record) => Object.keys(record))
-    system.log([...found, ...Object.keys(disk.value('db') ?? {})].join(' '))
+    system.log(found.join(' '))
     disk.append('log', { first: true })
     disk.flush()
     disk.reach('create-wal')
@@ -34,10 +34,6 @@ const writer: Program<object> = {
     system.disk.reach('wal-append')
     system.disk.append('log', { after: true })
     system.setTimer('write', 0, 10_000_000)
-  },
-  persist(_, { disk }) {
-    disk.reach('database-commit')
-    disk.commit('db', { persisted: true })
   },
   clone: () => ({}),
 }
@@ -57,13 +53,13 @@ const when = at('wal-append')
 test.each<[Omit<Step, 'at'>, string]>([
   [{ when: at('create-wal'), kill: 'm1' }, 'first'],
   [{ when: at('create-wal'), crash: 'm1' }, 'first'],
-  [{ when, kill: 'event-machine' }, 'first before persisted'],
-  [{ when, crash: 'event-machine' }, 'first before persisted'],
-  [{ when, crash: { machine: 'm1', disk: 'unsynced-lost' } }, 'first persisted'],
-  [{ when, crash: { machine: 'm1', disk: 'torn' } }, 'first torn persisted'],
+  [{ when, kill: 'event-machine' }, 'first before'],
+  [{ when, crash: 'event-machine' }, 'first before'],
+  [{ when, crash: { machine: 'm1', disk: 'unsynced-lost' } }, 'first'],
+  [{ when, crash: { machine: 'm1', disk: 'torn' } }, 'first torn'],
   [{ when, crash: { machine: 'm1', disk: 'wiped' } }, ''],
-  [{ when, after: '1ms', crash: 'm1' }, 'first before after persisted'],
-  [{ when, stop: 'm1' }, 'first before after persisted'],
+  [{ when, after: '1ms', crash: 'm1' }, 'first before after'],
+  [{ when, stop: 'm1' }, 'first before after'],
   [{ when, crash: 'm2' }, 'first before after'],
   [{ when, isolate: 'm1' }, 'first before after'],
 ])('%j leaves "%s" on the disk, also in a fork', (step, text) => {

@@ -91,7 +91,7 @@ export function checkSkipped(context: Context, { index, term }: ApiEventOf<'api.
   const { lastRequest } = context.shadow
   if (index <= lastRequest.index && term <= lastRequest.term) return
   const problem = `etcd skipped the request at index ${index}, which its database does not have`
-  context.report('kv-matches-model', problem, { index })
+  context.report('kv-matches-model', problem, { skippedIndex: index })
 }
 
 /** Retains a snapshot from the leader, which a blocked or stopped member loads much later. */

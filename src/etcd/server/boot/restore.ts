@@ -1,5 +1,6 @@
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { Disk, DiskStep } from '../../../sim/host/disk.ts'
+import type { Disk } from '../../../sim/host/disk.ts'
+import type { DiskStep } from '../../../sim/host/disk-steps.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { compactTo } from '../../mvcc/compaction.ts'
 import type { Snapshot } from '../../raft/message.ts'

@@ -4,7 +4,7 @@
 //
 // Upstream: etcd v3.4.23, wal/wal.go.
 
-import { assertDefined } from '../../../base/assert.ts'
+import { assert } from '../../../base/assert.ts'
 import { DAMAGED_RECORD, type Disk } from '../../../sim/host/disk.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { Snapshot } from '../../raft/message.ts'
@@ -159,7 +159,7 @@ export function openWal(
     snapshot = choose(recorded.filter(({ index }) => index <= commit))
     if (snapshot !== undefined && snapshot.index >= segment.startIndex) break
   }
-  assertDefined(wal, 'a member that restarts has a WAL')
+  assert(wal !== undefined, 'a member that restarts has a WAL')
   return { wal, snapshot, ...readLog(records, snapshot?.index ?? 0) }
 }
 

@@ -1,6 +1,6 @@
 // Decides which failures of a run a known upstream bug explains. analysis/invariants/known-bugs.ts
 // lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
-// recover, and unsafe.ts and wrong-voters.ts those for violations and panics.
+// recover, unsafe.ts and wrong-voters.ts those for violations and panics, and data-dir.ts those of a restart.
 
 import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { KnownBug } from '../../../analysis/invariants/known-bugs.ts'
@@ -14,6 +14,7 @@ import { describeViolation, endSentence, type FailureFacts } from '../../engine/
 import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { toCause } from '../exemption.ts'
+import { DATA_DIR_RULES } from './data-dir.ts'
 import { type KnownBugRule, listCutOff } from './rule.ts'
 import { SNAPSHOT_GAP_RULES } from './snapshot-gap.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
@@ -26,9 +27,13 @@ function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRul
   const versions = [scenario, ...scenario.machines].map(
     ({ etcdVersion }) => etcdVersion ?? scenario.etcdVersion,
   )
-  return [...UNSAFE_RULES, ...WRONG_VOTERS_RULES, ...STUCK_RULES, ...SNAPSHOT_GAP_RULES].filter(
-    ({ affects }) => versions.some(affects),
-  )
+  return [
+    ...UNSAFE_RULES,
+    ...WRONG_VOTERS_RULES,
+    ...DATA_DIR_RULES,
+    ...STUCK_RULES,
+    ...SNAPSHOT_GAP_RULES,
+  ].filter(({ affects }) => versions.some(affects))
 }
 
 /** Returns whether an assertion requires a workload's audit to finish. */

@@ -3,9 +3,10 @@ import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
-import { listActiveMembers, type RunView } from '../../engine/run-view.ts'
+import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
 import { toCause } from '../exemption.ts'
 
 /** A machine that a known upstream bug keeps out of the cluster. */
@@ -68,3 +69,31 @@ export function listCutOff(run: RunView): readonly string[] {
       !group.includes(one) && group.some((peer) => isDisturbedForever(activeFaults, one, peer)),
   )
 }
+
+/** Returns the event with which the etcd process that caused an event ended, if it has ended. */
+export function findEnd(
+  run: RunView,
+  { machine, seq }: Pick<TraceRecord, 'machine' | 'seq'>,
+): TraceRecord | undefined {
+  return [
+    ...recordsOf(run, 'machine.crashed', machine),
+    ...recordsOf(run, 'process.exited', machine).filter(({ event }) => isEtcd(event.program)),
+  ]
+    .filter(between(seq))
+    .sort((a, b) => a.seq - b.seq)[0]
+}
+
+/** Like `findEnd`, but only for a process that was ended by a fault, and not by itself. */
+export function findKill(run: RunView, record: TraceRecord): TraceRecord | undefined {
+  const end = findEnd(run, record)
+  return end?.event.kind === 'process.exited' && end.event.signal === null ? undefined : end
+}
+
+/**
+ * Returns true for a violation that compares the keys or revisions of different members.
+ * `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
+ */
+export const comparesMembers = ({ name, data }: FailureFacts): boolean =>
+  name === 'kv-matches-model'
+    ? data?.revision !== undefined
+    : name === 'state-machine-safety' || name === 'revisions-increase'

@@ -13,7 +13,6 @@ import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import { compareLogs, type MemberView } from '../../../sim/host/member-view.ts'
 import { disturbs } from '../../../world/actions/active-faults.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import { formMajority, raftVoters } from '../../../world/voters.ts'
@@ -25,7 +24,16 @@ import {
   recordsOf,
 } from '../../engine/run-view.ts'
 import { toCause } from '../exemption.ts'
-import { between, isEtcd04, type KnownBugRule, listCutOff, toVictim, type Victim } from './rule.ts'
+import {
+  between,
+  findEnd,
+  findKill,
+  isEtcd04,
+  type KnownBugRule,
+  listCutOff,
+  toVictim,
+  type Victim,
+} from './rule.ts'
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
   { name: 'registered-but-never-started', affects: hasV3Api, findVictims: findRejectedMembers },
@@ -73,25 +81,6 @@ const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
 const findLastStart = (run: RunView, machine: string) =>
   recordsOf(run, 'etcd.configured', machine).at(-1)
 
-/** Returns the event with which the etcd process that caused an event ended, if it has ended. */
-function findEnd(
-  run: RunView,
-  { machine, seq }: Pick<TraceRecord, 'machine' | 'seq'>,
-): TraceRecord | undefined {
-  return [
-    ...recordsOf(run, 'machine.crashed', machine),
-    ...recordsOf(run, 'process.exited', machine).filter(({ event }) => isEtcd(event.program)),
-  ]
-    .filter(between(seq))
-    .sort((a, b) => a.seq - b.seq)[0]
-}
-
-/** Like `findEnd`, but only for a process that was ended by a fault, and not by itself. */
-function findKill(run: RunView, record: TraceRecord): TraceRecord | undefined {
-  const end = findEnd(run, record)
-  return end?.event.kind === 'process.exited' && end.event.signal === null ? undefined : end
-}
-
 /** Returns the requests of a machine that got no response, or one of a failing server. */
 function listLostRequests(run: RunView, machine: string | null) {
   const responses = recordsOf(run, 'http.responded', machine)
@@ -132,26 +121,29 @@ function findRejectedMembers(run: RunView): readonly Victim[] {
 }
 
 /**
- * A member creates its WAL, and its first entries never get there: it loses its unsynced writes
- * before it has applied them, which follows their fsync, or it rejects `--auth-token`. It restarts
+ * A member creates its WAL, and its first entries never get there: a fault stops it before
+ * it writes them, it loses power before it has synced them, or it rejects `--auth-token`. It restarts
  * without a member list, and no leader is elected afterwards.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode; measured on 3.4.23 and 3.5.30.
  */
 function findMembersWithoutLog(run: RunView): readonly Victim[] {
-  const crashes = recordsOf(run, 'cluster.bootstrapped').flatMap(({ machine, seq }) => {
+  const crashes = recordsOf(run, 'cluster.bootstrapped').flatMap(({ machine, seq, t }) => {
     const crash = recordsOf(run, 'machine.crashed', machine).find(between(seq))
     const losesEntries =
       crash !== undefined &&
       crash.event.disk !== 'kept' &&
-      !recordsOf(run, 'member.added', machine).some(between(seq, crash.seq)) &&
+      crash.t <= t + findSyncBound(run, machine, t) &&
       !recordsOf(run, 'raft.leader-changed', machine).some(between(seq))
     return losesEntries ? [crash] : []
   })
   const failedStarts = recordsOf(run, 'etcd.failed').filter(
     ({ event }) => event.error === INVALID_AUTH_OPTIONS,
   )
-  const victims = [...crashes, ...failedStarts].filter(({ machine, seq }) => {
+  const halts = recordsOf(run, 'disk.step').filter(
+    (step) => /^create-(wal|buckets)$/.test(step.event.step) && findKill(run, step)?.t === step.t,
+  )
+  const victims = [...crashes, ...halts, ...failedStarts].filter(({ machine, seq }) => {
     const view = run.members().find((member) => member.machine === machine)?.view
     return (
       view?.lastIndex === 0 &&
@@ -163,6 +155,16 @@ function findMembersWithoutLog(run: RunView): readonly Victim[] {
   })
   return victims.map((cause) => toVictim(cause))
 }
+
+/** Returns the longest time that an fsync on a machine can take, given the slow disks up to its start. */
+const findSyncBound = (run: RunView, machine: string | null, at: SimTime): number =>
+  recordsOf(run, 'action.applied').reduce(
+    (sumUs, { t, event: { action } }) =>
+      action.kind === 'slow-disk' && action.machine === machine && t <= at
+        ? sumUs + action.byUs
+        : sumUs,
+    run.scenario.network.fsyncLatency.to,
+  )
 
 /**
  * A joining member binds its peer port, asks every member for its version, and only then serves the

@@ -6,20 +6,22 @@ import { profileOf } from '../../../etcd/server/profile.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
-import { between, hasForked, isEtcd04, type KnownBugRule, toVictim, type Victim } from './rule.ts'
+import {
+  between,
+  comparesMembers,
+  hasForked,
+  isEtcd04,
+  type KnownBugRule,
+  toVictim,
+  type Victim,
+} from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'txn-read-splits-members',
     affects: (etcdVersion) =>
       hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).appliesTxnReadsEverywhere,
-    explain: (run, failure) => findSplitBy('kv.reads-skipped', run, failure),
-  },
-  {
-    name: 'forced-start-splits-members',
-    affects: (etcdVersion) =>
-      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).forcesFromConsistentIndex,
-    explain: (run, failure) => findSplitBy('kv.writes-unlogged', run, failure),
+    explain: findSkippedReads,
   },
   {
     name: 'proxy-cannot-restart',
@@ -135,25 +137,13 @@ function findLearnerBeforeForce(run: RunView, { expectation, at }: FailureFacts)
   )
 }
 
-/** The invariants that compare the keys and revisions of different members. */
-const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-matches-model']
-
-/**
- * The stores first differ at the entry that an event of this kind names. Later comparisons between
- * the members then fail too.
- */
-function findSplitBy(
-  kind: 'kv.reads-skipped' | 'kv.writes-unlogged',
-  run: RunView,
-  { name, data, at }: FailureFacts,
-) {
+/** The stores first differ at a transaction whose reads were skipped. Later comparisons then fail too. */
+function findSkippedReads(run: RunView, failure: FailureFacts) {
+  if (!comparesMembers(failure)) return undefined
   const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
-  // `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
-  const isComparison =
-    COMPARING_INVARIANTS.includes(name) &&
-    (name !== 'kv-matches-model' || data?.revision !== undefined)
-  if (!isComparison) return undefined
-  return recordsOf(run, kind).find(({ t, event }) => t <= at && event.index === split?.data?.index)
+  return recordsOf(run, 'kv.reads-skipped').find(
+    ({ t, event }) => t <= failure.at && event.index === split?.data?.index,
+  )
 }
 
 /**

@@ -45,13 +45,9 @@ function createRule(name: KnownBugName, isStillWrong: IsStillWrong): KnownBugRul
     affects: hasV3Api,
     explain: (run, failure) =>
       followsFromSplit(run, failure) ? findSplit(run, name, isStillWrong, failure.at) : undefined,
-    // Raft cannot reconcile members that have committed different entries.
     findVictims(run) {
-      const election = hasForked(run) && findSplit(run, name, isStillWrong, run.now)
-      if (!election) return []
-      const { leader } = clusterStatus(listActiveMembers(run))
-      const forked = run.machines().filter((one) => areForked(run, one.name, leader?.machine))
-      return forked.map((one) => toVictim(election, one.name))
+      const election = findSplit(run, name, isStillWrong, run.now)
+      return election ? listForked(run).map((machine) => toVictim(election, machine)) : []
     },
   }
 }
@@ -83,6 +79,13 @@ function leadsAt(run: RunView, machine: string, { seq }: RecordOf<'raft.became-l
   return own !== undefined && !ends.some(between(own.seq, seq))
 }
 
+/** Lists the machines that have committed other entries than the leader, which Raft cannot reconcile. */
+export function listForked(run: RunView): readonly string[] {
+  if (!hasForked(run)) return []
+  const { leader } = clusterStatus(listActiveMembers(run))
+  return run.machines().flatMap(({ name }) => (areForked(run, name, leader?.machine) ? name : []))
+}
+
 /** Returns true if a machine has kept a log entry where a peer, or by default any member, has applied another. */
 function areForked(run: RunView, machine = '', peer?: string): boolean {
   const appended = recordsOf(run, 'raft.appended', machine)
@@ -96,7 +99,10 @@ function areForked(run: RunView, machine = '', peer?: string): boolean {
 }
 
 /** Returns true if two leaders explain a failure. They explain nothing that a member gets wrong by itself. */
-function followsFromSplit(run: RunView, { kind, name, data, expectation }: FailureFacts): boolean {
+export function followsFromSplit(
+  run: RunView,
+  { kind, name, data, expectation }: FailureFacts,
+): boolean {
   if (STATE_INVARIANTS.includes(name))
     return areForked(run, data?.machines?.[0], data?.machines?.[1])
   // `kv-matches-model` names a revision when it compares the hashes of two members.

@@ -1,0 +1,260 @@
+// The known upstream bugs of a restart. Each rule needs both the events that have left the files of
+// a data directory inconsistent, and the `data-dir.read` with which a member has found them so.
+//
+// Source: each was measured on the releases that it affects; see docs/etcd-bugs.md.
+
+import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import { profileOf, type ServerProfile } from '../../../etcd/server/profile.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { FailureFacts } from '../../engine/failure.ts'
+import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
+import { between, comparesMembers, findKill, type KnownBugRule, toVictim } from './rule.ts'
+import { followsFromSplit, listForked } from './wrong-voters.ts'
+
+type Read = RecordOf<'data-dir.read'>
+
+interface DataDirBug extends Pick<KnownBugRule, 'name'> {
+  readonly affects: (profile: ServerProfile) => boolean
+  /** Returns the event that has left the files as this start has found them, if that is the bug. */
+  readonly findCause: (run: RunView, read: Read) => TraceRecord | undefined
+  /** The errors with which that start exits. */
+  readonly exit?: RegExp
+  /** Returns true if another failure follows from that start. */
+  readonly leadsTo?: (run: RunView, read: Read, failure: FailureFacts) => boolean
+  /** Lists the running members that cannot serve because of it. */
+  readonly listStuck?: (run: RunView, read: Read) => readonly (string | null)[]
+}
+
+/** The errors of a start whose log has a gap, or ends before its commit index. */
+const BROKEN_LOG = /slice bounds out of range|state\.commit \d+ is out of range/
+
+const BUGS: readonly DataDirBug[] = [
+  {
+    name: 'overwritten-entries-return',
+    affects: () => true,
+    findCause: findSnapshotBelowOldEntries,
+    leadsTo: (run, read, failure) => hasElected(run, read) && followsFromFork(run, failure),
+    listStuck: (run, read) => (hasElected(run, read) ? listForked(run) : []),
+  },
+  {
+    name: 'interrupted-restore',
+    affects: () => true,
+    findCause: findInterruptedRestore,
+    exit: /member unknown|unknown member/,
+    leadsTo: (run, read, failure) =>
+      followsFromSkipping(run, read, failure) || hasNoVoters(read, failure),
+    listStuck: listSkipping,
+  },
+  {
+    name: 'snapshot-records-out-of-order',
+    affects: (profile) => !profile.readsSnapshotFiles,
+    findCause: findOvertakenSnapshot,
+    exit: BROKEN_LOG,
+  },
+  {
+    name: 'first-start-with-db-ahead',
+    affects: (profile) => profile.readsVotersFromDatabase,
+    findCause: findKilledFirstStart,
+    leadsTo: followsFromMissingMembers,
+    listStuck: (run, read) => (hasElected(run, read) ? listForked(run) : []),
+  },
+  {
+    name: 'forced-start-with-db-ahead',
+    affects: (profile) => !profile.syncsBeforeApplying,
+    findCause: findForceBeyondLog,
+    exit: BROKEN_LOG,
+  },
+  {
+    name: 'forced-start-splits-members',
+    affects: (profile) => !profile.forcesFromConsistentIndex,
+    findCause: (run, read) =>
+      read.event.databaseIndex > read.event.commitIndex ? findForce(run, read) : undefined,
+    leadsTo: followsFromSkipping,
+  },
+]
+
+export const DATA_DIR_RULES: readonly KnownBugRule[] = BUGS.map((bug) => {
+  const listHits = (run: RunView) =>
+    recordsOf(run, 'data-dir.read').flatMap((read) => {
+      const cause = bug.findCause(run, read)
+      if (cause === undefined) return []
+      const next = recordsOf(run, 'etcd.configured', read.machine).find(between(read.seq))
+      const exit = recordsOf(run, 'etcd.failed', read.machine)
+        .filter(between(read.seq, next?.seq))
+        .find(({ event }) => bug.exit?.test(event.error))
+      return { read, cause, exit }
+    })
+  return {
+    name: bug.name,
+    affects: (etcdVersion: EtcdVersion) =>
+      hasV3Api(etcdVersion) && bug.affects(profileOf({ etcdVersion })),
+    explain: (run, failure) =>
+      listHits(run).find(
+        ({ read, exit }) =>
+          (isExit(failure) && exit?.t === failure.at) ||
+          (read.t <= failure.at && bug.leadsTo?.(run, read, failure)),
+      )?.cause,
+    findVictims: (run) =>
+      listHits(run).flatMap(({ read, cause, exit }) => {
+        const isDown = exit !== undefined && isStillDown(run, exit)
+        const machines = isDown ? [read.machine] : (bug.listStuck?.(run, read) ?? [])
+        return machines.map((machine) => toVictim(cause, machine))
+      }),
+  }
+})
+
+const isExit = ({ signature = '' }: FailureFacts) => /^(system|expectation) exit/.test(signature)
+
+/** Returns true if a machine has neither served nor failed in another way since an exit. */
+const isStillDown = (run: RunView, { machine, seq, event }: RecordOf<'etcd.failed'>): boolean =>
+  recordsOf(run, 'etcd.failed', machine).at(-1)?.event.error === event.error &&
+  !recordsOf(run, 'server.listening', machine).some(between(seq))
+
+/**
+ * The log ends with entries of an earlier term than its snapshot. The member appended them before that
+ * snapshot, and has appended nothing above it since.
+ */
+function findSnapshotBelowOldEntries(run: RunView, { machine, seq, event }: Read) {
+  const { snapshotIndex, snapshotTerm, lastTerm } = event
+  const last = recordsOf(run, 'raft.appended', machine).findLast(
+    (one) => one.seq < seq && one.event.index > snapshotIndex,
+  )
+  if (lastTerm >= snapshotTerm || (last?.event.term ?? 0) > lastTerm) return undefined
+  return [
+    ...recordsOf(run, 'raft.snapshot-taken', machine),
+    ...recordsOf(run, 'raft.snapshot-restored', machine),
+    ...recordsOf(run, 'disk.step', machine),
+  ].find(
+    ({ seq: at, event: saved }) =>
+      at < seq &&
+      (saved.kind === 'disk.step'
+        ? saved.step === 'snapshot-record'
+        : saved.index === snapshotIndex),
+  )
+}
+
+/** Returns true if the member has won an election, or voted for its winner, with the log that it has read. */
+function hasElected(run: RunView, { machine, seq }: Read): boolean {
+  const append = recordsOf(run, 'raft.appended', machine).find(between(seq))
+  const isBeforeAppend = between(seq, append?.seq)
+  const votes = recordsOf(run, 'raft.voted', machine).filter(isBeforeAppend)
+  return recordsOf(run, 'raft.became-leader').some((election) =>
+    election.machine === machine
+      ? isBeforeAppend(election)
+      : votes.some(
+          ({ event }) =>
+            event.peerMachine === election.machine && event.term === election.event.term,
+        ),
+  )
+}
+
+/** A member that meets a leader without its committed entries can also panic. */
+const followsFromFork = (run: RunView, failure: FailureFacts): boolean =>
+  isExit(failure)
+    ? recordsOf(run, 'etcd.failed').some(
+        ({ t, event }) => t === failure.at && /conflict with committed entry/.test(event.error),
+      )
+    : followsFromSplit(run, failure)
+
+/** A fault has stopped a restore, and the member starts with a database that is ahead of its log. */
+function findInterruptedRestore(run: RunView, { machine, seq, event }: Read) {
+  const step = recordsOf(run, 'disk.step', machine).findLast(
+    (one) => one.seq < seq && one.event.step.startsWith('restore-'),
+  )
+  if (step === undefined || event.databaseIndex <= event.commitIndex) return undefined
+  const restores = recordsOf(run, 'snapshot.restored', machine).filter(between(step.seq, seq))
+  const first = recordsOf(run, 'data-dir.read', machine).find(
+    (one) => one.seq > step.seq && one.event.dataDir === event.dataDir,
+  )?.event
+  // A log that a restore has written has only term 1.
+  const isFromBackup = first?.databaseIndex === event.databaseIndex && first.lastTerm <= 1
+  return isFromBackup && restores.length === 0 ? step : undefined
+}
+
+/**
+ * The member's database has other writes than the log up to its index. It skips requests until there,
+ * and from there on it differs from the other members.
+ */
+function followsFromSkipping(
+  run: RunView,
+  { machine, event }: Read,
+  failure: FailureFacts,
+): boolean {
+  const { name, data } = failure
+  if (name === 'kv-matches-model' && data?.skippedIndex !== undefined)
+    return data.machines?.[0] === machine && data.skippedIndex <= event.databaseIndex
+  const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
+  const isOwn = (split ?? failure).data?.machines?.some((one) => one === machine) ?? false
+  return comparesMembers(failure) && isOwn && (!split || split.data?.index === event.databaseIndex)
+}
+
+/** 3.7 takes Raft's voters from the database, from which the restore has removed all members. */
+const hasNoVoters = ({ machine, event }: Read, { name, data }: FailureFacts): boolean =>
+  name === 'voters-match-log' &&
+  data?.machines?.[0] === machine &&
+  (data.index ?? 0) <= event.databaseIndex
+
+/** Until the member has reached the index of its database, it answers no request, not even its own publication. */
+function listSkipping(run: RunView, { machine, event }: Read) {
+  const view = run.members().find((member) => member.machine === machine)?.view
+  return view !== undefined && view.appliedIndex < event.databaseIndex ? [machine] : []
+}
+
+/** The member finished a snapshot of its own after it had saved a newer one, and now starts from its own. */
+function findOvertakenSnapshot(run: RunView, { machine, seq, event }: Read) {
+  return recordsOf(run, 'raft.snapshot-taken', machine).find(
+    (own) =>
+      own.seq < seq &&
+      own.event.index === event.snapshotIndex &&
+      recordsOf(run, 'raft.snapshot-restored', machine).some(
+        (received) => received.seq < own.seq && received.event.index > own.event.index,
+      ),
+  )
+}
+
+/** A fault has ended the first process when its database had the initial members, and its WAL did not. */
+function findKilledFirstStart(run: RunView, { machine, seq, event }: Read) {
+  const start = recordsOf(run, 'cluster.bootstrapped', machine).findLast(between(0, seq))
+  if (event.lastIndex > 0 || event.databaseIndex !== start?.event.memberIds.length) return undefined
+  return findKill(run, start)
+}
+
+/** The invariants that compare a member's lists and majorities with the members that its log has added. */
+const MEMBER_INVARIANTS = [
+  'voters-match-log',
+  'raft-quorum',
+  'membership-matches-model',
+  'membership-agrees',
+]
+
+/** A leader reuses the indexes of the entries that added the initial members, so its log never adds them. */
+function followsFromMissingMembers(run: RunView, read: Read, failure: FailureFacts): boolean {
+  const { name, data } = failure
+  const isReused = recordsOf(run, 'raft.became-leader').some(
+    ({ machine, seq }) =>
+      seq > read.seq &&
+      recordsOf(run, 'raft.appended', machine).find(between(seq))?.event.index === 1,
+  )
+  const isAtStart =
+    name === 'state-machine-safety' && (data?.index ?? 0) <= read.event.databaseIndex
+  return (
+    isReused && (MEMBER_INVARIANTS.includes(name) || isAtStart || followsFromFork(run, failure))
+  )
+}
+
+/** Returns the start of the process that has read the directory, if it forces a new cluster. */
+function findForce(run: RunView, { machine, seq }: Read) {
+  const start = recordsOf(run, 'etcd.configured', machine).findLast(between(0, seq))
+  return listForcedStarts(run).find((forced) => forced.seq === start?.seq)
+}
+
+/** This start or an earlier one appends its removals after the index of the database, which the log has not reached. */
+function findForceBeyondLog(run: RunView, { machine, seq, event }: Read) {
+  const { databaseIndex, lastIndex, indexAfterGap } = event
+  if (databaseIndex <= lastIndex || (indexAfterGap ?? databaseIndex + 1) !== databaseIndex + 1)
+    return undefined
+  const forced = recordsOf(run, 'data-dir.read', machine).find(
+    (one) => one.seq <= seq && one.event.databaseIndex === databaseIndex && findForce(run, one),
+  )
+  return forced && findForce(run, forced)
+}
