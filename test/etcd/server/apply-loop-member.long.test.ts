@@ -429,23 +429,27 @@ describe('snapshots', () => {
     ['snapshot', 'serves', 12],
     ['database', 'holds', END],
   ] as const)('a member whose own snapshot waits for the %s file', ([file, verb, readAt]) => {
-    test.for(ALL)(`applies nothing, and ${verb} serializable reads (%s)`, (version) => {
-      const flags = ['--snapshot-count=20', '--backend-batch-interval=1m']
-      const run = simulate(
-        version,
-        [
-          { at: '9.9s', 'slow-disk': { machine: 'm2', by: '19.8s', file }, duration: '1s' },
-          ...writes(10),
-          QUEUED_WRITE,
-          rpc(12, 'm2', 'etcdserverpb.KV/Range', { key: '/a', serializable: true }, 'read'),
-        ],
-        { cluster: { size: 3, flags } },
-      )
+    test.for(ALL)(
+      `${verb} serializable reads, and applies only beside a background write (%s)`,
+      (version) => {
+        const flags = ['--snapshot-count=20', '--backend-batch-interval=1m']
+        const run = simulate(
+          version,
+          [
+            { at: '9.9s', 'slow-disk': { machine: 'm2', by: '19.8s', file }, duration: '1s' },
+            ...writes(10),
+            QUEUED_WRITE,
+            rpc(12, 'm2', 'etcdserverpb.KV/Range', { key: '/a', serializable: true }, 'read'),
+          ],
+          { cluster: { size: 3, flags } },
+        )
 
-      expect(answerTo(run, 'read')).toEqual([readAt, 'OK'])
-      expect(appliedAt(run, 'm2', '/queued')).toEqual([END])
-      expect(timesOf(run, 'raft.snapshot-taken', { machine: 'm2' })).toEqual([END])
-    })
+        expect(answerTo(run, 'read')).toEqual([readAt, 'OK'])
+        const isInBackground = file === 'snapshot' && version < '3.6'
+        expect(appliedAt(run, 'm2', '/queued')).toEqual([isInBackground ? 11 : END])
+        expect(timesOf(run, 'raft.snapshot-taken', { machine: 'm2' })).toEqual([END])
+      },
+    )
   })
 })
 

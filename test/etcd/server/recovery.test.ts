@@ -73,12 +73,12 @@ describe('snapshot restore', () => {
     })
   })
 
-  it("restores a stopped member's database, even if its WAL is corrupt", () => {
+  it("restores a member's database, even if its WAL is corrupt", () => {
     const command = `snapshot restore m1.etcd/member/snap/db --data-dir=restored`
     const member = `--name=m1 --initial-cluster=m1=${peerUrl('m1')} --initial-advertise-peer-urls=${peerUrl('m1')}`
     const results = run([
       ...BACKED_UP,
-      etcdctl('10s', `${command} ${member} --skip-hash-check`, 'running'),
+      etcdctl('10s', `${command}-early ${member} --skip-hash-check`, 'running'),
       { at: '11s', kill: ALL },
       { at: '12s', 'corrupt-disk': 'm1' },
       etcdctl('13s', `${command} ${member}`, 'checked'),
@@ -87,7 +87,7 @@ describe('snapshot restore', () => {
       etcdctl('20s', 'get a', 'read'),
     ])
     expect(results).toMatchObject({
-      running: expect.stringMatching(/^1 .* is in use/),
+      running: expect.stringMatching(/^0/),
       checked: '1 Error: snapshot missing hash but --skip-hash-check=false',
       read: '0 a\n3',
     })

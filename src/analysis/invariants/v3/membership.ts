@@ -38,7 +38,11 @@ export function applyMemberChange(
     context.report(NAME, `${verb}: ${kind} member ${member.id}`)
   }
   const updated = kind === 'update' && isValid ? model.members.get(id) : undefined
-  if (updated && isListedAsLearner(updated) && !context.profile.keepsLearnerOnUpdate) {
+  // After an upgrade, a replayed update has the result that it had before.
+  const key = `${context.source.member} ${member.id}`
+  const unlists = !context.profile.keepsLearnerOnUpdate || context.state.unlisted.has(key)
+  if (updated && isListedAsLearner(updated) && unlists) {
+    context.state.unlisted.add(key)
     model.members.set(id, { ...updated, isListedAsVoter: true })
     const problem = `an update listed the learner ${member.id} as a voter`
     const text = `${context.shadow.machine} applied a request to update the learner ${member.id}`

@@ -462,6 +462,8 @@ export interface V3State {
   readonly leaseRequests: Map<string, LeaseRequests>
   /** The last `expire` step for a lease. */
   expireStep: { readonly at: SimTime; readonly prefix: string } | undefined
+  /** By member and learner ID: the learners that an update has listed as voters. */
+  readonly unlisted: Set<string>
   readonly stalls: DiskStalls
   /** By cluster ID and index: the wrong voters of the members that have taken a snapshot there. */
   readonly savedWrongVoters: Map<string, readonly WrongVoters[]>
@@ -524,6 +526,7 @@ export const cloneV3State = (state: V3State): V3State => ({
   leaseAnswers: new Map(state.leaseAnswers),
   expiries: new Map(state.expiries),
   leaseRequests: new Map(state.leaseRequests),
+  unlisted: new Set(state.unlisted),
   stalls: new Map(state.stalls),
   savedWrongVoters: new Map(state.savedWrongVoters),
   tokens: new Map(state.tokens),

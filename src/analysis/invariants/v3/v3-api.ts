@@ -265,6 +265,7 @@ export const v3Api: InvariantGroup<V3State> = {
     expiries: new Map(),
     leaseRequests: new Map(),
     expireStep: undefined,
+    unlisted: new Set(),
     stalls: new Map(),
     savedWrongVoters: new Map(),
     tokens: new Map(),

@@ -5,6 +5,7 @@ import type { System } from '../../../sim/host/system.ts'
 import type { ConfChange, ConfOperation } from '../../raft/conf-change.ts'
 import { applyConfChange } from '../../raft/node.ts'
 import { emitEvent } from '../../shared/emit.ts'
+import type { HexId } from '../ids.ts'
 import { compareIds, toRaftId } from '../ids.ts'
 import { logEvent } from '../logger.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
@@ -176,7 +177,7 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
       const existing = membership.members.get(id) ?? member
       // Without `keepsLearnerOnUpdate`, the member list now shows a learner as a voter, although it
       // is still a learner in Raft.
-      const isLearner = existing.isLearner && profileOf(config).keepsLearnerOnUpdate
+      const isLearner = existing.isLearner && !unlistLearner(replica, id)
       updateRaftAttributes(membership, store, { ...existing, peerUrls, isLearner })
       const urls = peerUrls.join(' ')
       emitEvent(system, {
@@ -227,6 +228,15 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
       }
     }
   }
+}
+
+/** Returns true if an update lists a learner as a voter, and records that for a replay after an upgrade. */
+function unlistLearner({ config, membership }: Replica, id: HexId): boolean {
+  const { unlisted = [] } = membership.stored
+  if (unlisted.includes(id)) return true
+  if (profileOf(config).keepsLearnerOnUpdate) return false
+  membership.stored = { ...membership.stored, unlisted: [...unlisted, id] }
+  return true
 }
 
 /**

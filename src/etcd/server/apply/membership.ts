@@ -33,6 +33,8 @@ export interface StoredMembers {
   readonly index: number
   readonly members: readonly Member[]
   readonly removed: readonly HexId[]
+  /** The learners that an update has listed as voters. */
+  readonly unlisted?: readonly HexId[]
 }
 
 export const NO_STORED_MEMBERS: StoredMembers = { index: 0, members: [], removed: [] }

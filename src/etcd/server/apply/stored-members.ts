@@ -74,6 +74,7 @@ export function storeMember(replica: Replica, id: HexId): void {
     removed.add(id)
   }
   membership.stored = {
+    ...membership.stored,
     index: applied.index,
     members: [...members.values()],
     removed: [...removed],

@@ -42,8 +42,9 @@ const BUGS: readonly DataDirBug[] = [
     findCause: findInterruptedRestore,
     exit: /member unknown|unknown member/,
     leadsTo: (run, read, failure) =>
-      followsFromSkipping(run, read, failure) || hasNoVoters(read, failure),
-    listStuck: listSkipping,
+      hasIndexOfBackup(read.event) &&
+      (followsFromSkipping(run, read, failure) || hasNoVoters(read, failure)),
+    listStuck: (run, read) => (hasIndexOfBackup(read.event) ? listSkipping(run, read) : []),
   },
   {
     name: 'snapshot-records-out-of-order',
@@ -156,20 +157,23 @@ const followsFromFork = (run: RunView, failure: FailureFacts): boolean =>
       )
     : followsFromSplit(run, failure)
 
-/** A fault has stopped a restore, and the member starts with a database that is ahead of its log. */
+/** A fault has stopped a restore, and the member has first started with a database that was ahead of its log. */
 function findInterruptedRestore(run: RunView, { machine, seq, event }: Read) {
   const step = recordsOf(run, 'disk.step', machine).findLast(
     (one) => one.seq < seq && one.event.step.startsWith('restore-'),
   )
-  if (step === undefined || event.databaseIndex <= event.commitIndex) return undefined
+  if (step === undefined) return undefined
   const restores = recordsOf(run, 'snapshot.restored', machine).filter(between(step.seq, seq))
   const first = recordsOf(run, 'data-dir.read', machine).find(
     (one) => one.seq > step.seq && one.event.dataDir === event.dataDir,
   )?.event
-  // A log that a restore has written has only term 1.
-  const isFromBackup = first?.databaseIndex === event.databaseIndex && first.lastTerm <= 1
+  const isFromBackup = first?.memberId === event.memberId && hasIndexOfBackup(first)
   return isFromBackup && restores.length === 0 ? step : undefined
 }
+
+/** A log that a restore has written has no later term than 1. */
+const hasIndexOfBackup = ({ lastTerm, databaseIndex, commitIndex }: Read['event']): boolean =>
+  lastTerm <= 1 && databaseIndex > commitIndex
 
 /**
  * The member's database has other writes than the log up to its index. It skips requests until there,

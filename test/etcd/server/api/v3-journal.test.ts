@@ -77,7 +77,11 @@ test('logs the restored compaction revision on restart', () => {
 
 /** The expected lines were recorded from real etcd, with one database value edited by hand. */
 test('raises the CORRUPT alarm on a KV hash mismatch, and then rejects writes', () => {
-  const flags = ['--experimental-corrupt-check-time=3s', '--snapshot-count=5']
+  const flags = [
+    '--experimental-corrupt-check-time=3s',
+    '--snapshot-count=5',
+    '--backend-batch-interval=1m',
+  ]
   const run = startMembers(3, flags, ['applied-index-ahead'])
   const lines = collectJournal(run)
   for (let count = 0; count < 9; count += 1) {

@@ -339,6 +339,8 @@ describe.each(sampleCases(V3_VERSIONS))('etcd %s', (version) => {
       `
   - { at: 9s, etcdctl: put k old }
   - { at: 10s, etcdctl: { run: txn, to: m1, input: "\\nput k new\\nget k --rev=9\\n\\n\\n" }, allow-failure: true }${reads('11s', 'first')}
+  # Without a later commit, m1 would apply the transaction again, and then without its read.
+  - { at: 11.5s, etcdctl: put other 1 }
   - { at: 12s, crash: [m1, m2], duration: 1s }${reads('50s', 'later')}`,
     )
 
