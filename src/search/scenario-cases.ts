@@ -303,8 +303,8 @@ export class FaultCases implements Cases {
     // A healthy baseline is audited only now, before the faults get the blame.
     const isStuck = baseline.audit && decision.failures.some((one) => one.isUnfinishedAudit)
     const audited = isStuck ? observeBaseline(first.simulation) : undefined
-    if (audited?.audit === null) {
-      this.baseline = { ...baseline, audit: null, waivers: audited.waivers }
+    if (audited && JSON.stringify(audited.audit) !== JSON.stringify(baseline.audit)) {
+      this.baseline = { ...baseline, audit: audited.audit, waivers: audited.waivers }
       return this.runWith(faults, cutAt)
     }
     const skipped = input.steps?.findIndex((step) => !isInTime(step)) ?? -1

@@ -5,19 +5,16 @@ import { Simulation } from '../../src/harness/engine/simulation.ts'
 import { loadScenario } from '../../src/harness/files/load-scenario.ts'
 import { type Baseline, observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { describeExemption, selectCounted } from '../../src/harness/verdict/exemption.ts'
+import { listDistinctExits } from '../../src/harness/verdict/exits.ts'
 import { decideCase } from '../../src/harness/verdict/search-verdict.ts'
 import { MAX_ATTEMPT_EVENTS } from '../../src/search/attempt.ts'
 
-/**
- * The run without the defect is the baseline, so nothing that the defect does counts as intended.
- * `allow-etcd-failure` marks a run with faults, and those have to explain every exit.
- */
+/** The run without the defect is the baseline, so that no violation or outage counts as intended. */
 function toBaseline(correct: Simulation): Baseline {
   const observed = observeBaseline(correct, true)
   return {
     ...observed,
     audit: observed.audit ?? { audit: true },
-    exits: correct.scenario.allowsEtcdFailure ? [] : observed.exits,
     violated: [],
     isLinearizable: true,
     model: { isHealthy: true, changes: [] },
@@ -28,7 +25,10 @@ function toBaseline(correct: Simulation): Baseline {
 export function decideScenario(path: string, given?: Baseline) {
   const simulation = Simulation.start(loadScenario(path))
   const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
-  const baseline = given ?? toBaseline(simulation)
+  // `allow-etcd-failure` marks a run with generated faults, which has to explain every exit. Any other
+  // stands for a user's baseline, whose exits are intended unless the verdict of `run` rejects them.
+  const exits = simulation.scenario.allowsEtcdFailure ? [] : listDistinctExits(simulation)
+  const baseline = { ...(given ?? toBaseline(simulation)), exits }
   const { verdict, failures, exemptions } = decideCase(simulation, baseline, { end })
   return {
     baseline,

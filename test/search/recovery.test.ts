@@ -7,6 +7,7 @@ import { runScenario, Simulation, seconds } from '../../src/index.ts'
 import { documentFromText, formatDocument } from '../../src/search/document.ts'
 import { profileCluster } from '../../src/search/faults/cluster-profile.ts'
 import { createFaultSpace } from '../../src/search/faults/space.ts'
+import { runGeneratedBaseline } from '../../src/search/generated.ts'
 import type { CaseResult } from '../../src/search/scenario-cases.ts'
 import { runBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
@@ -407,4 +408,34 @@ longTest('a fault that would leave the first member alone for ever is made to en
 
   expect(faults).toMatchObject([{ duration: '20s' }])
   expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
+longTest('a member that fails its audit without faults is waived alone', () => {
+  const text = `etcd-version: "0.4"
+cluster: 3
+steps:
+  - { at: 10s, stop: m3 }
+  - { at: 15s, boot: { machine: m3, private-ipv4: 10.10.10.33, flags: [-addr=10.10.10.33:4001, -peer-addr=10.10.10.33:7001] } }
+duration: 30s`
+
+  expect(createSubject(text).run(0, [{ at: '8s', pause: 'm2', duration: '50ms' }])).toMatchObject({
+    run: { failures: [] },
+    baseline: { audit: { audit: { to: ['m1', 'm2'] } } },
+    exemptions: [{ machine: 'm3', state: 'not-serving' }],
+  })
+})
+
+longTest('the baseline of a generated scenario allows only the exits that it predicts', () => {
+  const listFailures = (expectation: string) => {
+    const text = `cluster: { size: 1, spares: 1 }
+allow-etcd-failure: true
+steps: [{ at: 5s, boot: { machine: m2, flags: [--heartbeat-interval=900] } }, { at: 8s, crash: m2 }]
+expect: [${expectation}]
+duration: 10s`
+    const document = documentFromText(text, { file: 'c.yaml', read: () => undefined })
+    return runGeneratedBaseline(document, {}).decision.failures.map(({ message }) => message)
+  }
+
+  expect(listFailures('{ by: 8s, exit-code: 1, on: m2 }')).toEqual([])
+  expect(listFailures('').join()).toContain('exited on m2 with an error that no fault explains')
 })

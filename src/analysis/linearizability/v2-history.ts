@@ -118,7 +118,8 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       case 'action.applied':
       case 'fault.healed':
         hasClockSkew ||= event.action.kind === 'clock-skew'
-        if (!hasProperty(event.action, 'traffic')) disturbances.push(t)
+        if (!hasProperty(event.action, 'traffic') && !hasProperty(event.action, 'reactive'))
+          disturbances.push(t)
         break
       case 'store.changed':
       case 'store.expired': {

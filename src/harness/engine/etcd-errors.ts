@@ -1,6 +1,11 @@
 // Describes why etcd exited, in the words of its own log.
 
-import { REMOVED_ERROR, summarizeJsonLogLine, summarizeLogLine } from '../../base/text/log-line.ts'
+import {
+  isRoutineLogLine,
+  REMOVED_ERROR,
+  summarizeJsonLogLine,
+  summarizeLogLine,
+} from '../../base/text/log-line.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceEvent } from '../../world/trace-record.ts'
@@ -10,7 +15,8 @@ import type { RunView } from './run-view.ts'
 const START_FAILURE = /^discovery failed \((.*)\)$/s
 
 /**
- * Returns the error that etcd reported, or else its last journal line outside any usage text.
+ * Returns the error that etcd reported, or else its last journal line outside any usage text, unless
+ * that is routine.
  * @param events The last events on its machine before the exit.
  */
 export function findEtcdError(events: readonly TraceEvent[], code: number): string {
@@ -25,7 +31,7 @@ export function findEtcdError(events: readonly TraceEvent[], code: number): stri
     previous = event.text
     line = event.text || line
   }
-  return summarizeLogLine(line) || `exit code ${code}`
+  return (!isRoutineLogLine(line) && summarizeLogLine(line)) || `exit code ${code}`
 }
 
 /**

@@ -5,10 +5,12 @@ import { hasProperty, isFault } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { checkEachHistory } from '../engine/assertions/linearizable.ts'
+import { describeHealth } from '../engine/assertions/state.ts'
 import { readReconfiguration } from '../engine/reconfigurations.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Step } from '../scenario/schema.ts'
+import { describeAudit } from './evidence/pending.ts'
 import type { Waiver } from './exemption.ts'
 import { type ErrorExit, listDistinctExits } from './exits.ts'
 import { AUDIT_US, awaitRecovery, type RecoveryCheck, runAudit } from './recovery.ts'
@@ -25,8 +27,6 @@ export interface Baseline extends RecoveryCheck {
   readonly isLinearizable: boolean
   /** If true, a run fails if it needs a waiver of recovery that the baseline did not need. */
   readonly isStrict: boolean
-  /** The machines that the steps leave unable to work even without faults. */
-  readonly waivers: readonly Waiver[]
   /** Present for a generated scenario. */
   readonly model?: Model
 }
@@ -75,24 +75,35 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
   const isAudited =
     simulation.scenario.endsWithWorkload === true &&
     simulation.world.startedWorkloads.every(({ isFinished }) => isFinished)
-  const isServing =
-    serving.length > 0 &&
-    (isAudited ||
-      (trustsHealth && problems.length === 0) ||
-      runAudit(simulation.fork(), step, AUDIT_US))
-  const waivers = listUnhealthyWaivers(simulation)
-  const cause = { at: ended.now, text: 'the run without faults ends with no member that serves' }
-  const ofAll = { kind: 'waiver', machine: 'the members', state: 'not-serving', cause } as const
-  const isUnexplained = !isServing && waivers.length === 0
+  const isTrusted = isAudited || (trustsHealth && problems.length === 0)
+  const auditOf = (to: readonly string[]): Step => ({ audit: { ...fields, to: [...to] } })
+  const failing =
+    isTrusted || serving.length === 0 || runAudit(simulation.fork(), step, AUDIT_US)
+      ? []
+      : serving.flatMap((machine) => {
+          const fork = simulation.fork()
+          if (runAudit(fork, auditOf([machine]), AUDIT_US)) return []
+          return waive(machine, ended, describeAudit(fork))
+        })
+  const passing = serving.filter((name) => !failing.some(({ machine }) => machine === name))
+  const waivers = [...listUnhealthyWaivers(simulation), ...failing]
+  if (passing.length === 0 && waivers.length === 0)
+    waivers.push(waive('the cluster', ended, describeHealth(simulation)))
+  const audit = failing.length === 0 ? step : auditOf(passing)
   return {
-    audit: isServing ? step : null,
+    audit: passing.length === 0 ? null : audit,
     serving,
     exits: listDistinctExits(simulation),
     violated: [...new Set(simulation.violations().map(({ invariant }) => invariant))],
     isLinearizable: checkEachHistory(simulation).kind !== 'violated',
     isStrict: isStrictRun(simulation),
-    waivers: isUnexplained ? [ofAll] : waivers,
+    waivers,
   }
+}
+
+function waive(machine: string, { now: at }: Simulation, reason: string): Waiver {
+  const text = `at the end of the run without faults, ${reason}`
+  return { kind: 'waiver', machine, state: 'not-serving', cause: { at, text } }
 }
 
 /** A baseline may end during a boot or an election. Returns a fork in which that is over, or else the run itself. */

@@ -8,7 +8,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-/** The state in which a machine cannot recover. `not-serving`: no member serves even without faults. */
+/** The state in which a machine cannot recover. `not-serving`: it fails its audit even without faults. */
 export type WaivedState = 'off' | 'wiped' | 'removed' | 'readdressed' | 'cut-off' | 'not-serving'
 
 /** Why a check of a run did not count. Plain JSON data. */

@@ -27,7 +27,7 @@ export type ErrorExit = ReturnType<typeof listErrorExits>[number]
 /** What led to an exit. */
 interface History extends ErrorExit {
   readonly run: Simulation
-  /** The disturbances that began before the exit. */
+  /** The disturbances that began before the exit, in the order of their ends. */
   readonly earlier: readonly Disturbance[]
   /** The start of the process that has exited. */
   readonly start: RecordOf<'etcd.configured'>
@@ -37,6 +37,9 @@ interface History extends ErrorExit {
 
 /** Returns the cause for which a correct etcd exits after this history, if there is one. */
 type Explanation = (history: History) => Cause | undefined
+
+const endOf = ({ until, recoveredAt }: Disturbance) =>
+  recoveredAt < Infinity ? recoveredAt : until
 
 const listOwn = ({ machine, earlier }: History): readonly Disturbance[] =>
   earlier.filter(({ action }) => 'machine' in action && action.machine === machine)
@@ -234,7 +237,9 @@ export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
       if (outage === undefined) bug ??= explainStuckSince(run, at)
       return (outage?.[1] ?? bug)?.cause
     }
-    const earlier = listDisturbances(run).filter(({ from }) => from <= at)
+    const earlier = listDisturbances(run)
+      .filter(({ from }) => from <= at)
+      .sort((a, b) => endOf(a) - endOf(b))
     const cause = explainExit({ ...exit, run, earlier, start, explainFailedPeer })
     if (cause) outages.set(machine, { cause, until: findRecovery(run, machine, at) })
     return cause

@@ -12,6 +12,7 @@ import type { Simulation } from '../engine/simulation.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
+import type { Waiver } from './exemption.ts'
 import { explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 
 export interface RecoveryCheck {
@@ -19,6 +20,8 @@ export interface RecoveryCheck {
   readonly audit: Step | null
   /** The machines whose member worked at the end of the baseline. */
   readonly serving: readonly string[]
+  /** The machines that the steps leave unable to work even without faults. */
+  readonly waivers: readonly Waiver[]
 }
 
 /**

@@ -182,6 +182,9 @@ export const listUnhealthyWaivers = (run: Simulation): readonly Waiver[] =>
       (state !== 'cut-off' && !isDisturbedForever(run.world.activeFaults, machine, machine)),
   )
 
+export const listNotServing = ({ waivers }: RecoveryCheck): readonly Waiver[] =>
+  waivers.filter(({ state }) => state === 'not-serving')
+
 const hasPermanentFault = (run: Simulation): boolean =>
   run.world.activeFaults.some(({ action }) => action.lastsForever)
 
@@ -194,7 +197,11 @@ export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly W
   const { members, voters, voterIds } = current
   const required = [...new Set([...check.serving, ...voters])]
   const absent = listAbsentVoters(run)
-  const waivers = [...listWaivers(run, [...required, ...listUnhealthy(run)]), ...absent]
+  const waivers = [
+    ...listWaivers(run, [...required, ...listUnhealthy(run)]),
+    ...absent,
+    ...listNotServing(check),
+  ]
   if (waivers.length === 0 || voters.length + absent.length < voterIds.length) return []
   const isWaived = (name = '') => waivers.some(({ machine }) => machine === name)
   const { leader } = clusterStatus(listActiveMembers(run))

@@ -38,9 +38,9 @@ const impossible = (reason: string): InitialEffect => now(0, reason)
 /** For an action that always takes effect, or whose failure is reported as an event. */
 const always = (): InitialEffect => now(1, '')
 
-const NOTHING_WRITTEN = {
-  disk: 'wrote nothing to its disk',
-  wal: 'wrote nothing to its WAL',
+const NOTHING_SYNCED = {
+  disk: 'made no fsync on its disk',
+  wal: 'made no fsync of its WAL',
   database: 'committed nothing to its database',
   defrag: 'copied no database in a defragmentation',
   snapshot: 'saved no snapshot',
@@ -131,7 +131,7 @@ const RULES: {
     now(listExpiringProcesses(core, target).length, NOTHING_TO_EXPIRE[target.kind]),
 
   'slow-disk': (core, { machine, file }) =>
-    later(`${machine} ${NOTHING_WRITTEN[file ?? 'disk']}${whileActive(core, [machine])}`),
+    later(`${machine} ${NOTHING_SYNCED[file ?? 'disk']}${whileActive(core, [machine])}`),
   'full-disk': (_, { machine }) =>
     later(
       `no etcd 3.x on ${machine} started or saved a snapshot while the disk was full, and other writes go to files that exist`,

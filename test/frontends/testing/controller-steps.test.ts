@@ -124,7 +124,11 @@ test('a fault that still waits for its event when the body ends does not hit the
   const faults = [{ at: '0s', when: { kind: 'kv.changed' }, crash: 'm1', duration: '1s' }]
   await simulate(3, { seed: 1, faults }, async (world) => {
     await world.advance('1s')
-    const recovered = recover(world.simulation, { audit: { audit: true }, serving: [] })
+    const recovered = recover(world.simulation, {
+      audit: { audit: true },
+      serving: [],
+      waivers: [],
+    })
 
     expect(recovered.world.startedWorkloads).toMatchObject([{ isFinished: true }])
     expect(recordsOf(recovered, 'machine.crashed')).toEqual([])

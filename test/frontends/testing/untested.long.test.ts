@@ -1,9 +1,10 @@
 // A search either tests each part of a test, or says that it has not.
 
 import assert from 'node:assert'
-import { afterEach, describe, expect, test, vi } from 'vitest'
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
 import { always, check, eventually, type World } from '../../../src/frontends/testing/testing.ts'
-import type { ScenarioInput } from '../../../src/index.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
 
 const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
 const readSummary = () => printed.mock.calls.join('\n')
@@ -248,4 +249,42 @@ test('a known bug names the step that has set it off, which fails `strict`', asy
   await expect(check(input, { ...options, strict: true }, body)).rejects.toThrow(
     /strict.*registered-but-never-started after the step "reboot m\d/,
   )
+})
+
+describe('a machine that the body stops', () => {
+  const faults = { kinds: ['delay'], within: '2s', maxDuration: '2s' } as const
+
+  test('has no waiver if it is booting at the end', async () => {
+    const properties = [eventually('healthy', ({ healthy }) => healthy)]
+    await check(3, { ...QUICK, runs: 4, faults, properties }, async (world) => {
+      await world.apply({ stop: 'm3' })
+      await world.advance('15s')
+      await world.apply({ boot: 'm3' })
+    })
+
+    expect(readSummary()).toContain('passed 4 runs')
+    expect(readSummary()).not.toContain('waived')
+  })
+
+  test('has a waiver if it stays off, and a single run prints the cause with its time', async () => {
+    await check(3, { ...QUICK, runs: 1, faults }, async (world) => {
+      await world.advance('5s')
+      await world.apply({ stop: 'm3' })
+      await world.advance('10s')
+    })
+
+    expect(readSummary()).toMatch(/m3, which a step has left off\. Cause, at [\d.]+s: stop m3/)
+  })
+})
+
+test('a run warns of the invariants that it could not check for lack of a model', () => {
+  const { create } = v3Api
+  const spy = vi
+    .spyOn(v3Api, 'create')
+    .mockImplementation((...args) => ({ ...create(...args), hasLostModel: true }))
+  onTestFinished(() => spy.mockRestore())
+
+  expect(runScenario(scenario({ cluster: 1, duration: '5s' })).warnings).toMatchObject([
+    { kind: 'not-checked', message: expect.stringContaining('kv-matches-model') },
+  ])
 })

@@ -442,14 +442,16 @@ duration: 19s`)
   test('account for the outage if the network is too slow for the others to elect a leader', () => {
     const simulation = finish(`${THREE}\nnetwork: { latency: 3s }\nsteps: [{ at: 5s, crash: m3 }]`)
 
-    expect(waiveRecovery(simulation, { audit: { audit: true }, serving: [] })).toHaveLength(1)
+    expect(
+      waiveRecovery(simulation, { audit: { audit: true }, serving: [], waivers: [] }),
+    ).toHaveLength(1)
   })
 
   test('include one for which the others wait in discovery', () => {
     const simulation = finish(
       'cluster: { size: 3, bootstrap: discovery, boot-at: 0s }\nsteps: [{ at: 1ms, crash: m3 }]\nduration: 10s',
     )
-    const check = { audit: { audit: true }, serving: ['m1', 'm2', 'm3'] } as const
+    const check = { audit: { audit: true }, serving: ['m1', 'm2', 'm3'], waivers: [] } as const
 
     expect(waiveRecovery(simulation, check)).toMatchObject([{ machine: 'm3', state: 'off' }])
   })

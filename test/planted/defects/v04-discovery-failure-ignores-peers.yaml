@@ -6,4 +6,4 @@ machines:
 steps:
   - { at: 15s, discovery: refusing }
   - { at: 16s, boot: m4 }
-duration: 90s
+duration: 25s

@@ -4,7 +4,7 @@ import type { Micros, SimTime } from '../../../base/time.ts'
 import type { EtcdConfigured } from '../../../etcd/shared/event.ts'
 import { maxStallAfter } from '../../../sim/network/link.ts'
 import type { Action } from '../../../world/actions/action.ts'
-import { hasProperty, isHarmful } from '../../../world/actions/action-properties.ts'
+import { hasProperty, isFault, isHarmful } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { CheckerEvent, CheckerEventKind } from '../invariant.ts'
@@ -44,6 +44,8 @@ export interface RunHistory {
   calmFrom: SimTime
   /** The time of the latest election. */
   electedAt: SimTime
+  /** When a member last began or ceased to serve, or learned of a new leader or member list, or a step changed a link or host. */
+  changedAt: SimTime
   /** The time of the previous sample. */
   sampledAt: SimTime
 }
@@ -61,6 +63,7 @@ export const HISTORY_KINDS: readonly CheckerEventKind[] = [
   'machine.crashed',
   'machine.powered-off',
   'machine.wiped',
+  'membership.applied',
   'process.exited',
   'raft.became-leader',
   'raft.leader-changed',
@@ -99,6 +102,7 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
   if (event.kind === 'action.applied') {
     // A fault may also end before the next sample.
     if (isHarmful(event.action)) recordEnd(history, event.action, t, t)
+    else if (isFault(event.action)) history.changedAt = t
     if (hasProperty(event.action, 'edits-disk')) damage(event.action.machine)
   }
   if (machine === null || isDiscoveryHost(machine)) return
@@ -139,13 +143,20 @@ export function recordEvent(history: RunHistory, { event, machine, t }: CheckerE
     case 'http.requested':
       if (isDiscoveryHost(event.to)) update(machine, { requestedAt: t })
       break
+    case 'membership.applied':
+      history.changedAt = t
+      break
     case 'process.exited':
-      if (isEtcd(event.program)) update(machine, { hasExited: true })
+      if (!isEtcd(event.program)) break
+      if (machines.get(machine)?.isServing) history.changedAt = t
+      update(machine, { hasExited: true })
       break
     case 'server.listening':
+      history.changedAt = t
       update(machine, { isServing: true, failedJoin: undefined })
       break
     case 'raft.leader-changed':
+      history.changedAt = t
       update(machine, { memberId: event.memberId })
       break
     case 'raft.became-leader':

@@ -1,5 +1,6 @@
 // A machine that fails to join exits, and systemd starts it again. No single process is stuck then, so
-// this invariant follows the machine from one attempt to the next.
+// this invariant follows the machine from one attempt to the next. One failed attempt violates it, if
+// the cluster has worked and has not changed from before its start.
 //
 // Source: etcd v0.4.9, server/peer_server.go, FindCluster; etcd v3.5.30, etcdserver/server.go, NewServer.
 
@@ -11,6 +12,9 @@ import { findEntryOf, type Sample, type SteadyMember, type WorkingLeader } from 
 
 /** The units of etcd restart it after 10 s. A machine that pauses for longer has stopped trying. */
 const MAX_RESTART_US = seconds(15)
+
+/** The time for a cluster to settle after an election or a change of members. */
+const SETTLE_US = seconds(3)
 
 const listPeerUrls = ({ members, detailsOf }: MemberView): readonly string[] =>
   members.flatMap((entry) => detailsOf?.(entry)?.peerUrls ?? entry.peerUrl)
@@ -65,8 +69,14 @@ function findDueJoin(
     )
     if (peer === undefined || !mustAdmit(sample, leader, member, urls)) continue
     const because = `it reaches its listed peer ${peer.machine}, whose cluster works`
+    const { calmFrom, electedAt, changedAt } = sample.history
+    const { startedAt, hasExited } = record
+    const settledAt = Math.max(calmFrom, Math.max(electedAt, changedAt) + SETTLE_US)
+    const missed = hasExited &&
+      settledAt < startedAt &&
+      startedAt <= at && { missedSince: startedAt }
     // The bound must cover the rest of one attempt, and the whole of the next.
-    return { member, key: term, due: 'join', because, extraUs: 2 * lengthUs }
+    return { member, key: term, due: 'join', because, extraUs: 2 * lengthUs, ...missed }
   }
   return undefined
 }
@@ -75,7 +85,7 @@ export const machineJoins: LivenessInvariant = {
   name: 'machine-joins',
   label: 'a machine never joins',
   description:
-    'A machine that keeps trying, and can reach a listed peer of a working cluster, joins it or becomes its standby.',
+    'A machine that can reach a listed peer of a working cluster for one whole attempt joins it or becomes its standby.',
   unit: 'waits',
   listObligations: (sample) =>
     [...sample.history.machines].flatMap(

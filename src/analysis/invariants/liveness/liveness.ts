@@ -70,6 +70,7 @@ export const liveness: InvariantGroup<LivenessState> = {
       tokenSizes: new Map(),
       calmFrom: 0,
       electedAt: 0,
+      changedAt: 0,
       sampledAt: 0,
     },
     faults: [],
@@ -125,7 +126,9 @@ export function checkLiveness(
     if (!before.has(id)) checked[name] = (checked[name] ?? 0) + 1
     const isNew = isInterrupted || !before.has(id)
     const timer = isNew ? new ToleranceTimer(boundOf(obligation)) : before.get(id)
-    const overrun = timer?.observe(now, true)
+    const { missedSince: since } = obligation
+    const overrun =
+      timer && since !== undefined ? { since, lengthUs: now - since } : timer?.observe(now, true)
     if (overrun !== undefined) violations.push(describe(name, obligation, overrun))
     timers.set(id, overrun === undefined ? timer : undefined)
     state.isWaiting ||= before.has(id) && timers.get(id) !== undefined

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../base/time.ts'
+import type { Micros, SimTime } from '../../../base/time.ts'
 import type { InvariantInfo, ViolationData } from '../invariant.ts'
 import type { Sample, SteadyMember } from './sample.ts'
 
@@ -16,6 +16,8 @@ export interface Obligation {
   readonly extraUs?: Micros
   /** True if the outcome is about to become due. It is not timed yet, but a run that could end waits for it. */
   readonly isAhead?: boolean
+  /** Set if the member has given up, although the precondition has held since this time. No bound applies then. */
+  readonly missedSince?: SimTime
   readonly data?: ViolationData
 }
 

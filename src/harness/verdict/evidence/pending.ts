@@ -60,7 +60,7 @@ function explainPending(step: ScenarioStep, simulation: Simulation): string | un
 }
 
 /** Returns a clause that says what keeps the audit of the workload `id` from finishing. */
-function describeAudit(simulation: Simulation, id: string): string {
+export function describeAudit(simulation: Simulation, id = RECOVERY_AUDIT): string {
   const obstacle = simulation.world.startedWorkloads.find(
     ({ config }) => config.id === id,
   )?.obstacle

@@ -4,8 +4,9 @@
 import { isRoutineLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { STOPPED_BEFORE_READY } from '../../../etcd/server/boot/exit.ts'
-import { isHarmful } from '../../../world/actions/action-properties.ts'
+import { changesDisk, isHarmful } from '../../../world/actions/action-properties.ts'
 import { isEffective } from '../../../world/actions/effects.ts'
+import { listHosts } from '../../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -14,8 +15,10 @@ import { formatTimeMs } from '../../engine/assertions/actual.ts'
 import { bindAlias } from '../../engine/assertions/bind-machines.ts'
 import { matchesEvent } from '../../engine/assertions/history.ts'
 import { describeHealth, isHealthy } from '../../engine/assertions/state.ts'
+import { listDisturbances } from '../../engine/disturbances.ts'
 import { findEtcdError, formatEtcdErrors } from '../../engine/etcd-errors.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../../engine/failure.ts'
+import { recordsOf } from '../../engine/run-view.ts'
 import type { Simulation } from '../../engine/simulation.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
@@ -56,7 +59,7 @@ interface EtcdExit {
 
 interface SystemFinding {
   readonly counts: SystemEvidence
-  /** The panics, and the error exits before the first fault, that no expectation matches. */
+  /** The panics, and the error exits that no fault can account for, unless an expectation matches them. */
   readonly exits: readonly FailureFacts[]
   /** The failure of a cluster that was never healthy in a run without faults. */
   readonly neverUp: readonly FailureFacts[]
@@ -98,7 +101,11 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
     return panicking.has(exit.machine)
   }
   const broken = unintended.filter(
-    (exit) => firstFault === undefined || exit.at < firstFault.at || repeatsOrIsPanic(exit),
+    (exit) =>
+      firstFault === undefined ||
+      exit.at < firstFault.at ||
+      repeatsOrIsPanic(exit) ||
+      (!input.hasGeneratedFaults && executed.has(exit.seq) && wasUndisturbed(simulation, exit)),
   )
   return {
     counts,
@@ -108,6 +115,21 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
       hasIntendedExit: unintended.length < exits.length,
     }),
   }
+}
+
+/** Returns true if the process has served, and its machine has recovered from each fault that touched it. */
+function wasUndisturbed(run: Simulation, { machine, at, seq }: EtcdExit): boolean {
+  const last = (kind: 'etcd.started' | 'server.listening') =>
+    recordsOf(run, kind, machine).findLast((one) => one.seq < seq)?.seq ?? 0
+  return (
+    last('server.listening') > last('etcd.started') &&
+    !listDisturbances(run).some(
+      ({ action, from, recoveredAt }) =>
+        from <= at &&
+        (recoveredAt >= at || changesDisk(action)) &&
+        listHosts(action).some((host) => host === machine || host === '*'),
+    )
+  )
 }
 
 const listExecutedExits = (simulation: Simulation): readonly TraceRecord[] => [

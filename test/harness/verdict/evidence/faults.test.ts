@@ -91,7 +91,7 @@ describe('a fault is reported unless it touches something', () => {
         'no drift to remove',
       ],
       [{ upgrade: { machine: 'm2', to: '3.7' } }, [CRASH], [], 'no etcd ran on m2'],
-      [{ 'slow-disk': { machine: 'm1', by: '1ms' } }, [], [PUT], 'm1 wrote nothing'],
+      [{ 'slow-disk': { machine: 'm1', by: '1ms' } }, [], [PUT], 'm1 made no fsync'],
       [{ bug: 'read-without-index' }, [], [REBOOT], 'no etcd started afterwards'],
       [{ 'full-disk': 'm1' }, [PUT], [REBOOT], 'while the disk was full'],
       [
