@@ -15,7 +15,7 @@ import type { Waiver } from './exemption.ts'
 import { type ErrorExit, listDistinctExits } from './exits.ts'
 import { AUDIT_US, awaitRecovery, type RecoveryCheck, runAudit } from './recovery.ts'
 import { isStrictRun } from './verdict.ts'
-import { listUnhealthyWaivers } from './waivers.ts'
+import { listUnhealthyWaivers, listWaivers } from './waivers.ts'
 
 /** What the run without generated faults has shown. Plain JSON data. */
 export interface Baseline extends RecoveryCheck {
@@ -101,9 +101,11 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
   }
 }
 
-function waive(machine: string, { now: at }: Simulation, reason: string): Waiver {
+/** The cause is the step that has disabled the machine, if one is known. */
+function waive(machine: string, ended: Simulation, reason: string): Waiver {
   const text = `at the end of the run without faults, ${reason}`
-  return { kind: 'waiver', machine, state: 'not-serving', cause: { at, text } }
+  const cause = listWaivers(ended, [machine])[0]?.cause ?? { at: ended.now, text }
+  return { kind: 'waiver', machine, state: 'not-serving', cause }
 }
 
 /** A baseline may end during a boot or an election. Returns a fork in which that is over, or else the run itself. */

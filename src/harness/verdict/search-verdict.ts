@@ -37,7 +37,7 @@ import {
   toVerdict,
   type VerdictOptions,
 } from './verdict.ts'
-import { listNotServing, listUnhealthyWaivers, listWaivers, waiveRecovery } from './waivers.ts'
+import { addNotServing, listUnhealthyWaivers, listWaivers, waiveRecovery } from './waivers.ts'
 
 export interface CaseDecision extends Decision {
   /** The failures that only a search looks for. They are among `failures` too. */
@@ -152,7 +152,7 @@ const isUnsafe = ({ kind, knownBug }: FailureFacts): boolean =>
 /** Returns the waivers of the machines that the audit has skipped. A generated scenario has its model instead. */
 function listUnauditedWaivers(simulation: Simulation, baseline: Baseline): readonly Waiver[] {
   if (baseline.audit === null) return baseline.waivers
-  return [...listNotServing(baseline), ...(baseline.model ? [] : listUnhealthyWaivers(simulation))]
+  return addNotServing(baseline, baseline.model ? [] : listUnhealthyWaivers(simulation))
 }
 
 const wasWipedByFault = ({ steps, world }: Simulation, machine: string): boolean =>

@@ -182,8 +182,14 @@ export const listUnhealthyWaivers = (run: Simulation): readonly Waiver[] =>
       (state !== 'cut-off' && !isDisturbedForever(run.world.activeFaults, machine, machine)),
   )
 
-export const listNotServing = ({ waivers }: RecoveryCheck): readonly Waiver[] =>
-  waivers.filter(({ state }) => state === 'not-serving')
+/** Adds the waivers of the members that have failed the baseline's audit, in place of any other of theirs. */
+export function addNotServing(check: RecoveryCheck, waivers: readonly Waiver[]): readonly Waiver[] {
+  const usual = check.waivers.filter(({ state }) => state === 'not-serving')
+  return [
+    ...usual,
+    ...waivers.filter((one) => !usual.some(({ machine }) => machine === one.machine)),
+  ]
+}
 
 const hasPermanentFault = (run: Simulation): boolean =>
   run.world.activeFaults.some(({ action }) => action.lastsForever)
@@ -197,11 +203,8 @@ export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly W
   const { members, voters, voterIds } = current
   const required = [...new Set([...check.serving, ...voters])]
   const absent = listAbsentVoters(run)
-  const waivers = [
-    ...listWaivers(run, [...required, ...listUnhealthy(run)]),
-    ...absent,
-    ...listNotServing(check),
-  ]
+  const ofSteps = listWaivers(run, [...required, ...listUnhealthy(run)])
+  const waivers = addNotServing(check, [...ofSteps, ...absent])
   if (waivers.length === 0 || voters.length + absent.length < voterIds.length) return []
   const isWaived = (name = '') => waivers.some(({ machine }) => machine === name)
   const { leader } = clusterStatus(listActiveMembers(run))

@@ -434,9 +434,9 @@ describe('the machines that get a waiver', () => {
 steps: [{ at: 8s, join: { machine: m4, learner: true } }, { at: 14s, crash: ${machine} }, { at: 18.9s, kill: m4 }]
 duration: 19s`)
 
-    expect(waiveRecovery(simulation, { audit: { audit: true }, serving })).toMatchObject([
-      { machine, state: 'off' },
-    ])
+    expect(
+      waiveRecovery(simulation, { audit: { audit: true }, waivers: [], serving }),
+    ).toMatchObject([{ machine, state: 'off' }])
   })
 
   test('account for the outage if the network is too slow for the others to elect a leader', () => {
