@@ -1,5 +1,6 @@
 import { hostOf } from '../base/address.ts'
 import type { Micros } from '../base/time.ts'
+import type { ReadonlyDisk } from '../sim/host/disk.ts'
 import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
 import { wallClockAt } from '../sim/kernel/clock.ts'
 import { describeHost } from '../sim/network/dns.ts'
@@ -91,6 +92,25 @@ export const listFiles = ({ machines }: Core): readonly StoredFileName[] =>
         disk.names().map((path) => ({ machine, program, path })),
       ),
     )
+
+/** A data directory of etcd 3.x, and the disk that has it. */
+export interface DataDirView {
+  readonly path: string
+  readonly disk: ReadonlyDisk
+}
+
+export function findDataDir({ dataDir: path, disks }: Machine): DataDirView | undefined {
+  const stored = [...disks.values()].find((disk) =>
+    disk.names().some((name) => name.startsWith(`${path}/member/`)),
+  )
+  if (!path || stored === undefined) return undefined
+  const disk: ReadonlyDisk = {
+    files: () => stored.names(),
+    records: (file) => stored.records(file),
+    value: (file) => stored.value(file),
+  }
+  return { path, disk }
+}
 
 export function listOpenPorts({ machines, network }: Core): readonly OpenPort[] {
   return machines.flatMap(({ name, number, listeners }) => {

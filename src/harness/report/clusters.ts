@@ -17,6 +17,7 @@ import type { MachineView, RunningMember } from '../../world/view.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { describeDataDir } from './data-dir.ts'
 import { groupByText, type ReportSetting } from './settings.ts'
 
 /** A member list that at least one running member has. */
@@ -60,6 +61,7 @@ export interface ReportRegistry {
 export interface ClusterState {
   readonly clusters: readonly ReportCluster[]
   readonly otherMachines: readonly ReportSetting[]
+  readonly dataDirs: readonly ReportSetting[]
   readonly registries: readonly ReportRegistry[]
   /** The machines whose settings may explain their state. */
   readonly apart: readonly string[]
@@ -110,9 +112,26 @@ export function describeClusters(run: Simulation): ClusterState {
     otherMachines: groupByText(
       others.map(({ name }) => ({ machine: name, text: describeMachine(run, name, running) })),
     ),
+    dataDirs: listDataDirs(run, running),
     registries: listRegistries(run),
     apart: run.machines().flatMap((machine) => (standsApart(machine) ? machine.name : [])),
   }
+}
+
+function listDataDirs(
+  run: Simulation,
+  running: readonly RunningMember[],
+): readonly ReportSetting[] {
+  const lines = run
+    .machines()
+    .filter((machine) => machine.power === 'on' && findLastExit(machine)?.code)
+    .filter(({ name }) => !running.some(({ machine }) => machine === name))
+    .flatMap(({ name: machine }) => {
+      const dataDir = run.world.dataDir(machine)
+      const text = dataDir && describeDataDir(dataDir)
+      return text === undefined ? [] : { machine, text }
+    })
+  return groupByText(lines)
 }
 
 const hasUserData = ({ scenario }: Simulation, machine: string): boolean =>

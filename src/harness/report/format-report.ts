@@ -85,6 +85,7 @@ export function formatState(report: Report, style: ReportStyle): string[] {
       report.otherMachines,
       style,
     ),
+    ...formatList('Data directories', report.dataDirs, style),
     ...report.registries.flatMap(({ token, entries }) => {
       const shown = entries.slice(0, isVerbose ? undefined : MAX_REGISTRY_ENTRIES)
       const more = entries.length > shown.length ? [`${entries.length - shown.length} more`] : []

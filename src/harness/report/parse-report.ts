@@ -77,6 +77,7 @@ const reportSchema: z.ZodType<Report> = z.object({
     z.object({ clusterId: text.nullable(), listedBy: texts, members: z.array(memberSchema) }),
   ),
   otherMachines: settings,
+  dataDirs: settings.default([]),
   registries: z.array(z.object({ token: text, entries: texts })),
   settings,
   links: z.array(z.object({ message: text, anchor: text })),

@@ -51,6 +51,8 @@ export interface Report {
   readonly clusters: readonly ReportCluster[]
   /** The states of the machines that are meant to run etcd, but are in no member list. */
   readonly otherMachines: readonly ReportSetting[]
+  /** The snapshots, the WAL and the database of each machine whose etcd 3.x has exited with an error. */
+  readonly dataDirs: readonly ReportSetting[]
   /** The discovery tokens in use. */
   readonly registries: readonly ReportRegistry[]
   /** The settings that set machines apart, and those of the environment that are not the defaults. */

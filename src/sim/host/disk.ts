@@ -86,6 +86,8 @@ export interface Disk {
   readonly isFull: boolean
 }
 
+export type ReadonlyDisk = Pick<Disk, 'files' | 'records' | 'value'>
+
 /** Read in place of a record that was only partly written at a power loss (a torn write). */
 export const TORN_RECORD: object = Object.freeze({ torn: true })
 

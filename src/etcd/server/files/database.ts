@@ -9,7 +9,7 @@
 // calls `Disk.reach` after each step. ../boot/recover.ts pieces the state together at the next start.
 
 import { memoize } from '../../../base/memoize.ts'
-import type { Disk } from '../../../sim/host/disk.ts'
+import type { Disk, ReadonlyDisk } from '../../../sim/host/disk.ts'
 import { NO_STORED_MEMBERS, type StoredMembers } from '../apply/membership.ts'
 import type { VersionRecord } from '../apply/state-machine.ts'
 import { createBackend, type SavedBackend, saveBackend } from '../apply/v3/backend.ts'
@@ -37,7 +37,7 @@ export const EMPTY_DATABASE: DatabaseFile = {
 export const databaseFile = memoize((dataDir: string) => `${dataDir}/member/snap/db`)
 
 /** Returns the database at any path, or undefined if there is none. */
-export function readDatabaseAt(path: string, disk: Disk): DatabaseFile | undefined {
+export function readDatabaseAt(path: string, disk: ReadonlyDisk): DatabaseFile | undefined {
   const stored = disk.value(path)
   return stored !== undefined && 'consistentIndex' in stored ? (stored as DatabaseFile) : undefined
 }

@@ -3,7 +3,7 @@
 //
 // Upstream: etcd v3.4.23, etcdserver/api/snap.
 
-import type { Disk } from '../../../sim/host/disk.ts'
+import type { Disk, ReadonlyDisk } from '../../../sim/host/disk.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import { type DatabaseFile, readDatabaseAt, updateDatabase } from './database.ts'
 
@@ -16,14 +16,20 @@ const snapshotFile = (dataDir: string, { term, index }: Snapshot): string =>
 const receivedFile = (dataDir: string, index: number): string =>
   `${snapshotDir(dataDir)}${index}.snap.db`
 
-const listFiles = (dataDir: string, suffix: string, disk: Disk): readonly string[] =>
+const listFiles = (dataDir: string, suffix: string, disk: ReadonlyDisk): readonly string[] =>
   disk.files().filter((path) => path.startsWith(snapshotDir(dataDir)) && path.endsWith(suffix))
 
 /** Returns the content of the `.snap` files, ordered by term and then by index. */
-export const listSnapshots = (dataDir: string, disk: Disk): readonly Snapshot[] =>
+export const listSnapshots = (dataDir: string, disk: ReadonlyDisk): readonly Snapshot[] =>
   listFiles(dataDir, '.snap', disk)
     .map((path) => disk.value(path) as Snapshot)
     .sort((a, b) => a.term - b.term || a.index - b.index)
+
+/** Returns the indexes of the `.snap.db` files. */
+export const listReceivedIndexes = (dataDir: string, disk: ReadonlyDisk): readonly number[] =>
+  listFiles(dataDir, '.snap.db', disk).map((path) =>
+    Number.parseInt(path.slice(snapshotDir(dataDir).length), 10),
+  )
 
 export function writeSnapshot(dataDir: string, snapshot: Snapshot, disk: Disk): void {
   disk.commit(snapshotFile(dataDir, snapshot), snapshot)
@@ -59,8 +65,6 @@ export function installReceivedDatabase(
 export function purgeSnapshots(dataDir: string, index: number, disk: Disk): void {
   for (const snapshot of listSnapshots(dataDir, disk).slice(0, -MAX_SNAPSHOTS))
     disk.commit(snapshotFile(dataDir, snapshot), undefined)
-  for (const path of listFiles(dataDir, '.snap.db', disk)) {
-    const name = path.slice(snapshotDir(dataDir).length)
-    if (Number.parseInt(name, 10) < index) disk.commit(path, undefined)
-  }
+  for (const received of listReceivedIndexes(dataDir, disk))
+    if (received < index) disk.commit(receivedFile(dataDir, received), undefined)
 }

@@ -5,7 +5,7 @@
 // Upstream: etcd v3.4.23, wal/wal.go.
 
 import { assert } from '../../../base/assert.ts'
-import { DAMAGED_RECORD, type Disk } from '../../../sim/host/disk.ts'
+import { DAMAGED_RECORD, type Disk, type ReadonlyDisk } from '../../../sim/host/disk.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import type { HardState } from '../../raft/ready.ts'
@@ -53,7 +53,7 @@ function nameSegment(dataDir: string, sequence: number, startIndex: number): Seg
 }
 
 /** Returns the segments, oldest first. */
-function listSegments(dataDir: string, disk: Disk): readonly Segment[] {
+function listSegments(dataDir: string, disk: ReadonlyDisk): readonly Segment[] {
   return disk
     .files()
     .filter((path) => path.startsWith(walDir(dataDir)))
@@ -73,6 +73,18 @@ export function inspectWal(
   if (segment === undefined) return undefined
   const records = disk.records(segment.path) as readonly Partial<WalMetadata>[]
   return { id: records[0]?.id ?? '', isEmpty: records.length === 1 }
+}
+
+/** Returns the records of all segments, including torn and damaged ones. Undefined without a WAL. */
+export function listWalRecords(
+  dataDir: string,
+  disk: ReadonlyDisk,
+): readonly WalRecord[] | undefined {
+  const segments = listSegments(dataDir, disk)
+  if (segments.length === 0) return undefined
+  return segments
+    .flatMap(({ path }) => disk.records(path))
+    .filter((record) => !('clusterId' in record)) as WalRecord[]
 }
 
 /** Creates a WAL atomically and durably. */
