@@ -34,7 +34,7 @@ Membership and bootstrap:
     releases: ["3.6", "3.7"]
     when: A learner panics under `--force-new-cluster`, and later meets its old cluster without that flag
     etcd: Its database keeps the removals that it has applied, so it tells those members that they were removed, and they exit
-    simulator: Forgets the removals when the leader overwrites their entries
+    simulator: Its member list keeps the removals too, but those members go on running
     evidence: measured
   lookup-at-start:
     direction: stricter
@@ -84,9 +84,9 @@ Membership and bootstrap:
     evidence: source
   wal-after-failed-start:
     direction: safer
-    when: A first start is killed just after it has created the WAL, or fails on `--listen-metrics-urls` or `--v2-deprecation`
+    when: A first start fails on `--listen-metrics-urls` or `--v2-deprecation`
     etcd: Can leave a WAL without entries (`wal-without-members`)
-    simulator: Leaves such a WAL only after a power failure or an invalid `--auth-token`
+    simulator: Leaves such a WAL only after a kill, a power failure or an invalid `--auth-token`
     evidence: source
   ipv6-peer-url-spelling:
     direction: stricter
@@ -101,13 +101,6 @@ Membership and bootstrap:
     when: A member restarts with a rejected `member update` in its log
     etcd: "[Applies the update](etcd-bugs.md#a-restart-applies-a-rejected-member-update)"
     simulator: Keeps the old peer URL
-    evidence: measured
-  forced-start-with-db-ahead:
-    direction: safer
-    releases: ["3.6", "3.7"]
-    when: A follower with a slow WAL receives entries that are already committed, is killed, and starts with `--force-new-cluster`
-    etcd: Applies the entries before it writes them, so its database can be ahead of its WAL. The forced start then [panics and damages the WAL](etcd-bugs.md#a-forced-start-damages-the-wal)
-    simulator: Applies them after the fsync, as 3.5 does, and the forced start succeeds
     evidence: measured
 
 Upgrades and storage:
@@ -132,13 +125,6 @@ Upgrades and storage:
     etcd: Leaves the keys out
     simulator: Keeps them, so 3.6 still refuses the data without `write-only-skip-check`
     evidence: source
-  snap-files-unread:
-    direction: stricter
-    releases: ["3.7"]
-    when: The `.snap` files are missing or damaged
-    etcd: Starts from the database and the last snapshot record of the WAL
-    simulator: Reads its snapshot file, as 3.6 does
-    evidence: source
   password-in-mixed-cluster:
     direction: safer
     releases: ["3.4", "3.5"]
@@ -158,12 +144,69 @@ Upgrades and storage:
     etcd: Syncs its database several times, and replays its log in the apply loop. It serves and votes later
     simulator: Opens the database and replays the log at once
     evidence: source
-  batch-of-killed-commit:
-    direction: neutral
-    when: A member is killed during a slow commit or a defragmentation
-    etcd: Its database may lack that commit, which it replays from the WAL. A defragmentation leaves a file `db.tmp.*`
-    simulator: The database has the commit, and there is no such file
+  directory-order:
+    direction: safer
+    when: The power fails soon after a file in `snap/` was created, renamed or deleted
+    etcd: Does not sync that directory, so the file system may lose or reorder those operations
+    simulator: They persist at once, and in order
+    evidence: source
+  temporary-files:
+    direction: safer
+    when: A member is killed while it creates its WAL, saves or downloads a snapshot, or defragments
+    etcd: Leaves `wal.tmp`, a partial `.snap`, `tmp*` or `db.tmp.*`, which take up space
+    simulator: A file is absent until it is complete
+    evidence: source
+  wal-segments:
+    direction: stricter
+    releases: ["3.4", "3.5", "3.6"]
+    when: A member has lost its `.snap` files after about 20,000 entries
+    etcd: Keeps five WAL segments of 64 MB, so it can often replay its log from index 0
+    simulator: Ends a segment at the first snapshot after 10,000 entries and keeps two, so the member cannot start
+    evidence: source
+  purge-at-snapshot:
+    direction: safer
+    when: Old WAL segments and `.snap` files are purged
+    etcd: At the start and every 30 s, down to `--max-wals` and `--max-snapshots`. That can delete a `.snap` file that is still needed
+    simulator: At each snapshot. It ignores both flags, and keeps five `.snap` files
+    evidence: source
+  consistent-index-of-3-4:
+    direction: safer
+    releases: ["3.4"]
+    when: A member is killed after its database has committed only leases, alarms or a compaction
+    etcd: Has not stored the consistent index with them, and applies those entries again
+    simulator: Has stored it, and skips them
+    evidence: source
+  versions-stored-at-once:
+    direction: safer
+    when: A member is killed just after it has applied a cluster version or a downgrade
+    etcd: Its database lacks that until the next commit
+    simulator: The database has it at once
+    evidence: source
+  overlapping-own-snapshots:
+    direction: safer
+    releases: ["3.4", "3.5"]
+    when: A snapshot is due while the previous one is still being saved in the background
+    etcd: Saves both at the same time
+    simulator: Postpones the second
+    evidence: source
+  slow-write:
+    direction: safer
+    when: A member is killed while its disk is slow
+    etcd: A write can be delayed too, and is then lost
+    simulator: Delays only the fsync, so a kill keeps the write. Use `crash` with the disk `unsynced-lost`
     evidence: measured
+  received-snapshot-record:
+    direction: safer
+    when: A member with a slow WAL receives a snapshot
+    etcd: Waits for one fsync of the snapshot record, and one of the HardState
+    simulator: The record is durable at once, and only the HardState waits
+    evidence: source
+  term-after-snapshot:
+    direction: neutral
+    when: "`raftTerm` in `Status` or a response header, after a snapshot from the leader and before the next entry"
+    etcd: The term of the last entry that the member has applied
+    simulator: The term of the snapshot
+    evidence: source
   compaction-after-sent-snapshot:
     direction: stricter
     when: A leader has sent a snapshot in the last 30 s
