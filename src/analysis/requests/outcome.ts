@@ -171,8 +171,8 @@ export function collectOutcomes(
 }
 
 /**
- * Returns a predicate for the events that a summary of a run leaves out. One request stands for a
- * step with `repeat`: the first that did not succeed, or else the first.
+ * Returns a predicate for the events that a summary of a run leaves out. Of a step with `repeat`, it
+ * keeps the first request, and the first that did not succeed.
  */
 export function createRepetitionFilter(
   outcomes: ReadonlyMap<string, RequestOutcome>,
@@ -186,7 +186,7 @@ export function createRepetitionFilter(
   return (recorded) => {
     const id = requestIdOf(recorded) ?? ''
     const step = outcomes.get(id)?.action.repetition?.step
-    return step !== undefined && id !== (firstFailures.get(step) ?? step)
+    return step !== undefined && id !== step && id !== firstFailures.get(step)
   }
 }
 

@@ -48,7 +48,7 @@ function selectNarration(run: Run): Narration {
     run.bugs.length === 0 &&
     run.endState()?.parts.recording.hasExternalActions !== true &&
     run.narration?.unbound.length === 0 &&
-    run.expectations.every(({ holds }) => holds)
+    (run.verdict.kind === 'expected-failure' || run.expectations.every(({ holds }) => holds))
   return isAsWritten ? run.scenario.narration : { ...run.scenario.narration, takeaway: '' }
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { buildWalkRows } from '../../../src/analysis/render/walk/rows.ts'
-import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
+import { collectOutcomes, createRepetitionFilter } from '../../../src/analysis/requests/outcome.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { listStepResults } from '../../../src/frontends/playground/report/step-results.ts'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
@@ -49,6 +49,15 @@ test('shows as many rows for many requests as for two', () => {
     ]
   })
   expect(many).toEqual(few)
+})
+
+test('shows the first success as well as the first failure', () => {
+  const result = run({ at: '4s', ...PUTS }, { at: '4150ms', crash: 'm1', duration: '7s' })
+  const records = [...result.trace.from(1)]
+  const isFolded = createRepetitionFilter(collectOutcomes(records))
+  const shown = collectOutcomes(records.filter((record) => !isFolded(record)))
+  expect([...shown.keys()]).toEqual(['step-1', 'step-1#3'])
+  expect(result.failures.find(({ kind }) => kind === 'step')?.name).toBe('step-1#3')
 })
 
 test('saves a scenario that gives the same run, although the steps change places', () => {
