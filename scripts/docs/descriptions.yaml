@@ -120,6 +120,8 @@ event-fields:
   clusterVersion: The version of the cluster. Empty if it is not known.
   code: The exit code. Null if a signal ended the process.
   command: The kind of the log entry. Empty for the entry with which a leader begins its term.
+  commitIndex: The commit index that the WAL has.
+  databaseIndex: The consistent index of the database.
   dataDir: The path of the data directory.
   digest: A hash of the term and the contents of the log entry.
   discovery: The discovery URL, or `ENDPOINT/TOKEN` with v3 discovery. Empty without discovery.
@@ -142,11 +144,14 @@ event-fields:
   heartbeatUs: The heartbeat interval.
   id: The name of the step.
   index: An index of the Raft log. For a snapshot, that of the last entry that it covers.
+  indexAfterGap: The first entry after a gap in the WAL, or null.
   input: The standard input of the command.
   key: The key.
   env: The environment variables, as `NAME=value`.
   ttlUs: The time until the lease expires, unless it is renewed.
   keys: The keys that are attached to the lease.
+  lastIndex: The end of the log, or the last entry before a gap.
+  lastTerm: The term at `lastIndex`.
   leaderUrl: The client URL of the leader. Empty if it is not known.
   lease: The ID of the lease, as etcdctl prints it.
   lengthUs: How long the backend was busy, in microseconds.
@@ -186,6 +191,9 @@ event-fields:
   scheme: "`http` or `https`."
   signal: The signal that ended the process, or null.
   since: The time at which the step began, in microseconds.
+  snapshotFiles: The indexes of the `.snap` files.
+  snapshotIndex: The index of the snapshot from which the member starts, or 0.
+  snapshotTerm: The term at `snapshotIndex`.
   source: The unit or syslog identifier that logged the line.
   sources: The datasources that are polled.
   status: The HTTP status code.
