@@ -97,7 +97,7 @@ export const DATA_DIR_RULES: readonly KnownBugRule[] = BUGS.map((bug) => {
       )?.cause,
     findVictims: (run) =>
       listHits(run).flatMap(({ read, cause, exit }) => {
-        const isDown = exit !== undefined && isStillDown(run, exit)
+        const isDown = exit !== undefined && isStillDown(run, exit, bug)
         const machines = isDown ? [read.machine] : (bug.listStuck?.(run, read) ?? [])
         return machines.map((machine) => toVictim(cause, machine))
       }),
@@ -107,8 +107,8 @@ export const DATA_DIR_RULES: readonly KnownBugRule[] = BUGS.map((bug) => {
 const isExit = ({ signature = '' }: FailureFacts) => /^(system|expectation) exit/.test(signature)
 
 /** Returns true if a machine has neither served nor failed in another way since an exit. */
-const isStillDown = (run: RunView, { machine, seq, event }: RecordOf<'etcd.failed'>): boolean =>
-  recordsOf(run, 'etcd.failed', machine).at(-1)?.event.error === event.error &&
+const isStillDown = (run: RunView, { machine, seq }: TraceRecord, { exit }: DataDirBug) =>
+  exit?.test(recordsOf(run, 'etcd.failed', machine).at(-1)?.event.error ?? '') &&
   !recordsOf(run, 'server.listening', machine).some(between(seq))
 
 /**
