@@ -118,6 +118,22 @@ duration: 15s`,
     expect(torn?.isHealthy).toBe(true)
   })
 
+  test('after a restart, it still tells a removed member of the removal', () => {
+    const { run } = runYaml(
+      release,
+      `
+cluster: 2
+steps:
+  - { at: 5s, crash: [m1, m2] }
+  - { at: 6s, boot: { machine: m1, flags: [--force-new-cluster] } }
+  - { at: 11s, reboot: { machine: m1, flags: [] } }
+  - { at: 16s, boot: m2 }
+duration: 20s`,
+      'm2',
+    )
+    expect(run.members().map(({ machine }) => machine)).toEqual(['m1'])
+  })
+
   /** Runs a scenario of scenarios/upstream/, optionally with a replacement that makes it a control. */
   function runBug(name: string, machine: string, from: string | RegExp = '', to = '') {
     const text = readFileSync(`scenarios/upstream/${name}.yaml`, 'utf8')
@@ -177,7 +193,7 @@ test('a long run keeps five snapshot files, and drops the start of its WAL', () 
     `
 cluster: { size: 1, flags: [--enable-v2, --snapshot-count=2000] }
 steps:
-  - { at: 5s, put: { key: /a, value: "1", ttl: 100000 } }
+  - { at: 5s, put: { key: /a, value: "1", ttl: 100000, api: v2 } }
   - { at: 5h, crash: m1, duration: 1s }
   - { at: 5h1m, wipe: { machine: m1, file: snapshot } }
   - { at: 5h2m, crash: m1, duration: 1s }

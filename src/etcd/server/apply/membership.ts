@@ -18,7 +18,7 @@ export interface Membership {
   /** The member list known at first startup, before the conf change entries are applied. */
   initialMembers: readonly Member[]
   /** IDs of removed members, which can never rejoin. */
-  removed: Set<HexId>
+  readonly removed: Set<HexId>
   /** Maps Raft IDs to member IDs. Entries are never deleted, even for removed members. */
   readonly idsByRaftId: Map<number, HexId>
   /** The cluster version, such as "3.4.0"; null until it is decided. */

@@ -51,7 +51,9 @@ const indexMembers = ({ members, removed }: MemberList) => ({
 })
 
 export function useStoredMembers(membership: Membership, list: MemberList): void {
-  Object.assign(membership, indexMembers(list))
+  membership.members = indexMembers(list).members
+  membership.removed.clear()
+  for (const id of list.removed) membership.removed.add(id)
   for (const id of [...membership.members.keys(), ...list.removed])
     membership.idsByRaftId.set(toRaftId(id), id)
 }
