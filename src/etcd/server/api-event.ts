@@ -74,6 +74,8 @@ type ApiEventDetails =
       readonly dataDir: string
       readonly raft: Pick<Raft, 'id' | 'term' | 'vote'> & { readonly lastIndex: number }
       readonly clusterId: HexId
+      /** Read from the loaded database. Its digest is stored with it, and so does not show a loss. */
+      readonly content: { readonly modRevisions: readonly number[]; readonly leaseCount: number }
       /** The members that Raft has from the database, until the member has applied the log that far. */
       readonly raftMembers: StoredMembers | null
       readonly raftVoters: RaftVoters

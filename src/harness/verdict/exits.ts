@@ -6,6 +6,7 @@ import type { Cause } from '../../analysis/invariants/cause.ts'
 import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { DNS_ERROR } from '../../base/text/dns-error.ts'
 import type { SimTime } from '../../base/time.ts'
+import { SEGMENT_ENTRIES } from '../../etcd/server/files/wal.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import type { MemberFile } from '../../sim/host/disk.ts'
 import { changesLog } from '../../world/actions/action-properties.ts'
@@ -60,10 +61,34 @@ const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
 const lostData: Explanation = (history) =>
   listOwn(history).findLast(({ action }) => changesLog(action))?.cause
 
-const lostFile =
-  (file: MemberFile): Explanation =>
-  (history) =>
-    listOwn(history).findLast(({ action }) => action.kind === 'wipe' && action.file === file)?.cause
+/** Returns the step that has deleted a file, unless the member has served since. */
+function findLoss(history: History, file: MemberFile): Cause | undefined {
+  const { run, machine, start } = history
+  const served = recordsOf(run, 'server.listening', machine).findLast(between(0, start.seq))
+  return listOwn(history).findLast(
+    ({ action, from }) =>
+      action.kind === 'wipe' && action.file === file && from >= (served?.t ?? 0),
+  )?.cause
+}
+
+const findRead = ({ run, machine, start }: History) =>
+  recordsOf(run, 'data-dir.read', machine).find(between(start.seq))?.event
+
+/** The member starts from a snapshot, and has lost its own database or the one that came with that snapshot. */
+const lostDatabase: Explanation = (history) => {
+  const { databaseIndex = 0, snapshotIndex = 0 } = findRead(history) ?? {}
+  if (databaseIndex >= snapshotIndex) return undefined
+  return findLoss(history, 'database') ?? findLoss(history, 'snapshot')
+}
+
+/** A log needs its snapshot only if one from the leader has left a gap in it, or a segment was purged. */
+const lostSnapshot: Explanation = (history) => {
+  const { run, machine, start } = history
+  const hasGap =
+    recordsOf(run, 'raft.snapshot-restored', machine).some(between(0, start.seq)) ||
+    (findRead(history)?.commitIndex ?? 0) >= SEGMENT_ENTRIES
+  return hasGap ? findLoss(history, 'snapshot') : undefined
+}
 
 /** Lists the disturbances of the machine, of the discovery service, or of the links between them. */
 function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturbance[] {
@@ -188,9 +213,8 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/no space left on device/, hadFullDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
-  [/backend from snapshot/, (past) => lostFile('database')(past) ?? lostFile('snapshot')(past)],
-  // Without its snapshot, a member reads a log that does not start at index 1.
-  [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostFile('snapshot')],
+  [/backend from snapshot/, lostDatabase],
+  [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostSnapshot],
   // A proxy gives up reading the registry.
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
   [/fail joining the cluster/, foundNoLeader],

@@ -213,5 +213,19 @@ export function loadHistory(
   shadow.executed = database.executed
   shadow.lastRequest = database.lastRequest
   const history = replay(database)
+  checkContent(context, history, loaded)
   return { ...history, model: { ...history.model, members: new Map(snapshot.base.model.members) } }
+}
+
+/** Checks that a loaded database has the keys and leases of its model, even if no client reads them. */
+function checkContent(
+  context: Context,
+  { model }: History,
+  { content, database: { index } }: ApiEventOf<'api.state-loaded'>,
+): void {
+  const expected = [...model.kv.latest.values()].flatMap(({ kv, revision }) => (kv ? revision : []))
+  const hasKeys = expected.toSorted().join() === content.modRevisions.toSorted().join()
+  if (hasKeys && content.leaseCount === model.leases.size) return
+  const problem = `etcd loaded a database at index ${index} with other ${hasKeys ? 'leases' : 'keys'} than were saved`
+  context.report('raft-promises-kept', problem, { index })
 }

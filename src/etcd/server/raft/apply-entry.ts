@@ -117,11 +117,16 @@ export function emitStateLoaded(
   const { electionTicks, tickUs, dataDir, v3, maxLearners, isStrictReconfig } = server.config
   const { id, term, vote } = server.raft
   const { clusterId } = server.membership
+  const { keys, leases } = server.backend
+  const modRevisions = [...keys.latest.values()].flatMap(({ change }) =>
+    change.isDelete ? [] : change.modRevision,
+  )
   const settings = {
     reason,
     dataDir,
     raft: { id, term, vote, lastIndex: server.driver.storage.lastIndex },
     clusterId,
+    content: { modRevisions, leaseCount: leases.byId.size },
     raftMembers:
       profileOf(system).readsVotersFromDatabase && hasMembersAhead(server)
         ? server.membership.stored

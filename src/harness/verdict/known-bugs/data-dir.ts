@@ -8,7 +8,15 @@ import { profileOf, type ServerProfile } from '../../../etcd/server/profile.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
-import { between, comparesMembers, findKill, type KnownBugRule, toVictim } from './rule.ts'
+import {
+  between,
+  comparesMembers,
+  findEnd,
+  findKill,
+  findSyncBound,
+  type KnownBugRule,
+  toVictim,
+} from './rule.ts'
 import { followsFromSplit, listForked } from './wrong-voters.ts'
 
 type Read = RecordOf<'data-dir.read'>
@@ -68,8 +76,7 @@ const BUGS: readonly DataDirBug[] = [
   {
     name: 'forced-start-splits-members',
     affects: (profile) => !profile.forcesFromConsistentIndex,
-    findCause: (run, read) =>
-      read.event.databaseIndex > read.event.commitIndex ? findForce(run, read) : undefined,
+    findCause: findForceBeyondCommit,
     leadsTo: followsFromSkipping,
   },
 ]
@@ -168,7 +175,8 @@ function findInterruptedRestore(run: RunView, { machine, seq, event }: Read) {
     (one) => one.seq > step.seq && one.event.dataDir === event.dataDir,
   )?.event
   const isFromBackup = first?.memberId === event.memberId && hasIndexOfBackup(first)
-  return isFromBackup && restores.length === 0 ? step : undefined
+  const isComplete = step.event.step === 'restore-index' && first?.snapshotIndex !== 0
+  return isFromBackup && !isComplete && restores.length === 0 ? step : undefined
 }
 
 /** A log that a restore has written has no later term than 1. */
@@ -220,8 +228,12 @@ function findOvertakenSnapshot(run: RunView, { machine, seq, event }: Read) {
 function findKilledFirstStart(run: RunView, { machine, seq, event }: Read) {
   const start = recordsOf(run, 'cluster.bootstrapped', machine).findLast(between(0, seq))
   if (event.lastIndex > 0 || event.databaseIndex !== start?.event.memberIds.length) return undefined
-  return findKill(run, start)
+  return hadTimeToSync(run, start) ? undefined : findKill(run, start)
 }
+
+/** Returns true if a process has outlived the fsync that it began at an event. */
+const hadTimeToSync = (run: RunView, write: TraceRecord): boolean =>
+  (findEnd(run, write)?.t ?? Infinity) > write.t + findSyncBound(run, write.machine, write.t)
 
 /** The invariants that compare a member's lists and majorities with the members that its log has added. */
 const MEMBER_INVARIANTS = [
@@ -257,8 +269,30 @@ function findForceBeyondLog(run: RunView, { machine, seq, event }: Read) {
   const { databaseIndex, lastIndex, indexAfterGap } = event
   if (databaseIndex <= lastIndex || (indexAfterGap ?? databaseIndex + 1) !== databaseIndex + 1)
     return undefined
+  const append = recordsOf(run, 'raft.appended', machine).findLast(
+    (one) => one.seq < seq && one.event.index === databaseIndex,
+  )
+  if (append !== undefined && hadTimeToSync(run, append)) return undefined
   const forced = recordsOf(run, 'data-dir.read', machine).find(
     (one) => one.seq <= seq && one.event.databaseIndex === databaseIndex && findForce(run, one),
   )
   return forced && findForce(run, forced)
+}
+
+/** The database is ahead of the WAL's commit index, because the process that got that far did not shut down. */
+function findForceBeyondCommit(run: RunView, read: Read) {
+  const { machine, seq, event } = read
+  const force = findForce(run, read)
+  if (force === undefined || event.databaseIndex <= event.commitIndex) return undefined
+  const applied = recordsOf(run, 'raft.applied', machine).findLast(
+    (one) => one.seq < seq && one.event.index === event.databaseIndex,
+  )
+  const end = applied && findEnd(run, applied)
+  if (end?.event.kind !== 'process.exited' || end.event.signal !== 'SIGTERM') return force
+  // etcd handles the signal only once it serves.
+  const start = recordsOf(run, 'etcd.configured', machine).findLast(between(0, end.seq))
+  const hasServed = recordsOf(run, 'server.listening', machine).some(
+    between(start?.seq ?? 0, end.seq),
+  )
+  return hasServed ? undefined : force
 }

@@ -1,6 +1,7 @@
 import type { Cause } from '../../../analysis/invariants/cause.ts'
 import type { Violation } from '../../../analysis/invariants/invariant.ts'
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
+import type { SimTime } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
@@ -82,6 +83,16 @@ export function findEnd(
     .filter(between(seq))
     .sort((a, b) => a.seq - b.seq)[0]
 }
+
+/** Returns the longest time that an fsync on a machine can take, given the slow disks up to its start. */
+export const findSyncBound = (run: RunView, machine: string | null, at: SimTime): number =>
+  recordsOf(run, 'action.applied').reduce(
+    (sumUs, { t, event: { action } }) =>
+      action.kind === 'slow-disk' && action.machine === machine && t <= at
+        ? sumUs + action.byUs
+        : sumUs,
+    run.scenario.network.fsyncLatency.to,
+  )
 
 /** Like `findEnd`, but only for a process that was ended by a fault, and not by itself. */
 export function findKill(run: RunView, record: TraceRecord): TraceRecord | undefined {

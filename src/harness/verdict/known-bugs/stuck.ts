@@ -28,6 +28,7 @@ import {
   between,
   findEnd,
   findKill,
+  findSyncBound,
   isEtcd04,
   type KnownBugRule,
   listCutOff,
@@ -155,16 +156,6 @@ function findMembersWithoutLog(run: RunView): readonly Victim[] {
   })
   return victims.map((cause) => toVictim(cause))
 }
-
-/** Returns the longest time that an fsync on a machine can take, given the slow disks up to its start. */
-const findSyncBound = (run: RunView, machine: string | null, at: SimTime): number =>
-  recordsOf(run, 'action.applied').reduce(
-    (sumUs, { t, event: { action } }) =>
-      action.kind === 'slow-disk' && action.machine === machine && t <= at
-        ? sumUs + action.byUs
-        : sumUs,
-    run.scenario.network.fsyncLatency.to,
-  )
 
 /**
  * A joining member binds its peer port, asks every member for its version, and only then serves the
