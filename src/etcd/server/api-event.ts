@@ -97,7 +97,12 @@ type ApiEventDetails =
       readonly database: ContentId
     }
   /** The member passed over a v3 request, because its index is not above that of the database. */
-  | { readonly kind: 'api.skipped'; readonly index: number; readonly term: number }
+  | {
+      readonly kind: 'api.skipped'
+      readonly command: Extract<EntryCommand, { api: 'v3' }>
+      readonly index: number
+      readonly term: number
+    }
   /** The member applied an entry other than a v2 request. */
   | {
       readonly kind: 'api.applied'

@@ -2,6 +2,7 @@ title: A member finishes a slow snapshot just before it receives one
 etcd-version: "3.7"
 cluster: { size: 3, flags: [--snapshot-count=20] }
 limits: { catch-up-entries: 2, inflight-messages: 4 }
+allow-etcd-failure: true
 steps:
   - { at: 6s, etcdctl: move-leader $m1 }
   - { at: 7s, slow-disk: { machine: m3, file: snapshot, by: 10s }, duration: 1s }

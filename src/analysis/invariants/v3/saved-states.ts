@@ -7,6 +7,7 @@ import type { ContentId, DatabaseRestored } from '../../../etcd/server/api-event
 import { changeMembers, createV3Model, execute } from '../../models/v3.ts'
 import { compact, put } from '../../models/v3-kv.ts'
 import { trackAlarms } from './auth.ts'
+import { checkPutOnce } from './kv.ts'
 import type { Lineage } from './state.ts'
 import {
   type ApiEventOf,
@@ -87,7 +88,12 @@ export function saveDatabase(context: Context, event: ApiEventOf<'api.database-s
 }
 
 /** Checks that a member skips only requests that its database has. etcd compares nothing but the index. */
-export function checkSkipped(context: Context, { index, term }: ApiEventOf<'api.skipped'>): void {
+export function checkSkipped(
+  context: Context,
+  { index, term, command }: ApiEventOf<'api.skipped'>,
+): void {
+  const { operation } = command.logged
+  if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
   const { lastRequest } = context.shadow
   if (index <= lastRequest.index && term <= lastRequest.term) return
   const problem = `etcd skipped the request at index ${index}, which its database does not have`

@@ -40,7 +40,7 @@ export function applyEntry(
   const isSkipped = isInDatabase(server) && !rules.member.appliesAgain(index, skipIndex)
   let result: ApplyResult | undefined
   if (isSkipped && command.api === 'v3')
-    emitApiEvent(server, { kind: 'api.skipped', index, term }, system)
+    emitApiEvent(server, { kind: 'api.skipped', index, term, command }, system)
   else result = execute(server, command, id, system)
   // A member that crashed partway through the entry has not applied it.
   if (server.leaving?.kind === 'broken') return result
