@@ -14,7 +14,7 @@ function toBaseline(correct: Simulation): Baseline {
   const observed = observeBaseline(correct, true)
   return {
     ...observed,
-    audit: observed.audit ?? { audit: true },
+    ...(observed.audit === null && { audit: { audit: true }, waivers: [] }),
     violated: [],
     isLinearizable: true,
     model: { isHealthy: true, changes: [] },
