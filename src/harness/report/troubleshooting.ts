@@ -114,7 +114,8 @@ function findSymptom(run: RunView): Symptom | undefined {
   const outage = run.world.availability.outages.at(-1)
   if (problems.length === 0) return undefined
   if (isSplit(run)) return 'There are two clusters'
-  if (has('blocked', 'awaits-wal')) return 'A member is slow to apply'
+  const isElection = run.now - (findReelection(run)?.t ?? -Infinity) < RECENT_US
+  if (has('blocked') || (has('awaits-wal') && !isElection)) return 'A member is slow to apply'
   const isWaiting = !has('not-running') && members.some(({ role }) => role === 'discovering')
   if (outage?.until === null && !isWaiting) return 'There is no leader'
   if (problems.some((one) => one.kind === 'not-started' && isBooted(one)))
@@ -122,7 +123,6 @@ function findSymptom(run: RunView): Symptom | undefined {
   if (has('not-running')) return undefined
   if (isWaiting) return 'A new cluster waits for ever'
   if (members.every(({ role }) => role !== 'leader')) return 'There is no leader'
-  const isElection = run.now - (findReelection(run)?.t ?? -Infinity) < RECENT_US
   if (isElection && !has('cut-off')) return 'The leader changes again and again'
   if (has('no-leader', 'lagging', 'cut-off')) return 'A member has no leader while the others work'
   return has('not-started', 'unclaimed', 'starting', 'learner') ? 'A member never joins' : undefined
