@@ -29,13 +29,6 @@ Membership and bootstrap:
     etcd: Ends the call with status 503, and the watch with an empty response. A waiter for a lock gives up its key
     simulator: Resets the connection. The key stays until its lease ends
     evidence: measured
-  forced-start-of-learner:
-    direction: safer
-    releases: ["3.6", "3.7"]
-    when: A learner panics under `--force-new-cluster`, and later meets its old cluster without that flag
-    etcd: Its database keeps the removals that it has applied, so it tells those members that they were removed, and they exit
-    simulator: Its member list keeps the removals too, but those members go on running
-    evidence: measured
   lookup-at-start:
     direction: stricter
     when: The DNS server is silent while a new member reads SRV records
