@@ -19,7 +19,7 @@ export interface Procedure extends Pick<ScenarioInput, 'cluster' | 'limits'> {
 const ALL = ['m1', 'm2', 'm3']
 const peerUrl = (name: string) => `http://10.10.10.${name.slice(1)}:2380`
 
-export const writes = (at: number, repeat: number, to = 'm1'): Step => ({
+const writes = (at: number, repeat: number, to = 'm1'): Step => ({
   at: `${at}s`,
   etcdctl: { run: `put k ${at}`, to },
   repeat,

@@ -138,7 +138,7 @@ duration: 20s`,
   function runBug(name: string, machine: string, from: string | RegExp = '', to = '') {
     const text = readFileSync(`scenarios/upstream/${name}.yaml`, 'utf8')
     expect(text).toMatch(from)
-    const yaml = text.replace(from, to).replace(/^narration:.*/ms, '')
+    const yaml = text.replace(from, to).replace(/^narration:\n( .*\n)*/m, '')
     return runYaml(
       release,
       release === '3.4' ? yaml.replaceAll('etcdutl:', 'etcdctl:') : yaml,
