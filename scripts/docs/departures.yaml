@@ -194,6 +194,12 @@ Upgrades and storage:
     etcd: Waits for one fsync of the snapshot record, and one of the HardState
     simulator: The record is durable at once, and only the HardState waits
     evidence: source
+  backup-of-deleted-database:
+    direction: safer
+    when: "`snapshot save` from a running member whose `db` has been deleted"
+    etcd: Times out on 3.4.23. We did not measure later releases
+    simulator: Succeeds
+
   term-after-snapshot:
     direction: neutral
     when: "`raftTerm` in `Status` or a response header, after a snapshot from the leader and before the next entry"

@@ -26,6 +26,8 @@ export interface ViolationData {
   readonly term?: number
   /** An index of the Raft log. */
   readonly index?: number
+  /** The IDs of the voters that a member's Raft wrongly has or lacks. */
+  readonly wrongIds?: readonly string[]
   /** The index of a request that a member has wrongly skipped. */
   readonly skippedIndex?: number
   /** An index of the v2 store. */

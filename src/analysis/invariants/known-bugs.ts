@@ -75,7 +75,7 @@ export const KNOWN_BUGS = {
   'overwritten-entries-return':
     'a restart brings back overwritten entries above the snapshot, so the member votes for a candidate that lacks committed writes (etcd issue 22442)',
   'interrupted-restore':
-    'a member starts from an incomplete restore, whose database still has the index of the backup, and skips that many entries',
+    'a member starts from an incomplete restore, and lacks its members or skips the entries up to the index of the backup',
   'snapshot-records-out-of-order':
     'a member that finishes its own snapshot after it has received a newer one restarts from the older, and cannot read its WAL',
   'first-start-with-db-ahead':

@@ -144,7 +144,7 @@ export function formatEvent(event: TraceEvent): string {
     case 'etcd.started':
       return `starts etcd ${event.etcdVersion}`
     case 'etcd.configured':
-      return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
+      return `etcd ${event.name} loads its configuration (${event.bootstrapMode}${event.traits.includes('force-new-cluster') ? ', --force-new-cluster' : ''})`
     case 'etcd.failed':
       return `etcd fails: ${event.error}`
     case 'etcd.setting-ignored':

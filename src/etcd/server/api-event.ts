@@ -156,7 +156,12 @@ type ApiEventDetails =
    */
   | { readonly kind: 'api.running' }
   /** Raft returned a `Ready` that contains more than just messages to send. */
-  | { readonly kind: 'raft.ready'; readonly ready: Ready }
+  | {
+      readonly kind: 'raft.ready'
+      readonly ready: Ready
+      /** The decoded `ready.entries`. */
+      readonly commands: readonly EntryCommand[]
+    }
   /**
    * The member sent Raft messages. Not emitted for plain heartbeats. `last` is the last entry of
    * the member's log.

@@ -43,10 +43,8 @@ export function createServer(
   const database = readDatabase(config.dataDir, system.disk)
   const saved = snapshot && decodeSnapshotState(snapshot.data)
   const membership = createMembership(wal.metadata.clusterId, id)
-  loadMembership(membership, saved?.nodes ?? [], database.members, system)
+  loadMembership(membership, saved?.nodes ?? [], database, system)
   const { versions, consistentIndex } = database
-  if (profileOf(system).hasBootstrapPhase)
-    membership.version = versions.cluster ?? membership.version
   const backend = createBackend()
   recoverBackend(backend, database.v3, rules.member)
   const resumeAt = (stored: number) =>

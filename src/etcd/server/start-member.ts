@@ -6,7 +6,7 @@ import { emitEvent, emitTransientEvent, printFatalError } from '../shared/emit.t
 import { publishAttributes, respondToCompleted, routeRequest } from './api/router.ts'
 import { startCompactor } from './api/v3/compactor.ts'
 import { startCorruptionMonitor, startInitialCorruptionCheck } from './api/v3/corruption.ts'
-import { exitIfDowngraded, recordClusterVersion, shortVersion } from './apply/cluster-version.ts'
+import { exitIfDowngraded, shortVersion } from './apply/cluster-version.ts'
 import { panicOnInvalidUrls } from './apply/conf-change.ts'
 import { useStoredMembers } from './apply/stored-members.ts'
 import { warnIfDiscoveryIgnored } from './boot/boot.ts'
@@ -70,9 +70,6 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   }
   flushRaftEvents(server, system)
   if (exitIfDowngraded(server, system)) return server
-  // A data directory from `snapshot restore` has no version record yet, so record the cluster
-  // version from its snapshot.
-  if (server.versions.cluster === null) recordClusterVersion(server, system)
   const members = plan.kind === 'restart' ? [...membership.members.values()] : plan.members
   for (const { id, peerUrls: urls } of members) {
     if (id === ownId || panicOnInvalidUrls(server, urls, system)) continue

@@ -269,7 +269,7 @@ export function toPlainRow({ seq, t, machine, event }: TraceRecord): Row {
 /** Returns the row at which a condition began, and the row of its end if it has ended. */
 export function describeDiagnosis(run: RunView, { name, machines, at, until }: Diagnosis): Row[] {
   const row = { seq: 0, actor: 'diagnosis', topic: 'diagnosis', pattern: name } as const
-  const subject = `${name} on ${formatNameList(machines)}`
+  const subject = machines.length === 0 ? name : `${name} on ${formatNameList(machines)}`
   const start = { ...row, t: at, text: `${subject}: ${DIAGNOSES[name]}` }
   if (until === undefined) return [start]
   const clusterAt = (t: SimTime) => run.world.membership.at(t)?.clusterId

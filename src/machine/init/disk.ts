@@ -54,7 +54,7 @@ export class StoredDisk {
 
   /** Replaces or deletes a file durably. The file must have no pending write. */
   commit(file: string, value: object | undefined): void {
-    if (value === undefined) this.files.delete(file)
+    if (value === undefined) this.unlink(file)
     else this.files.set(file, { kind: 'value', value })
   }
 

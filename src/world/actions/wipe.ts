@@ -32,7 +32,7 @@ export function findMemberFiles(
 
 /**
  * Deletes one kind of file. A running etcd keeps using those files until it exits, and its writes
- * to the others last. Departure: a database that it replaces meanwhile is lost too.
+ * to the others last.
  */
 export function wipeFiles(core: Core, machine: Machine, file: MemberFile): void {
   const { dataDir, paths } = findMemberFiles(machine, file)

@@ -67,6 +67,8 @@ duration: 15s`,
       undefined,
     ])
     expect(outputOf('write')).toMatch(/deadline exceeded/)
+    // From 3.6 on, the member's own publication is skipped too, so it accepts no write.
+    expect(run.violations().some(({ data }) => data?.skippedIndex)).toBe(release < '3.6')
   })
 
   test('R2: a snapshot file counts only with its record', () => {
@@ -101,6 +103,23 @@ duration: 15s`,
     const { outputOf, run } = loseFile('database', 1000)
     expect([outputOf('read'), run.violations()]).toEqual(['old', []])
     expect(loseFile('database', 10).errors).toMatch(NO_DATABASE)
+  })
+
+  test('R2: a restored member can do without its snapshot file', () => {
+    const wipe = { at: '32.5s', wipe: { machine: 'm1', file: 'snapshot' } } as const
+    const { run, isHealthy } = finish(
+      startProcedure(release, procedures['restore alone'], wipe),
+      'm1',
+    )
+    expect([isHealthy, run.violations()]).toEqual([true, []])
+  })
+
+  test('R3: a defragmentation brings back the deleted database of a running member', () => {
+    const wipe = { at: '10s', wipe: { machine: 'm1', file: 'database' } } as const
+    const defrag = { at: '11s', etcdctl: { run: 'defrag', to: 'm1' } }
+    expect(
+      finish(startProcedure(release, procedures['own snapshot'], wipe, defrag), 'm1').errors,
+    ).toBe('')
   })
 
   test('R4: without the file of a received snapshot, the log has a gap, except on 3.7', () => {

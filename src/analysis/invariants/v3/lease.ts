@@ -4,8 +4,6 @@
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { type Micros, NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
-import { decodeEntry } from '../../../etcd/server/apply/entry.ts'
-import { maxApplyBacklog } from '../../../etcd/shared/limits.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
 import { findStall } from '../disk-stalls.ts'
 import { findDifference } from './compare.ts'
@@ -23,6 +21,9 @@ import {
   responseOf,
   type V3State,
 } from './state.ts'
+
+/** Source: etcd v3.7.1, etcdserver/v3_server.go, maxGapBetweenApplyAndCommitIndex. */
+const MAX_APPLY_BACKLOG = 5000
 
 /**
  * The leader scans for expired leases every 500 ms, so a revocation or checkpoint that is
@@ -219,7 +220,7 @@ function dropsProposals({
 }: Context): boolean {
   const isRemoved = history.model.members.get(raft.id) === null
   const isOverloaded =
-    raft.commit - raft.applied > maxApplyBacklog(settings.limits) &&
+    raft.commit - raft.applied > (settings.limits.applyBacklog ?? MAX_APPLY_BACKLOG) &&
     findStall(state.stalls, machine, 'backend', now) !== undefined
   return source.isTransferring || isRemoved || raft.isStopped || isOverloaded
 }
@@ -249,11 +250,10 @@ function updateTimer(
 }
 
 /** Records the revocations and checkpoints that the leader appends, and checks that each revocation has a reason. */
-export function checkLeaseEntries(context: Context, { ready }: ApiEventOf<'raft.ready'>): void {
+export function checkLeaseEntries(context: Context, { commands }: ApiEventOf<'raft.ready'>): void {
   const { state, shadow, source } = context
   if (shadow.timers.size === 0) return
-  for (const entry of ready.entries) {
-    const { command } = decodeEntry(entry)
+  for (const command of commands) {
     if (command.api !== 'v3') continue
     const { id: request, operation } = command.logged
     if (operation.kind === 'lease-checkpoint')

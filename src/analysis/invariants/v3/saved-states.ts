@@ -95,7 +95,9 @@ export function checkSkipped(
   const { operation } = command.logged
   if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
   const { lastRequest } = context.shadow
-  if (index <= lastRequest.index && term <= lastRequest.term) return
+  // A member that has lost its WAL can lead the same term again, with other entries.
+  const isNew = term > lastRequest.term || term === context.source.leaderTerm
+  if (index <= lastRequest.index && !isNew) return
   const problem = `etcd skipped the request at index ${index}, which its database does not have`
   context.report('kv-matches-model', problem, { skippedIndex: index })
 }

@@ -132,7 +132,7 @@ const INVARIANTS: Readonly<Record<V3InvariantName, Required<Omit<InvariantInfo, 
   'raft-promises-kept': {
     label: 'a wrong vote or lost state',
     description:
-      'A member votes once per term, for an up-to-date log, and remembers what it acknowledged.',
+      'A member votes once per term, for an up-to-date log, and remembers what it acknowledged and what its database committed.',
     unit: 'votes and restarts',
   },
   'voters-match-log': {

@@ -124,5 +124,7 @@ export function checkVoters(
   const problem = hasRemovedLearner
     ? `Raft has a learner that the log up to index ${index} has removed`
     : `Raft has the voters [${actual}], although the log up to index ${index} implies [${expected}]`
-  context.report('voters-match-log', problem, { index }, raft.wrongVoters?.knownBug)
+  const ids = `${actual} ${expected}`.split(' ').filter(Boolean)
+  const wrongIds = ids.filter((id) => ids.indexOf(id) === ids.lastIndexOf(id))
+  context.report('voters-match-log', problem, { index, wrongIds }, raft.wrongVoters?.knownBug)
 }

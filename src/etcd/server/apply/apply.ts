@@ -107,7 +107,7 @@ export function applySnapshot(
   // v2 watchers survive, but miss the events that the snapshot skips.
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
-  loadMembership(replica.membership, saved.nodes, database.members, system)
+  loadMembership(replica.membership, saved.nodes, database, system)
   replica.skipIndex = database.consistentIndex
   const { backend, rules } = replica
   const { granted } = backend.users

@@ -35,11 +35,13 @@ export const hasMembersAhead = ({ membership, applied, config }: Replica): boole
 export function loadMembership(
   membership: Membership,
   nodes: readonly SavedKey[],
-  stored: StoredMembers,
+  { members: stored, versions }: Pick<Replica, 'versions'> & { readonly members: StoredMembers },
   system: System,
 ): void {
   recoverMembership(membership, nodes)
   membership.stored = stored
+  if (profileOf(system).hasBootstrapPhase)
+    membership.version = versions.cluster ?? membership.version
   if (profileOf(system).readsMembersFromDatabase) useStoredMembers(membership, stored)
 }
 

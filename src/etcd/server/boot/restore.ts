@@ -9,12 +9,7 @@ import { NO_MEMBERS } from '../../raft/tracker.ts'
 import { createStore, digestStore, type Store } from '../../v2store/store.ts'
 import { type DatabaseRestored, identifyDatabase } from '../api-event.ts'
 import { encodeSnapshotState } from '../apply/apply.ts'
-import {
-  addMember,
-  createMembership,
-  NO_STORED_MEMBERS,
-  storeClusterVersion,
-} from '../apply/membership.ts'
+import { addMember, createMembership, NO_STORED_MEMBERS } from '../apply/membership.ts'
 import {
   createBackend,
   recoverBackend,
@@ -87,9 +82,6 @@ export function planRestore(
   const { id, clusterId } = createBootstrapPlan(name, members)
   const membership = createMembership(clusterId, id)
   for (const member of members) addMember(membership, store, member)
-  if (profileOf(options).hasBootstrapPhase && backup.versions.cluster !== null) {
-    storeClusterVersion(membership, store, backup.versions.cluster)
-  }
   const backend = createBackend()
   recoverBackend(backend, backup.v3)
   const { keys } = backend
@@ -137,8 +129,11 @@ export function restoreDataDir(
     updateDatabase(dataDir, change, disk)
     disk.reach(step)
   }
-  const { restoresIndexLast } = profileOf(options)
-  commit('restore-database', { ...backup, versions: EMPTY_DATABASE.versions, isRestored: true })
+  const { restoresIndexLast, hasBootstrapPhase } = profileOf(options)
+  // Only a release that reads the cluster version from the database notices that of the backup.
+  const { cluster, storage } = (hasBootstrapPhase ? backup : EMPTY_DATABASE).versions
+  const versions = { ...EMPTY_DATABASE.versions, cluster, storage }
+  commit('restore-database', { ...backup, versions, isRestored: true })
   if (restoresIndexLast) commit('restore-old-members', { members: NO_STORED_MEMBERS })
   else commit('restore-index', { members: NO_STORED_MEMBERS, consistentIndex: index })
   updateDatabase(dataDir, { v3 }, disk)

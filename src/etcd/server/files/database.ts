@@ -50,4 +50,10 @@ export function updateDatabase(dataDir: string, change: Partial<DatabaseFile>, d
   disk.commit(databaseFile(dataDir), { ...readDatabase(dataDir, disk), ...change })
 }
 
+/** Renames a new file over the database, which also brings back one that was deleted while it was open. */
+export function replaceDatabase(dataDir: string, database: DatabaseFile, disk: Disk): void {
+  disk.commit(databaseFile(dataDir), undefined)
+  disk.commit(databaseFile(dataDir), database)
+}
+
 export const NO_SPACE = 'no space left on device'

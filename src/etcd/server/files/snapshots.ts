@@ -5,7 +5,7 @@
 
 import type { Disk, ReadonlyDisk } from '../../../sim/host/disk.ts'
 import type { Snapshot } from '../../raft/message.ts'
-import { type DatabaseFile, readDatabaseAt, updateDatabase } from './database.ts'
+import { type DatabaseFile, readDatabaseAt, replaceDatabase } from './database.ts'
 
 /** The default of `--max-snapshots`. */
 const MAX_SNAPSHOTS = 5
@@ -56,7 +56,7 @@ export function installReceivedDatabase(
 ): DatabaseFile | undefined {
   const received = readDatabaseAt(receivedFile(dataDir, index), disk)
   if (received === undefined) return undefined
-  updateDatabase(dataDir, received, disk)
+  replaceDatabase(dataDir, received, disk)
   disk.commit(receivedFile(dataDir, index), undefined)
   return received
 }

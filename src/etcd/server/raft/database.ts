@@ -13,7 +13,12 @@ import type { EntryCommand } from '../apply/entry.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
 import { digestBackend, saveBackend } from '../apply/v3/backend.ts'
 import type { V3Operation } from '../apply/v3/internal-raft-request.ts'
-import { type DatabaseFile, databaseFile, readDatabase, updateDatabase } from '../files/database.ts'
+import {
+  type DatabaseFile,
+  databaseFile,
+  readDatabase,
+  replaceDatabase,
+} from '../files/database.ts'
 import { appendAndSync } from '../files/wal.ts'
 import { profileOf } from '../profile.ts'
 import type { PendingRequest } from './pending-requests.ts'
@@ -219,7 +224,11 @@ function runStep(
     case 'replace':
       disk.reach('defrag-copy')
       backend.size = { used: backend.size.used, file: backend.size.used }
-      updateDatabase(config.dataDir, { v3: saveBackend(backend) }, disk)
+      replaceDatabase(
+        config.dataDir,
+        { ...readDatabase(config.dataDir, disk), v3: saveBackend(backend) },
+        disk,
+      )
       disk.reach('defrag-rename')
       return 0
   }

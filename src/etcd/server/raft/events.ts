@@ -102,7 +102,8 @@ function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): vo
 }
 
 export function emitReady(server: RaftMember, ready: Ready, system: System): void {
-  emitApiEvent(server, { kind: 'raft.ready', ready }, system)
+  const commands = ready.entries.map((entry) => decodeEntry(entry).command)
+  emitApiEvent(server, { kind: 'raft.ready', ready, commands }, system)
 }
 
 /**

@@ -235,13 +235,15 @@ function findKilledFirstStart(run: RunView, { machine, seq, event }: Read) {
 const hadTimeToSync = (run: RunView, write: TraceRecord): boolean =>
   (findEnd(run, write)?.t ?? Infinity) > write.t + findSyncBound(run, write.machine, write.t)
 
-/** The invariants that compare a member's lists and majorities with the members that its log has added. */
-const MEMBER_INVARIANTS = [
-  'voters-match-log',
-  'raft-quorum',
-  'membership-matches-model',
-  'membership-agrees',
-]
+/** Returns true if a violation is that a member counts or lists the initial members, which its log does not add. */
+function concernsInitialMembers(run: RunView, { name, data }: FailureFacts): boolean {
+  const starts = recordsOf(run, 'cluster.bootstrapped')
+  const isInitial = (id: string) => starts.some(({ event }) => event.memberIds.includes(id))
+  const { wrongIds = [], machines = [] } = data ?? {}
+  if (name === 'voters-match-log') return wrongIds.length > 0 && wrongIds.every(isInitial)
+  if (name === 'raft-quorum') return starts.some(({ machine }) => machine === machines[0])
+  return name === 'membership-matches-model' || name === 'membership-agrees'
+}
 
 /** A leader reuses the indexes of the entries that added the initial members, so its log never adds them. */
 function followsFromMissingMembers(run: RunView, read: Read, failure: FailureFacts): boolean {
@@ -254,7 +256,7 @@ function followsFromMissingMembers(run: RunView, read: Read, failure: FailureFac
   const isAtStart =
     name === 'state-machine-safety' && (data?.index ?? 0) <= read.event.databaseIndex
   return (
-    isReused && (MEMBER_INVARIANTS.includes(name) || isAtStart || followsFromFork(run, failure))
+    isReused && (concernsInitialMembers(run, failure) || isAtStart || followsFromFork(run, failure))
   )
 }
 

@@ -478,6 +478,7 @@ function findUndoneForcedStarts(run: RunView): readonly Victim[] {
     if (view === undefined || view.isLearner) return []
     const voters = raftVoters(view, run.world.membership)
     const isUndone =
+      start.event.bootstrapMode === 'restart' &&
       voters.count > 1 &&
       hasHappenedSince('etcd.configured') &&
       !hasHappenedSince('raft.became-leader')
