@@ -186,6 +186,11 @@ export class RowWriter {
       }
       case 'process.exited':
         return isEtcd(event.program) ? describeExit(event, log) : undefined
+      case 'data-dir.read': {
+        const { databaseIndex, lastIndex } = event
+        const text = `finds a database at index ${databaseIndex}, although its log ends at ${lastIndex}`
+        return databaseIndex > lastIndex ? { topic: 'membership', text } : undefined
+      }
       case 'raft.became-follower':
         if (!log.isLeader) return undefined
         log.isLeader = false
