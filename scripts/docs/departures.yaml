@@ -199,7 +199,7 @@ Upgrades and storage:
     when: "`snapshot save` from a running member whose `db` has been deleted"
     etcd: Times out on 3.4.23. We did not measure later releases
     simulator: Succeeds
-
+    evidence: measured
   term-after-snapshot:
     direction: neutral
     when: "`raftTerm` in `Status` or a response header, after a snapshot from the leader and before the next entry"

@@ -109,7 +109,9 @@ function observeGenerated(simulation: Simulation, members?: readonly string[]): 
   const exits = observed.exits.filter(
     (exit) => asserted.some((one) => isRepetition(one, exit)) || hasLostBootRace(simulation, exit),
   )
-  return { ...observed, exits, violated: [], isLinearizable: true, model }
+  // Only the author of a scenario can intend that it does not serve.
+  const waivers = observed.waivers.filter(({ state }) => state !== 'not-serving')
+  return { ...observed, exits, waivers, violated: [], isLinearizable: true, model }
 }
 
 /**

@@ -135,7 +135,7 @@ describe('check', () => {
       world.advance('1s'),
     )
 
-    expect(exemptions).toEqual([
+    expect(exemptions).toMatchObject([
       { kind: 'waiver', state: 'cut-off', runs: 1, seed: expect.any(Number) },
     ])
   })

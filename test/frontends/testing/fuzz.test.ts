@@ -339,7 +339,9 @@ describe('the command', () => {
 
   test.each([
     ['own.mjs', 'state.a.b', 2, /at .*own.mjs/],
-    ['assertion.mjs', '({ ...state, commit: 999 })', 1, /the stored commit index is in the log/],
+    ['assertion.mjs', '({ ...state, commit: -1 })', 1, /the stored commit index is in the log/],
+    // The discovery service panics, so the generated scenario never serves.
+    ['panic.mjs', '({ ...state, commit: 999 })', 1, /The cluster did not recover/],
   ])(
     'names the seed in which the bug of %s causes an error',
     async (name, result, exitCode, cause) => {

@@ -395,8 +395,8 @@ describe('another cause with the same symptom is not excused', () => {
     ],
     [
       'wal-without-members',
-      'the member has applied its first entries without syncing them',
-      [['raft.appended', 'member.added']],
+      'the member has had time to sync its first entries',
+      [['raft.appended }', 'raft.appended }, after: 10ms']],
       [defect('member', { mustSync: () => false })],
     ],
     [
