@@ -928,31 +928,34 @@ longTest(
   },
 )
 
-describe.each(['3.4', '3.5', '3.6', '3.7'])('the gap after a snapshot on %s', (version) => {
-  const [refused, joiner] = ['writes-refused-after-snapshot', 'joiner-of-idle-cluster']
-  const decide = (name: string, ...edits: Edit[]) => {
-    const common: Edit[] = [
-      NOT_EXPECTED,
-      [/^narration:\n( .*\n)*takeaway.*\n/m, ''],
-      onVersion(version),
-    ]
-    const { failures } = runEdited(name, [...common, ...edits], { failOnKnownBugs: true })
-    return [...new Set(failures.map(({ knownBug, message }) => knownBug?.name ?? message))]
-  }
+describe.each(sampleCases(['3.4', '3.5', '3.6', '3.7'], []))(
+  'the gap after a snapshot on %s',
+  (version) => {
+    const [refused, joiner] = ['writes-refused-after-snapshot', 'joiner-of-idle-cluster']
+    const decide = (name: string, ...edits: Edit[]) => {
+      const common: Edit[] = [
+        NOT_EXPECTED,
+        [/^narration:\n( .*\n)*takeaway.*\n/m, ''],
+        onVersion(version),
+      ]
+      const { failures } = runEdited(name, [...common, ...edits], { failOnKnownBugs: true })
+      return [...new Set(failures.map(({ knownBug, message }) => knownBug?.name ?? message))]
+    }
 
-  longTest('rejects writes only if it exceeds the limit', () => {
-    expect(decide(refused, ['backlog: 20', 'backlog: 35'])).toEqual([refused])
-    expect(decide(refused, ['backlog: 20', 'backlog: 40'])).toEqual([])
-  })
+    longTest('rejects writes only if it exceeds the limit', () => {
+      expect(decide(refused, ['backlog: 20', 'backlog: 35'])).toEqual([refused])
+      expect(decide(refused, ['backlog: 20', 'backlog: 40'])).toEqual([])
+    })
 
-  longTest('keeps a joiner from serving from 3.6 on', () => {
-    expect(decide(joiner)).toEqual(version >= '3.6' ? [joiner] : [])
-  })
+    longTest('keeps a joiner from serving from 3.6 on', () => {
+      expect(decide(joiner)).toEqual(version >= '3.6' ? [joiner] : [])
+    })
 
-  longTest.each([refused, joiner])('is closed by a write through another member: %s', (name) => {
-    expect(decide(name, addStep('{ at: 18s, put: { key: /c, value: "3", to: m1 } }'))).toEqual([])
-  })
-})
+    longTest.each([refused, joiner])('is closed by a write through another member: %s', (name) => {
+      expect(decide(name, addStep('{ at: 18s, put: { key: /c, value: "3", to: m1 } }'))).toEqual([])
+    })
+  },
+)
 
 longTest.each(['writes-refused-after-snapshot', 'joiner-of-idle-cluster'])(
   '%s does not excuse the rejection of a gap within the limit',
