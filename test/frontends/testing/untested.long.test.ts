@@ -176,7 +176,8 @@ describe('a run that uses up its events', () => {
 
     expect(untested).toEqual([{ kind: 'ended-early', step: 1, runs: 1 }])
     expect(readSummary()).toContain('Not tested: 1 run ended early, before step 1.')
-    expect(readSummary()).not.toContain('Recovery was not required')
+    // A warning would have a line of its own. The summary of a single run only gives the cause.
+    expect(readSummary()).not.toMatch(/^etcdsim: .*Recovery was not required/m)
   })
 
   test('fails under `strict`', async () => {
