@@ -56,7 +56,7 @@ test('a healthy baseline that cannot serve is not blamed on the faults', () => {
     faults: { kinds: ['pause'] },
   })
 
-  expect([run.verdict.kind, baseline?.audit]).toEqual(['passed', null])
+  expect([run.verdict.kind, baseline?.audit]).toEqual(['passed', { audit: { to: ['m2', 'm3'] } }])
 })
 
 describe('a check without a duration', () => {
