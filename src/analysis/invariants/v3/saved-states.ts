@@ -8,7 +8,7 @@ import { changeMembers, createV3Model, execute } from '../../models/v3.ts'
 import { compact, put } from '../../models/v3-kv.ts'
 import { trackAlarms } from './auth.ts'
 import { checkPutOnce } from './kv.ts'
-import type { Lineage } from './state.ts'
+import type { DatabaseModel } from './state.ts'
 import {
   type ApiEventOf,
   type Context,
@@ -34,7 +34,7 @@ export const createHistory = (model = createV3Model()): History => ({
   alarmTypes: new Set(),
 })
 
-export const EMPTY_LINEAGE: Lineage = {
+export const EMPTY_DATABASE_MODEL: DatabaseModel = {
   base: createHistory(),
   executed: undefined,
   lastRequest: { index: 0, term: 0 },
@@ -125,7 +125,8 @@ export function restoreDatabase(
   // An interrupted restore leaves the index of the backup.
   const indexes = 'keys' in origin ? [snapshot.index] : [snapshot.index, origin.index]
   const databases = indexes.map((index) => ({ index, digest: event.databaseDigest }))
-  const saved = 'keys' in origin ? EMPTY_LINEAGE : findState(listStates(state), 'database', origin)
+  const saved =
+    'keys' in origin ? EMPTY_DATABASE_MODEL : findState(listStates(state), 'database', origin)
   if (!saved && !('keys' in origin) && !state.savedIds.has(formatId('database', origin))) return
   state.savedIds.add(formatId('snapshot', snapshot))
   for (const database of databases) state.savedIds.add(formatId('database', database))
@@ -146,7 +147,7 @@ export function restoreDatabase(
   for (const key of state.savedStates.keys())
     if (key.startsWith(directory) && key.endsWith(' commit')) state.savedStates.delete(key)
   const restored = databases.map((database) => ({
-    ...EMPTY_LINEAGE,
+    ...EMPTY_DATABASE_MODEL,
     base: history,
     snapshot,
     database,
@@ -156,7 +157,7 @@ export function restoreDatabase(
 
 const PLAIN_PUT = { lease: '0', prevKv: false, ignoreValue: false, ignoreLease: false } as const
 
-function replay({ base, executed }: Lineage): History {
+function replay({ base, executed }: DatabaseModel): History {
   const history = cloneHistory(base)
   const requests: ExecutedRequest[] = []
   for (let request = executed; request; request = request.previous) requests.push(request)
@@ -181,7 +182,7 @@ function findState(
   part: Part,
   id: ContentId,
 ): SavedState | undefined {
-  if (id.index === 0) return { ...EMPTY_LINEAGE, database: id }
+  if (id.index === 0) return { ...EMPTY_DATABASE_MODEL, database: id }
   return states.find((one) => isSameId(one[part], id))
 }
 

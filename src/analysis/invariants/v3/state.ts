@@ -220,7 +220,7 @@ export interface ExecutedRequest {
 }
 
 /** The model of a database: `base`, followed by `executed`. */
-export interface Lineage {
+export interface DatabaseModel {
   /** Never modified. */
   readonly base: History
   readonly executed: ExecutedRequest | undefined
@@ -229,7 +229,7 @@ export interface Lineage {
 }
 
 /** The model of a database, and of the snapshot that was taken together with it, if there is one. */
-export interface SavedState extends Lineage {
+export interface SavedState extends DatabaseModel {
   readonly database: ContentId
   /** The members of that snapshot are those of `base`. */
   readonly snapshot?: ContentId
@@ -364,10 +364,10 @@ export interface Shadow {
   readonly era: Era
   /** Undefined if the checker has no model of the state that the member loaded; see `loadHistory`. */
   history: History | undefined
-  /** How to rebuild the model of the database, as in `Lineage`. */
+  /** How to rebuild the model of the database, as in `DatabaseModel`. */
   base: History
   executed: ExecutedRequest | undefined
-  lastRequest: Lineage['lastRequest']
+  lastRequest: DatabaseModel['lastRequest']
   readonly raft: RaftTrack
   readonly calls: InFlightMap<Call>
   /** The watchers, by the exchange ID of their stream and then by watch ID. */

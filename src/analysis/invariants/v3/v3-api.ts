@@ -90,7 +90,7 @@ import {
 import {
   checkSkipped,
   createHistory,
-  EMPTY_LINEAGE,
+  EMPTY_DATABASE_MODEL,
   executeRequest,
   loadHistory,
   restoreDatabase,
@@ -468,7 +468,7 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     unlockedAt: 0,
   }
   const times = { timerTerm: 0, backlogUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
-  const model = { history: undefined, ...EMPTY_LINEAGE }
+  const model = { history: undefined, ...EMPTY_DATABASE_MODEL }
   const era = enterEra(state, machine, settings)
   return { machine, settings, era, ...model, raft, isPaused: false, ...open, ...times }
 }

@@ -190,7 +190,7 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   }
 }
 
-function refuseFileOnV04({ context, path }: StepContext, file: string | undefined): void {
+function rejectFileOnV04({ context, path }: StepContext, file: string | undefined): void {
   if (file === undefined || hasV3Api(context.etcdVersion)) return
   const data = { feature: `"file: ${file}" on etcd 0.4`, instead: 'Remove "file", or use etcd 3.' }
   context.errors.push(createIssue('SCENARIO_UNSUPPORTED', [...path, 'file'], data))
@@ -231,7 +231,7 @@ export const MACHINE_STEPS = {
         return forEachMachine(step, input, (machine) => ({ kind: 'wipe', machine }))
       }
       const { machine: names, file } = input
-      refuseFileOnV04(step, file)
+      rejectFileOnV04(step, file)
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'wipe',
         machine,
@@ -380,7 +380,7 @@ export const MACHINE_STEPS = {
     resolve(step, { machine: names, by, file }) {
       const { context, path } = step
       const byUs = resolveDuration(context, [...path, 'by'], by)
-      if (file !== 'wal') refuseFileOnV04(step, file)
+      if (file !== 'wal') rejectFileOnV04(step, file)
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'slow-disk',
         machine,
