@@ -70,7 +70,7 @@ export function describeExemption(exemption: Exemption): string {
     : `etcd was allowed to exit on ${machine} with "${exemption.error}". ${describeCause(cause)}`
 }
 
-/** Selects the exemptions that a search counts. An allowed exit leaves nothing unchecked. */
+/** Selects the waivers and the runs set aside. An allowed exit is not counted, because all other checks still apply. */
 export const selectCounted = (exemptions: readonly Exemption[] = []) =>
   exemptions.filter((one) => one.kind !== 'exit')
 

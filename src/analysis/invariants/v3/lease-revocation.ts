@@ -22,7 +22,7 @@ import {
 /** Returns how many revocations of one scan a leader proposes at a time. */
 export const slotsOf = ({ settings }: Shadow): number => settings.limits.pendingRevokes ?? 16
 
-/** A revocation that waits for no other is proposed within this time of its scan. */
+/** The longest time from finding a lease expired to proposing its revocation, unless others are queued ahead of it. */
 const PROMPT_US = ms(1)
 
 /** Checks the leases that a member has found expired. Each finding permits one revocation. */

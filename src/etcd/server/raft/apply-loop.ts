@@ -2,7 +2,8 @@
 // the committed entries of each `Ready` to an unbounded queue, and this loop works through it in order.
 //
 // Applying takes no time, so on a healthy disk the queue is empty between two inputs. The loop blocks
-// when it needs the database during a commit or a defragmentation, and from 3.6 on for its snapshot.
+// when it needs the database during a commit or a defragmentation, and from 3.6 on, while the
+// member writes its own snapshot.
 // Each task is then run again from its start, and skips the work that it has already done.
 //
 // Upstream: etcd v3.4.23 and v3.7.1, etcdserver/server.go, run and applyAll.
