@@ -32,6 +32,7 @@ events:
   discovery.state-found: A member found that the `_state` key exists, and so will try to join.
   discovery.peers-listed: A member read the registered peers.
   discovery.waiting: A member waits for more machines to register under its token.
+  discovery.watch-canceled: The service of v3 discovery canceled the watch with which a member waits.
   discovery.failed: A member gave up discovery.
   discovery.srv-resolved: A member looked up the SRV records of its domain.
   discovery.heartbeat-sent: A member refreshed the TTL of its registration.

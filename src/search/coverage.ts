@@ -32,14 +32,14 @@ const COVERED_KINDS = new Set([
 
 /** Returns the coverage points without those that need an API or a server that a version lacks. */
 export function listCoveragePoints(version: EtcdVersion): readonly string[] {
-  const { hasV2Api, hasV3Api } = capabilitiesOf(version)
+  const { hasV2Api, hasV3Api, hasV3Discovery } = capabilitiesOf(version)
   const lacking = [hasV3Api ? 'etcd-0.4' : 'etcd-3', ...(hasV2Api ? [] : ['v2-api'])]
   const needsOf = (name: string) =>
     /^(response \d|proxy\.)/.test(name) ? ['v2-api', ...eventNeedsOf(name)] : eventNeedsOf(name)
   return [
     ...listFaultPoints(hasV3Api),
     ...EVENT_POINTS.filter((name) => !needsOf(name).some((need) => lacking.includes(need))),
-  ]
+  ].filter((name) => hasV3Discovery || name !== 'discovery.watch-canceled')
 }
 
 /** Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios. */

@@ -117,6 +117,7 @@ const OTHER_ACTIONS: {
     format({ target }) {
       if (target.kind === 'lease')
         return `${target.nth ? `lease ${target.nth}` : 'the lease'} of "${decodeUtf8(target.prefix)}" is revoked`
+      if (target.kind === 'discovery-history') return "the discovery service's history is compacted"
       return target.kind === 'history' ? 'the history is compacted' : 'the auth tokens expire'
     },
   },

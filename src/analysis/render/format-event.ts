@@ -248,6 +248,8 @@ function formatProtocolEvent(event: ProtocolEvent): string {
       return `reads back ${formatCount(event.peers.length, 'peer')}${event.peers.map((peer) => ` ${peer}`).join('')}`
     case 'discovery.waiting':
       return `waits for ${formatCount(event.missing, 'more registration')}`
+    case 'discovery.watch-canceled':
+      return `loses its watch of the registry from revision ${event.revision} (compacted at ${event.compactRevision})`
     case 'discovery.failed':
       return `fails discovery: ${formatDiscoveryFailure(event.reason)}`
     case 'discovery.srv-resolved':

@@ -22,6 +22,16 @@ type DiscoveryEventDetails =
     }
   /** v2 or v3 discovery waits, without a timeout, for `missing` more registrations. */
   | { readonly kind: 'discovery.waiting'; readonly token: string; readonly missing: number }
+  /**
+   * The service of v3 discovery canceled the watch from `revision` on. `compactRevision` is from its
+   * response, and 0 unless the reason is a compaction.
+   */
+  | {
+      readonly kind: 'discovery.watch-canceled'
+      readonly token: string
+      readonly revision: number
+      readonly compactRevision: number
+    }
   | {
       readonly kind: 'discovery.failed'
       readonly token: string

@@ -49,7 +49,7 @@ function remainingTtl(registeredAt: SimTime | undefined, now: SimTime): number |
 
 /** Reads a token of v3 discovery from the service's store. */
 export function readV3DiscoveryToken(storage: MemberView, token: string): TokenView {
-  const values = new Map(storage.changes?.().map(({ key, value }) => [key, value]))
+  const values = new Map(storage.storedState?.().keys.map(({ key, value }) => [key, value]))
   const entries = [...values.keys()].sort().flatMap((key) => {
     const [, name, url = ''] = /^([^=]*)=([^,]*)/.exec(values.get(key) ?? '') ?? []
     const isRegistration = key.startsWith(`${v3MembersPrefix(token)}/`) && name !== undefined

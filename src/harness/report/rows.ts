@@ -76,6 +76,7 @@ const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
   'discovery.state-found': 'membership',
   'discovery.peers-listed': 'membership',
   'discovery.waiting': 'membership',
+  'discovery.watch-canceled': 'membership',
   'discovery.failed': 'membership',
   'cluster.join-accepted': 'membership',
   'standby.started': 'membership',

@@ -6,6 +6,7 @@ import { type Duration, formatDuration, requireDuration } from '../../base/text/
 import { ms, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { APP_PROGRAM, type AppCallEvent } from '../../world/app-call.ts'
+import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 import type { Clients } from './profile.ts'
 
 /**
@@ -17,6 +18,7 @@ import type { Clients } from './profile.ts'
  * - `crash` keeps or loses the writes that were not synced; the step says which.
  * - `expire history` may come with steps that keep a watcher away, and `expire auth-tokens` with a
  *   reset of a client's connections.
+ * - `expire discovery-history` follows the isolation of a machine, and resets the service's connections.
  * - `expire lease-of` ends a lease before its TTL, which a holder that relies on the TTL cannot survive.
  * - `dns` comes with `reset-connections`, since only a new connection needs a lookup.
  * - `wipe` comes with a `crash`, since etcd notices an empty disk only when it starts.
@@ -86,6 +88,7 @@ export interface FaultSpec<Kind extends string = FaultKind> {
    */
   readonly defeatsRequest?: true
   readonly needsV3?: true
+  readonly needsV3Discovery?: true
   /**
    * Set if the option `permanent` may leave the fault in place for ever. With `on-v3`, it leaves a
    * member that reaches both sides, through which two members of etcd 0.4 depose each other without end.
@@ -469,6 +472,19 @@ const CATALOGUE = defineFaults([
     keepsQuorum: true,
     needsV3: true,
     create: compactBehindWatcher,
+  },
+  // A compaction matters only to a client that has missed some revisions, and reconnects.
+  {
+    kind: 'expire discovery-history',
+    on: 'registrant',
+    weight: 0.25,
+    needsV3: true,
+    needsV3Discovery: true,
+    create: ({ host, duration }) => [
+      { isolate: host, duration },
+      { expire: 'discovery-history', after: duration },
+      { 'reset-connections': DISCOVERY_HOST, after: duration },
+    ],
   },
   {
     kind: 'expire auth-tokens',

@@ -9,6 +9,7 @@ import type { Action } from '../../world/actions/action.ts'
 import { endsEtcd, isRequestAction } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
+import { isV3Registry } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Configuration } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -62,6 +63,7 @@ export interface ClusterProfile {
   /** The user's steps that send a request or change the members, each with the host of its client. */
   readonly requests: readonly InjectionPoint[]
   readonly hasDiscovery: boolean
+  readonly hasV3Discovery: boolean
   readonly hasHostNames: boolean
   readonly takesSnapshots: boolean
 }
@@ -119,6 +121,7 @@ export function profileCluster(
     ),
     requests,
     hasDiscovery: discovery !== null,
+    hasV3Discovery: isV3Registry(discovery),
     hasHostNames: used.some((machine) => (machine.names ?? []).length > 0),
     takesSnapshots: points.some(({ pattern }) => pattern.kind === 'raft.snapshot-taken'),
   }

@@ -213,6 +213,7 @@ function listChoices(
     registrant: hasDiscovery ? machines : [],
     resolver: space.cluster?.hasHostNames ? machines : [],
   }[spec.on]
+  if (spec.needsV3Discovery && !space.cluster?.hasV3Discovery) return []
   // A single machine has no other machine to be isolated from.
   if (spec.kind === 'isolate' && hosts.length === 1 && machines.length === 1) return []
   return hosts

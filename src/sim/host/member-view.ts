@@ -51,6 +51,8 @@ export interface KeyRevision {
 /** The target of an `expire` step. */
 export type Expirable =
   | { readonly kind: 'history' }
+  /** The history of the discovery service's own etcd. */
+  | { readonly kind: 'discovery-history' }
   | { readonly kind: 'auth-tokens' }
   /** The nth lease (default: 1) of the keys with `prefix`, a byte string, by the age of those keys. */
   | { readonly kind: 'lease'; readonly prefix: string; readonly nth?: number }

@@ -205,6 +205,7 @@ const HOST_TRAFFIC = {
 const NOTHING_TO_EXPIRE = {
   lease: 'no running leader had a leased key with that prefix',
   history: 'no running leader had a revision to compact',
+  'discovery-history': 'no running leader of the discovery service had a revision to compact',
   'auth-tokens': 'no running member had an auth token',
 }
 

@@ -2,6 +2,7 @@ import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { Expirable } from '../../sim/host/member-view.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import type { Core } from '../core.ts'
+import { isDiscoveryHost } from '../host-roles.ts'
 
 /**
  * Returns the processes that have something for an `expire` action to expire. Each member has its
@@ -10,8 +11,9 @@ import type { Core } from '../core.ts'
  */
 export function listExpiringProcesses(core: Core, target: Expirable): readonly ProcessId[] {
   const members = [...core.processes.values()].flatMap((process) => {
-    const { config, paused } = core.machine(process.machine)
-    if (process.status !== 'running' || config === null || paused) return []
+    const { name, config, paused } = core.machine(process.machine)
+    const isTarget = target.kind === 'discovery-history' ? isDiscoveryHost(name) : config !== null
+    if (process.status !== 'running' || !isTarget || paused) return []
     const view = core.programOf(process).program.inspect?.(process.state)
     return view === undefined ? [] : { id: process.id, view }
   })

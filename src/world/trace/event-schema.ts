@@ -319,6 +319,13 @@ const TABLE: FieldTable = {
     token: SETTING,
     missing: 'number',
   },
+  'discovery.watch-canceled': {
+    needs: ['etcd-3'],
+    ...MEMBER,
+    token: SETTING,
+    revision: 'number',
+    compactRevision: 'number',
+  },
   'discovery.failed': {
     needs: [],
     ...MEMBER,

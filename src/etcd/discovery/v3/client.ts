@@ -144,6 +144,13 @@ function handleResult(
   context: V3DiscoveryContext,
 ): V3DiscoveryOutcome | undefined {
   if (result.kind === 'failed') return backOff(client, result.error, context)
+  if (result.kind === 'canceled') {
+    // Departure: the member stays idle. etcd repeats the watch without reading the registry again,
+    // so each attempt is canceled too.
+    const fields = { ...eventFieldsOf(client), ...result }
+    emitEvent(context.system, { ...fields, kind: 'discovery.watch-canceled' })
+    return undefined
+  }
   switch (client.step) {
     case 'size':
       return handleSize(client, result.kvs[0]?.value, context)

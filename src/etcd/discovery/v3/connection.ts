@@ -33,6 +33,8 @@ export type RegistryCall =
 export type CallResult =
   /** The key-value pairs of a range response or of a batch of watch events; empty for a put. */
   | { readonly kind: 'keys'; readonly kvs: readonly Message<'KeyValue'>[] }
+  /** The service has canceled the watch from `revision` on. */
+  | { readonly kind: 'canceled'; readonly revision: number; readonly compactRevision: number }
   /** A range or put failed. A watch reconnects instead of failing. */
   | { readonly kind: 'failed'; readonly error: string }
 
@@ -108,7 +110,7 @@ function encodeCall(call: RegistryCall, revision: number) {
     : toRequestBody(WATCH, [{ createRequest: { key, rangeEnd, startRevision: revision + 1 } }])
 }
 
-/** Handles an input. Returns a result when a range or put completes, or a watch has events. */
+/** Handles an input. Returns a result when a range or put completes, or a watch has events or is canceled. */
 export function advanceConnection(
   connection: RegistryConnection,
   input: ProgramInput,
@@ -192,8 +194,15 @@ function handleWatchMessages(
 ): CallResult | undefined {
   system.clearTimer(DEADLINE_TIMER, 0)
   system.setTimer(KEEP_ALIVE_TIMER, 0, KEEP_ALIVE_US)
-  const events = parseV3Response(WATCH, body).messages.flatMap((message) => message.events)
+  const { messages } = parseV3Response(WATCH, body)
+  const events = messages.flatMap((message) => message.events)
   const kvs = events.flatMap(({ kv }) => (kv === undefined ? [] : [kv]))
   connection.revision = kvs.at(-1)?.modRevision ?? connection.revision
-  return kvs.length === 0 ? undefined : { kind: 'keys', kvs }
+  if (kvs.length > 0) return { kind: 'keys', kvs }
+  const cancellation = messages.find(({ canceled }) => canceled)
+  if (cancellation === undefined) return undefined
+  // Unlike a ping, a progress request gets no response on a stream without a watcher.
+  system.clearTimer(KEEP_ALIVE_TIMER, 0)
+  const { compactRevision } = cancellation
+  return { kind: 'canceled', revision: connection.revision + 1, compactRevision }
 }

@@ -121,6 +121,12 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `"${d.key}" requires a discovery service, but this scenario has none.`,
     hint: () => 'Write `cluster: { size: 3, bootstrap: discovery }`.',
   }),
+  SCENARIO_NO_DISCOVERY_HISTORY: defineIssue<object>({
+    message: () =>
+      'This scenario has no service of v3 discovery. The older protocols use the v2 store, which has no compaction.',
+    hint: () =>
+      'Use `bootstrap: discovery-v3` with etcd 3.6 or later, or `expire: history` for the cluster itself.',
+  }),
   SCENARIO_UNKNOWN_PROGRAM: defineIssue<UnknownName>({
     message: (d) => `No step or unit starts a program named "${d.name}".`,
     hint: (d) => withSuggestion(d, `Use one of ${formatList(d.known)}.`),

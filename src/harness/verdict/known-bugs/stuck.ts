@@ -4,7 +4,8 @@
 import { formatAction } from '../../../analysis/render/format-action.ts'
 import { REMOVED_TERM } from '../../../base/term.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { hasV3Api } from '../../../base/version.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import { v3MembersPrefix } from '../../../etcd/discovery/v3/registry.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import { lacksVersionTimeout, profileOf } from '../../../etcd/server/profile.ts'
@@ -20,6 +21,7 @@ import { findDisturbance, SLACK_US } from '../../engine/disturbances.ts'
 import {
   listActiveMembers,
   listForcedStarts,
+  type RecordOf,
   type RunView,
   recordsOf,
 } from '../../engine/run-view.ts'
@@ -38,6 +40,11 @@ import {
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
   { name: 'registered-but-never-started', affects: hasV3Api, findVictims: findRejectedMembers },
+  {
+    name: 'discovery-watch-compacted',
+    affects: (version) => capabilitiesOf(version).hasV3Discovery,
+    findVictims: findMembersWithCompactedWatch,
+  },
   { name: 'wal-without-members', affects: hasV3Api, findVictims: findMembersWithoutLog },
   {
     name: 'joiners-wait-for-each-other',
@@ -119,6 +126,53 @@ function findRejectedMembers(run: RunView): readonly Victim[] {
     const cause = findKill(run, registration) ?? failed.find(between(registration.seq, endSeq))
     return cause && endSeq < rejection.seq ? toVictim(cause) : []
   })
+}
+
+/**
+ * A member waits in v3 discovery, and the service compacts its history beyond the revision of the
+ * member's watch. The member reconnects, and the service cancels the new watch. The member still
+ * waits, although enough machines have registered.
+ *
+ * Source: etcd v3.7.1, v3discovery/discovery.go, getCluster and waitPeers; measured on 3.6 and 3.7.
+ */
+function findMembersWithCompactedWatch(run: RunView): readonly Victim[] {
+  return run.members().flatMap(({ machine, view }) => {
+    if (view.role !== 'discovering') return []
+    const startSeq = findLastStart(run, machine)?.seq ?? 0
+    const canceled = recordsOf(run, 'discovery.watch-canceled', machine).findLast(between(startSeq))
+    if (canceled === undefined || !followsKnownRegistrations(run, canceled)) return []
+    const { token, revision, compactRevision } = canceled.event
+    const { size, entries = [] } = run.registry(token) ?? {}
+    if (!size || entries.length < Number(size) || compactRevision <= revision) return []
+    const compaction = recordsOf(run, 'journal.line').find(
+      (line) =>
+        isDiscoveryHost(line.machine) && Number(COMPACTED.exec(line.event.text)?.[1]) > revision,
+    )
+    const [, ...laterWatches] = recordsOf(run, 'http.requested', machine)
+      .filter(between(startSeq, canceled.seq))
+      .filter(({ event }) => event.path.endsWith('/Watch'))
+    const resumed = recordsOf(run, 'http.responded', machine).find(
+      ({ event }) => event.exchange === laterWatches.at(-1)?.event.exchange,
+    )
+    if (!compaction || !resumed || resumed.seq < compaction.seq) return []
+    const text = `the discovery service compacts its history beyond revision ${revision}`
+    return { machine, cause: { ...toCause(compaction), text } }
+  })
+}
+
+const COMPACTED = /"finished scheduled compaction","compact-revision":(\d+)/
+
+/** Returns true if a watch begins right after the registrations that its member has read, as it does in etcd. */
+function followsKnownRegistrations(
+  run: RunView,
+  { machine, event: watch }: RecordOf<'discovery.watch-canceled'>,
+): boolean {
+  const known = recordsOf(run, 'discovery.peers-listed', machine).at(-1)?.event.peers ?? []
+  const earlier = recordsOf(run, 'kv.changed').filter(
+    ({ event }) =>
+      event.key.startsWith(v3MembersPrefix(watch.token)) && event.revision < watch.revision,
+  )
+  return new Set(earlier.map(({ event }) => event.key)).size === known.length
 }
 
 /**

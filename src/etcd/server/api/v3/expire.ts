@@ -15,6 +15,7 @@ export function canExpire(backend: Backend, target: Expirable): boolean {
     case 'lease':
       return findLease(backend, target.prefix, target.nth) !== undefined
     case 'history':
+    case 'discovery-history':
       return backend.keys.revision > Math.max(1, backend.keys.compacted)
     case 'auth-tokens':
       return backend.tokens.size > 0
@@ -24,7 +25,7 @@ export function canExpire(backend: Backend, target: Expirable): boolean {
 export function expire(server: ApiMember, target: Expirable, system: System): void {
   const { backend } = server
   if (target.kind === 'auth-tokens') backend.tokens.clear()
-  else if (target.kind === 'history') {
+  else if (target.kind === 'history' || target.kind === 'discovery-history') {
     const request = { revision: backend.keys.revision, physical: false }
     proposeInternal(server, { kind: 'compaction', request }, system)
   } else {
