@@ -530,6 +530,13 @@ Log:
       Has the messages about options, start-up, discovery, membership, peers, slow requests, snapshots, versions and Raft,
       without those fields. Other informational lines are left out, and other warnings keep the wording of 3.4
     evidence: measured
+  canceled-discovery-watch:
+    direction: neutral
+    releases: ["3.6", "3.7"]
+    when: The service of v3 discovery cancels a watch as compacted
+    etcd: Repeats the watch for ever, and logs each attempt
+    simulator: Waits for ever, without those requests and lines
+    evidence: measured
   log-flags:
     direction: neutral
     when: "`--log-level`, `--log-format`, `--log-outputs`, and `--logger=zap` on 3.4"

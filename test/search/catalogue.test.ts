@@ -3,7 +3,7 @@ import { FAULT_KINDS } from '../../src/search/faults/catalogue.ts'
 import { sampleCases } from '../support/long-suite.ts'
 import { findCase } from './subjects.ts'
 
-/** Has a target for every kind but `dns`: a discovery service, snapshots, a leased key, a watch and a user. */
+/** Has a target for most kinds: a discovery service, snapshots, a leased key, a watch and a user. */
 const SCENARIO = `etcd-version: "3.5"
 cluster: { size: 3, bootstrap: discovery, flags: [--snapshot-count=5] }
 steps:
@@ -20,6 +20,7 @@ duration: 15s
 
 const VARIANTS: Readonly<Record<string, string>> = {
   dns: SCENARIO.replace('discovery', 'dns'),
+  'expire discovery-history': SCENARIO.replace('3.5', '3.6'),
   // Under auth, the operator needs a login to add the member again.
   'replace-member': `${SCENARIO}credentials: root:secret`,
 }

@@ -33,7 +33,7 @@ function scenarioFor(kind: FaultKind) {
   return {
     cluster: {
       size: 3,
-      bootstrap: kind === 'discovery' || kind === 'dns' ? kind : 'static',
+      bootstrap: kind.includes('discovery') ? 'discovery' : kind === 'dns' ? kind : 'static',
       flags,
     },
     steps: commands.map((etcdctl, index) => ({ at: `${7 + index}s`, etcdctl })),
@@ -41,7 +41,7 @@ function scenarioFor(kind: FaultKind) {
 }
 
 test.each(FAULT_KINDS)('%s takes effect through check', async (kind) => {
-  const from = kind === 'discovery' ? 'power-on' : 'up'
+  const from = kind.includes('discovery') ? 'power-on' : 'up'
   const options = { seed: 1, runs: 1, hosts: ['app'], from, faults: { kinds: [kind] } } as const
 
   const { faults } = await check(scenarioFor(kind), options, async (world) => {
@@ -53,7 +53,11 @@ test.each(FAULT_KINDS)('%s takes effect through check', async (kind) => {
 })
 
 /** A command starts after discovery, and the simulation does not see its idle connections. */
-const NOT_FOR_COMMANDS: readonly FaultKind[] = ['discovery', 'idle-drop']
+const NOT_FOR_COMMANDS: readonly FaultKind[] = [
+  'discovery',
+  'expire discovery-history',
+  'idle-drop',
+]
 
 test.concurrent.each(FAULT_KINDS.filter((kind) => !NOT_FOR_COMMANDS.includes(kind)))(
   '%s takes effect through exec',

@@ -310,6 +310,14 @@ describe('another cause with the same symptom is not excused', () => {
   })
   const cases: readonly [KnownBugName, string, readonly Edit[], RunOptions['bugs']?][] = [
     [
+      'discovery-watch-compacted',
+      'too few machines have registered',
+      [
+        ['15s]', 'never]'],
+        [/^narration:\n( .*\n)*takeaway.*\n/m, ''],
+      ],
+    ],
+    [
       'registered-but-never-started',
       'a member that has run loses its disk',
       [withSteps('{ at: 15s, crash: { machine: m1, disk: wiped }, duration: 1s }')],

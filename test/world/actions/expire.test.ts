@@ -67,3 +67,23 @@ test.each<[Step['expire'] & {}, string]>(
 )('expire: %j fails the run if it finds nothing', (expire, reason) => {
   expect(run('3.6', [{ expire }], { etcdctl: 'get a' }).problems).toContain(reason)
 })
+
+describe('expire: discovery-history', () => {
+  const steps = [{ at: '6s', expire: 'discovery-history' }] as const
+  const input = { 'etcd-version': '3.6', steps, duration: '7s' } as const
+
+  test.each([1, 3] as const)('compacts a service of %i, which keeps its registry', (members) => {
+    const cluster = { size: 1, bootstrap: 'discovery' } as const
+    const simulation = Simulation.start(scenario({ ...input, cluster, discovery: { members } }))
+    simulation.runToEnd()
+
+    expect(simulation.world.discoveryStorage()?.storedState?.().compactedRevision).toBe(3)
+    expect(simulation.registry()).toMatchObject({ size: '1', entries: [{ name: 'm1' }] })
+  })
+
+  test.each(['static', 'discovery-v2'] as const)('is rejected with bootstrap: %s', (bootstrap) => {
+    expect(() => scenario({ ...input, cluster: { size: 1, bootstrap } })).toThrow(
+      'no service of v3 discovery',
+    )
+  })
+})
