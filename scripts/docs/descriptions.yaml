@@ -188,7 +188,8 @@ event-fields:
   requests: The number of requests that the workload sent.
   restartInUs: The time until systemd restarts the unit. Null if it will not.
   result: "The result of a `put`, `get`, `delete` or `watch` step: `key`, `value` and `index`."
-  revision: A revision of the v3 store.
+  revision: A revision of the v3 store. For a watch, the first revision that it asks for.
+  compactRevision: The revision at which the history is compacted, or 0 if a watch was canceled for another reason.
   scheme: "`http` or `https`."
   signal: The signal that ended the process, or null.
   since: The time at which the step began, in microseconds.
