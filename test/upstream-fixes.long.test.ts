@@ -1,4 +1,4 @@
-// The fixes that docs/etcd-bugs.md proposes, as replaced hooks. This file uses only the public API.
+// Fixes that docs/etcd-bugs/ proposes, as replaced hooks. This file uses only the public API.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'

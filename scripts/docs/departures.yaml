@@ -92,7 +92,7 @@ Membership and bootstrap:
     direction: safer
     releases: ["3.7"]
     when: A member restarts with a rejected `member update` in its log
-    etcd: "[Applies the update](etcd-bugs.md#a-restart-applies-a-rejected-member-update)"
+    etcd: "[Applies the update](etcd-bugs/rejected-update-replayed.md)"
     simulator: Keeps the old peer URL
     evidence: measured
 

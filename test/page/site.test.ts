@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { findDisclosures } from '../../scripts/docs/disclosures.ts'
 import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 import { requireInput } from '../support/required-input.ts'
 import { startBrowser } from './browser.ts'
@@ -47,6 +48,10 @@ describe.runIf(hasSite)('the documentation site', () => {
       '<link rel="help" href="guide/playground.html">',
     )
     expect([...new Set(targets)].filter((file) => !existsSync(file))).toEqual([])
+  })
+
+  test('discloses no private report', () => {
+    expect(findDisclosures(SITE)).toEqual([])
   })
 
   test('shows the playground on its first screen, and opens the first lesson', async () => {

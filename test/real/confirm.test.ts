@@ -268,10 +268,10 @@ test.concurrent.for(RELEASES)(
   },
 )
 
-/** Runs a script of docs/etcd-bugs.md with the etcd in a directory, and returns its output. */
+/** Runs a script of docs/etcd-bugs/ with the etcd in a directory, and returns its output. */
 async function reproduce(script: string, directory: string): Promise<string> {
   const path = `PATH=${directory}:${process.env.PATH}`
-  return (await run(['env', path, 'bash', `docs/reproductions/${script}`])).out
+  return (await run(['env', path, 'bash', `docs/etcd-bugs/${script}`])).out
 }
 
 test.concurrent.for(RELEASES)(

@@ -483,7 +483,7 @@ function restore(
   if (history !== undefined) trackAlarms(history, context.now)
   // Calls that arrived while the member had no model cannot be checked against the new model.
   if (shadow.history === undefined) shadow.calls.clear()
-  // Keep the token revocations: tokens are held in memory, so a snapshot does not affect them.
+  // `tokensRevokedAt` describes the process, and not its database.
   const { tokensRevokedAt } = shadow.history ?? history ?? NO_HISTORY
   shadow.history = history && { ...history, tokensRevokedAt }
   shadow.activeAt = context.now

@@ -1,7 +1,7 @@
 // The known upstream bugs of a restart. Each rule needs both the events that have left the files of
 // a data directory inconsistent, and the `data-dir.read` with which a member has found them so.
 //
-// Source: each was measured on the releases that it affects; see docs/etcd-bugs.md.
+// Source: each was measured on the releases that it affects; see docs/etcd-bugs/README.md.
 
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { profileOf, type ServerProfile } from '../../../etcd/server/profile.ts'
