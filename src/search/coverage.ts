@@ -1,8 +1,11 @@
-import { capabilitiesOf, type EtcdVersion } from '../base/version.ts'
+import { capabilitiesOf } from '../base/version.ts'
+import { listDiskSteps } from '../etcd/server/profile.ts'
 import type { Run } from '../harness/run/run.ts'
+import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import { getStepType, STEP_TYPES, type StepType } from '../harness/scenario/steps/registry.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import { EVENT_KINDS, eventNeedsOf } from '../world/trace/event-schema.ts'
+import { RECOVERIES } from './clusters/crash-recovery.ts'
 import { FAULT_SPECS, isDefaultFor } from './faults/catalogue.ts'
 
 /** The faults that a scenario gets by default. A shorthand, such as `isolate`, counts as its action. */
@@ -16,7 +19,7 @@ const listFaultPoints = (hasV3Api: boolean): readonly string[] => [
 ]
 const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
 const PROTOCOL =
-  /^(raft|store|cluster|membership|member|discovery|standby|proxy|server|snapshot|lease|kv|link)\.|^etcd\.version/
+  /^(raft|store|cluster|membership|member|discovery|standby|proxy|server|snapshot|lease|kv|link)\.|^etcd\.version|^disk\.step/
 
 const EVENT_POINTS = [...RESPONSES, ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind))]
 
@@ -30,22 +33,41 @@ const COVERED_KINDS = new Set([
   'client.failed',
 ])
 
+/** A search that asks for `crash-recovery` has a point for each disk step with each recovery. */
+const listCrashPoints = ({ etcdVersion, kinds }: FuzzOptions): readonly string[] =>
+  (kinds?.includes('crash-recovery') && capabilitiesOf(etcdVersion).hasV3Api
+    ? listDiskSteps(etcdVersion)
+    : []
+  ).flatMap((step) => RECOVERIES.map((recovery) => `${step}+${recovery}`))
+
+/** Lists each disk step at which a fault was injected, with the next use of that machine's files. */
+function listRecoveries(trace: Run['trace']): readonly string[] {
+  const records = [...trace.of(new Set(['disk.step', 'etcd.configured', 'snapshot.restored']))]
+  return records.flatMap(({ machine, event }, index) => {
+    const next = records.slice(index + 1).find((one) => one.machine === machine)?.event
+    if (event.kind !== 'disk.step' || next === undefined || next.kind === 'disk.step') return []
+    if (next.kind !== 'etcd.configured') return `${event.step}+restore`
+    return `${event.step}+${next.traits.includes('force-new-cluster') ? 'forced-start' : 'restart'}`
+  })
+}
+
 /** Returns the coverage points without those that need an API or a server that a version lacks. */
-export function listCoveragePoints(version: EtcdVersion): readonly string[] {
-  const { hasV2Api, hasV3Api, hasV3Discovery } = capabilitiesOf(version)
+export function listCoveragePoints(options: FuzzOptions): readonly string[] {
+  const { hasV2Api, hasV3Api, hasV3Discovery } = capabilitiesOf(options.etcdVersion)
   const lacking = [hasV3Api ? 'etcd-0.4' : 'etcd-3', ...(hasV2Api ? [] : ['v2-api'])]
   const needsOf = (name: string) =>
     /^(response \d|proxy\.)/.test(name) ? ['v2-api', ...eventNeedsOf(name)] : eventNeedsOf(name)
   return [
     ...listFaultPoints(hasV3Api),
     ...EVENT_POINTS.filter((name) => !needsOf(name).some((need) => lacking.includes(need))),
+    ...listCrashPoints(options),
   ].filter((name) => hasV3Discovery || name !== 'discovery.watch-canceled')
 }
 
 /** Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios. */
 export function collectCoverage({ scenario, trace }: Run): readonly string[] {
   if (scenario.fuzz === undefined) return []
-  const reached = new Set<string>()
+  const reached = new Set(listRecoveries(trace))
   for (const { machine, event } of trace.of(COVERED_KINDS)) {
     if (event.kind === 'action.applied') {
       if (event.action.kind !== 'trigger') reached.add(`fault ${getStepType(event.action)}`)
@@ -54,5 +76,7 @@ export function collectCoverage({ scenario, trace }: Run): readonly string[] {
     else if (event.kind === 'client.failed') reached.add('no response')
     else reached.add(event.kind)
   }
-  return COVERAGE_POINTS.filter((name) => reached.has(name)).sort()
+  return [...COVERAGE_POINTS, ...listCrashPoints(scenario.fuzz)]
+    .filter((name) => reached.has(name))
+    .sort()
 }

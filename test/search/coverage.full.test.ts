@@ -22,7 +22,9 @@ test('the default search reaches every protocol event, except the listed ones', 
   for (const point of RARE) missing.delete(point)
   const isAwaited = (point: string) => missing.has(point) && !(point in NEVER_REACHED)
   for (let seed = 1; seed <= MAX_SEED; seed += 1) {
-    for (const etcdVersion of VERSIONS.filter((one) => listCoveragePoints(one).some(isAwaited))) {
+    for (const etcdVersion of VERSIONS.filter((one) =>
+      listCoveragePoints({ etcdVersion: one }).some(isAwaited),
+    )) {
       const { run } = generateCases({ etcdVersion }, `${etcdVersion}-${seed}`).run()
       for (const point of collectCoverage(run)) missing.delete(point)
     }

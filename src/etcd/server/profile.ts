@@ -6,6 +6,7 @@
 
 import { assert } from '../../base/assert.ts'
 import { capabilitiesOf, type EtcdCapabilities, type EtcdVersion } from '../../base/version.ts'
+import { DISK_STEPS, type DiskStep } from '../../sim/host/disk-steps.ts'
 import type { System } from '../../sim/host/system.ts'
 import { KV_RULES_3_4, type KvRules } from '../mvcc/request.ts'
 import { RAFT_3_4, RAFT_3_5, RAFT_3_6, RAFT_LATEST, type RaftVersion } from '../raft/version.ts'
@@ -480,3 +481,9 @@ export function profileOf({ etcdVersion }: Pick<System, 'etcdVersion'>): ServerP
 /** Returns true if a release can wait for ever for the version of a peer. */
 export const lacksVersionTimeout = (etcdVersion: EtcdVersion): boolean =>
   etcdVersion !== '0.4' && !profileOf({ etcdVersion }).limitsVersionRequests
+
+/** Lists the steps in which a release of etcd 3.x writes its data directory. */
+export const listDiskSteps = (etcdVersion: EtcdVersion): readonly DiskStep[] =>
+  DISK_STEPS.filter(
+    (step) => profileOf({ etcdVersion }).restoresIndexLast || !/^restore-.*members$/.test(step),
+  )

@@ -23,7 +23,7 @@ import { loadScenario } from '../../harness/files/load-scenario.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
 import { type Extensions, extensionsOf, findMainFailure } from '../../search/attempt.ts'
-import { COVERAGE_POINTS, collectCoverage } from '../../search/coverage.ts'
+import { collectCoverage, listCoveragePoints } from '../../search/coverage.ts'
 import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
 import { generateCases } from '../../search/generated.ts'
 import type { CaseOptions, CaseResult, Cases } from '../../search/scenario-cases.ts'
@@ -120,7 +120,10 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<SearchResul
   const generated = { etcdVersion: requireEtcdVersion(etcdVersion), kinds }
   const open = (_: unknown, cases: CaseOptions) => (seed: string) =>
     generateCases(generated, seed, cases)
-  return searchScenarios({ scenarios: generated, open, points: COVERAGE_POINTS }, options)
+  return searchScenarios(
+    { scenarios: generated, open, points: listCoveragePoints(generated) },
+    options,
+  )
 }
 
 interface ScenarioSource<T> {

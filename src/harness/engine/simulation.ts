@@ -181,7 +181,10 @@ export class Simulation {
       from?.world.fork(sink, String(options.seed)) ??
       SimulatedWorld.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
-    if (options.retainEvents === undefined) world.recordAssertions()
+    if (options.retainEvents === undefined) {
+      world.recordAssertions()
+      world.diskSteps = []
+    }
     const isCounted = monitor.namesKind('disk.step') || this.properties.countsKind('disk.step')
     world.observesDiskSteps = () => isCounted || this.listeners.observesDiskSteps
     world.sampler = {

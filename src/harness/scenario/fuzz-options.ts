@@ -11,6 +11,7 @@ export const FUZZ_KINDS = [
   'traffic',
   'operations',
   'upgrade',
+  'crash-recovery',
   ...WORKLOAD_FEATURES,
 ] as const
 

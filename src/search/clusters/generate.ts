@@ -1,6 +1,6 @@
 // Generates an ordinary scenario from a seed, as a user would write it: a `cluster` (cluster.ts) that
 // bootstraps (bootstrap.ts), serves a `workload` (workload.ts), is upgraded, is maintained by an operator
-// (operations.ts), or goes through a whole life (lifecycle/).
+// (operations.ts), recovers from a crash (crash-recovery.ts), or goes through a whole life (lifecycle/).
 // The scenario must pass as it is. The search then adds the faults.
 
 import { throwIssue } from '../../base/errors.ts'
@@ -20,6 +20,7 @@ import { type Edit, set } from '../document.ts'
 import { toMicros } from '../faults/space.ts'
 import { generateBootstrap } from './bootstrap.ts'
 import { drawCluster } from './cluster.ts'
+import { generateCrashRecovery } from './crash-recovery.ts'
 import { EvenChoices } from './even-choices.ts'
 import { generateLifecycle } from './lifecycle/lifecycle.ts'
 import { generateOperations } from './operations.ts'
@@ -48,10 +49,11 @@ export interface Generated {
 }
 
 /** The default weight of each kind of scenario. */
-const SHARES: readonly (readonly [weight: number, kind: FuzzKind])[] = [
+const listShares = (version: EtcdVersion): readonly (readonly [number, FuzzKind])[] => [
   [16, 'lifecycle'],
   [24, 'bootstrap'],
-  [26, 'traffic'],
+  [20, 'traffic'],
+  [6, hasV3Api(version) ? 'crash-recovery' : 'traffic'],
   [5, 'membership'],
   [27, 'operations'],
   [2, 'upgrade'],
@@ -72,6 +74,7 @@ export function generateScenario(options: FuzzOptions, seed: string): Generated 
   if (kind === 'bootstrap') return generateBootstrap(random, choices, version)
   if (kind === 'lifecycle') return generateLifecycle(random, choices, version)
   if (kind === 'operations') return generateOperations(random, choices, version)
+  if (kind === 'crash-recovery') return generateCrashRecovery(random, choices, version)
   if (kind === 'upgrade') return generateUpgrade(random, version)
   const mix = kind === 'traffic' ? drawMix(random, version) : drawMixWith(random, version, kind)
   return generateTraffic(random, version, mix)
@@ -92,7 +95,7 @@ function drawKind(choices: EvenChoices, { etcdVersion, kinds = [] }: FuzzOptions
     })
   }
   if (kinds.length > 0) return choices.pick(available.filter((kind) => kinds.includes(kind)))
-  return choices.weighted(SHARES.filter(([, kind]) => available.includes(kind)))
+  return choices.weighted(listShares(etcdVersion).filter(([, kind]) => available.includes(kind)))
 }
 
 function generateTraffic(random: Random, version: EtcdVersion, mix: Mix) {

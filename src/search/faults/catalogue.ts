@@ -102,6 +102,8 @@ export interface FaultSpec<Kind extends string = FaultKind> {
   readonly isIrreversible?: true
   /** The strengths to try at every step of a cluster. Default: none, unless the user asks for the kind. */
   readonly atStep?: readonly number[]
+  /** For a fault that can stop a process between two writes, the strengths to try at a `disk.step`. */
+  readonly atDiskStep?: readonly number[]
   /**
    * The event of a call at which `CheckOptions.everyStep` injects the fault. Absent if `everyStep`
    * skips this fault.
@@ -574,6 +576,7 @@ const CATALOGUE = defineFaults([
     isInstant: true,
     breaksConnections: true,
     atCall: 'app.requested',
+    atDiskStep: [0.5],
     stopsEtcd: true,
     create: ({ host, strength }) => [
       { kill: strength <= 0.8 ? host : { machine: host, signal: 'SIGTERM' } },
@@ -603,6 +606,7 @@ const CATALOGUE = defineFaults([
     defeatsRequest: true,
     stopsEtcd: true,
     atStep: [0.25, 0.75],
+    atDiskStep: [0.75, 1],
     create: ({ host, strength, duration }) => [
       {
         crash:

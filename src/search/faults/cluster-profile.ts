@@ -5,6 +5,7 @@ import { listDisturbances } from '../../harness/engine/disturbances.ts'
 import { readReconfiguration } from '../../harness/engine/reconfigurations.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import type { TakenDiskStep } from '../../sim/host/disk-steps.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { endsEtcd, isRequestAction } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
@@ -41,6 +42,7 @@ export interface MachinePeriod extends Period {
 
 export interface ClusterProfile {
   readonly points: readonly InjectionPoint[]
+  readonly diskSteps: readonly TakenDiskStep[]
   readonly lengthUs: Micros
   readonly electionUs: Micros
   /** When the first leader is elected. Negative if that is before the origin, and infinite if never. */
@@ -108,6 +110,9 @@ export function profileCluster(
   )
   return {
     points,
+    diskSteps: (simulation.world.diskSteps ?? [])
+      .filter(({ machine }) => names.includes(machine))
+      .map((taken) => ({ ...taken, at: taken.at - origin })),
     lengthUs: end - origin,
     electionUs: starts[0]?.event.electionUs ?? seconds(1),
     firstLeaderAt: (election?.t ?? Infinity) - origin,

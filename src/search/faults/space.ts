@@ -300,6 +300,7 @@ export function selectPeriod({ cluster, options }: FaultSpace, earliest = 0, lat
   const { afterUs, withinUs, maxDurationUs } = readTimes(options)
   const from = Math.max(afterUs, earliest)
   const until = Math.max(from, Math.min(withinUs, whole.lengthUs, latest))
-  const points = whole.points.filter(({ at }) => at >= from && at <= until)
-  return { ...whole, points, from, until, maxDurationUs }
+  const isWithin = ({ at }: Start) => at >= from && at <= until
+  const [points, diskSteps] = [whole.points.filter(isWithin), whole.diskSteps.filter(isWithin)]
+  return { ...whole, points, diskSteps, from, until, maxDurationUs }
 }

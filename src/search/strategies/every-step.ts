@@ -11,6 +11,7 @@ import {
   startSteps,
   toPresentHost,
 } from '../faults/space.ts'
+import { waitForDiskStep } from './disk-steps.ts'
 import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 
 /** A step is a microsecond with one of these events. */
@@ -26,7 +27,7 @@ export interface FaultAtStep extends DrawnFault {
 
 /** Returns the faults to try. They are shuffled, so that a limited search covers the whole run. */
 export function listEveryStep(space: FaultSpace, seed: string | number): readonly FaultAtStep[] {
-  const { points, maxDurationUs } = selectPeriod(space)
+  const { points, diskSteps, from, maxDurationUs } = selectPeriod(space)
   const durationUs = maxDurationUs === Infinity ? DEFAULT_DURATION_US : maxDurationUs
   const faults = space.choices.flatMap((choice) => {
     const strengths = choice.spec.atStep ?? (space.options.kinds === undefined ? [] : [0.5])
@@ -45,7 +46,18 @@ export function listEveryStep(space: FaultSpace, seed: string | number): readonl
         keepQuorum(space, [{ ...fault, at, steps: startSteps({ at }, fault.steps) }]),
       ),
   )
-  return new Random(`every step ${seed}`).shuffle(all)
+  const halts = diskSteps.flatMap((taken) => {
+    const { at, machine } = taken
+    // A step of the scenario can write in its own microsecond, so the fault waits from the one before.
+    const start = waitForDiskStep(diskSteps, taken, Math.max(from, at - 1), 1)
+    return space.choices.flatMap((choice) =>
+      (choice.host === machine ? (choice.spec.atDiskStep ?? []) : []).flatMap((strength) => {
+        const steps = startSteps(start, createSteps(space, choice, strength, durationUs))
+        return keepQuorum(space, [{ ...choice, at, steps }])
+      }),
+    )
+  })
+  return new Random(`every step ${seed}`).shuffle([...all, ...halts])
 }
 
 /**

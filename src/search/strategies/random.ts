@@ -18,6 +18,7 @@ import {
   toPresentHost,
 } from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
+import { drawDiskStep } from './disk-steps.ts'
 import { affectMinority, type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
 
 type TimedFault = DrawnFault & { readonly at: Micros }
@@ -74,11 +75,12 @@ export function drawClusterFaults(
       : [period.electionUs / (spec.stopsEtcd ? 8 : 2), 12 * period.electionUs]
     const durationUs = Math.min(random.duration(minUs, maxUs), period.maxDurationUs)
     const host = toPresentHost(space, drawHost(random, space, spec, start, lag), start.at)
-    const steps = startSteps(
-      start,
-      createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs),
-    )
-    faults.push({ spec, host, steps, at: start.at })
+    const strength = random.between(1, 100) / 100
+    const canHalt = spec.atDiskStep !== undefined && period.diskSteps.length > 0
+    const target = canHalt && random.chance(50) ? drawDiskStep(random, period) : { host, start }
+    const choice = { spec, host: target.host }
+    const steps = startSteps(target.start, createSteps(space, choice, strength, durationUs))
+    faults.push({ ...choice, steps, at: target.start.at })
   }
   const sorted = limitMemberChanges(faults).sort((a, b) => a.at - b.at)
   return keepQuorum(space, sorted).map(({ steps }) => steps)

@@ -5,6 +5,7 @@ import { assertDefined } from '../../base/assert.ts'
 import type { Random } from '../../base/random.ts'
 import { ms } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { DISK_PROCEDURES } from '../../sim/host/disk-steps.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import { FAULT_SPECS, type FaultKind, type FaultSpec } from '../faults/catalogue.ts'
 import {
@@ -47,6 +48,10 @@ const ELECTED = { kind: 'raft.became-leader' }
 const APPENDED = { kind: 'raft.appended' }
 const APPLIED = { kind: 'raft.applied' }
 const SNAPSHOT_SENT = { kind: 'raft.snapshot-sent' }
+const RECEIVE_STEPS = Object.keys(DISK_PROCEDURES['Received snapshot']).map((step) => ({
+  kind: 'disk.step',
+  step,
+}))
 
 /** A key that the clients of a workload use too. */
 const PROBED_KEY = 'k/a'
@@ -171,7 +176,11 @@ const leaveFollowerBehind: Sequence = ({ random, alias, fault, after, on }) => {
     random.pick([lagging, lagging, EVENT_MACHINE]),
     1,
   )
-  const when = random.pick([SNAPSHOT_SENT, { kind: 'raft.snapshot-restored' }])
+  const when = random.pick([
+    SNAPSHOT_SENT,
+    { kind: 'raft.snapshot-restored' },
+    random.pick(RECEIVE_STEPS),
+  ])
   return [
     ...after(0, [select('follower', lagging), ...watch(0), ...watch(DISTANT_REVISION)]),
     // The watches of etcdctl end when their member loses its leader, so only a pause preserves them.

@@ -1,3 +1,5 @@
+import type { SimTime } from '../../base/time.ts'
+
 /**
  * The steps in which etcd 3.x writes its data directory, by procedure and in order. Each
  * description says what has just been done. A fault can stop a process after any of them.
@@ -70,4 +72,11 @@ export interface DiskStepReached {
   readonly kind: 'disk.step'
   readonly step: DiskStep
   readonly program: string
+}
+
+/** A step that a machine has taken. A search places faults at those of its baseline. */
+export interface TakenDiskStep {
+  readonly at: SimTime
+  readonly machine: string
+  readonly step: DiskStep
 }

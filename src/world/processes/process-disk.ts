@@ -136,6 +136,7 @@ export class ProcessDisk implements Disk {
 
   reach(step: DiskStep): void {
     const { core, machine } = this
+    core.waiter.logDiskStep(machine.name, step)
     const isObserved = core.waiter.observesDiskSteps()
     if (isObserved) core.observedStepAt = core.now
     const isPublished = isObserved || !isFrequentStep(step)

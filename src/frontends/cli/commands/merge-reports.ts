@@ -271,8 +271,8 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
  * reached.
  */
 function formatCoverage(all: readonly RunReport[]): readonly string[] {
-  const versions = new Set(all.flatMap(({ file }) => parseFuzzName(file)?.etcdVersion ?? []))
-  const points = [...versions].flatMap(listCoveragePoints)
+  const names = [...new Set(all.map(({ file }) => file))]
+  const points = names.flatMap((name) => parseFuzzName(name) ?? []).flatMap(listCoveragePoints)
   const tally = new SearchTally()
   for (const report of all) if (report.coverage?.length) tally.add({ ...report, points })
   return tally.formatCoverage()

@@ -28,8 +28,9 @@ export function createPlanSubject(
   plan: RunPlan,
   { pool, settings, resumeFile, shrinker, isPartial }: JobContext,
 ): Subject<PlannedRun, FinishedRun> {
-  const versions = new Set(settings.scenarios.map(({ etcdVersion }) => etcdVersion))
-  const points = [...versions].flatMap(listCoveragePoints)
+  const points = [
+    ...new Set(settings.scenarios.flatMap((one) => listCoveragePoints(one.fuzz ?? one))),
+  ]
 
   /** A run whose worker exits is reported as crashed, unless the job was aborted. */
   async function execute(run: PlannedRun, signal: AbortSignal): Promise<TaskResult | undefined> {

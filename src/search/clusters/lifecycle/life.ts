@@ -356,6 +356,6 @@ export class Life {
 export const isServing = ({ isLearner, state }: Member): boolean =>
   !isLearner && state === 'running'
 
-const addressOf = (machine: string): string => `10.10.10.${machine.slice(1)}`
+export const addressOf = (machine: string): string => `10.10.10.${machine.slice(1)}`
 
 export const hostNameOf = (machine: string): string => `${machine}.example.com`
