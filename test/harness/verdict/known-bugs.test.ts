@@ -303,6 +303,15 @@ test('failing on known bugs names all of them, even if they violate the same inv
   )
 })
 
+longTest('discovery-watch-compacted: the first watch may also arrive after the compaction', () => {
+  const hold =
+    'at: 0s, when: { kind: discovery.waiting, machine: m1 }, hold: { from: m1, to: discovery }, duration: 9s'
+
+  expect(runEdited('discovery-watch-compacted', [addStep(`{ ${hold} }`)]).verdict.kind).toBe(
+    'expected-failure',
+  )
+})
+
 describe('another cause with the same symptom is not excused', () => {
   const rejectsAfterSnapshot = defect('goraft', {
     logMatches: (at) =>

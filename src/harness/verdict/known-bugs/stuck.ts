@@ -130,7 +130,7 @@ function findRejectedMembers(run: RunView): readonly Victim[] {
 
 /**
  * A member waits in v3 discovery, and the service compacts its history beyond the revision of the
- * member's watch. The member reconnects, and the service cancels the new watch. The member still
+ * member's watch. A resumed or delayed watch then reaches the service, which cancels it. The member still
  * waits, although enough machines have registered.
  *
  * Source: etcd v3.7.1, v3discovery/discovery.go, getCluster and waitPeers; measured on 3.6 and 3.7.
@@ -148,13 +148,13 @@ function findMembersWithCompactedWatch(run: RunView): readonly Victim[] {
       (line) =>
         isDiscoveryHost(line.machine) && Number(COMPACTED.exec(line.event.text)?.[1]) > revision,
     )
-    const [, ...laterWatches] = recordsOf(run, 'http.requested', machine)
+    const watches = recordsOf(run, 'http.requested', machine)
       .filter(between(startSeq, canceled.seq))
       .filter(({ event }) => event.path.endsWith('/Watch'))
-    const resumed = recordsOf(run, 'http.responded', machine).find(
-      ({ event }) => event.exchange === laterWatches.at(-1)?.event.exchange,
+    const created = recordsOf(run, 'http.responded', machine).find(
+      ({ event }) => event.exchange === watches.at(-1)?.event.exchange,
     )
-    if (!compaction || !resumed || resumed.seq < compaction.seq) return []
+    if (!compaction || !created || created.seq < compaction.seq) return []
     const text = `the discovery service compacts its history beyond revision ${revision}`
     return { machine, cause: { ...toCause(compaction), text } }
   })
