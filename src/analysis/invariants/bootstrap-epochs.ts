@@ -12,7 +12,7 @@ import { machineOfKey, memberKey } from './running-members.ts'
 export interface BootstrapEpochs {
   /**
    * Bootstrap count by `clusterId member`. The key `clusterId alone` counts single-member
-   * bootstraps.
+   * bootstraps, and the plain `clusterId` has the highest count.
    */
   readonly counts: Map<string, number>
   /** By member: the epoch in which its log began. */
@@ -23,12 +23,15 @@ export interface BootstrapEpochs {
   readonly clusterIds: Map<string, string>
   /** By cluster ID: the epoch of its latest leader. */
   readonly clusterEpochs: Map<string, number>
+  /** The machines whose etcd last started with `--force-new-cluster`. */
+  readonly forced: Set<string | null>
   /** True once any cluster ID has been bootstrapped twice. Until then every epoch is 1. */
   isRepeated: boolean
 }
 
 /** The event kinds that `trackEpochs` needs. */
 export const EPOCH_KINDS = [
+  'etcd.configured',
   'cluster.bootstrapped',
   'raft.became-leader',
   'raft.leader-changed',
@@ -43,6 +46,7 @@ export const createEpochs = (): BootstrapEpochs => ({
   leaderEpochs: new Map(),
   clusterIds: new Map(),
   clusterEpochs: new Map(),
+  forced: new Set(),
   isRepeated: false,
 })
 
@@ -52,12 +56,13 @@ export const cloneEpochs = (epochs: BootstrapEpochs): BootstrapEpochs => ({
   leaderEpochs: new Map(epochs.leaderEpochs),
   clusterIds: new Map(epochs.clusterIds),
   clusterEpochs: new Map(epochs.clusterEpochs),
+  forced: new Set(epochs.forced),
   isRepeated: epochs.isRepeated,
 })
 
 /** Updates the epochs with an event. Ignores unrelated kinds. */
 export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: CheckerEvent): void {
-  const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs } = epochs
+  const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs, forced } = epochs
   if (
     event.kind === 'machine.wiped' ||
     (event.kind === 'disk.wiped' && event.file === 'wal') ||
@@ -68,13 +73,21 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
   if (!('name' in event)) return
   const member = memberKey(machine ?? event.name, event.name)
   switch (event.kind) {
+    case 'etcd.configured':
+      if (event.traits.includes('force-new-cluster')) forced.add(machine)
+      else forced.delete(machine)
+      return
     case 'cluster.bootstrapped': {
       const { clusterId } = event
       const isAlone = event.memberIds.length === 1
       // A member that joined has no count of its own, although its log belongs to an epoch.
       const joined = clusterIds.has(member) ? 0 : (logEpochs.get(member) ?? 0)
       const before = isAlone ? Math.max(joined, counts.get(`${clusterId} alone`) ?? 0) : 0
-      const count = Math.max(before, counts.get(`${clusterId} ${member}`) ?? 0) + 1
+      const highest = counts.get(clusterId) ?? 0
+      // A forced start begins a new epoch, even on a member that has taken no part in the last one.
+      const own = forced.has(machine) ? highest : (counts.get(`${clusterId} ${member}`) ?? 0)
+      const count = Math.max(before, own) + 1
+      counts.set(clusterId, Math.max(highest, count))
       counts.set(`${clusterId} ${member}`, count)
       if (isAlone) counts.set(`${clusterId} alone`, count)
       logEpochs.set(member, count)

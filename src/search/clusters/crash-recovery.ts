@@ -83,7 +83,7 @@ type Procedure = (incident: Incident, armCrash: () => void) => void
 
 function serve(incident: Incident): void {
   incident.now += ELECTION
-  incident.write(incident.random.between(2, incident.snapshotCount + 2))
+  incident.write(incident.random.between(2, 2 * incident.snapshotCount))
 }
 
 const PROCEDURES: Readonly<Record<keyof typeof DISK_PROCEDURES, Procedure>> = {
@@ -140,12 +140,13 @@ const PROCEDURES: Readonly<Record<keyof typeof DISK_PROCEDURES, Procedure>> = {
   },
 }
 
-/** A slow file lets the member's other files get ahead of it. */
+/** A slow file lets the other files get ahead of it. Without one, a crash at a frequent step is an ordinary one. */
 function crashAt(incident: Incident, step: DiskStep): void {
   const { random, victim: machine } = incident
   const file = random.pick(['wal', 'wal', 'database', 'snapshot'] as const)
   const by = `${random.scaled(100, 1600)}ms`
-  if (random.chance(50)) incident.do({ 'slow-disk': { machine, file, by }, duration: '10s' })
+  if (isFrequentStep(step) || random.chance(50))
+    incident.do({ 'slow-disk': { machine, file, by }, duration: '10s' })
   incident.do({
     when: { kind: 'disk.step', machine, step },
     ...(isFrequentStep(step) && { nth: random.scaled(1, 4) }),
@@ -158,12 +159,14 @@ function crashAt(incident: Incident, step: DiskStep): void {
 function recover(incident: Incident, recovery: (typeof RECOVERIES)[number]): void {
   const { victim, dataDir = `${victim}.etcd` } = incident
   if (recovery !== 'restart') incident.losePeers()
-  if (recovery === 'forced-start') incident.start([victim], '--force-new-cluster')
+  // A snapshot can cover damage as well as reveal it, so some members go on without taking one.
+  const flags = incident.random.chance(30) ? ['--snapshot-count=10000'] : []
+  if (recovery === 'forced-start') incident.start([victim], ...flags, '--force-new-cluster')
   if (recovery === 'restore') {
     incident.start([victim], '--version')
     incident.restore(`${databaseFile(dataDir)} --skip-hash-check`, 'recovered')
   }
-  incident.start([victim])
+  incident.start([victim], ...flags)
   // A forced start gives the member a default URL if its log does not list it.
   const run = `member update $${victim} --peer-urls=${peerUrlOf(victim)}`
   if (recovery === 'forced-start') incident.do({ etcdctl: { run, to: victim } }, 1)
@@ -187,7 +190,7 @@ export function generateCrashRecovery(random: Random, choices: EvenChoices, vers
   const isDisaster = recovery !== 'restart' || name === 'Restore' || name === 'Forced start'
   const faultsFrom = seconds(Math.ceil(isDisaster ? incident.now : 0))
   const machine = `m${size + 2}`
-  incident.write(undefined, incident.victim)
+  incident.write(incident.snapshotCount + random.scaled(1, 32), incident.victim)
   incident.do({ join: { machine, learner: random.chance(30) } }, 2 * ELECTION)
   incident.write(2)
   const members = [...incident.members, machine].sort()

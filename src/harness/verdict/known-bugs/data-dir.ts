@@ -34,7 +34,7 @@ interface DataDirBug extends Pick<KnownBugRule, 'name'> {
 }
 
 /** The errors of a start whose log has a gap, or ends before its commit index. */
-const BROKEN_LOG = /slice bounds out of range|state\.commit \d+ is out of range/
+const BROKEN_LOG = /slice bounds out of range|missing log entry|state\.commit \d+ is out of range/
 
 const BUGS: readonly DataDirBug[] = [
   {
@@ -51,8 +51,16 @@ const BUGS: readonly DataDirBug[] = [
     exit: /member unknown|unknown member/,
     leadsTo: (run, read, failure) =>
       hasIndexOfBackup(read.event) &&
-      (followsFromSkipping(run, read, failure) || hasNoVoters(read, failure)),
-    listStuck: (run, read) => (hasIndexOfBackup(read.event) ? listSkipping(run, read) : []),
+      (followsFromSkipping(run, read, failure) ||
+        hasNoVoters(read, failure) ||
+        followsFromFailedJoin(run, read, failure)),
+    listStuck: (run, read) =>
+      hasIndexOfBackup(read.event)
+        ? [
+            ...listSkipping(run, read),
+            ...listMisledJoiners(run, read).map(({ machine }) => machine),
+          ]
+        : [],
   },
   {
     name: 'snapshot-records-out-of-order',
@@ -69,7 +77,7 @@ const BUGS: readonly DataDirBug[] = [
   },
   {
     name: 'forced-start-with-db-ahead',
-    affects: (profile) => !profile.syncsBeforeApplying,
+    affects: (profile) => profile.forcesFromConsistentIndex,
     findCause: findForceBeyondLog,
     exit: BROKEN_LOG,
   },
@@ -206,10 +214,42 @@ const hasNoVoters = ({ machine, event }: Read, { name, data }: FailureFacts): bo
   data?.machines?.[0] === machine &&
   (data.index ?? 0) <= event.databaseIndex
 
-/** Until the member has reached the index of its database, it answers no request, not even its own publication. */
+/** Until the member has passed the index of its database, it answers no request, not even its own publication. */
 function listSkipping(run: RunView, { machine, event }: Read) {
   const view = run.members().find((member) => member.machine === machine)?.view
-  return view !== undefined && view.appliedIndex < event.databaseIndex ? [machine] : []
+  return view !== undefined && view.appliedIndex <= event.databaseIndex ? [machine] : []
+}
+
+/** Lists the exits of the machines that have asked the member for its list, after it had skipped their addition. */
+function listMisledJoiners(run: RunView, { machine, seq, event }: Read) {
+  const skipped = recordsOf(run, 'membership.applied').filter(
+    (change) =>
+      change.seq > seq &&
+      change.event.index <= event.databaseIndex &&
+      change.event.index > event.lastIndex,
+  )
+  return recordsOf(run, 'etcd.failed').filter(
+    (exit) =>
+      exit.event.error.endsWith('member count is unequal') &&
+      skipped.some(between(seq, exit.seq)) &&
+      recordsOf(run, 'http.responded', exit.machine).findLast(between(0, exit.seq))?.event.from ===
+        machine,
+  )
+}
+
+/** A join fails if the member skips it, or if it times out while the member, as the only one, skips all requests. */
+function followsFromFailedJoin(run: RunView, read: Read, failure: FailureFacts): boolean {
+  if (isExit(failure)) return listMisledJoiners(run, read).some(({ t }) => t === failure.at)
+  const passed = recordsOf(run, 'raft.applied', read.machine).find(
+    ({ seq, event }) => seq > read.seq && event.index > read.event.databaseIndex,
+  )
+  const failed = recordsOf(run, 'member-change.failed').filter(between(read.seq, passed?.seq))
+  const [assertion] = failure.expectation?.assertions ?? []
+  return (
+    assertion?.kind === 'members' &&
+    run.world.membership.current.members.join() === read.machine &&
+    assertion.machines.every((one) => [read, ...failed].some(({ machine }) => machine === one))
+  )
 }
 
 /** The member finished a snapshot of its own after it had saved a newer one, and now starts from its own. */
@@ -266,15 +306,23 @@ function findForce(run: RunView, { machine, seq }: Read) {
   return listForcedStarts(run).find((forced) => forced.seq === start?.seq)
 }
 
-/** This start or an earlier one appends its removals after the index of the database, which the log has not reached. */
-function findForceBeyondLog(run: RunView, { machine, seq, event }: Read) {
+/**
+ * This start or an earlier one appends its removals after the index of the database. The log has not
+ * reached that index, because a restore was interrupted, or the member has applied an entry before syncing it.
+ */
+function findForceBeyondLog(run: RunView, read: Read) {
+  const { machine, seq, event } = read
   const { databaseIndex, lastIndex, indexAfterGap } = event
   if (databaseIndex <= lastIndex || (indexAfterGap ?? databaseIndex + 1) !== databaseIndex + 1)
     return undefined
   const append = recordsOf(run, 'raft.appended', machine).findLast(
     (one) => one.seq < seq && one.event.index === databaseIndex,
   )
-  if (append !== undefined && hadTimeToSync(run, append)) return undefined
+  const release = recordsOf(run, 'etcd.started', machine).findLast(between(0, append?.seq ?? seq))
+  const mayBeUnsynced =
+    !profileOf(release?.event ?? run.scenario).syncsBeforeApplying &&
+    !(append && hadTimeToSync(run, append))
+  if (!mayBeUnsynced && findInterruptedRestore(run, read) === undefined) return undefined
   const forced = recordsOf(run, 'data-dir.read', machine).find(
     (one) => one.seq <= seq && one.event.databaseIndex === databaseIndex && findForce(run, one),
   )

@@ -78,8 +78,9 @@ function findBug(run: RunView, failure: FailureFacts): KnownBug | undefined {
   const absent = expectation?.assertions
     .flatMap((one) => (one.kind === 'members' ? one.machines : []))
     .filter((machine) => !run.world.membership.current.members.includes(machine))
-  if (at === run.now && absent?.length && asserts(({ kind }) => kind === 'members'))
-    return explainMissingProgress(run, absent)
+  const lacksMembers = at === run.now && absent?.length && asserts(({ kind }) => kind === 'members')
+  const keepsThemOut = lacksMembers && explainMissingProgress(run, absent)
+  if (keepsThemOut) return keepsThemOut
   // A history that is not linearizable has the cause of the violation that shows the same anomaly.
   const isSame = (other: FailureFacts['data']) =>
     data?.machines
