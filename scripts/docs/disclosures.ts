@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
-const PATTERNS = readFileSync(join(PACKAGE_FOLDER, 'private/patterns.txt'), 'utf8')
+const PATTERNS = readFileSync(join(PACKAGE_FOLDER, '.private/patterns.txt'), 'utf8')
   .split('\n')
   .filter((line) => line !== '')
   .map((line) => new RegExp(line, 'i'))

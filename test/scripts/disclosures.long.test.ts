@@ -6,6 +6,6 @@ test('no source of the package or the site discloses a private report', () => {
   expect(['README.md', 'docs', 'scenarios', 'src'].flatMap(findDisclosures)).toEqual([])
 })
 
-test.each(readdirSync('private'))('a copy of the private file %s would be found', (name) => {
-  expect(findDisclosures(`private/${name}`)).not.toEqual([])
+test.each(readdirSync('.private'))('a copy of the private file %s would be found', (name) => {
+  expect(findDisclosures(`.private/${name}`)).not.toEqual([])
 })

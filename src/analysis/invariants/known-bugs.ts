@@ -74,6 +74,8 @@ export const KNOWN_BUGS = {
     '--force-new-cluster after a crash discards writes from the log that the database has, so members that join never get them (etcd issue 14009)',
   'forced-start-with-db-ahead':
     '--force-new-cluster on a member whose database is ahead of its WAL panics, and leaves a gap in the WAL that makes every later start fail',
+  'abandoned-snapshot-returns':
+    'a member that fails while it saves a received snapshot, and is then forced into a new cluster, later restarts from that snapshot and counts the removed members again',
   'overwritten-entries-return':
     'a restart brings back overwritten entries above the snapshot, so the member votes for a candidate that lacks committed writes (etcd issue 22442)',
   'interrupted-restore':

@@ -3,7 +3,7 @@
 //
 // Source: each was measured on the releases that it affects; see docs/etcd-bugs/README.md.
 
-import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import { type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../../base/version.ts'
 import { profileOf, type ServerProfile } from '../../../etcd/server/profile.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
@@ -13,7 +13,7 @@ import {
   comparesMembers,
   findEnd,
   findKill,
-  findSyncBound,
+  hadTimeToSync,
   type KnownBugRule,
   toVictim,
 } from './rule.ts'
@@ -36,6 +36,9 @@ interface DataDirBug extends Pick<KnownBugRule, 'name'> {
 /** The errors of a start whose log has a gap, or ends before its commit index. */
 const BROKEN_LOG = /slice bounds out of range|missing log entry|state\.commit \d+ is out of range/
 
+/** The errors of a member that applies the attributes of one that it does not list. */
+const UNKNOWN_MEMBER = /member unknown|unknown member/
+
 const BUGS: readonly DataDirBug[] = [
   {
     name: 'overwritten-entries-return',
@@ -48,7 +51,7 @@ const BUGS: readonly DataDirBug[] = [
     name: 'interrupted-restore',
     affects: () => true,
     findCause: findInterruptedRestore,
-    exit: /member unknown|unknown member/,
+    exit: UNKNOWN_MEMBER,
     leadsTo: (run, read, failure) =>
       hasIndexOfBackup(read.event) &&
       (followsFromSkipping(run, read, failure) ||
@@ -80,6 +83,14 @@ const BUGS: readonly DataDirBug[] = [
     affects: (profile) => profile.forcesFromConsistentIndex,
     findCause: findForceBeyondLog,
     exit: BROKEN_LOG,
+  },
+  {
+    name: 'abandoned-snapshot-returns',
+    affects: () => true,
+    findCause: findForceBelowSnapshot,
+    exit: UNKNOWN_MEMBER,
+    leadsTo: followsFromOldMembers,
+    listStuck: listReturnedVoters,
   },
   {
     name: 'forced-start-splits-members',
@@ -220,14 +231,16 @@ function listSkipping(run: RunView, { machine, event }: Read) {
   return view !== undefined && view.appliedIndex <= event.databaseIndex ? [machine] : []
 }
 
-/** Lists the exits of the machines that have asked the member for its list, after it had skipped their addition. */
-function listMisledJoiners(run: RunView, { machine, seq, event }: Read) {
-  const skipped = recordsOf(run, 'membership.applied').filter(
-    (change) =>
-      change.seq > seq &&
-      change.event.index <= event.databaseIndex &&
-      change.event.index > event.lastIndex,
-  )
+/** Lists the new changes of members that the member skips, as its peers have applied them. */
+const listSkippedChanges = (run: RunView, { seq, event: { lastIndex, databaseIndex } }: Read) =>
+  recordsOf(run, 'membership.applied')
+    .filter(between(seq))
+    .filter(({ event: { index } }) => index > lastIndex && index <= databaseIndex)
+
+/** Lists the exits of the machines that have requested the member's list after it had skipped their addition. */
+function listMisledJoiners(run: RunView, read: Read) {
+  const { machine, seq } = read
+  const skipped = listSkippedChanges(run, read)
   return recordsOf(run, 'etcd.failed').filter(
     (exit) =>
       exit.event.error.endsWith('member count is unequal') &&
@@ -240,6 +253,7 @@ function listMisledJoiners(run: RunView, { machine, seq, event }: Read) {
 /** A join fails if the member skips it, or if it times out while the member, as the only one, skips all requests. */
 function followsFromFailedJoin(run: RunView, read: Read, failure: FailureFacts): boolean {
   if (isExit(failure)) return listMisledJoiners(run, read).some(({ t }) => t === failure.at)
+  if (hasWrongMemberList(read, failure)) return listSkippedChanges(run, read).length > 0
   const passed = recordsOf(run, 'raft.applied', read.machine).find(
     ({ seq, event }) => seq > read.seq && event.index > read.event.databaseIndex,
   )
@@ -270,10 +284,6 @@ function findKilledFirstStart(run: RunView, { machine, seq, event }: Read) {
   if (event.lastIndex > 0 || event.databaseIndex !== start?.event.memberIds.length) return undefined
   return hadTimeToSync(run, start) ? undefined : findKill(run, start)
 }
-
-/** Returns true if a process has outlived the fsync that it began at an event. */
-const hadTimeToSync = (run: RunView, write: TraceRecord): boolean =>
-  (findEnd(run, write)?.t ?? Infinity) > write.t + findSyncBound(run, write.machine, write.t)
 
 /** Returns true if a violation is that a member counts or lists the initial members, which its log does not add. */
 function concernsInitialMembers(run: RunView, { name, data }: FailureFacts): boolean {
@@ -318,15 +328,63 @@ function findForceBeyondLog(run: RunView, read: Read) {
   const append = recordsOf(run, 'raft.appended', machine).findLast(
     (one) => one.seq < seq && one.event.index === databaseIndex,
   )
-  const release = recordsOf(run, 'etcd.started', machine).findLast(between(0, append?.seq ?? seq))
   const mayBeUnsynced =
-    !profileOf(release?.event ?? run.scenario).syncsBeforeApplying &&
+    !findProfile(run, machine, append?.seq ?? seq).syncsBeforeApplying &&
     !(append && hadTimeToSync(run, append))
   if (!mayBeUnsynced && findInterruptedRestore(run, read) === undefined) return undefined
   const forced = recordsOf(run, 'data-dir.read', machine).find(
     (one) => one.seq <= seq && one.event.databaseIndex === databaseIndex && findForce(run, one),
   )
   return forced && findForce(run, forced)
+}
+
+/** The member starts from a received snapshot that it had recorded, but not committed, before a forced start. */
+function findForceBelowSnapshot(run: RunView, { machine, seq, event }: Read) {
+  const { snapshotIndex, databaseIndex, memberId } = event
+  // 3.7 takes its members from the database, so the snapshot matters only if it has replaced that.
+  const { readsVotersFromDatabase } = findProfile(run, machine, seq)
+  if (readsVotersFromDatabase && databaseIndex > snapshotIndex) return undefined
+  const forced = recordsOf(run, 'data-dir.read', machine).find(
+    (one) =>
+      one.seq < seq &&
+      one.event.memberId === memberId &&
+      one.event.snapshotFiles.includes(snapshotIndex) &&
+      Math.max(one.event.commitIndex, one.event.databaseIndex) < snapshotIndex &&
+      findForce(run, one),
+  )
+  if (forced === undefined) return undefined
+  const halt = recordsOf(run, 'disk.step', machine).findLast(between(0, forced.seq))
+  const hasOwn = recordsOf(run, 'raft.snapshot-taken', machine).some(
+    (own) => own.event.index === snapshotIndex,
+  )
+  return hasOwn || halt?.event.step === 'receive-file' ? undefined : findForce(run, forced)
+}
+
+/** The snapshot has the old member list. The v2 store contains that list, and so differs too. */
+function followsFromOldMembers(_: RunView, read: Read, failure: FailureFacts): boolean {
+  const hasOtherStore = failure.name === 'state-machine-safety' && concerns(failure, read)
+  return hasOtherStore || hasWrongMemberList(read, failure)
+}
+
+const concerns = ({ data }: FailureFacts, { machine }: Read): boolean =>
+  data?.machines?.some((one) => one === machine) ?? false
+
+const hasWrongMemberList = (read: Read, failure: FailureFacts): boolean =>
+  /^membership-(agrees|matches-model)$/.test(failure.name) && concerns(failure, read)
+
+/** Lists the member and the machines that it has removed, unless it has won an election without their votes. */
+function listReturnedVoters(run: RunView, { machine, seq }: Read) {
+  if (recordsOf(run, 'raft.became-leader', machine).some(between(seq))) return []
+  const removals = recordsOf(run, 'member.removed', machine)
+  return [machine, ...removals.map(({ event }) => event.peerMachine)]
+}
+
+/** Returns the profile of the release that ran on a machine at an event. */
+function findProfile(run: RunView, machine: string | null, seq: number): ServerProfile {
+  const start = recordsOf(run, 'etcd.started', machine).findLast(between(0, seq))
+  return profileOf({
+    etcdVersion: parseEtcdVersion(start?.event.etcdVersion ?? '') ?? run.scenario.etcdVersion,
+  })
 }
 
 /** The database is ahead of the WAL's commit index, because the process that got that far did not shut down. */

@@ -94,6 +94,10 @@ export const findSyncBound = (run: RunView, machine: string | null, at: SimTime)
     run.scenario.network.fsyncLatency.to,
   )
 
+/** Returns true if a process has outlived the fsync that it began at an event. */
+export const hadTimeToSync = (run: RunView, write: TraceRecord): boolean =>
+  (findEnd(run, write)?.t ?? Infinity) > write.t + findSyncBound(run, write.machine, write.t)
+
 /** Like `findEnd`, but only for a process that was ended by a fault, and not by itself. */
 export function findKill(run: RunView, record: TraceRecord): TraceRecord | undefined {
   const end = findEnd(run, record)

@@ -31,6 +31,7 @@ import {
   findEnd,
   findKill,
   findSyncBound,
+  hadTimeToSync,
   isEtcd04,
   type KnownBugRule,
   listCutOff,
@@ -519,23 +520,22 @@ export const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
 
 /**
  * `--force-new-cluster` appends the removals of the other members to the WAL, without the commit
- * index that covers them. A member that restarts before its first election has the old voters again.
+ * index that covers them. A member that restarts before it has synced its first election has the old voters again.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode.
  */
 function findUndoneForcedStarts(run: RunView): readonly Victim[] {
   return listForcedStarts(run).flatMap((start) => {
     const { machine, seq } = start
-    const hasHappenedSince = (kind: 'etcd.configured' | 'raft.became-leader') =>
-      recordsOf(run, kind, machine).some(between(seq))
+    const elections = recordsOf(run, 'raft.became-leader', machine).filter(between(seq))
     const view = run.members().find((member) => member.machine === machine)?.view
     if (view === undefined || view.isLearner) return []
     const voters = raftVoters(view, run.world.membership)
     const isUndone =
       start.event.bootstrapMode === 'restart' &&
       voters.count > 1 &&
-      hasHappenedSince('etcd.configured') &&
-      !hasHappenedSince('raft.became-leader')
+      recordsOf(run, 'etcd.configured', machine).some(between(seq)) &&
+      !elections.some((election) => hadTimeToSync(run, election))
     // Without the bug, the absence of the old voters would not matter.
     return isUndone ? voters.listMachines().map((voter) => toVictim(start, voter)) : []
   })
