@@ -45,10 +45,16 @@ export function raftVoters(view: MemberView, membership: Membership): Voters {
   return {
     count,
     includes: ({ id, name }) => has(id ?? name),
-    listMachines: () =>
-      listed
-        .filter((entry) => has(detailsOf?.(entry)?.id ?? entry.name))
-        .flatMap((entry) => membership.machineOf(entry) ?? []),
+    listMachines() {
+      const voters = listed.filter((entry) => has(detailsOf?.(entry)?.id ?? entry.name))
+      // After a bug, Raft can count a voter that only an earlier configuration lists.
+      const former = (voters.length < count ? membership.history : [])
+        .flatMap(({ peerUrls }) => Object.entries(peerUrls))
+        .flatMap(([id, [peerUrl = '']]) => (has(id) ? { name: '', peerUrl } : []))
+      const machines = voters.flatMap((entry) => membership.machineOf(entry) ?? [])
+      const others = new Set(former.flatMap((entry) => membership.machineOf(entry) ?? []))
+      return [...machines, ...[...others].filter((name) => !machines.includes(name))]
+    },
   }
 }
 

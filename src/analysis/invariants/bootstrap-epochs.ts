@@ -23,8 +23,8 @@ export interface BootstrapEpochs {
   readonly clusterIds: Map<string, string>
   /** By cluster ID: the epoch of its latest leader. */
   readonly clusterEpochs: Map<string, number>
-  /** By member ID: the epoch of its log when it last became the leader. */
-  readonly electedEpochs: Map<string, number | undefined>
+  /** The member that was elected last. */
+  lastElected: string
   /** The machines whose etcd last started with `--force-new-cluster`. */
   readonly forced: Set<string | null>
   /** True once any cluster ID has been bootstrapped twice. Until then every epoch is 1. */
@@ -48,7 +48,7 @@ export const createEpochs = (): BootstrapEpochs => ({
   leaderEpochs: new Map(),
   clusterIds: new Map(),
   clusterEpochs: new Map(),
-  electedEpochs: new Map(),
+  lastElected: '',
   forced: new Set(),
   isRepeated: false,
 })
@@ -59,15 +59,14 @@ export const cloneEpochs = (epochs: BootstrapEpochs): BootstrapEpochs => ({
   leaderEpochs: new Map(epochs.leaderEpochs),
   clusterIds: new Map(epochs.clusterIds),
   clusterEpochs: new Map(epochs.clusterEpochs),
-  electedEpochs: new Map(epochs.electedEpochs),
+  lastElected: epochs.lastElected,
   forced: new Set(epochs.forced),
   isRepeated: epochs.isRepeated,
 })
 
 /** Updates the epochs with an event. Ignores unrelated kinds. */
 export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: CheckerEvent): void {
-  const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs, electedEpochs, forced } =
-    epochs
+  const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs, forced } = epochs
   if (
     event.kind === 'machine.wiped' ||
     (event.kind === 'disk.wiped' && event.file === 'wal') ||
@@ -102,17 +101,18 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
       return
     }
     case 'raft.became-leader':
-      electedEpochs.set(event.memberId, logEpochs.get(member))
+      epochs.lastElected = member
       clusterEpochs.set(
         event.clusterId,
         leaderEpochs.get(member) ?? clusterEpochs.get(event.clusterId) ?? 1,
       )
       return
     case 'raft.leader-changed': {
-      // A member that has joined instead of bootstrapping has the log of its leader, whose name it may not know yet.
-      const inherited =
-        logEpochs.get(memberKey(event.peerMachine, event.peerName)) ??
-        electedEpochs.get(event.peerId)
+      // A member that has joined instead of bootstrapping has the log of its leader. If it has
+      // restarted with an empty log, it cannot name that leader yet.
+      const isUnnamed = event.peerId === '' && event.previousLeaderId === ''
+      const leader = isUnnamed ? epochs.lastElected : memberKey(event.peerMachine, event.peerName)
+      const inherited = logEpochs.get(leader)
       if (inherited !== undefined && !clusterIds.has(member)) {
         logEpochs.set(member, inherited)
         leaderEpochs.set(member, inherited)
