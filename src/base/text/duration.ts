@@ -12,7 +12,7 @@ const UNITS: ReadonlyMap<string, number> = new Map([
   ['d', 86_400_000_000],
 ])
 
-const PART = /^(\d{1,15})(?:\.(\d{1,9}))?(us|µs|ms|s|m|h|d)/
+const PART = /^(\d{1,15})(?:\.(\d+))?(e-\d+)?(us|µs|ms|s|m|h|d)/
 
 /**
  * A length of virtual time with its unit: `'250ms'`, `'1.5s'`, `'1m30s'` or `'7d'`. The units are
@@ -30,10 +30,11 @@ export interface DurationRange {
 }
 
 /**
- * Parses a duration such as "50ms", "1.5s", "7d" or "1m30s" into microseconds.
+ * Parses a duration such as "50ms", "1.5s", "7d" or "1m30s" into microseconds. A computed number,
+ * as in "0.30000000000000004s" or "1e-7s", is rounded to a microsecond.
  *
  * The units are us, ms, s, m, h and d. Returns undefined for a missing or unknown unit, whitespace,
- * a sign, an empty string, a fraction of a microsecond, or a result that is not a safe integer.
+ * a sign, an empty string, or a result that is not a safe integer.
  */
 export function parseDuration(text: string): Micros | undefined {
   let rest = text
@@ -41,9 +42,11 @@ export function parseDuration(text: string): Micros | undefined {
   while (rest !== '') {
     const match = PART.exec(rest)
     if (match === null) return undefined
-    const part = partMicros(match[1] ?? '', match[2] ?? '', UNITS.get(match[3] ?? '') ?? 0)
-    if (part === undefined) return undefined
-    total += part
+    const [, whole, fraction = '0', exponent = '', name = ''] = match
+    const unit = UNITS.get(name) ?? 0
+    // The whole part is scaled apart from the fraction, so that a long duration stays exact.
+    const scale = (digits: string) => Number(`${digits}${exponent}`) * unit
+    total += Math.round(scale(`${whole}`) + scale(`0.${fraction}`))
     rest = rest.slice(match[0].length)
   }
   return text === '' || !Number.isSafeInteger(total) ? undefined : total
@@ -91,15 +94,6 @@ export function formatDuration(us: Micros): string {
 export function formatDurationRange(range: DurationRange): string {
   if (range.from === range.to) return formatDuration(range.from)
   return `${formatDuration(range.from)}..${formatDuration(range.to)}`
-}
-
-function partMicros(whole: string, fraction: string, unit: number): number | undefined {
-  const main = Number(whole) * unit
-  if (fraction === '') return main
-  const scale = 10 ** fraction.length
-  const scaled = Number(fraction) * unit
-  if (!Number.isSafeInteger(scaled) || scaled % scale !== 0) return undefined
-  return main + scaled / scale
 }
 
 /** Divides by `10 ** places` exactly, and omits trailing zeros: 1500 with 3 places is "1.5". */

@@ -2,6 +2,7 @@ import { sep } from 'node:path'
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { toRealPath } from '../../harness/files/real-path.ts'
+import { requireNeeds } from '../../harness/run/needs.ts'
 import { findAssumptions } from '../../harness/scenario/errors/warnings.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
@@ -58,11 +59,13 @@ export interface LoadedScenarios {
  * An invalid file is recorded in the result and does not prevent the others from loading.
  * @param extraFiles Files to load after those named by `args`.
  * @param etcdVersion The version to simulate instead of each scenario's own.
+ * @param extensions Those of the runs. A file that `needs` more is invalid.
  */
 export async function openScenarios(
   args: readonly string[],
   extraFiles: readonly ResolvedFile[] = [],
   etcdVersion?: EtcdVersion,
+  extensions: Extensions = {},
 ): Promise<LoadedScenarios> {
   const scenarios: Scenario[] = []
   const invalidFiles: InvalidFile[] = []
@@ -82,9 +85,11 @@ export async function openScenarios(
     }
   }
   const open = async (found: ResolvedFile): Promise<void> => {
-    const opened = await catchIssues(found.displayName, () =>
-      loadResolvedFile(found, etcdVersion, (path) => paths.push(path)),
-    )
+    const opened = await catchIssues(found.displayName, async () => {
+      const loaded = await loadResolvedFile(found, etcdVersion, (path) => paths.push(path))
+      requireNeeds(loaded.scenario, extensions)
+      return loaded
+    })
     if (opened === undefined) return
     scenarios.push(opened.scenario)
     warnings.push(...opened.warnings, ...findAssumptions(found.displayName, opened.scenario))

@@ -2,6 +2,7 @@ import { firstDivergence } from '../../analysis/render/divergence.ts'
 import { unlessInvalid } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
+import { requireNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
 import { toVerdict } from '../../harness/verdict/verdict.ts'
@@ -62,6 +63,8 @@ const MAX_OBSERVED_MACHINES = 9
 
 function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean): Execution {
   const simulation = Simulation.start(buildScenario(spec, library))
+  // A trace has the verdict of the run that saved it.
+  if (spec.trace === undefined) requireNeeds(simulation.scenario, {})
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
   if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()
   const isShort = endsAt <= SHORT_US || endsWithWorkload

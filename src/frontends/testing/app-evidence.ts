@@ -43,13 +43,15 @@ export interface AppEvidenceOptions {
    * then test nothing.
    */
   readonly isSearch: boolean
+  /** True if the body has an input, which may give an application nothing to do. */
+  readonly hasInput?: boolean
 }
 
 /** Examines the applications at the end of a test. */
 export function examineApps(
   apps: readonly RunningApp[],
   runtime: Runtime,
-  { hasGeneratedFaults, isSearch }: AppEvidenceOptions,
+  { hasGeneratedFaults, isSearch, hasInput = false }: AppEvidenceOptions,
 ): Finding<readonly AppEvidence[]> {
   const allowsOfflineCode = !isSearch || apps.some(({ contacts }) => contacts.hasDialled)
   const hasFaults = runtime.timeline.hasFaults
@@ -59,7 +61,14 @@ export function examineApps(
       findLoadFailure(app) ??
       findExit(app) ??
       (hasGeneratedFaults ? undefined : findCrashLoop(app, runtime)) ??
-      findMissingContact(app, { hasGeneratedFaults, isSearch, hasFaults, allowsOfflineCode, hasV3 })
+      findMissingContact(app, {
+        hasGeneratedFaults,
+        isSearch,
+        hasInput,
+        hasFaults,
+        allowsOfflineCode,
+        hasV3,
+      })
     if (problem === undefined) return []
     const { name, text, ...details } = problem
     const message = endSentence(`The application on ${app.spec.host} ${text}`)
@@ -190,6 +199,7 @@ function findMissingContact(app: RunningApp, rules: ContactRules): Problem | und
   const { etcdCalls, answers, opened, accepted, firstTarget, hasDialled, hasReadUrl } = contacts
   const hasUnknownTarget = firstTarget !== undefined && !hasDialled
   if (rules.hasGeneratedFaults && !hasUnknownTarget) return undefined
+  if (rules.hasInput && firstTarget === undefined) return undefined
   if (processes.length === 0) {
     return {
       name: 'app-never-ran',

@@ -1,7 +1,9 @@
 import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
 import {
+  CHECKED_LATER,
   FUNCTION,
+  listOf,
   OBJECT,
   type OptionRules,
   requireArgument,
@@ -18,6 +20,8 @@ import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { type Baseline, observeBaseline } from '../../harness/verdict/baseline.ts'
+import { examineFaults } from '../../harness/verdict/evidence/faults.ts'
+import { describeExemption } from '../../harness/verdict/exemption.ts'
 import { formatCoverage, measureClientCoverage } from '../../search/client-coverage.ts'
 import { profileCluster } from '../../search/faults/cluster-profile.ts'
 import { createProfile } from '../../search/faults/profile.ts'
@@ -42,9 +46,11 @@ import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
+import { drawInput, type Input, throwChangedInput, toExampleInput } from './inputs.ts'
 import { openScenario } from './open-scenario.ts'
-import { identifyTest } from './replay.ts'
+import { identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import {
+  hasOnlyIdleFaults,
   readLimits,
   runSearch,
   SEARCH_OPTIONS,
@@ -53,6 +59,7 @@ import {
   skipsNearlyAll,
   type TestRun,
   type TestSubject,
+  throwIdleExample,
 } from './search.ts'
 import {
   type Outcome,
@@ -65,7 +72,9 @@ import {
 import type { World } from './world.ts'
 
 /** Options of `check`. If fast-check has a global `numRuns`, that is the default of `runs`. */
-export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, SearchOptions {
+export interface CheckOptions<T = unknown>
+  extends Omit<WorldOptions, 'seed' | 'faults'>,
+    SearchOptions {
   /**
    * The seed from which each run's faults and world seed are generated. Default: fast-check's seed,
    * which is random.
@@ -77,6 +86,33 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'>, Sea
    * auth tokens.
    */
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
+  /**
+   * Generates the second argument of the body. Each value first runs without faults, and is shrunk
+   * together with them. Every run gets its own copy. Not allowed with `everyStep`. Default: none.
+   */
+  readonly inputs?: fc.Arbitrary<T>
+  /**
+   * Cases that run before the generated ones, and do not count towards `runs`. An example also fails
+   * if `fc.pre` skips it, or if it has faults and none takes effect. Default: none.
+   */
+  readonly examples?: readonly Example<NoInfer<T>>[]
+}
+
+/** One case of a `check` with a body, as a failure prints it. */
+export interface Example<T = unknown> {
+  /** The scenario. Required if `check` has an arbitrary of them. Default: that of `check`. */
+  readonly cluster?: ScenarioArgument
+  /** The second argument of the body. With `inputs`, either this or `inputPath` is required. */
+  readonly input?: T
+  /**
+   * Generates a value of `inputs` that has no literal, such as an instance of a class. It gives the
+   * same value only while the arbitrary and the version of fast-check stay the same.
+   */
+  readonly inputPath?: string
+  /** The seed of the world. Default: 1. */
+  readonly seed?: number
+  /** Steps whose `at` counts from the start of the body. Default: none. */
+  readonly faults?: readonly Step[]
 }
 
 /** Options of a `check` without a body. */
@@ -97,6 +133,19 @@ const CHECK_OPTIONS: OptionRules<CheckOptions> = {
     expected:
       'options such as { kinds: [...] } or an arbitrary. To run one list of faults, use simulate()',
   },
+  inputs: { expected: 'an arbitrary of fast-check', accepts: isArbitrary },
+  examples: { ...listOf(OBJECT), expected: 'an array of cases such as { input, seed, faults }' },
+}
+
+const EXAMPLE_OPTIONS: OptionRules<Example> = {
+  cluster: CHECKED_LATER,
+  input: CHECKED_LATER,
+  inputPath: {
+    expected: 'the string that a failure has printed',
+    accepts: (path) => typeof path === 'string' && /^-?\d+(:\d+)*$/.test(path),
+  },
+  seed: CHECK_OPTIONS.seed,
+  faults: WORLD_OPTIONS.faults,
 }
 
 const SCENARIO_CHECK_OPTIONS: OptionRules<ScenarioCheckOptions> = {
@@ -112,6 +161,7 @@ const SCENARIO_CHECK_OPTIONS: OptionRules<ScenarioCheckOptions> = {
 
 interface Case {
   readonly scenario: Drawn<ScenarioArgument>
+  readonly input: Input | undefined
   readonly faults: FaultList
   /** Present if `faults` come from the user's arbitrary. */
   readonly drawnFaults?: Drawn<readonly Step[]>
@@ -154,8 +204,7 @@ export function check(
  * `fc.pre` in the body skips a run, which does not count towards `runs`. A search fails if it skips
  * more than 95% of its runs.
  *
- * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
- * `steps` of a scenario that is passed to `simulate`.
+ * The error prints the failing case as a literal. Add it to `examples` to keep it as a regression test.
  *
  * @param cluster The size of the cluster, a scenario as for `simulate`, or a fast-check arbitrary
  *   of them, which is shrunk with the faults.
@@ -171,18 +220,24 @@ export function check(
  * })
  * ```
  */
-export function check(
+export function check<T = undefined>(
   cluster: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
-  options: CheckOptions,
-  body: (world: World) => unknown,
+  options: CheckOptions<T>,
+  body: (world: World, input: T) => unknown,
 ): Promise<SearchResult>
 export async function check(
   scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
-  options: CheckOptions = {},
-  body?: (world: World) => unknown,
+  given: CheckOptions | ScenarioCheckOptions = {},
+  body?: Body,
 ): Promise<SearchResult> {
-  // The first overload has these options, which are validated next.
-  const withoutBody = options as ScenarioCheckOptions
+  // Each overload has its own options, which are validated next.
+  const [options, withoutBody] = [given as CheckOptions, given as ScenarioCheckOptions]
+  if (options?.inputs !== undefined && (body === undefined || options.everyStep))
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: 'The option "inputs" needs a body, and excludes "everyStep".',
+      hint: 'Write check(cluster, { inputs }, (world, input) => ...), or call check once for each input.',
+    })
   if (body === undefined)
     validateOptions('check without a body', withoutBody, SCENARIO_CHECK_OPTIONS)
   else validateOptions('check', options, CHECK_OPTIONS)
@@ -195,7 +250,12 @@ export async function check(
   const defaults = fc.readConfigureGlobal()
   const { seed = defaults.seed ?? randomInt(2 ** 31), from } = options
   const { runs } = readLimits(options, defaults.numRuns)
-  if (body !== undefined) return checkBody(scenarios, { ...options, seed, runs }, body)
+  if (body !== undefined) {
+    requireArgument('body of check', body, FUNCTION)
+    const settings = { ...options, seed, runs }
+    const runner = new CaseRunner(scenarios, settings, body)
+    return runSearch(new BodySearch(runner), runner.test, settings)
+  }
   return searchScenarios<ScenarioArgument>(
     { scenarios, open: (...args) => openScenario(...args, from), points: [] },
     { ...withoutBody, seed, runs },
@@ -203,122 +263,262 @@ export async function check(
 }
 
 interface BodyRun extends TestRun {
-  readonly input: Case
+  readonly tried: Case
   readonly outcome: Outcome<unknown>
+  readonly space: FaultSpace | undefined
   /** False if the scenario fails without faults. */
   readonly needsFaults: boolean
 }
 
-function checkBody(
-  scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>,
-  options: CheckOptions & { readonly seed: number; readonly runs: number },
-  body: (world: World) => unknown,
-): Promise<SearchResult> {
-  requireArgument('body of check', body, FUNCTION)
-  const { seed, runs, signal, faults: given = {}, ...shared } = options
-  const initial: Case = { scenario: draw(scenarios, seed), faults: [], seed }
-  const arbitrary = isArbitrary(given) ? given : undefined
-  const faultOptions = isArbitrary(given) ? {} : { appHosts: shared.hosts ?? [], ...given }
-  validateFaultOptions(faultOptions)
-  if (arbitrary && options.everyStep) throwNoSteps()
-  const test = identifyTest(options.name)
-  const { bugs, listIdleBugs } = watchBugs(options.bugs)
-  const run = async (one: Case, baseline?: Baseline) => {
-    const world = { echo: false, ...shared, bugs, faults: one.faults.flat(), seed: one.seed }
-    const drawn = isArbitrary(scenarios) ? one.scenario.value : undefined
-    const outcome = await runWorld(one.scenario.value, world, body, {
-      test,
-      signal,
-      isSearch: true,
-      baseline,
-      drawn,
-    }).catch((thrown) => blameArbitrary(thrown, one.drawnFaults?.value ?? drawn, seed))
-    return outcome.isSkipped ? { ...outcome, failure: undefined } : outcome
+type Body = (world: World, input: unknown) => unknown
+
+/** The run without faults of a scenario and an input. It has no `baseline` if it has failed. */
+interface BaselineRun extends Pick<Case, 'scenario' | 'input'> {
+  readonly outcome: Outcome<unknown>
+  readonly baseline: Baseline | undefined
+}
+
+/** Creates the cases of a body, and runs each against its baseline. */
+class CaseRunner {
+  readonly test: TestIdentity
+  readonly scenarios: ScenarioArgument | fc.Arbitrary<ScenarioArgument>
+  readonly options: CheckOptions & { readonly seed: number; readonly runs: number }
+  readonly watched: ReturnType<typeof watchBugs>
+  readonly examples: readonly Case[]
+  private readonly body: Body
+  private cached: BaselineRun | undefined
+
+  constructor(scenarios: CaseRunner['scenarios'], options: CaseRunner['options'], body: Body) {
+    this.test = identifyTest(options.name)
+    this.scenarios = scenarios
+    this.options = options
+    this.watched = watchBugs(options.bugs)
+    this.body = body
+    this.examples = (options.examples ?? []).map((one, index) => this.readExample(one, index))
   }
-  const runBaseline = async (scenario: Case['scenario'], worldSeed = seed) => {
-    const outcome = await run({ ...initial, scenario, seed: worldSeed })
-    if (outcome.failure !== undefined) return { scenario, outcome }
-    const space = createSpace(outcome, faultOptions)
-    return { scenario, outcome, space, baseline: observeBaseline(outcome.simulation) }
+
+  /** Returns the case of a seed, without faults. */
+  drawCase(seed: number): Case {
+    const { inputs } = this.options
+    const input = inputs && drawInput(inputs, `${seed}`)
+    return { scenario: draw(this.scenarios, seed), input, faults: [], seed }
   }
-  let opened: Awaited<ReturnType<typeof runBaseline>>
-  let latest: Outcome<unknown>
-  let started = 0
-  let skipped = 0
-  /**
-   * Consecutive cases of one scenario share its baseline. A skipped baseline shows only the start of
-   * the body, so the case's own seed gets a try. If that is skipped too, the faults aim at that start.
-   */
-  const open = async ({ scenario, seed: own }: Pick<Case, 'scenario' | 'seed'>) => {
-    if (scenario.value !== opened.scenario.value) opened = await runBaseline(scenario)
-    const { isSkipped, simulation } = opened.outcome
-    if (isSkipped && simulation.seed !== `${own}`) opened = await runBaseline(scenario, own)
-    return opened
+
+  private readExample(example: Example, index: number): Case {
+    validateOptions(`examples[${index}]`, example, EXAMPLE_OPTIONS)
+    const { cluster = this.scenarios, inputPath, seed = 1, faults = [] } = example
+    const { inputs } = this.options
+    const inputCount = Number('input' in example) + Number(inputPath !== undefined)
+    if (isArbitrary(cluster) || inputCount !== (inputs ? 1 : 0))
+      throwIssue({
+        code: 'BAD_ARGUMENT',
+        message: `examples[${index}] does not match what check generates.`,
+        hint: 'Give it one "input" if and only if check has "inputs", and a "cluster" if check has an arbitrary of scenarios.',
+      })
+    const input =
+      inputs && (inputPath ? drawInput(inputs, inputPath) : toExampleInput(example.input, index))
+    return { scenario: draw(cluster, seed), input, faults: [faults], seed }
   }
-  /** Returns the baseline of the case's scenario instead, if that fails. */
-  const rerun = async (one: Case) => {
-    const { outcome, baseline } = await open(one)
-    return baseline === undefined ? outcome : run(one, baseline)
+
+  /** Consecutive cases with the same scenario and input share a baseline, which has the seed of the search. */
+  async findBaseline(one: Case): Promise<BaselineRun> {
+    if (
+      this.cached?.scenario.value !== one.scenario.value ||
+      this.cached?.input?.field !== one.input?.field
+    )
+      this.cached = undefined
+    this.cached ??= await this.runBaseline({ ...one, seed: this.options.seed })
+    // A skipped baseline shows only the start of the body, so the case's own seed gets a try. If that
+    // is skipped too, the faults aim at that start.
+    const { isSkipped, simulation } = this.cached.outcome
+    if (isSkipped && simulation.seed !== `${one.seed}`) this.cached = await this.runBaseline(one)
+    return this.cached
   }
+
+  async runBaseline({ scenario, input, seed }: Case): Promise<BaselineRun> {
+    const outcome = await this.runOnce({ scenario, input, seed, faults: [] })
+    const baseline = outcome.failure ? undefined : observeBaseline(outcome.simulation)
+    return { scenario, input, outcome, baseline }
+  }
+
+  /** Returns the outcome of the baseline instead, if that fails. */
+  async run(one: Case, first?: BaselineRun): Promise<Outcome<unknown>> {
+    const { outcome, baseline } = first ?? (await this.findBaseline(one))
+    return baseline === undefined ? outcome : this.runOnce(one, baseline)
+  }
+
   /** A simpler scenario may lack what the faults need, and a signal must not lose the failure. */
-  const tryRerun = (one: Case) =>
-    rerun(one).catch((thrown) => {
-      if (!(thrown instanceof SimError || signal?.aborted)) throw thrown
+  tryRun(one: Case): Promise<Outcome<unknown> | undefined> {
+    return this.run(one).catch((thrown) => {
+      if (!(thrown instanceof SimError || this.options.signal?.aborted)) throw thrown
       return undefined
     })
-  const subject: TestSubject<PlannedCase, BodyRun> = {
-    async listCases(tally) {
-      opened = await runBaseline(initial.scenario)
-      latest = opened.outcome
-      const difference = findDifference(latest, await run(initial))
-      // A generated scenario that fails as it is can be shrunk, like any other case.
-      if (latest.failure && !difference && isArbitrary(scenarios)) return [initial]
-      if (!latest.isSkipped) requirePass(latest, difference ?? 'Failed without any fault.')
-      if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
-      const cases = options.everyStep
-        ? listEveryStepCases(() => latest, faultOptions, seed)
-        : drawSeeds(seed)
-      return limitCases(cases, runs, tally, () => skipped)
-    },
-    async run(planned) {
-      const scenario = draw(scenarios, planned.seed)
-      const { space, outcome: first } = await open({ scenario, seed: planned.seed })
-      const input = { scenario, ...planned, ...chooseFaults(planned, arbitrary ?? space) }
-      latest = await rerun(input)
-      if (latest.isSkipped) {
-        skipped += 1
-        return undefined
-      }
-      started += 1
-      const coverage = space && measureClientCoverage(latest.simulation, space.profile)
-      const idleBugs = listIdleBugs()
-      const counts = toTestRun(latest, first.isSkipped ? latest : first)
-      const needsFaults = first.failure === undefined
-      const gaps = findGaps(latest.simulation, latest)
-      return { ...counts, ...coverage, gaps, idleBugs, input, outcome: latest, needsFaults }
-    },
-    async shrink({ input, outcome, needsFaults }, budget) {
-      const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
-      const change = findDifference(outcome, (await tryRerun(input)) ?? outcome)
-      if (change !== undefined) return failure.annotate(change)
-      const shrunk = await shrinkCase({ input, failure, outcome }, tryRerun, opened.space, budget)
-      const caveat = shrunk.isMinimal
-        ? ''
-        : ` Shrinking ${signal?.aborted ? 'was aborted' : 'reached shrinkTime'}, so some faults may be unnecessary.`
-      const where = needsFaults ? `in run ${started} of` : 'without any fault in'
-      const note = `Failed ${where} check with seed ${seed}.${caveat}`
-      return shrunk.failure.annotate(note)
-    },
-    async replay(replay) {
-      const outcome = await replayWorld(initial.scenario.value, shared, body, { test, replay })
-      requirePass(outcome)
-      return toTestRun(outcome, outcome)
-    },
-    listProblems: (tally) => tally.listProblems(describeIdleSearch(opened.outcome, tally)),
-    countSkipped: () => skipped,
-    summarize: (tally) => [`Reached: ${formatCoverage(tally)}.`],
   }
-  return runSearch(subject, test, options)
+
+  async runOnce(one: Case, baseline?: Baseline): Promise<Outcome<unknown>> {
+    const { test, options, watched } = this
+    const { scenario, input, seed } = one
+    const world = { echo: false, ...options, bugs: watched.bugs, faults: one.faults.flat(), seed }
+    const drawn = scenario.value === this.scenarios ? undefined : scenario.value
+    const settings = { test, signal: options.signal, isSearch: true, baseline, drawn, input }
+    const outcome = await runWorld(scenario.value, world, this.bindBody(input), settings).catch(
+      (thrown) => blameArbitrary(thrown, one.drawnFaults?.value ?? drawn, options.seed),
+    )
+    return outcome.isSkipped ? { ...outcome, failure: undefined } : outcome
+  }
+
+  replay(replay: Replay): Promise<Outcome<unknown>> {
+    const { inputs, faults: _, ...options } = this.options
+    const { origin = '0', field } = replay.input ?? {}
+    const input =
+      typeof origin === 'number'
+        ? this.examples[origin]?.input
+        : inputs && drawInput(inputs, origin)
+    if (input?.field !== field) throwChangedInput()
+    const { value } = draw(this.scenarios, options.seed)
+    return replayWorld(value, options, this.bindBody(input), { test: this.test, replay })
+  }
+
+  /** The value is created outside the world, so that a generated and a written one give the same run. */
+  private bindBody(input: Input | undefined): (world: World) => unknown {
+    const { body } = this
+    const value = input?.create()
+    return (world) => body(world, value)
+  }
+}
+
+/** The search of a `check` with a body. */
+class BodySearch implements TestSubject<PlannedCase, BodyRun> {
+  private readonly runner: CaseRunner
+  private readonly faultOptions: FaultOptions
+  private readonly faultArbitrary: fc.Arbitrary<readonly Step[]> | undefined
+  private readonly spaces = new WeakMap<BaselineRun, FaultSpace>()
+  /** The outcomes of the last case and of its baseline. */
+  private latest: { outcome: Outcome<unknown>; first: Outcome<unknown> } | undefined
+  /** The failures of the applications that no input has given anything to do. */
+  private idleApps: Outcome<unknown>['idleApps']
+  private started = 0
+  private skipped = 0
+
+  constructor(runner: CaseRunner) {
+    const { faults = {}, hosts = [], everyStep } = runner.options
+    this.runner = runner
+    this.faultArbitrary = isArbitrary(faults) ? faults : undefined
+    this.faultOptions = isArbitrary(faults) ? {} : { appHosts: hosts, ...faults }
+    validateFaultOptions(this.faultOptions)
+    if (this.faultArbitrary && everyStep) throwNoSteps()
+  }
+
+  async runExamples(log: (line: string) => void): Promise<void> {
+    const { runner } = this
+    for (const [index, example] of runner.examples.entries()) {
+      const name = `examples[${index}]`
+      const outcome = await runner.run(example, await runner.runBaseline(example))
+      if (outcome.isSkipped) throwIdleExample(name, 'fc.pre skipped it')
+      const { evidence } = requirePass(outcome, `Failed in ${name}.`)
+      if (hasOnlyIdleFaults(outcome.faults, evidence.faults.generated)) throwIdleExample(name)
+      for (const exemption of outcome.exemptions) log(`${name}: ${describeExemption(exemption)}`)
+    }
+  }
+
+  async listCases(tally: SearchTally): Promise<Iterable<PlannedCase>> {
+    const { runner } = this
+    const { seed, runs, everyStep, inputs } = runner.options
+    const initial = runner.drawCase(seed)
+    const { outcome } = await runner.findBaseline(initial)
+    this.record(outcome, outcome)
+    const difference = findDifference(outcome, await runner.runOnce(initial))
+    // A generated scenario or input that fails as it is can be shrunk, like any other case.
+    if (outcome.failure && !difference && (inputs || isArbitrary(runner.scenarios)))
+      return [initial]
+    if (!outcome.isSkipped) requirePass(outcome, difference ?? 'Failed without any fault.')
+    if (difference !== undefined) console.error(`etcdsim: "${runner.test.name}": ${difference}`)
+    const cases = everyStep
+      ? listEveryStepCases(() => this.latest?.outcome ?? outcome, this.faultOptions, seed)
+      : drawSeeds(seed)
+    return limitCases(cases, runs, tally, () => this.skipped)
+  }
+
+  async run(planned: PlannedCase): Promise<BodyRun | undefined> {
+    const { runner } = this
+    const drawn = { ...runner.drawCase(planned.seed), ...planned }
+    const opened = await runner.findBaseline(drawn)
+    const space = this.findSpace(opened)
+    const tried = { ...drawn, ...chooseFaults(planned, this.faultArbitrary ?? space) }
+    const outcome = await runner.run(tried, opened)
+    const first = opened.outcome
+    this.record(outcome, first)
+    if (outcome.isSkipped) {
+      this.skipped += 1
+      return undefined
+    }
+    this.started += 1
+    const coverage = space && measureClientCoverage(outcome.simulation, space.profile)
+    const idleBugs = runner.watched.listIdleBugs()
+    const counts = toTestRun(outcome, first.isSkipped ? outcome : first)
+    const needsFaults = first.failure === undefined
+    const gaps = findGaps(outcome.simulation, outcome)
+    return { ...counts, ...coverage, gaps, idleBugs, tried, outcome, space, needsFaults }
+  }
+
+  private findSpace(first: BaselineRun): FaultSpace | undefined {
+    if (first.baseline && !this.spaces.has(first))
+      this.spaces.set(first, createSpace(first.outcome, this.faultOptions))
+    return this.spaces.get(first)
+  }
+
+  private record(outcome: Outcome<unknown>, first: Outcome<unknown>): void {
+    this.latest = { outcome, first }
+    const { idleApps = this.idleApps } = first
+    this.idleApps = (this.idleApps ?? idleApps)?.filter(({ message }) =>
+      idleApps?.some((one) => one.message === message),
+    )
+  }
+
+  async shrink(
+    { tried, outcome, space, needsFaults }: BodyRun,
+    budget: ShrinkBudget,
+  ): Promise<Error> {
+    const { runner } = this
+    const failure = assertDefined(outcome.failure, 'only a failed run is shrunk')
+    const change = findDifference(outcome, (await runner.tryRun(tried)) ?? outcome)
+    if (change !== undefined) return failure.annotate(change)
+    const shrunk = await shrinkCase(
+      { tried, failure, outcome },
+      (one) => runner.tryRun(one),
+      space,
+      budget,
+    )
+    const caveat = shrunk.isMinimal
+      ? ''
+      : ` Shrinking ${budget.signal?.aborted ? 'was aborted' : 'reached shrinkTime'}, so some faults may be unnecessary.`
+    const where = needsFaults ? `in run ${this.started} of` : 'without any fault in'
+    return shrunk.failure.annotate(
+      `Failed ${where} check with seed ${runner.options.seed}.${caveat}`,
+    )
+  }
+
+  async replay(replay: Replay): Promise<TestRun> {
+    const outcome = await this.runner.replay(replay)
+    requirePass(outcome)
+    return toTestRun(outcome, outcome)
+  }
+
+  listProblems(tally: SearchTally): readonly string[] {
+    const { first } = assertDefined(this.latest, 'a baseline has run')
+    return [
+      ...(this.idleApps ?? []).map(({ message, hint }) => `${message} ${hint}`),
+      ...tally.listProblems(describeIdleSearch(first, tally)),
+    ]
+  }
+
+  countSkipped(): number {
+    return this.skipped
+  }
+
+  summarize(tally: SearchTally): readonly string[] {
+    return [`Reached: ${formatCoverage(tally)}.`]
+  }
 }
 
 const toTestRun = (
@@ -436,16 +636,17 @@ function listFaultsAtSteps(outcome: Outcome<unknown>, options: FaultOptions, see
  * @param run Returns undefined for a case that could not run.
  */
 async function shrinkCase(
-  failed: { readonly input: Case; readonly failure: Failure; readonly outcome: Outcome<unknown> },
+  failed: { readonly tried: Case; readonly failure: Failure; readonly outcome: Outcome<unknown> },
   run: (one: Case) => Promise<Outcome<unknown> | undefined>,
   space: FaultSpace | undefined,
   budget: ShrinkBudget,
 ) {
-  const original = failed.input
+  const original = failed.tried
   const target = { key: failed.failure.signature, at: 0 }
   let simplest = failed
   const faultPasses = space === undefined || original.drawnFaults ? [] : listFaultPasses(space)
   const subject: Shrinkable<Case> = {
+    identify: (one) => JSON.stringify({ ...one, input: one.input?.field }),
     passes: [
       ...faultPasses.map(
         (pass) => (one: Case) => pass(one.faults).map((faults) => ({ ...one, faults })),
@@ -453,11 +654,12 @@ async function shrinkCase(
       (one) =>
         one.drawnFaults?.listSimpler().map((drawn) => ({ ...one, ...toFaults(drawn) })) ?? [],
       (one) => one.scenario.listSimpler().map((scenario) => ({ ...one, scenario })),
+      (one) => one.input?.listSimpler().map((input) => ({ ...one, input })) ?? [],
     ],
     async run(candidate) {
       const outcome = await run(candidate)
       if (outcome?.failure?.signature !== target.key) return []
-      simplest = { input: candidate, failure: outcome.failure, outcome }
+      simplest = { tried: candidate, failure: outcome.failure, outcome }
       return [target]
     },
     reseed: (one, { faults }) =>
@@ -466,6 +668,11 @@ async function shrinkCase(
         : [],
   }
   const { isMinimal } = await shrink(original, [target], subject, budget)
+  // An example whose faults are all idle would fail even after the fix.
+  const { simulation, faults } = simplest.outcome
+  const { generated } = examineFaults({ simulation, hasGeneratedFaults: true }).counts
+  if (hasOnlyIdleFaults(faults, generated))
+    await subject.run({ ...simplest.tried, faults: [] }, new AbortController().signal)
   return { failure: simplest.failure, isMinimal }
 }
 

@@ -22,6 +22,7 @@ import { formatCause, formatFailure, formatFailures } from '../../harness/report
 import { formatFacts, formatReport } from '../../harness/report/format-report.ts'
 import { createFailureReport, type Report } from '../../harness/report/report.ts'
 import { listKeyChanges } from '../../harness/report/writes.ts'
+import { findNeeds, writeNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -81,8 +82,9 @@ export function createFailure(failed: FailedRun, thrown: unknown): Failure {
     error instanceof InvariantViolationError || error instanceof VerdictError
       ? error.signature
       : origin
-  // An invalid argument needs no report, unless generated faults may have led to it.
-  const isPlain = isArgumentError(error) && failed.replay.faults.length === 0
+  // An invalid argument needs no report, unless generated faults or an input may have led to it.
+  const isPlain =
+    isArgumentError(error) && failed.replay.faults.length === 0 && !failed.replay.input
   return { signature, annotate: (note) => (isPlain ? error : annotateFailure(failed, error, note)) }
 }
 
@@ -220,9 +222,8 @@ function formatFailureReport(
   { note, thrown }: { readonly note: string | undefined; readonly thrown: Error },
 ): readonly string[] {
   const { message, expected, received, location } = error
-  const { run, timeline, replay, steps, isReplay, test } = failed
+  const { run, replay, steps, isReplay, test } = failed
   const isTestAssertion = !(thrown instanceof InvariantViolationError)
-  const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
   const report = createTestReport(failed, thrown, error)
   const style = { isVerbose: isReplay, troubleshootingPage: locateTroubleshootingPage() }
   const hasValues =
@@ -237,35 +238,43 @@ function formatFailureReport(
       message,
     ),
     ...(note === undefined ? [] : [note]),
-    ...(replay.drawn === undefined ? [] : [`Generated: ${formatLiteral(replay.drawn)}`]),
-    `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
+    replay.isSearch
+      ? `Add to \`examples\`: ${formatExample(replay)}`
+      : `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
   ]
   const baseName = toBaseName(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
   )
   try {
+    const rerun = saveReplay(baseName, replay, test)
+    const needs = findNeeds(run.options, report.failures)
+    const body = isTestAssertion && { body: test.name }
     const options = {
       title: (message.split('\n', 1)[0] ?? '').trim().slice(0, MAX_TITLE_LENGTH) || 'A failure',
       baseName,
       description: isTestAssertion ? REPLAY_DESCRIPTION : '',
+      needs: needs || body ? { ...needs, ...body, command: rerun } : undefined,
     }
-    const rerun = saveReplay(baseName, replay, test)
     const hint = `Rerun the test with: ${rerun}`
     const failures = report.failures.map((one) => (one.kind === 'test' ? { ...one, hint } : one))
     const trace = writeTrace(failed, options, { ...report, failures })
-    const file = usesCustomCode(run) ? trace : writeScenario(failed, options)
+    if (!usesCustomCode(run)) writeScenario(failed, options)
     lines.push(`Open in the browser: npx etcdsim playground ${trace}`)
-    const label = isTestAssertion ? "The cluster's side, without the test's code" : 'Full run'
-    // Only the trace has the applications' log, which says who sent each request.
-    if (hasApps) {
-      lines.push(`Every call and log line: npx etcdsim walk ${trace}`)
-      if (file !== trace) lines.push(`${label}: npx etcdsim run ${file}`)
-    } else lines.push(`${label}: npx etcdsim walk ${file}`)
     lines.push(`Rerun the test in this world: ${rerun}`)
   } catch (writeError) {
     lines.push(`Could not save the run: ${errorMessage(writeError)}`)
   }
   return lines
+}
+
+function formatExample({ drawn, input, seed, faults }: Replay): string {
+  const fields = [
+    ...(drawn === undefined ? [] : [`cluster: ${formatLiteral(drawn)}`]),
+    ...(input === undefined ? [] : [input.field]),
+    `seed: ${seed}`,
+    ...(faults.length === 0 ? [] : [`faults: ${formatLiteral(faults)}`]),
+  ]
+  return `{ ${fields.join(', ')} }`
 }
 
 /** Saves a replay file, and returns the command that reruns the test with it. */
@@ -276,28 +285,44 @@ function saveReplay(baseName: string, replay: Replay, { command }: TestIdentity)
 
 interface SavedScenario {
   readonly test: TestIdentity
-  /** The path that `writeOutput` returned. */
   readonly scenarioFile: string
   readonly note?: string
 }
 
-/** Returns the error for a failed run of a scenario file that `fuzz` has saved. */
+const isOutput = (path: string): boolean => path.startsWith(`${OUTPUT_DIR}/`)
+
+const toOutputName = (file: string): string =>
+  isOutput(file) ? file.slice(OUTPUT_DIR.length + 1).replace(/\.yaml$/, '') : toBaseName(file)
+
+/** Returns the command that reruns a test on a scenario file, which has its own seed and faults. */
+export function saveScenarioReplay({ test, scenarioFile }: SavedScenario): string {
+  const replay = { test: test.name, seed: '', faults: [], isSearch: true, scenarioFile }
+  return saveReplay(toOutputName(scenarioFile), replay, test)
+}
+
+/** Returns the error for a failed run of a saved scenario. */
 export function createScenarioError(run: Run, { test, scenarioFile, note }: SavedScenario): Error {
-  const { seed } = run
-  const baseName = scenarioFile.slice(OUTPUT_DIR.length + 1).replace(/\.yaml$/, '')
+  const baseName = toOutputName(scenarioFile)
   const lines = serializeTrace(run, { version: packageVersion() })
   const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
-  const replay = { test: test.name, seed, faults: [], isSearch: true }
-  const text = readFileSync(scenarioFile, 'utf8').trimEnd().split('\n')
+  const { needs } = run.scenario
+  // The message ends with the command anyway.
+  const yaml = writeNeeds(
+    readFileSync(scenarioFile, 'utf8'),
+    needs && { ...needs, command: undefined },
+  )
+  const text = yaml.trimEnd().split('\n')
   return new Error(
     [
       ...formatReport(run.report(), { troubleshootingPage: locateTroubleshootingPage() }),
       ...(note === undefined ? [] : [note]),
       `Scenario of this run: ${scenarioFile}`,
       ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
+      ...(isOutput(scenarioFile)
+        ? [`Copy its folder into your project, and add the file's path to \`examples\`.`]
+        : []),
       `Open in the browser: npx etcdsim playground ${trace}`,
-      `Full run: npx etcdsim walk ${trace}`,
-      `Rerun the test in this world: ${saveReplay(baseName, { ...replay, scenarioFile }, test)}`,
+      `Rerun the test in this world: ${saveScenarioReplay({ test, scenarioFile })}`,
     ].join('\n'),
   )
 }
@@ -313,10 +338,7 @@ const toBaseName = (name: string): string =>
     .replace(/[^\p{L}\p{N}]+/gu, '-')
     .replace(/^-/, '')
 
-/**
- * Description of a saved scenario that passes when replayed, because only an assertion in the test
- * failed.
- */
+/** Description of a saved scenario whose failure is in the body of the test. */
 const REPLAY_DESCRIPTION =
   "Saved by a test that failed with the message in the title. It replays the run but does not include the test's assertions."
 
@@ -335,15 +357,21 @@ interface SaveOptions {
   readonly baseName: string
   /** Empty for an invariant violation, which the replay reports itself. */
   readonly description: string
+  readonly needs: Scenario['needs']
 }
 
 /** Returns a scenario that replays the cluster's side of the test. */
 function toScenario(
   { run, allowViolations }: FailedRun,
-  { title, description }: SaveOptions,
+  { title, description, needs }: SaveOptions,
 ): Scenario {
   const recorded = run.toScenario()
-  const saved: Scenario = { ...recorded, title, narration: { ...recorded.narration, description } }
+  const saved: Scenario = {
+    ...recorded,
+    title,
+    needs,
+    narration: { ...recorded.narration, description },
+  }
   const violated = new Set(run.violations().map(({ invariant }) => invariant))
   const expect = allowViolations
     .filter((name) => violated.has(name))
@@ -356,11 +384,11 @@ function toScenario(
   return { ...saved, expect }
 }
 
-/** Saves the run as a scenario that `etcdsim run` replays. Returns the path. */
-function writeScenario(failed: FailedRun, options: SaveOptions): string {
+/** Saves the cluster's side of the run as a scenario. */
+function writeScenario(failed: FailedRun, options: SaveOptions): void {
   const { yaml, files } = serializeScenario(toScenario(failed, options))
   for (const [name, bytes] of files) writeOutput(name, Buffer.from(bytes, 'latin1'))
-  return writeOutput(`${options.baseName}.yaml`, yaml)
+  writeOutput(`${options.baseName}.yaml`, yaml)
 }
 
 /** Adds the report's rows about the writes that were committed although their client saw no success. */
@@ -382,10 +410,10 @@ function withUnacknowledgedWrites(
 /** Saves the run as a trace, with its report and the applications' log. Returns the path. */
 function writeTrace(failed: FailedRun, options: SaveOptions, report: Report): string {
   const { run, timeline } = failed
-  const { title, baseName, description } = options
+  const { title, baseName, description, needs } = options
   const result = evaluateRun(run)
   const scenario = usesCustomCode(run)
-    ? { ...run.scenario, title, narration: { ...run.scenario.narration, description } }
+    ? { ...run.scenario, title, needs, narration: { ...run.scenario.narration, description } }
     : toScenario(failed, options)
   // A test can end at any time, so the scenario's pending assertions and steps are not failures.
   const saved = { ...result, scenario, failures: report.failures, report: () => report }

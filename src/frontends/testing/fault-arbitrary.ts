@@ -125,13 +125,13 @@ export function blameArbitrary(thrown: unknown, value: unknown, searchSeed: numb
 }
 
 /** Generates the value of a seed. Anything but an arbitrary stands for itself. */
-export function draw<T>(source: T | fc.Arbitrary<T>, seed: number): Drawn<T> {
+export function draw<T>(source: T | fc.Arbitrary<T>, seed: number, bias?: number): Drawn<T> {
   if (!isArbitrary(source)) return { value: source, listSimpler: () => [] }
   const arbitrary = source as fc.Arbitrary<T>
   const toDrawn = ({ value, context }: fc.Value<T>): Drawn<T> => ({
     value,
     listSimpler: () => [...arbitrary.shrink(value, context).take(MAX_CANDIDATES)].map(toDrawn),
   })
-  const drawn = new FunctionArbitrary((random) => toDrawn(arbitrary.generate(random, undefined)))
+  const drawn = new FunctionArbitrary((random) => toDrawn(arbitrary.generate(random, bias)))
   return assertDefined(fc.sample(drawn, { seed, numRuns: 1 })[0], 'there is one sample')
 }

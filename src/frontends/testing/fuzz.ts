@@ -4,6 +4,7 @@ import {
   BOOLEAN,
   FUNCTION,
   integer,
+  listOf,
   OBJECT,
   type OptionRules,
   oneOf,
@@ -15,13 +16,17 @@ import { assertDefined } from '../../base/assert.ts'
 import { unlessInvalid } from '../../base/errors.ts'
 import { hashToHexId } from '../../base/hash.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
+import { bugNames } from '../../harness/engine/compile.ts'
+import { Simulation } from '../../harness/engine/simulation.ts'
 import {
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
 import { loadScenario } from '../../harness/files/load-scenario.ts'
-import { type Run, runScenario } from '../../harness/run/run.ts'
+import { findNeeds, requireNeeds, writeNeeds } from '../../harness/run/needs.ts'
+import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
+import { decideVerdict } from '../../harness/verdict/verdict.ts'
 import { type Extensions, extensionsOf, findMainFailure } from '../../search/attempt.ts'
 import { collectCoverage, listCoveragePoints } from '../../search/coverage.ts'
 import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
@@ -31,10 +36,11 @@ import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
 import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
-import { createScenarioError, writeOutput } from './failure.ts'
+import { createScenarioError, saveScenarioReplay, writeOutput } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
 import {
+  hasOnlyIdleFaults,
   readLimits,
   runSearch,
   SEARCH_OPTIONS,
@@ -42,6 +48,7 @@ import {
   type SearchResult,
   type TestRun,
   type TestSubject,
+  throwIdleExample,
 } from './search.ts'
 import { printWarnings } from './simulate.ts'
 
@@ -58,6 +65,11 @@ export interface ScenarioSearchOptions
   readonly name?: string
   /** The faults to generate. */
   readonly faults?: Omit<FaultOptions, 'appHosts' | 'etcdVersion'>
+  /**
+   * The paths of saved scenarios, which run before the generated cases, with the properties and
+   * the injected bugs of this test. Default: none.
+   */
+  readonly examples?: readonly string[]
   /** Called after each run. `run.scenario` includes the generated faults. */
   readonly onRun?: (run: Run) => void
 }
@@ -74,6 +86,7 @@ export const SCENARIO_SEARCH_OPTIONS: OptionRules<ScenarioSearchOptions> = {
   ...SEARCH_OPTIONS,
   seed: integer(0),
   name: STRING,
+  examples: { ...listOf(STRING), expected: 'an array of the paths of saved scenarios' },
   faults: OBJECT,
   properties: SIMULATION_OPTIONS.properties,
   bugs: SIMULATION_OPTIONS.bugs,
@@ -145,6 +158,8 @@ export function searchScenarios<T>(
   const extensions = { ...extensionsOf({ properties, failOnKnownBugs }), bugs, strict }
   const cases = { ...chooseFaults(options), extensions }
   const test = identifyTest(options.name)
+  const ownBugs: readonly string[] = Object(scenarios).bugs ?? []
+  const forSaved = { ...extensions, bugs: [...new Set([...ownBugs, ...bugs])] }
   const fixed = isArbitrary(scenarios) ? undefined : source.open(scenarios, cases)
   const open = (seed: number, { value } = draw(scenarios, seed)) => {
     if (fixed !== undefined) return fixed(`${seed}`)
@@ -198,19 +213,51 @@ export function searchScenarios<T>(
         maxTimeUs: shareUs,
         signal,
       })
-      return shrinkFailure({ ...simplest, seed }, extensions, test, {
+      return shrinkFailure({ ...simplest, seed }, forSaved, test, {
         maxTimeUs: maxTimeUs - shareUs,
         signal,
       })
     },
     summarize: () => (unchecked === null ? [] : [`With ${unchecked}.`]),
+    async runExamples(log) {
+      for (const [index, scenarioFile] of (options.examples ?? []).entries()) {
+        await setImmediate()
+        options.signal?.throwIfAborted()
+        const run = runSaved(scenarioFile, forSaved)
+        const { verdict, scenario, evidence } = run
+        const note = `Failed in examples[${index}].`
+        if (verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile, note })
+        if (evidence && hasOnlyIdleFaults(scenario.steps, evidence.faults))
+          throwIdleExample(scenarioFile)
+        for (const bug of scenario.needs?.bugs ?? [])
+          if (!run.bugs.includes(bug)) log(`${scenarioFile} passes without the bug "${bug}".`)
+      }
+    },
     replay({ scenarioFile = '' }) {
-      const run = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
+      const run = runSaved(scenarioFile, forSaved)
       if (run.verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile })
       return toTestRun(run, run)
     },
   }
   return runSearch(subject, test, { ...options, seed: firstSeed })
+}
+
+/** Runs a saved failure. The test decides which bugs are injected, since removing one is its fix. */
+function runSaved(file: string, extensions: Extensions): Run {
+  const saved = loadScenario(file)
+  const { bugs: injected = [], properties: failed = [] } = saved.needs ?? {}
+  requireNeeds(saved, { ...extensions, bugs: injected })
+  const bugs = saved.bugs.filter((name) => !injected.includes(name))
+  // Shrinking ends a scenario at its failure, before any other `eventually` has to hold.
+  const properties = (extensions.properties ?? []).filter(
+    (one) => !saved.needs || failed.includes(one.name) || Object(one).kind !== 'eventually',
+  )
+  const simulation = Simulation.start(
+    { ...saved, bugs },
+    { ...extensions, properties, strict: false },
+  )
+  const end = simulation.runToEnd()
+  return evaluateRun(simulation, end, decideVerdict(simulation, { end, deferred: ['sometimes'] }))
 }
 
 function toTestRun({ seed, verdict, evidence }: Run, first: Pick<Run, 'evidence' | 'warnings'>) {
@@ -276,7 +323,12 @@ async function shrinkFailure(
   const folder = `${scenario.name}-${seed}-${hashToHexId(test.name + yaml).slice(0, 8)}`
   for (const [name, bytes] of files) writeOutput(`${folder}/${name}`, Buffer.from(bytes, 'latin1'))
   const scenarioFile = writeOutput(`${folder}/shrunk.yaml`, yaml)
-  const shrunk = runScenario(loadScenario(scenarioFile), { ...extensions, strict: false })
+  const bugs = [...bugNames(extensions)]
+  const command = saveScenarioReplay({ test, scenarioFile })
+  const needs = { ...findNeeds(extensions, failures), ...(bugs.length > 0 && { bugs }) }
+  if (Object.keys(needs).length > 0)
+    writeOutput(`${folder}/shrunk.yaml`, writeNeeds(yaml, { ...needs, command }))
+  const shrunk = runSaved(scenarioFile, extensions)
   const note = `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`
   return createScenarioError(shrunk, { test, scenarioFile, note })
 }

@@ -5,6 +5,7 @@ import { type Duration, formatDuration, MAX_DURATION_US } from '../../base/text/
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
+import { requireNeeds } from '../../harness/run/needs.ts'
 import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
@@ -45,6 +46,7 @@ export function openScenario(
   given: Scenario['from'],
 ): (seed: string) => Cases {
   const document = edit(toDocument(argument), given ? [set(['from'], given)] : [])
+  if (document.input.needs) requireNeeds(resolveDocument(document), options.extensions ?? {})
   const { from = 'up' } = document.input
   const { steps = [], expect = [], duration } = Object(argument)
   const mayEndEarly = !isScenario(argument) && !duration && steps.length + expect.length === 0

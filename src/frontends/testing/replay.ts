@@ -7,6 +7,7 @@ import { toPortablePath } from '../../harness/files/platform.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
+import type { Input } from './inputs.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */
 export interface TestIdentity {
@@ -27,6 +28,8 @@ export interface Replay {
   readonly baseline?: Baseline | undefined
   /** The scenario, if an arbitrary has generated it. */
   readonly drawn?: ScenarioArgument | undefined
+  /** Identifies the input of the body, which JSON may be unable to hold. */
+  readonly input?: Pick<Input, 'origin' | 'field'> | undefined
   /** Without a test body, the shrunk scenario, which has its own seed and faults. */
   readonly scenarioFile?: string
 }

@@ -6,11 +6,14 @@ import { throwIssue } from '../../base/errors.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { reduceBackgroundWork } from '../../harness/files/v8-flags.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { FaultCounts } from '../../harness/verdict/evidence/faults.ts'
 import { describeExemption } from '../../harness/verdict/exemption.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
 import { formatUntested, type Untested } from '../../search/untested.ts'
+import { isHarmful } from '../../world/actions/action-properties.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { findReplay, type Replay, type TestIdentity } from './replay.ts'
 import { printWarnings } from './simulate.ts'
 import type { TestResult } from './world.ts'
@@ -108,10 +111,22 @@ export interface TestRun extends SearchedRun {
 export interface TestSubject<Case, Result extends TestRun> extends Subject<Case, Result, Error> {
   /** Repeats a saved run, and throws its error if it still fails. */
   replay(replay: Replay): TestRun | Promise<TestRun>
+  /** Runs the option `examples`, and throws the error of the first that fails. */
+  runExamples(log: (line: string) => void): Promise<void>
   /** Returns the number of cases that `fc.pre` has skipped, for which `run` had no result. */
   countSkipped?(): number
   /** Returns more lines for the summary of a search that has passed. */
   summarize?(tally: SearchTally): readonly string[]
+}
+
+/** Returns true if there are faults among some steps, and none has taken effect. */
+export const hasOnlyIdleFaults = (steps: readonly ScenarioStep[], counts: FaultCounts): boolean =>
+  counts.effective === 0 && steps.some(({ actions }) => actions.map(withoutTrigger).some(isHarmful))
+
+export function throwIdleExample(name: string, reason = 'none of its faults took effect'): never {
+  throw new Error(
+    `${name} tests nothing, because ${reason}. Adapt it to what the test does now, or remove it.`,
+  )
 }
 
 /** Searches until the first failure and throws it. Prints the progress and a summary to standard error. */
@@ -131,7 +146,8 @@ export async function runSearch<Case, Result extends TestRun>(
     for (const exemption of run.exemptions ?? []) log(describeExemption(exemption))
     return toResult(seed, tally, run)
   }
-  reduceBackgroundWork()
+  await subject.runExamples(log)
+  const restoreV8 = reduceBackgroundWork()
   let first: TestRun | undefined
   const { tally, problems, counterexamples } = await search(subject, {
     ...limits,
@@ -142,7 +158,7 @@ export async function runSearch<Case, Result extends TestRun>(
     onRun(run) {
       first ??= run
     },
-  })
+  }).finally(restoreV8)
   const [failure] = counterexamples
   // After its timeout, a test runner no longer shows the test's error.
   if (failure !== undefined && signal?.aborted) log(failure.message)

@@ -17,14 +17,20 @@ import {
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
-import { describeViolation, listExpectedViolations } from '../../harness/engine/failure.ts'
+import {
+  describeViolation,
+  type FailureFacts,
+  listExpectedViolations,
+} from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import {
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
+import { requireNeeds } from '../../harness/run/needs.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import type { Exemption } from '../../harness/verdict/exemption.ts'
@@ -48,7 +54,7 @@ import { Scheduler } from '../../interop/apps/runtime/scheduler.ts'
 import { TestProcess } from '../../interop/apps/runtime/test-process.ts'
 import { Timeline } from '../../interop/apps/timeline.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
-import { describeThrower, listLoadFailures } from './app-evidence.ts'
+import { describeThrower, examineApps, listLoadFailures } from './app-evidence.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { violatedInvariants } from './fault-arbitrary.ts'
@@ -151,6 +157,7 @@ export interface RunSettings {
   readonly isSearch?: boolean
   /** The scenario, if an arbitrary has generated it. */
   readonly drawn?: ScenarioArgument | undefined
+  readonly input?: Replay['input']
   /** If given, the run must also recover; see `decideCase`. */
   readonly baseline?: Baseline | undefined
 }
@@ -163,6 +170,10 @@ export interface Outcome<T> {
   readonly failure: Failure | undefined
   /** True if the failure is that of `fc.pre`, which a search does not count. */
   readonly isSkipped: boolean
+  /** The failures that only the input has excused. Undefined without an input or an application. */
+  readonly idleApps: readonly FailureFacts[] | undefined
+  /** The steps of the `faults` option. */
+  readonly faults: readonly ScenarioStep[]
   /** See `CaseDecision.exemptions`. */
   readonly exemptions: readonly Exemption[]
   readonly droppedChecks: CaseDecision['droppedChecks']
@@ -229,8 +240,8 @@ export function replayWorld<T>(
   body: (world: World) => T | Promise<T>,
   { test, replay }: { readonly test: TestIdentity; readonly replay: Replay },
 ): Promise<Outcome<T>> {
-  const { seed, faults, isSearch, baseline, drawn } = replay
-  const settings = { test, isReplay: true, isSearch, baseline, drawn }
+  const { seed, faults, isSearch, baseline, drawn, input } = replay
+  const settings = { test, isReplay: true, isSearch, baseline, drawn, input }
   return runWorld(drawn ?? cluster, { ...options, seed, faults }, body, settings)
 }
 
@@ -254,7 +265,7 @@ export async function runWorld<T>(
   settings: RunSettings,
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
-  const { test, isReplay = false, isSearch = false, baseline, drawn } = settings
+  const { test, isReplay = false, isSearch = false, baseline, drawn, input } = settings
   const hasGeneratedFaults = faults.length > 0
   const { signal } = settings
   signal?.throwIfAborted()
@@ -262,6 +273,7 @@ export async function runWorld<T>(
   requireNodeInternals()
   installShims()
   const run = startInSandbox(cluster, options)
+  requireNeeds(run.scenario, { ...run.options, hasBody: true })
   // An invalid step is an error in the input, so report it before it can look like a failed test.
   const parsedFaults = parseSteps(faults, { ...run.stepScope, now: 0 })
   run.validateSteps(parsedFaults)
@@ -291,6 +303,7 @@ export async function runWorld<T>(
   let value: T | undefined
   let decision: CaseDecision | undefined
   let bodyEndedAt = 0
+  let idleApps: Outcome<T>['idleApps']
   try {
     if (run.scenario.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
@@ -308,9 +321,12 @@ export async function runWorld<T>(
     decision = await world.finish(baseline, {
       hasGeneratedFaults,
       isSearch,
+      hasInput: input !== undefined,
       deferred,
       allowViolations,
     })
+    if (input !== undefined && apps.started.length > 0)
+      idleApps = examineApps(apps.started, runtime, { hasGeneratedFaults, isSearch }).failures
   } catch (thrown) {
     scheduler.fail(thrown)
     bodyEndedAt ||= scheduler.now
@@ -330,7 +346,7 @@ export async function runWorld<T>(
   // The error of fast-check has no message, and `simulate` or a replay may show it.
   if (isSkipped) Object(scheduler.failure?.value).message ||= 'The condition of fc.pre() is false.'
   printWarnings(test.name, world.result?.warnings.map(({ message }) => message) ?? run.warnings)
-  const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline, drawn }
+  const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline, drawn, input }
   const failed = {
     run,
     name,
@@ -354,6 +370,8 @@ export async function runWorld<T>(
   return {
     value,
     isSkipped,
+    idleApps,
+    faults: parsedFaults,
     result: failure ? undefined : result,
     failure,
     exemptions: (setAside ?? decision)?.exemptions ?? [],

@@ -40,7 +40,7 @@ export type { ExemptionCount } from '../../search/tally.ts'
 export type { Untested } from '../../search/untested.ts'
 export type { EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
 export type { AppEvidence } from './app-evidence.ts'
-export { type CheckOptions, check, type ScenarioCheckOptions } from './check.ts'
+export { type CheckOptions, check, type Example, type ScenarioCheckOptions } from './check.ts'
 export { faults } from './fault-arbitrary.ts'
 export {
   type FuzzSearchOptions,

@@ -633,16 +633,18 @@ export class World {
   /**
    * Checks a synchronous condition inside application code. If it does not hold, the test fails even
    * if the application catches the error, as retry loops do.
-   * @param condition A function that returns a boolean, or a scenario's assertions. Events count from power-on.
+   * @param condition A boolean, a function that returns one, or a scenario's assertions. Events count from power-on.
    * @example
    * ```ts
-   * world.assert(() => ticket > previous)
+   * world.assert(ticket > previous)
    * ```
    */
-  assert(condition: (() => boolean) | Assertions): void {
+  assert(condition: boolean | (() => boolean) | Assertions): void {
     const error = markClaim(new Error(), 'safety')
     this.failOnError(() => {
-      requireHolds('assert', this.toCondition('assert', condition, error)(), error)
+      const result =
+        typeof condition === 'boolean' ? condition : this.toCondition('assert', condition, error)()
+      requireHolds('assert', result, error)
     })
   }
 

@@ -14,14 +14,29 @@ const REDUCED_BUDGETS = { interrupt: 400_000, inlining: 100 }
  */
 const MAX_GARBAGE_PERCENT = 50
 
+/** The flags that are changed here, and those that imply one. `NODE_OPTIONS` allows none of them. */
+const TUNED_FLAG =
+  /^--(no.?)?(interrupt.budget|max.inlined.bytecode|parallel.scavenge|single.threaded|predictable)/
+
+let activeReductions = 0
+
 /**
  * Makes Node 20 optimize later, inline less and collect young objects on one thread. By default, its
  * background threads take up to 40% of the CPU time of a search, which ends before their work pays off.
+ * Does nothing if the user has passed one of these flags to Node.
+ * @returns A function that restores the defaults, once every caller has called it.
  */
-export function reduceBackgroundWork(): void {
-  if (!IS_NODE_20) return
+export function reduceBackgroundWork(): () => void {
+  if (!IS_NODE_20 || process.execArgv.some((arg) => TUNED_FLAG.test(arg))) return () => undefined
+  activeReductions += 1
   setCompilerBudgets(REDUCED_BUDGETS)
   setFlagsFromString('--no-parallel-scavenge')
+  return () => {
+    activeReductions -= 1
+    if (activeReductions > 0) return
+    setCompilerBudgets(DEFAULT_BUDGETS)
+    setFlagsFromString('--parallel-scavenge')
+  }
 }
 
 function setCompilerBudgets({ interrupt, inlining }: typeof DEFAULT_BUDGETS): void {

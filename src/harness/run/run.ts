@@ -47,6 +47,7 @@ import {
   matchNarration,
   type Verdict,
 } from '../verdict/verdict.ts'
+import { requireNeeds } from './needs.ts'
 import { replayRaftMessages } from './replay.ts'
 import { countChecks, type RunTotals } from './totals.ts'
 
@@ -147,8 +148,8 @@ export interface RunCheck {
 /**
  * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
  * same events.
- * @throws {SimError} The codes of `Simulation.start`. Failures inside the simulation are not
- *   thrown; see `verdict`.
+ * @throws {SimError} SCENARIO_NEEDS_CODE and the codes of `Simulation.start`. Failures inside the
+ *   simulation are not thrown; see `verdict`.
  * @example
  * ```ts
  * import { runScenario } from 'etcdsim'
@@ -162,6 +163,7 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   validateOptions('runScenario', options, RUN_OPTIONS)
   const { listener, maxEvents, ...startOptions } = options
   const simulation = Simulation.start(scenario, startOptions)
+  requireNeeds(scenario, options)
   if (listener !== undefined) simulation.on('*', listener)
   const end = simulation.runToEnd(maxEvents === undefined ? {} : { maxEvents })
   return evaluateRun(simulation, end)

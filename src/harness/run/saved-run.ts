@@ -113,7 +113,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     trace,
     checks: checks.map((check) => ({
       ...check,
-      violationExpected: violationExpected(saved, check.name),
+      violationExpected: check.violationExpected === true,
     })),
     violations,
     expectations: footer.verdicts.flatMap(toExpectationResults),
@@ -191,10 +191,6 @@ function restoreScenario(saved: SavedScenario, { header, footer }: TraceFile): S
     endsAt: footer.end.at,
   }
 }
-
-/** Returns true if an expectation says that the invariant is violated. */
-const violationExpected = ({ footer }: TraceFile, invariant: string): boolean =>
-  footer.verdicts.some(({ name }) => name.includes(`violated: ${invariant}`))
 
 const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
   at: z.int(),

@@ -12,6 +12,7 @@ import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { type FailureFacts, type RunWarning, withTypeScriptHint } from '../engine/failure.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { isMissingKey } from '../engine/step-monitor.ts'
 import { formatFailures } from '../report/format-failures.ts'
 import { formatReport } from '../report/format-report.ts'
 import { createFailureReport } from '../report/report.ts'
@@ -101,10 +102,14 @@ export class StepRunner {
       for (const id of ids) simulation.stepMonitor.reported.add(id)
     }
     throwIfAny([...ineffective, ...failed], error)
-    const last = due.map(listRequestIds).findLast((ids) => ids.length > 0)
+    const last = due.findLast((step) => listRequestIds(step).length > 0)
     if (last !== undefined) {
-      const outcomes = last.flatMap((id) => simulation.stepMonitor.outcomeOf(id) ?? [])
-      return toRequestResult(outcomes.find((one) => !hasSucceeded(one)) ?? outcomes.at(-1) ?? null)
+      const outcomes = listRequestIds(last).flatMap(
+        (id) => simulation.stepMonitor.outcomeOf(id) ?? [],
+      )
+      const failure = outcomes.find((one) => !hasSucceeded(one) && !isMissingKey(last, one))
+      const ok = outcomes.length > 0 && failure === undefined
+      return { ...toRequestResult(failure ?? outcomes.at(-1) ?? null), ok }
     }
     return changes.length === 0 ? undefined : describeChanges(simulation, changes, dueAt)
   }

@@ -37,6 +37,23 @@ export interface Scenario {
    * seed.
    */
   readonly fixedSeed: boolean
+  /** What a saved failure depends on outside its file. It gets no verdict without that. */
+  readonly needs?:
+    | {
+        /** The names of properties in code. */
+        readonly properties?: string[] | undefined
+        /** The names of injected bugs. */
+        readonly bugs?: string[] | undefined
+        /** The test whose body has failed, or the command of `exec`. */
+        readonly body?: string | undefined
+        /** True if the run needs that option. */
+        readonly 'fail-on-known-bugs'?: boolean | undefined
+        /** The value of `--module` that the error suggests. */
+        readonly module?: string | undefined
+        /** The command that the error suggests instead. */
+        readonly command?: string | undefined
+      }
+    | undefined
   /**
    * The checks that must fail, or the known upstream bugs that must occur. Null if the run should
    * pass.

@@ -573,6 +573,19 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'If true, the scenario only passes with its own seed, so --seeds runs it once with that seed.',
     ),
+  needs: z
+    .strictObject({
+      properties: z.array(stringSchema).optional().describe('The names of properties in code.'),
+      bugs: z.array(stringSchema).optional().describe('The names of injected bugs.'),
+      body: stringSchema
+        .optional()
+        .describe('The test whose body has failed, or the command of `exec`.'),
+      'fail-on-known-bugs': z.boolean().optional().describe('If true, the run needs that option.'),
+      module: stringSchema.optional().describe('The value of `--module` that the error suggests.'),
+      command: stringSchema.optional().describe('The command that the error suggests instead.'),
+    })
+    .optional()
+    .describe('What a saved failure depends on outside its file. A run without it is an error.'),
   'allow-etcd-failure': z
     .boolean()
     .optional()

@@ -52,7 +52,12 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
     },
   } as const
   const verdicts = [
-    ...run.checks.map(({ name, holds, checked }) => ({ name, holds, checked })),
+    ...run.checks.map(({ name, holds, checked, violationExpected }) => ({
+      name,
+      holds,
+      checked,
+      ...(violationExpected && { violationExpected }),
+    })),
     ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
   ]
   const footer = {

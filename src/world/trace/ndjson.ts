@@ -38,6 +38,8 @@ export interface TraceFooter {
     readonly holds: boolean
     /** The number of items that an invariant checked. Absent for an expectation. */
     readonly checked?: number
+    /** Present for an invariant that the scenario expects to be violated. */
+    readonly violationExpected?: boolean
   }[]
   /** The report of the run, as `Run.report` returns it. */
   readonly report?: JsonValue

@@ -24,21 +24,19 @@ test.each([
 })
 
 test.each([
-  '',
-  '5',
-  's',
-  '-1s',
-  '1 s',
-  ' 1s',
-  '1S',
-  '1.s',
-  '.5s',
-  '0.5us',
-  '1e3s',
-  '9999999999999d',
-])('rejects "%s"', (text) => {
-  expect(parseDuration(text)).toBeUndefined()
+  [`${3 * 0.1}s`, 300_000],
+  [`${2 / 3}ms`, 667],
+  [`${3 * 0.1 - 0.3}s`, 0],
+])('rounds "%s" to a microsecond', (text, micros) => {
+  expect(parseDuration(text)).toBe(micros)
 })
+
+test.each(['', '5', 's', '-1s', '1 s', ' 1s', '1S', '1.s', '.5s', '1e3s', '9999999999999d'])(
+  'rejects "%s"',
+  (text) => {
+    expect(parseDuration(text)).toBeUndefined()
+  },
+)
 
 test.each([
   [1_204_000, '1.204s'],

@@ -88,7 +88,7 @@ describe('check', () => {
       const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
 
       expect(message).toMatch(/^written twice/)
-      expect(message).toMatch(/steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app'[^{]*\]/)
+      expect(message).toMatch(/faults: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app'[^{]*\]/)
       expect(message).toMatch(
         /fault +response 1 to .* from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +logs: retrying/,
       )
@@ -114,7 +114,7 @@ describe('check', () => {
       }
     })
 
-    expect(await messageOf(result)).toMatch(/^Scenario of this run: .*when: .*crash: /m)
+    expect(await messageOf(result)).toMatch(/^Add to `examples`: .*when: .*crash: /m)
   })
 
   longTest('fails if the cluster does not recover, and so does the replay', async () => {
@@ -196,7 +196,9 @@ describe('check', () => {
       ],
     ] as const)('%s', async (_, options, body, expected) => {
       const message = await messageOf(check(1, { ...OPTIONS, ...options }, body))
-      const [, printed = ''] = /^Scenario of this run: (.*)/m.exec(message) ?? []
+      const example = runInThisContext(`(${/^Add to `examples`: (.*)/m.exec(message)?.[1]})`)
+      const alone = await messageOf(simulate(1, { ...OPTIONS, ...example, echo: false }, body))
+      const [, printed = ''] = /^Scenario of this run: (.*)/m.exec(alone) ?? []
       const pasted = { cluster: 1, ...runInThisContext(`(${printed})`) }
       const { seed: _seed, ...unseeded } = OPTIONS
 

@@ -273,7 +273,9 @@ longTest(
 
     const fingerprint = await run()
 
-    expect(runScenario(loadScenario(SAVED_SCENARIO)).fingerprint).toBe(fingerprint)
+    expect(runScenario({ ...loadScenario(SAVED_SCENARIO), needs: undefined }).fingerprint).toBe(
+      fingerprint,
+    )
     expect(await run()).toBe(fingerprint)
   },
 )
@@ -319,7 +321,7 @@ test('the suggested walkthrough shows who sent each call, and a put that arrives
     throw new Error('Wrong value.')
   })
   const message = await run.then(String, (error: Error) => error.message)
-  const [, file = ''] = /npx etcdsim walk (\S+)/.exec(message) ?? []
+  const [, file = ''] = /npx etcdsim playground (\S+)/.exec(message) ?? []
 
   // At this width each row is a line of text that begins with its lane.
   const { out, err } = await etcdsim('walk', file, '--width', '59')

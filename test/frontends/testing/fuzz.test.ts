@@ -105,11 +105,11 @@ longTest(
     expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
     const shrunk = readFileSync(/Scenario of this run: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
     expect(shrunk).not.toMatch(/crash|isolate|partition/)
-    const walked = await etcdsim('walk', /etcdsim walk (\S+)/.exec(message)?.[1] ?? '')
+    const walked = await etcdsim('walk', /etcdsim playground (\S+)/.exec(message)?.[1] ?? '')
     expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
     vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
     await expect(search()).rejects.toThrow(message.split('\n')[0])
-    expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
+    await expect(fuzz(BOOTSTRAPS)).rejects.toThrow('needs the property "forbidden"')
   },
   120_000,
 )

@@ -180,7 +180,7 @@ describe('check', () => {
       )
 
       expect(await failAndReplay(() => search(scenarios, [property]))).toMatch(
-        /always\("p"\) is false.*(Generated|Scenario of this run): .*put n 1\b/s,
+        /always\("p"\) is false.*(`examples`|Scenario of this run): .*put n 1\b/s,
       )
     })
 
@@ -188,7 +188,7 @@ describe('check', () => {
       const small = always('small', ({ members }) => members.length < 2)
 
       expect(await failAndReplay(() => search(fc.integer({ min: 1, max: 7 }), [small]))).toMatch(
-        /(Generated|cluster): 2\n/,
+        /cluster: 2[,\n]/,
       )
     })
   })

@@ -50,11 +50,10 @@ describe('a failed test saves', () => {
       /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\n {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Events.*\n(.*\n)+Scenario of this run: \{ seed: '4' \}\n/,
     )
     expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
-    expect(message).toContain('npx etcdsim walk .etcdsim/assertion.ndjson')
-    expect(message).toContain('npx etcdsim run .etcdsim/assertion.yaml')
     const saved = loadScenario('.etcdsim/assertion.yaml')
     expect(saved.narration.description).toContain("does not include the test's assertions")
-    expect(runScenario(saved).fingerprint).toBe(fingerprint)
+    expect(() => runScenario(saved)).toThrow('needs the code of "assertion"')
+    expect(runScenario({ ...saved, needs: undefined }).fingerprint).toBe(fingerprint)
     expect(message).toContain('npx etcdsim playground .etcdsim/assertion.ndjson')
     const trace = parseSavedRun(readFileSync('.etcdsim/assertion.ndjson', 'utf8'), 'trace')
     expect(trace.failures).toMatchObject([

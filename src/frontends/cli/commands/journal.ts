@@ -40,7 +40,10 @@ export async function journalCommand(
   const saved = loadTraceFile(file, options)
   const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, { bugs }))
   const machine = selectMachine(scenario, options.machine)
-  const run = saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs })
+  // A journal has no verdict.
+  const run =
+    saved ??
+    runScenario({ ...scenario, needs: undefined }, { seed: options.seed ?? scenario.seed, bugs })
   const lines = renderRunJournal(run, {
     machine,
     match,

@@ -17,6 +17,7 @@ import type { EtcdVersion } from '../../../base/version.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import { toPortablePath } from '../../../harness/files/platform.ts'
+import { requireNeeds } from '../../../harness/run/needs.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
@@ -112,6 +113,7 @@ export async function execCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
+  requireNeeds(opened, { hasBody: true })
   // Any word of the command may name its script or its data, also inside an option or a shell script.
   const parts = command.flatMap((word) => [
     word,
@@ -267,7 +269,9 @@ class ExecJob {
     const file = prepareShrunkFile(join(output, `exec-${hash}-${seed}`))
     const { path } = file
     terminal.files.claim([file])
-    writeScenario(terminal.files, file, serializeScenario(scenario))
+    const command = withProgramName(this.formatCommand(['--replay', path]), terminal.name)
+    const needs = { body: this.command.join(' '), command }
+    writeScenario(terminal.files, file, serializeScenario({ ...scenario, needs }))
     const isCutShort = smallest.length > 1 && !isMinimal
     const caveat = isCutShort ? ' Shrinking stopped early, so some may be unnecessary.' : ''
     const size = `${steps.length} of ${formatCount(faults.flat().length, 'step')}`
@@ -275,7 +279,7 @@ class ExecJob {
       `${path}: ${size}.${caveat}`,
       ...formatSteps(toScenarioTimes(base, steps)),
       ...formatLeaseNote(steps, !isCutShort),
-      `Replay: ${withProgramName(this.formatCommand(['--replay', path]), terminal.name)}`,
+      `Replay: ${command}`,
     ]
     terminal.err(`${lines.join('\n  ')}\n`)
     const executions = await this.repeat(scenario)

@@ -85,8 +85,6 @@ async function runOnce(
   terminal: Terminal,
 ): Promise<ExitCode> {
   let inputs = await loadInputs(args, options)
-  // An invalid module is reported before any worker starts.
-  loadExtensions(inputs.extensions, inputs.bugs)
   claimOutputs(inputs, options, terminal)
   if (options.update === true) {
     const { updateExpectations } = await import('./update.ts')
@@ -205,14 +203,21 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
   }
   const files = [...args, ...previous.invalidFiles, ...seedsByFile.keys()]
   const { etcdVersion = previous.etcdVersion } = options
-  const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [], etcdVersion)
+  const { module, failOnKnownBugs, strict } = { ...previous.extensions, ...options }
+  const bugs = [...new Set([...requestedBugs, ...previous.bugs])]
+  const extensions = { module, failOnKnownBugs, strict }
+  // An invalid module is reported before any worker starts.
+  const supplied = loadExtensions(extensions, bugs)
+  const loaded = await openScenarios(
+    files,
+    builtin ? builtinScenarioFiles() : [],
+    etcdVersion,
+    supplied,
+  )
   const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
-  const { module, failOnKnownBugs, strict } = { ...previous.extensions, ...options }
-  const bugs = [...new Set([...requestedBugs, ...previous.bugs])]
-  const extensions = { module, failOnKnownBugs, strict }
   const isReportIncomplete = previous.stoppedEarly === true
   return { requests, loaded, bugs, etcdVersion, extensions, isReportIncomplete }
 }

@@ -6,6 +6,7 @@ import { SimError } from '../../../base/errors.ts'
 import { InterruptedError } from '../../../base/interruption.ts'
 import { IncludedFiles } from '../../../harness/files/load-scenario.ts'
 import { quotePath, toPortablePath } from '../../../harness/files/platform.ts'
+import { findNeeds, writeNeeds } from '../../../harness/run/needs.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { SerializedScenario } from '../../../harness/scenario/serialize/serialize.ts'
 import type { ScenarioDocument } from '../../../search/document.ts'
@@ -57,7 +58,9 @@ export class FailureShrinker {
     const path = toPortablePath(join(output, folder, 'shrunk.yaml'))
     const file = { path, example: '--output out', createsDirectory: true }
     terminal.files.claim([file])
-    writeScenario(terminal.files, file, shrunk)
+    const needs = findNeeds(loadExtensions(settings.extensions), report.failures)
+    const yaml = writeNeeds(shrunk.yaml, needs && { ...needs, module: settings.extensions.module })
+    writeScenario(terminal.files, file, { ...shrunk, yaml })
     const limit = budget.signal?.aborted ? 'interrupted' : 'time limit reached'
     const state = shrunk.isMinimal ? 'minimal' : `${limit}, may not be minimal`
     const args = [quotePath(path), ...formatExtensionArgs(settings.extensions)]

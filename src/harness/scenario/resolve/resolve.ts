@@ -172,6 +172,7 @@ export function resolveScenario(
     etcdVersion,
     seed: shape.seed ?? '1',
     fixedSeed: shape['fixed-seed'] ?? false,
+    ...(shape.needs && { needs: shape.needs }),
     expectedFailure:
       shape['expected-failure'] === undefined ? null : [shape['expected-failure']].flat(),
     ...(shape['allow-etcd-failure'] === true ? { allowsEtcdFailure: true } : {}),

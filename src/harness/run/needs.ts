@@ -1,0 +1,62 @@
+// A scenario file cannot hold code. A saved failure therefore names the code that it depends on under
+// `needs`, and gets no verdict without it, because it would pass.
+
+import { throwIssue } from '../../base/errors.ts'
+import { formatLiteral } from '../../base/text/format-literal.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
+import { setYaml } from '../../base/text/yaml-edit.ts'
+import { bugNames } from '../engine/compile.ts'
+import type { SimulationOptions } from '../engine/simulation-options.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+
+type Supplied = SimulationOptions & { readonly hasBody?: boolean }
+
+/** Returns what repeats the failures of a run with these options, or undefined if a file suffices. */
+export function findNeeds(
+  options: SimulationOptions,
+  failures: readonly { readonly name: string }[],
+): Scenario['needs'] {
+  const properties = (options.properties ?? [])
+    .map(({ name }) => name)
+    .filter((name) => failures.some((failure) => failure.name === name))
+  const bugs = (options.bugs ?? []).flatMap((bug) => (typeof bug === 'string' ? [] : bug.name))
+  const needs = {
+    ...(properties.length > 0 && { properties }),
+    ...(bugs.length > 0 && { bugs }),
+    ...(options.failOnKnownBugs && { 'fail-on-known-bugs': true }),
+  }
+  return Object.keys(needs).length > 0 ? needs : undefined
+}
+
+/** Returns the text of a scenario file with its key `needs` set. */
+export const writeNeeds = (yaml: string, needs: Scenario['needs']): string =>
+  needs === undefined ? yaml : setYaml(yaml, ['needs'], formatLiteral(needs))
+
+/** @throws {SimError} SCENARIO_NEEDS_CODE if the scenario needs more than the run supplies. */
+export function requireNeeds(scenario: Scenario, supplied: Supplied): void {
+  const { needs, file } = scenario
+  if (needs === undefined) return
+  const { properties = [], bugs = [], body, module, 'fail-on-known-bugs': needsFlag } = needs
+  const injected = [...scenario.bugs, ...bugNames(supplied)]
+  const missing = [
+    ...properties
+      .filter((name) => !supplied.properties?.some((one) => one.name === name))
+      .map((name) => `the property "${name}"`),
+    ...bugs.filter((name) => !injected.includes(name)).map((name) => `the bug "${name}"`),
+    ...(body === undefined || supplied.hasBody ? [] : [`the code of "${body}"`]),
+    ...(needsFlag && !supplied.failOnKnownBugs ? ['--fail-on-known-bugs'] : []),
+  ]
+  if (missing.length === 0) return
+  const args = [
+    file ?? scenario.name,
+    ...(properties.length + bugs.length > 0 ? ['--module', module ?? 'YOUR_MODULE'] : []),
+    ...(needsFlag ? ['--fail-on-known-bugs'] : []),
+  ]
+  const { command = `npx etcdsim run ${args.map(shellQuote).join(' ')}` } = needs
+  throwIssue({
+    code: 'SCENARIO_NEEDS_CODE',
+    ...(file !== null && { file }),
+    message: `This saved failure needs ${missing.join(' and ')}, and could pass without.`,
+    hint: `Run \`${command}\`. If that is no longer needed, edit "needs" in the file.`,
+  })
+}
