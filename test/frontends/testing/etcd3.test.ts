@@ -266,7 +266,7 @@ longTest(
         throw new Error('Deliberate failure.')
       })
       return failing.catch((error: Error) => {
-        expect(error.message).toContain('npx etcdsim walk')
+        expect(error.message).toContain('npx etcdsim playground')
         return fingerprint
       })
     }
