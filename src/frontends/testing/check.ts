@@ -162,6 +162,7 @@ const SCENARIO_CHECK_OPTIONS: OptionRules<ScenarioCheckOptions> = {
 interface Case {
   readonly scenario: Drawn<ScenarioArgument>
   readonly input: Input | undefined
+  readonly isExample?: boolean
   readonly faults: FaultList
   /** Present if `faults` come from the user's arbitrary. */
   readonly drawnFaults?: Drawn<readonly Step[]>
@@ -317,7 +318,7 @@ class CaseRunner {
       })
     const input =
       inputs && (inputPath ? drawInput(inputs, inputPath) : toExampleInput(example.input, index))
-    return { scenario: draw(cluster, seed), input, faults: [faults], seed }
+    return { scenario: draw(cluster, seed), input, faults: [faults], seed, isExample: true }
   }
 
   /** Consecutive cases with the same scenario and input share a baseline, which has the seed of the search. */
@@ -335,8 +336,8 @@ class CaseRunner {
     return this.cached
   }
 
-  async runBaseline({ scenario, input, seed }: Case): Promise<BaselineRun> {
-    const outcome = await this.runOnce({ scenario, input, seed, faults: [] })
+  async runBaseline({ scenario, input, seed, isExample = false }: Case): Promise<BaselineRun> {
+    const outcome = await this.runOnce({ scenario, input, seed, isExample, faults: [] })
     const baseline = outcome.failure ? undefined : observeBaseline(outcome.simulation)
     return { scenario, input, outcome, baseline }
   }
@@ -357,10 +358,18 @@ class CaseRunner {
 
   async runOnce(one: Case, baseline?: Baseline): Promise<Outcome<unknown>> {
     const { test, options, watched } = this
-    const { scenario, input, seed } = one
+    const { scenario, input, seed, isExample = false } = one
     const world = { echo: false, ...options, bugs: watched.bugs, faults: one.faults.flat(), seed }
     const drawn = scenario.value === this.scenarios ? undefined : scenario.value
-    const settings = { test, signal: options.signal, isSearch: true, baseline, drawn, input }
+    const settings = {
+      test,
+      signal: options.signal,
+      isSearch: true,
+      isExample,
+      baseline,
+      drawn,
+      input,
+    }
     const outcome = await runWorld(scenario.value, world, this.bindBody(input), settings).catch(
       (thrown) => blameArbitrary(thrown, one.drawnFaults?.value ?? drawn, options.seed),
     )

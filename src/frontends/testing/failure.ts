@@ -57,6 +57,8 @@ export interface FailedRun {
   readonly thrower: string | undefined
   /** Whether the test is being replayed, in which case the report is verbose. */
   readonly isReplay: boolean
+  /** Whether the case is already among the test's `examples`. */
+  readonly isExample: boolean
 }
 
 /** The failure of a run, before a report has been attached to it. */
@@ -239,7 +241,7 @@ function formatFailureReport(
     ),
     ...(note === undefined ? [] : [note]),
     replay.isSearch
-      ? `Add to \`examples\`: ${formatExample(replay)}`
+      ? `${failed.isExample ? 'Example' : 'Add to `examples`'}: ${formatExample(replay)}`
       : `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
   ]
   const baseName = toBaseName(

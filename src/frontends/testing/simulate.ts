@@ -151,6 +151,7 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
 export interface RunSettings {
   readonly test: TestIdentity
   readonly isReplay?: boolean
+  readonly isExample?: boolean
   /** Ends the run, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined
   /** True for a run of `check`. */
@@ -355,6 +356,7 @@ export async function runWorld<T>(
     test,
     replay,
     isReplay,
+    isExample: settings.isExample === true,
     steps: parts.faults.started,
     loadFailures,
     thrower: describeThrower(apps.started, scheduler.failure?.value),

@@ -56,7 +56,7 @@ export function requireNeeds(scenario: Scenario, supplied: Supplied): void {
   throwIssue({
     code: 'SCENARIO_NEEDS_CODE',
     ...(file !== null && { file }),
-    message: `This saved failure needs ${missing.join(' and ')}, and could pass without.`,
+    message: `This saved failure needs ${missing.join(' and ')}.`,
     hint: `Run \`${command}\`. If that is no longer needed, edit "needs" in the file.`,
   })
 }
