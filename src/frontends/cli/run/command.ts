@@ -173,7 +173,12 @@ async function requestEveryStep(
   for (const scenario of settings.scenarios) {
     for (const seed of seeds === undefined ? [only ?? scenario.seed] : iterateSeeds(seeds)) {
       const { count } = cases.open(scenario, seed, extensions)
-      requests.push({ scenario, seed, faultCount: Math.min(count, runs) })
+      requests.push({
+        scenario,
+        seed,
+        faultCount: Math.min(count, runs),
+        untried: Math.max(0, count - runs),
+      })
     }
   }
   return requests

@@ -39,6 +39,8 @@ export interface ScenarioRequest {
   readonly seed?: string
   /** With `--every-step`, the number of faults to try with `seed`. */
   readonly faultCount?: number
+  /** The number of further faults that `--runs` leaves out. */
+  readonly untried?: number
 }
 
 /** One of several equal, disjoint subsets of a job's runs. */
@@ -109,10 +111,16 @@ export function planRuns(requests: readonly ScenarioRequest[], options: PlanOpti
   }
 }
 
-function toBatch({ scenario, seed, faultCount }: ScenarioRequest, options: PlanOptions): Batch {
+function toBatch(
+  { scenario, seed, faultCount, untried }: ScenarioRequest,
+  options: PlanOptions,
+): Batch {
   const { seeds } = options
   if (seed !== undefined && faultCount !== undefined) {
-    const note = `seed ${seed}. ${EVERY_STEP_LIMIT}`
+    const rest = untried
+      ? `. --runs leaves out ${untried} of the ${faultCount + untried} faults`
+      : ''
+    const note = `seed ${seed}. ${EVERY_STEP_LIMIT}${rest}`
     return { scenario, seeds: seed, faults: { from: 1, to: faultCount, step: 1 }, note }
   }
   if (seeds === undefined || seed !== undefined) {
