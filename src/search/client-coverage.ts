@@ -8,7 +8,7 @@ import { getHeader } from '../sim/network/http.ts'
 import { isEffective } from '../world/actions/effects.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import type { TraceEvent } from '../world/trace-record.ts'
-import type { Profile } from './faults/profile.ts'
+import { listCalls, type Profile } from './faults/profile.ts'
 import type { SearchTally } from './tally.ts'
 
 type Chunk = Extract<TraceEvent, { kind: 'client.chunk' }>
@@ -20,13 +20,16 @@ const TOKEN_REJECTED = 'an auth token was rejected'
 const RESPONSE_LOST = 'a response was lost'
 const LEADER_CHANGED = 'a new leader was elected'
 
+const hasLocalRead = (profile: Profile): boolean =>
+  listCalls(profile, 'replication').some(({ name }) => /KV|keys/.test(name))
+
 /** Returns the coverage points that matter to the clients of a profile. */
 const listClientCoveragePoints = (profile: Profile): readonly string[] => [
-  ...(profile.leases.length > 0 ? [LEASE_EXPIRED] : []),
-  ...(profile.watches.length > 0 ? [WATCH_COMPACTED] : []),
-  ...(profile.localReads.length > 0 ? [STALE_READ] : []),
-  ...(profile.logins.length > 0 ? [TOKEN_REJECTED] : []),
-  ...(profile.calls.length > 0 ? [RESPONSE_LOST] : []),
+  ...(listCalls(profile, 'renewal').length > 0 ? [LEASE_EXPIRED] : []),
+  ...(listCalls(profile, 'history').length > 0 ? [WATCH_COMPACTED] : []),
+  ...(hasLocalRead(profile) ? [STALE_READ] : []),
+  ...(listCalls(profile, 'token').length > 0 ? [TOKEN_REJECTED] : []),
+  ...(listCalls(profile).length > 0 ? [RESPONSE_LOST] : []),
   LEADER_CHANGED,
 ]
 
@@ -43,7 +46,7 @@ export function measureClientCoverage(simulation: Simulation, profile: Profile) 
     else for (const point of classifyChunk(event)) reached.add(point)
   }
   if (elections > 1) reached.add(LEADER_CHANGED)
-  if (profile.localReads.length > 0 && hasStaleRead(simulation)) reached.add(STALE_READ)
+  if (hasLocalRead(profile) && hasStaleRead(simulation)) reached.add(STALE_READ)
   for (const effect of simulation.world.effects.all) {
     const { action } = effect
     if (action.kind === 'tamper-response' && action.effect.kind === 'lost' && isEffective(effect))

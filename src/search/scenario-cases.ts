@@ -27,7 +27,7 @@ import {
   decideCase,
   type SearchFailure,
 } from '../harness/verdict/search-verdict.ts'
-import { type Decision, isStrictRun } from '../harness/verdict/verdict.ts'
+import type { Decision } from '../harness/verdict/verdict.ts'
 import { isAudit, isFinalHeal } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
@@ -195,7 +195,7 @@ export class FaultCases implements Cases {
     const run = this.runWith(given ?? single?.steps ?? this.drawFaults())
     const triesPairs = single && (this.options.faults?.max ?? 1) > 1 && !hasFailed(run)
     const reported = (triesPairs && this.findFailingPair(single, run.simulation)) || run
-    return toResult(reported, this.first, reported.faults)
+    return toResult(reported, this.first, reported.faults, this.options.faults)
   }
 
   private findFailingPair(single: FaultAtStep, simulation: Simulation) {
@@ -330,7 +330,12 @@ function appendRecovery(
 }
 
 /** Reports a run, and writes into its document what the search has added to the verdict. */
-function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step[]): CaseResult {
+function toResult(
+  decided: DecidedRun,
+  first: BaselineRun,
+  faults: readonly Step[],
+  options?: FaultOptions,
+): CaseResult {
   const { simulation, baseline, decision } = decided
   const { failures, found, exemptions, verdict } = decision
   const names = [...new Set(failures.map((one) => one.knownBug?.name ?? formatCheckName(one)))]
@@ -351,7 +356,6 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
   const customChecks = selectCustomChecks(run.checks).map(
     (own) => (own.holds && reached.find(({ name }) => name === own.name)) || own,
   )
-  const isStrict = isStrictRun(first.simulation)
   const failsWithoutFaults = decided === first && failures.length > 0
   return {
     run,
@@ -361,8 +365,7 @@ function toResult(decided: DecidedRun, first: BaselineRun, faults: readonly Step
     failsWithoutFaults,
     customChecks,
     exemptions,
-    gaps:
-      decided === first ? undefined : findGaps(simulation, { ...decided, ...decision, isStrict }),
+    gaps: decided === first ? undefined : findGaps({ ...decided, ...decision }, first, options),
     document,
     baseline,
   }

@@ -1,34 +1,27 @@
 // What a search has not tested. It is read from the runs themselves, so it holds whichever rule or
 // option has kept a fault away or a check from applying.
 
-import { formatAction } from '../analysis/render/format-action.ts'
+import { collectOutcomes, hasFailed, REQUEST_EVENT_KINDS } from '../analysis/requests/outcome.ts'
 import { formatCount } from '../base/text/format-count.ts'
-import type { SimTime } from '../base/time.ts'
-import { formatTimeMs } from '../harness/engine/assertions/actual.ts'
-import { listDisturbances } from '../harness/engine/disturbances.ts'
+import { type Micros, ms } from '../base/time.ts'
 import { recordsOf } from '../harness/engine/run-view.ts'
 import type { Simulation } from '../harness/engine/simulation.ts'
 import { isStrictRun } from '../harness/verdict/verdict.ts'
-import { matchesRequest } from '../sim/network/deliver.ts'
-import type { Action } from '../world/actions/action.ts'
-import { isFinalHeal, isHarmful, isRequestAction } from '../world/actions/action-properties.ts'
-import { isEffective } from '../world/actions/effects.ts'
-import { isMemberChange } from '../world/actions/member-changes.ts'
-import { withoutTrigger } from '../world/actions/triggers.ts'
-import { type ClientCall, withoutQuery } from './faults/profile.ts'
+import { getLifetime, isFinalHeal } from '../world/actions/action-properties.ts'
+import type { ClientCall } from './faults/profile.ts'
+import { listStepRequests, nameAction, nameCall, withoutIds } from './faults/requests.ts'
+import type { FaultOptions } from './faults/space.ts'
 
 /** A part of a test that a search has not tested. Plain JSON data. */
 export type Untested =
-  /** Requests of the test that were sent in most runs, and never while a fault was active. */
+  /** A kind of request of the baseline. A `join`, `promote` or `remove-member` counts as one too. */
   | {
-      /** No fault met these requests. A `join`, `promote` or `remove-member` counts as one too. */
+      /** No fault made any such request fail, time out or take noticeably longer. */
       readonly kind: 'requests'
-      /** Their number. */
-      readonly count: number
-      /** When the first of them was sent, in microseconds since power-on. */
-      readonly at: SimTime
-      /** A description of the first. */
-      readonly first: string
+      /** The command or RPC method, such as `etcdctl defrag` or `KV/Put`. */
+      readonly name: string
+      /** What to change in the search, as a sentence. */
+      readonly remedy: string
     }
   /** Runs whose faults used up the budget of events. */
   | {
@@ -51,8 +44,10 @@ export type Untested =
 
 /** What one run contributes. Plain JSON data. */
 export interface RunGaps {
-  /** The test's own requests, in the order of sending. Those after `stop-faults` are left out. */
-  readonly requests: readonly (readonly [label: string, at: SimTime, hasMetFault: boolean])[]
+  /** The kinds of request that the baseline sends before `stop-faults`. */
+  readonly requests: readonly (readonly [name: string, isDisturbed: boolean])[]
+  /** True if the options limit the times of faults. */
+  readonly hasTimeLimit?: boolean
   /** The entries of this run alone. */
   readonly omissions: readonly Omission[]
   readonly isStrict: boolean
@@ -60,112 +55,96 @@ export interface RunGaps {
 
 type Omission = Exclude<Untested, { readonly kind: 'requests' }>
 
-interface Request {
-  readonly label: string
-  readonly from: SimTime
-  readonly until: SimTime
-  readonly call?: ClientCall
+interface Traffic {
+  readonly simulation: Simulation
+  readonly calls?: readonly ClientCall[]
+  /** How long applications have waited for slow calls. The trace has only the server's side of them. */
+  readonly waits?: readonly (Pick<ClientCall, 'method' | 'path'> & { readonly waitUs: Micros })[]
 }
+
+/** A request takes noticeably longer if it exceeds twice the baseline's longest by this much. */
+const NOTICEABLE_US = ms(250)
 
 /**
  * Reads from a run with faults what it has left untested.
- * @param facts `skippedStep` is set for a run that ended early; see `Untested`.
+ * @param run `skippedStep` is set for a run that ended early; see `Untested`.
  */
 export function findGaps(
-  simulation: Simulation,
-  facts: {
+  run: Traffic & {
     readonly droppedChecks: readonly string[]
-    readonly calls?: readonly ClientCall[]
     readonly skippedStep?: number | null | undefined
-    readonly isStrict?: boolean
   },
+  baseline: Traffic,
+  { after, within, maxDuration }: FaultOptions = {},
 ): RunGaps {
-  const { droppedChecks, calls = [], skippedStep: step, isStrict = isStrictRun(simulation) } = facts
+  const { simulation, droppedChecks, skippedStep: step } = run
   const omissions: Omission[] = droppedChecks.map((check) => ({ kind: 'check', check, runs: 1 }))
   // A generated scenario has no steps of a user.
   if (simulation.scenario.fuzz) return { requests: [], omissions, isStrict: false }
   if (step !== undefined) omissions.push({ kind: 'ended-early', step, runs: 1 })
-  const requests = listRequests(simulation, calls)
-  const met = findMet(simulation, requests)
-  return {
-    requests: requests.map((one) => [one.label, one.from, met.has(one)]),
-    omissions,
-    isStrict,
+  const outcomes = summarizeOutcomes(run)
+  const requests = [...summarizeOutcomes(baseline)].map(([name, usual]) => {
+    const { errors, longestUs, streams } = outcomes.get(name) ?? usual
+    const isSlow = longestUs > 2 * usual.longestUs + NOTICEABLE_US
+    const hasNewError = [...errors].some((error) => !usual.errors.has(error))
+    return [name, isSlow || hasNewError || streams > usual.streams] as const
+  })
+  const hasTimeLimit = (after ?? within ?? maxDuration) !== undefined
+  return { requests, hasTimeLimit, omissions, isStrict: isStrictRun(baseline.simulation) }
+}
+
+/** Returns how each kind of request has fared. A stream that breaks shows in being opened again. */
+function summarizeOutcomes({ simulation, calls = [], waits = [] }: Traffic) {
+  const { now } = simulation
+  const stop = recordsOf(simulation, 'action.applied').find(({ event }) =>
+    isFinalHeal(event.action),
+  )
+  const steps = listStepRequests(simulation)
+  const named = calls.flatMap((call) => (call.path ? { ...call, name: nameCall(call) } : []))
+  const kinds = new Map(
+    [...steps, ...named]
+      .filter(({ at }) => at < (stop?.t ?? Infinity))
+      .map(({ name }) => [name, { errors: new Set<string>(), longestUs: 0, streams: 0 }]),
+  )
+  const add = (name: string, waitUs: Micros, error?: unknown, isStream = false) => {
+    const kind = kinds.get(name)
+    if (kind === undefined) return
+    if (error) kind.errors.add(withoutIds(JSON.stringify(error)))
+    kind.longestUs = Math.max(kind.longestUs, waitUs)
+    kind.streams += Number(isStream)
   }
-}
-
-function listRequests(simulation: Simulation, calls: readonly ClientCall[]): readonly Request[] {
-  const { steps, stepMonitor, now } = simulation
-  const own = steps.flatMap(({ actions, isGenerated }) =>
-    isGenerated ? [] : actions.map(withoutTrigger),
-  )
-  const ids = new Set(own.flatMap((action) => (isRequestAction(action) ? action.id : [])))
-  const applied = recordsOf(simulation, 'action.applied')
-  const ofSteps = applied.flatMap(({ t, event: { action } }) => {
-    const label = () => formatAction(action)
-    if (isMemberChange(action) && action.kind !== 'replace-member')
-      return { label: label(), from: t, until: t }
-    if (!isRequestAction(action) || !ids.has(action.repetition?.step ?? action.id)) return []
-    return { label: label(), from: t, until: stepMonitor.outcomeOf(action.id)?.endedAt ?? now }
-  })
-  const ofCalls = calls.map((call) => {
-    const label = `${call.method} ${withoutQuery(call.path)} from ${call.caller}`.trim()
-    return { label, from: call.at, until: call.at, call }
-  })
-  const end = applied.find(({ event }) => isFinalHeal(event.action))?.t ?? Infinity
-  return [...ofSteps, ...ofCalls].filter(({ from }) => from < end).sort((a, b) => a.from - b.from)
-}
-
-/** The time for which a call is taken to be in flight, so that a fault which it sets off meets it. */
-const IN_FLIGHT_US = 1000
-
-/** A fault meets the requests until its targets have recovered from it, and at least the next one. */
-function findMet(simulation: Simulation, requests: readonly Request[]): ReadonlySet<Request> {
-  const generated = new Set<Action>(
-    simulation.steps.flatMap(({ actions, isGenerated }) => (isGenerated ? actions : [])),
-  )
-  const disturbances = listDisturbances(simulation)
-  const met = simulation.world.effects.all.flatMap((effect) => {
-    const { action, origin, at } = effect
-    if (!generated.has(origin) || !isHarmful(action) || !isEffective(effect)) return []
-    const later = requests.filter(({ until }) => until + IN_FLIGHT_US >= at)
-    if (action.kind === 'tamper-response') {
-      const isTarget = ({ call }: Request) =>
-        call === undefined || (call.caller === action.from && matchesRequest(call, action))
-      return later.filter(isTarget)[action.nth - 1] ?? []
-    }
-    const disturbance = disturbances.find((one) => one.action === action)
-    const end = Math.max(disturbance?.recoveredAt ?? at, at)
-    return later.filter(({ from }, index) => from <= end || (index === 0 && !disturbance))
-  })
-  return new Set(met)
-}
-
-interface RequestCount {
-  readonly label: string
-  readonly at: SimTime
-  runs: number
-  hasMetFault: boolean
+  for (const { name, isLost, isStream } of named) add(name, 0, isLost, isStream)
+  for (const call of waits) add(nameCall(call), call.waitUs)
+  const own = new Set(steps.map(({ action }) => 'id' in action && action.id))
+  const chunks = new Map(recordsOf(simulation, 'client.chunk').map((one) => [one.event.id, one]))
+  for (const [id, outcome] of collectOutcomes(simulation.eventsOfKind(REQUEST_EVENT_KINDS))) {
+    const { action, sentAt, endedAt, failure, status, text } = outcome
+    if (action.kind !== 'raw-request' && !own.has(id)) continue
+    const isOpenEnded = getLifetime(action) !== 'finite' || (endedAt === null && status !== null)
+    const error = hasFailed(outcome) ? [failure, text] : chunks.get(id)?.event.grpc?.error
+    add(nameAction(action), isOpenEnded ? 0 : (endedAt ?? now) - sentAt, error)
+  }
+  const changes = recordsOf(simulation, 'member-change.finished')
+  for (const { at, name } of steps.filter(({ action }) => 'machine' in action)) {
+    const end = changes.find(({ t, event }) => t >= at && event.action.kind === name)
+    add(name, (end?.t ?? at) - at, end === undefined)
+  }
+  return kinds
 }
 
 /** Adds up the gaps of the runs of a search. */
 export class GapTally {
   /** True if a run was made under `strict`. */
   isStrict = false
-  private runs = 0
+  private hasTimeLimit = false
   private readonly omissions = new Map<string, Omission>()
-  /**
-   * A request is known by its label and by its position among those with that label. Retries shift
-   * the positions, so they are counted once from the first request and once from the last.
-   */
-  private readonly fromFirst = new Map<string, RequestCount>()
-  private readonly fromLast = new Map<string, RequestCount>()
+  private readonly isTested = new Map<string, boolean>()
 
-  add({ requests, omissions, isStrict }: RunGaps): void {
-    this.runs += 1
+  add({ requests, hasTimeLimit = false, omissions, isStrict }: RunGaps): void {
     this.isStrict ||= isStrict
-    countRequests(this.fromFirst, requests)
-    countRequests(this.fromLast, requests.toReversed())
+    this.hasTimeLimit ||= hasTimeLimit
+    for (const [name, isDisturbed] of requests)
+      this.isTested.set(name, this.isTested.get(name) || isDisturbed)
     for (const omission of omissions) {
       const key = JSON.stringify(omission)
       this.omissions.set(key, { ...omission, runs: 1 + (this.omissions.get(key)?.runs ?? 0) })
@@ -173,44 +152,20 @@ export class GapTally {
   }
 
   get untested(): readonly Untested[] {
-    const [early = [], late = []] = [this.fromFirst, this.fromLast].map((counts) =>
-      [...counts.values()]
-        .filter(({ runs, hasMetFault }) => !hasMetFault && 2 * runs > this.runs)
-        .sort((a, b) => a.at - b.at),
-    )
-    const unmet = late.length > early.length ? late : early
-    const requests = unmet
-      .slice(0, 1)
-      .map(
-        ({ at, label }) => ({ kind: 'requests', count: unmet.length, at, first: label }) as const,
-      )
+    const requests = [...this.isTested].flatMap(([name, isTested]) => {
+      const other = this.hasTimeLimit
+        ? 'widen `after`, `within` and `maxDuration`'
+        : `allow the fault \`${/defrag/i.test(name) ? 'slow-disk' : 'crash'}\``
+      return isTested
+        ? []
+        : { kind: 'requests' as const, name, remedy: `Raise \`runs\`, or ${other}.` }
+    })
     return [...requests, ...this.omissions.values()]
   }
 }
 
-/** Replaces the IDs and numbers, in which the same request can differ between runs. */
-const toKey = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '#')
-
-function countRequests(counts: Map<string, RequestCount>, requests: RunGaps['requests']): void {
-  const positions = new Map<string, number>()
-  for (const [label, at, hasMetFault] of requests) {
-    const position = (positions.get(toKey(label)) ?? 0) + 1
-    positions.set(toKey(label), position)
-    const key = `${position} ${toKey(label)}`
-    const count = counts.get(key) ?? { label, at, runs: 0, hasMetFault }
-    count.runs += 1
-    count.hasMetFault ||= hasMetFault
-    counts.set(key, count)
-  }
-}
-
-function describe(untested: Untested): string {
+function describe(untested: Omission): string {
   switch (untested.kind) {
-    case 'requests': {
-      const { count, at, first } = untested
-      const which = count === 1 ? 'the request' : `${count} requests, the first`
-      return `no fault was active during ${which} at ${formatTimeMs(at)} (${first}).`
-    }
     case 'ended-early': {
       const step = untested.step === null ? '' : `, before step ${untested.step}`
       return `${formatCount(untested.runs, 'run')} ended early${step}.`
@@ -220,6 +175,15 @@ function describe(untested: Untested): string {
   }
 }
 
+const MAX_NAMES = 3
+
 /** Returns the line of a summary that says what was not tested, or none. */
-export const formatUntested = (untested: readonly Untested[]): readonly string[] =>
-  untested.length === 0 ? [] : [`Not tested: ${untested.map(describe).join(' ')}`]
+export function formatUntested(untested: readonly Untested[]): readonly string[] {
+  const requests = untested.filter((one) => one.kind === 'requests')
+  const names = requests.slice(0, MAX_NAMES).map(({ name }) => `\`${name}\``)
+  const more = requests.length > MAX_NAMES ? ` or ${requests.length - MAX_NAMES} more` : ''
+  const parts = untested.filter((one) => one.kind !== 'requests').map(describe)
+  if (requests[0])
+    parts.unshift(`no fault disturbed ${names.join(', ')}${more}.`, requests[0].remedy)
+  return parts.length === 0 ? [] : [`Not tested: ${parts.join(' ')}`]
+}

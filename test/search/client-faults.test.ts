@@ -7,7 +7,12 @@ import { faults } from '../../src/frontends/testing/testing.ts'
 import { parseSteps } from '../../src/harness/scenario/parse-steps.ts'
 import { Simulation, type Step, scenario } from '../../src/index.ts'
 import { measureClientCoverage } from '../../src/search/client-coverage.ts'
-import { type ClientCall, type Clients, createProfile } from '../../src/search/faults/profile.ts'
+import {
+  type ClientCall,
+  type Clients,
+  createProfile,
+  listCalls,
+} from '../../src/search/faults/profile.ts'
 import { createFaultSpace, type FaultOptions, toMicros } from '../../src/search/faults/space.ts'
 import { drawFaults } from '../../src/search/strategies/clients.ts'
 import { longTest, sampleCases } from '../support/long-suite.ts'
@@ -37,7 +42,9 @@ const LOCK = [
 
 function drawLists(clients: Clients, options: FaultOptions = {}) {
   const space = createFaultSpace(['m1', 'm2', 'm3'], options, clients)
-  return Array.from({ length: 100 }, (_, seed) => drawFaults(space, new Random(`${seed}`)).flat())
+  return Array.from({ length: 100 }, (_, seed) =>
+    drawFaults(space, new Random(`${seed}`), `${seed}`).flat(),
+  )
 }
 
 function sample(calls: readonly ClientCall[], isRealTime: boolean, options: FaultOptions = {}) {
@@ -52,10 +59,10 @@ const latest = (steps: readonly Step[], key: 'at' | 'duration') =>
 describe('a profile', () => {
   test('has the TTLs of gRPC, JSON and v2 requests, and the prefixes of leased keys', () => {
     const others = [call(3, '/v3/lease/grant', '{"TTL":30}'), call(4, '/v2/keys/a', 'ttl=5')]
-    const { leases, leasedPrefixes } = profileOf([...LOCK, ...others])
+    const profile = profileOf([...LOCK, ...others])
 
-    expect(leases.map(({ ttlMs }) => ttlMs)).toEqual([60_000, 30_000, 5000])
-    expect(leasedPrefixes).toEqual(['/lock/'])
+    expect(listCalls(profile, 'renewal').map(({ ttlMs }) => ttlMs)).toEqual([60_000, 30_000, 5000])
+    expect(profile.leasedPrefixes).toEqual(['/lock/'])
   })
 
   test('lasts until the end of the test, also after the last call', () => {
@@ -120,7 +127,7 @@ describe.each([
     )
 
     expect(pauses.length).toBeGreaterThan(10)
-    expect(profileOf(calls).holderCalls).toMatchObject([{ path: range, nth: 2 }])
+    expect(listCalls(profileOf(calls), 'lease')).toMatchObject([{ path: range, atMs: 3000 }])
   })
 
   test('the history is compacted after a change and before a read at a pinned revision', () => {
@@ -129,7 +136,9 @@ describe.each([
     const profile = { ...profileOf(onM1(calls)), revisionsMs: [1000, 15_000] }
     const aimed = drawLists({ profile, isRealTime: false }).filter(
       ([first, second]) =>
-        first?.expire === 'history' && /^15\b/.test(String(first.at)) && second?.duration === '6s',
+        first?.expire === 'history' &&
+        toMicros(first.after) > seconds(5) &&
+        toMicros(second?.duration) > toMicros(first.after),
     )
 
     expect(aimed.length).toBeGreaterThan(10)

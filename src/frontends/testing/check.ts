@@ -453,7 +453,8 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     const drawn = { ...runner.drawCase(planned.seed), ...planned }
     const opened = await runner.findBaseline(drawn)
     const space = this.findSpace(opened)
-    const tried = { ...drawn, ...chooseFaults(planned, this.faultArbitrary ?? space) }
+    const turn = (runner.options.seed >>> 0) + this.started + this.skipped
+    const tried = { ...drawn, ...chooseFaults(planned, this.faultArbitrary ?? space, turn) }
     const outcome = await runner.run(tried, opened)
     const first = opened.outcome
     this.record(outcome, first)
@@ -466,7 +467,7 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     const idleBugs = runner.watched.listIdleBugs()
     const counts = toTestRun(outcome, first.isSkipped ? outcome : first)
     const needsFaults = first.failure === undefined
-    const gaps = findGaps(outcome.simulation, outcome)
+    const gaps = findGaps(outcome, first, this.faultOptions)
     return { ...counts, ...coverage, gaps, idleBugs, tried, outcome, space, needsFaults }
   }
 
@@ -596,10 +597,11 @@ function* drawSeeds(searchSeed: number): Generator<PlannedCase> {
 function chooseFaults(
   { seed, faults }: PlannedCase,
   source: FaultSpace | fc.Arbitrary<readonly Step[]> | undefined,
+  turn: number,
 ) {
   if (faults !== undefined || source === undefined) return { faults: faults ?? [] }
   if (isArbitrary(source)) return toFaults(draw(source, seed))
-  return { faults: drawFaults(source, new Random(`faults ${seed}`)) }
+  return { faults: drawFaults(source, new Random(`faults ${seed}`), `${turn}`) }
 }
 
 function toFaults(drawnFaults: Drawn<readonly Step[]>) {

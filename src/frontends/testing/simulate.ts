@@ -185,6 +185,8 @@ export interface Outcome<T> {
   readonly machines: readonly string[]
   /** The calls that applications made. */
   readonly calls: readonly Call[]
+  /** How long they waited for those that were slow. */
+  readonly waits: ReturnType<Timeline['calls']['listWaits']>
   /** The time until which a fault of the `faults` option could start while the body ran. */
   readonly faultsEndAt: SimTime
 }
@@ -383,6 +385,7 @@ export async function runWorld<T>(
     simulation: run,
     machines,
     calls: network.calls.all,
+    waits: timeline.calls.listWaits(),
     faultsEndAt: parts.faults.cancelledAt ?? bodyEndedAt,
   }
 }

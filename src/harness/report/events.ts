@@ -22,6 +22,7 @@ import type { Trace } from '../../world/trace/trace-store.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { listRequestIds } from '../scenario/parse-steps.ts'
 import { shortId } from './clusters.ts'
 import { describeRequest } from './requests.ts'
 import { describeDiagnosis, type Row, RowWriter, type Topic, toPlainRow } from './rows.ts'
@@ -190,6 +191,7 @@ function describeTrace(run: Simulation, subject: Subject) {
   const changes = new Map(listKeyChanges(run).map((change) => [change.record.seq, change]))
   const rows = new Map<number, Candidate>()
   const records = new Map<number, TraceRecord>()
+  const generated = new Set(run.steps.filter((step) => step.isGenerated).flatMap(listRequestIds))
   const failedRequests = new Set<number | undefined>()
   let [nextSeq, lastAt, skippedAt] = [trace.first, 0, -1]
   for (const record of trace.unrepeated(undefined, trace.first)) {
@@ -208,6 +210,7 @@ function describeTrace(run: Simulation, subject: Subject) {
       // An application's requests are among the rows of the clients.
       if (outcome?.sentAt === record.t && (isCited || event.action.kind !== 'raw-request'))
         row = { ...toPlainRow(record), ...describeRequest(run, outcome) }
+      if (row && generated.has(event.action.id)) row = { ...row, text: `(generated) ${row.text}` }
       if (row?.topic === 'failed-request') failedRequests.add(seq)
     }
     // What etcd logs while it handles a request that fails usually gives the reason.

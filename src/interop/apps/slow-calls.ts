@@ -63,6 +63,15 @@ export class SlowCalls {
     if (call.answeredAt - call.at <= SLOW_US) this.calls.delete(call)
   }
 
+  /** Returns how long the client of each slow or unanswered call has waited. */
+  listWaits() {
+    return [...this.calls].map(({ at, path, summary, answeredAt = this.clock.now }) => ({
+      method: summary.split(' ')[0] ?? '',
+      path,
+      waitUs: answeredAt - at,
+    }))
+  }
+
   /**
    * Adds a row for each slow call at the time when it was made. What a server did with an
    * unanswered call moves to rows of the server's host. The result is not sorted.

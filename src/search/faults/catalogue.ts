@@ -7,14 +7,14 @@ import { ms, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { APP_PROGRAM, type AppCallEvent } from '../../world/app-call.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
-import type { Clients } from './profile.ts'
+import { type Clients, listCalls } from './profile.ts'
 
 /**
  * A type of step that can be generated, followed by its value in the case of `etcdctl` and `expire`.
  *
  * - `partition` separates one member from the others, so its clients still reach it.
  * - `pause` freezes a machine, or only its applications. `kill` kills etcd, or the applications.
- * - `slow-disk` may come with the `etcdctl defrag` that it slows.
+ * - Without a body or a command, `slow-disk` may come with the `etcdctl defrag` that it slows.
  * - `crash` keeps or loses the writes that were not synced; the step says which.
  * - `expire history` may come with steps that keep a watcher away, and `expire auth-tokens` with a
  *   reset of a client's connections.
@@ -70,23 +70,11 @@ export interface FaultSpec<Kind extends string = FaultKind> {
   readonly isInstant?: true
   /** True if the fault leaves every member reachable by its peers. */
   readonly keepsQuorum?: true
-  /** True if the fault soon forces a client to reconnect. */
-  readonly breaksConnections?: true
-  /**
-   * True if the fault prevents the clients on its host from renewing their leases, but does not
-   * kill them.
-   */
-  readonly silencesHost?: true
   /**
    * True if the fault lets one member fall behind while the others work on. Such a fault matters if it
    * outlasts several things that the cluster does, so `drawLag` places it.
    */
   readonly causesLag?: true
-  /**
-   * True if the fault can keep a request from its server, its response from its client, or its effect
-   * from one member. `drawRequestFaults` places such faults.
-   */
-  readonly defeatsRequest?: true
   readonly needsV3?: true
   readonly needsV3Discovery?: true
   /**
@@ -142,10 +130,11 @@ const COMPACTION_US = ms(100)
  */
 function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
   const { host, duration, profile, isRealTime } = parameters
-  const path = profile.watches.find(({ client }) => client === host)?.path ?? '*/Watch'
+  const path =
+    listCalls(profile, 'history').find(({ client }) => client === host)?.path ?? '*/Watch'
   const endUs = requireDuration(duration as Duration, 'duration') + COMPACTION_US
   const by = formatDuration(endUs + COMPACTION_US)
-  const hosts = isRealTime ? [...new Set(profile.calls.map(({ client }) => client))] : host
+  const hosts = isRealTime ? [...new Set(listCalls(profile).map(({ client }) => client))] : host
   const silence: readonly Step[] = isRealTime
     ? [{ 'half-open': hosts }]
     : [{ 'delay-response': { from: host, path, by }, duration }, { 'reset-connections': host }]
@@ -187,12 +176,12 @@ const STALLS = [
 ] as const
 
 /** `expire lease-of` hits the holder of a lock up to this strength, and a waiter above it. */
-export const HOLDER_STRENGTH = 0.5
+const HOLDER_STRENGTH = 0.5
 
 /** The first waiters are the likeliest targets, since few of a run's leases exist at once. */
 function revokeLease({ host, strength, profile }: FaultParameters): readonly Step[] {
   const depth = Math.max(0, strength - HOLDER_STRENGTH) / (1 - HOLDER_STRENGTH)
-  const nth = Math.min(profile.leases.length, Math.ceil(1 / (1 - depth)))
+  const nth = Math.min(listCalls(profile, 'renewal').length, Math.ceil(1 / (1 - depth)))
   return [{ expire: { 'lease-of': host, ...(nth > 1 && { nth }) } }]
 }
 
@@ -349,7 +338,6 @@ const CATALOGUE = defineFaults([
     weight: 2,
     isInstant: true,
     keepsQuorum: true,
-    breaksConnections: true,
     atCall: 'app.responded',
     create: ({ host }) => [{ 'reset-connections': host }],
   },
@@ -357,7 +345,6 @@ const CATALOGUE = defineFaults([
     kind: 'drop-response',
     on: 'caller',
     weight: 2,
-    defeatsRequest: true,
     keepsQuorum: true,
     atCall: 'app.requested',
     create: ({ host, duration }) => [{ 'drop-response': { from: host }, duration }],
@@ -407,7 +394,6 @@ const CATALOGUE = defineFaults([
     on: 'network',
     canLast: true,
     weight: 2,
-    silencesHost: true,
     atStep: [0.5, 1],
     create: ({ host, strength, duration }) => [
       { 'partition-oneway': toLink(host, strength), duration },
@@ -429,7 +415,6 @@ const CATALOGUE = defineFaults([
     on: 'etcd',
     canLast: true,
     weight: 2,
-    defeatsRequest: true,
     create: ({ host, peers, duration }) =>
       peers.length === 0 ? [] : [{ partition: [[host], [...peers]], duration }],
   },
@@ -452,8 +437,6 @@ const CATALOGUE = defineFaults([
     on: 'network',
     canLast: true,
     weight: 3,
-    defeatsRequest: true,
-    silencesHost: true,
     atCall: 'app.requested',
     atStep: [1],
     create: ({ host, duration }) => [{ isolate: host, duration }],
@@ -515,7 +498,6 @@ const CATALOGUE = defineFaults([
     kind: 'pause',
     on: 'app',
     weight: 2,
-    silencesHost: true,
     keepsQuorum: true,
     atCall: 'app.responded',
     create: ({ host, duration }) => [{ pause: { machine: host, program: APP_PROGRAM }, duration }],
@@ -574,7 +556,6 @@ const CATALOGUE = defineFaults([
     on: 'etcd',
     weight: 2,
     isInstant: true,
-    breaksConnections: true,
     atCall: 'app.requested',
     atDiskStep: [0.5],
     stopsEtcd: true,
@@ -603,7 +584,6 @@ const CATALOGUE = defineFaults([
     on: 'machine',
     canLast: true,
     weight: 2,
-    defeatsRequest: true,
     stopsEtcd: true,
     atStep: [0.25, 0.75],
     atDiskStep: [0.75, 1],

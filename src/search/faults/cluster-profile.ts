@@ -181,15 +181,13 @@ function listSilenced(action: Action): readonly string[] {
 
 /** Returns the targets that a scenario's own requests offer to the faults that expire something. */
 export function profileScenario(simulation: Simulation): Profile {
-  const commands = new Set(recordsOf(simulation, 'raft.appended').map(({ event }) => event.command))
-  const login = { client: 'operator', path: '', nth: 1, atMs: 0 }
-  return {
-    ...UNKNOWN_CLIENTS.profile,
-    logins: commands.has('authenticate') ? [login] : [],
-    // Only the number of leases matters. Every member appends a grant, so this is an upper bound.
-    leases: recordsOf(simulation, 'raft.appended').flatMap(({ event }) =>
-      event.command === 'lease-grant' ? { ...login, ttlMs: 0 } : [],
-    ),
-    leasedPrefixes: commands.has('lease-grant') ? [''] : [],
-  }
+  const commands = recordsOf(simulation, 'raft.appended').map(({ event }) => event.command)
+  // Only the number of leases matters. Every member appends a grant, so this is an upper bound.
+  const requests = commands.flatMap((name) => {
+    if (name !== 'lease-grant' && name !== 'authenticate') return []
+    const uses = [name === 'authenticate' ? 'token' : 'renewal'] as const
+    return { name, client: 'operator', path: '', atMs: 0, ttlMs: 0, uses }
+  })
+  const leasedPrefixes = commands.includes('lease-grant') ? [''] : []
+  return { ...UNKNOWN_CLIENTS.profile, requests, leasedPrefixes }
 }

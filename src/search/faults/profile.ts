@@ -8,12 +8,17 @@ import type { Message } from '../../etcd/api/schema.ts'
 import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { findEndpointMachine } from '../../harness/scenario/steps/request-target.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
+import type { EventPattern } from '../../world/pattern.ts'
+import { listStepRequests, nameCall, withoutQuery } from './requests.ts'
 
 /** A client's request that has reached its server. */
 export interface ClientCall {
   /** The client's host. */
   readonly caller: string
+  /** The server's host, if it is known. */
+  readonly callee?: string
   /** The HTTP method, or an empty string if the protocol is not HTTP. */
   readonly method: string
   /** Such as `/etcdserverpb.KV/Put`, or an empty string if the protocol is not HTTP. */
@@ -23,19 +28,33 @@ export interface ClientCall {
   /** True for a watch or another stream. */
   readonly isStream: boolean
   readonly at: SimTime
+  /** Set once a fault has dropped the response. */
+  isLost?: true
 }
 
-export interface ProfiledCall {
+/**
+ * What a request relies on. Any request needs its `link` and its `member`. A write needs the member's
+ * `files`, the `response` that shows its result, and the client's `process` to finish the work. A read
+ * of one member's state needs `replication`, and a read of the past its `revision`. A watch needs its
+ * `stream` and the `history`. A new lease needs `renewal`, and its holder's requests need the `lease`.
+ */
+export type Dependency =
+  | ('link' | 'member' | 'process' | 'files' | 'response' | 'replication')
+  | ('revision' | 'stream' | 'history' | 'renewal' | 'lease' | 'token')
+
+/** The call of an application, or the request of a step. */
+export interface ProfiledRequest {
+  /** The kind of request: its command or RPC method. */
+  readonly name: string
   readonly client: string
-  /** The path without its query. */
+  readonly server?: string | undefined
+  /** The path of a call without its query. Empty for a step. */
   readonly path: string
-  /** The number of this client's calls with this path so far, including this one. */
-  readonly nth: number
+  /** For a step, matches the event with which such a request starts. */
+  readonly step?: EventPattern
   readonly atMs: number
-}
-
-/** A call with the TTL of the lease that it concerns. */
-export interface LeaseCall extends ProfiledCall {
+  readonly uses: readonly Dependency[]
+  /** The TTL of the lease that it creates or relies on, or 0. */
   readonly ttlMs: number
 }
 
@@ -43,23 +62,9 @@ export interface LeaseCall extends ProfiledCall {
 export interface Profile {
   /** The length of the period in which faults can start. */
   readonly lengthMs: number
-  readonly calls: readonly ProfiledCall[]
-  /** The calls that may change something, so that repeating one may be wrong. */
-  readonly writes: readonly ProfiledCall[]
-  /** The reads that a member answers from its own state, which may be behind that of its peers. */
-  readonly localReads: readonly ProfiledCall[]
-  /** The reads at a given revision, which fail once that revision is compacted. */
-  readonly pinnedReads: readonly ProfiledCall[]
-  /** The calls that grant a v3 lease or give a v2 key a TTL. */
-  readonly leases: readonly LeaseCall[]
-  /** The calls that a client makes while it holds a lease, except those of the Lease service. */
-  readonly holderCalls: readonly LeaseCall[]
+  readonly requests: readonly ProfiledRequest[]
   /** The prefixes, up to the last slash, of the keys that are attached to a lease. */
   readonly leasedPrefixes: readonly string[]
-  /** The calls that open a v3 watch stream. */
-  readonly watches: readonly ProfiledCall[]
-  /** The calls that request an auth token. */
-  readonly logins: readonly ProfiledCall[]
   /** The time of each revision of the v3 store. */
   readonly revisionsMs: readonly number[]
 }
@@ -76,23 +81,17 @@ export interface Clients {
 
 /** Stands in for the clients of a test that has not run yet. */
 export const UNKNOWN_CLIENTS: Clients = {
-  profile: {
-    lengthMs: 30_000,
-    calls: [],
-    writes: [],
-    localReads: [],
-    pinnedReads: [],
-    leases: [],
-    holderCalls: [],
-    leasedPrefixes: [],
-    watches: [],
-    logins: [],
-    revisionsMs: [],
-  },
+  profile: { lengthMs: 30_000, requests: [], leasedPrefixes: [], revisionsMs: [] },
   isRealTime: false,
 }
 
-const WRITING_RPC = /\/(Put|Txn|DeleteRange|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Resign)$/
+/** Returns the calls of applications that have a dependency. Every call has the default. */
+export const listCalls = ({ requests }: Profile, dependency: Dependency = 'link') =>
+  requests.filter(({ step, uses }) => !step && uses.includes(dependency))
+
+/** Matches the names of the requests that can be repeated without harm. */
+const READ =
+  /^get |(get|list|status|health|hashkv|watch|observe|live|leases|snapshot|save|authenticate)$/i
 
 /**
  * @param run A finished run without faults. Faults can start from `origin` until `end`.
@@ -104,58 +103,66 @@ export function createProfile(run: {
   readonly end: SimTime
 }): Profile {
   const toMs = (time: SimTime) => Math.max(0, Math.floor((time - run.origin) / 1000))
-  const counts = new Map<string, number>()
-  const seen = run.calls
-    .filter(({ at }) => at <= run.end)
-    .map((raw) => {
-      const path = withoutQuery(raw.path)
-      const key = `${raw.caller} ${path}`
-      const nth = (counts.get(key) ?? 0) + 1
-      counts.set(key, nth)
-      return { raw, call: { client: raw.caller, path, nth, atMs: toMs(raw.at) } }
+  const calls = run.calls.filter(({ at }) => at <= run.end)
+  const steps = listStepRequests(run.simulation).filter(
+    ({ at }) => at >= run.origin && at < run.end,
+  )
+  // Requests do not show the ID of a new lease, so a client is assumed to use its newest lease.
+  const held = new Map<string, readonly number[]>()
+  const requests = [...calls.map(readCall), ...steps.map((one) => readStep(run.simulation, one))]
+    .sort((a, b) => a.at - b.at)
+    .map(({ at, needs, ...request }) => {
+      const { name, client, ttlMs } = request
+      const before = held.get(client) ?? []
+      const ttls = /revoke$/i.test(name) ? before.slice(0, -1) : ttlMs ? [...before, ttlMs] : before
+      held.set(client, ttls)
+      const isWrite = !READ.test(name)
+      const all = {
+        ...{ link: true, member: true, process: isWrite, files: isWrite, response: isWrite },
+        ...{ renewal: ttlMs > 0, lease: ttls.length > 0 && !/\blease\b/i.test(name), ...needs },
+      }
+      const uses = Object.entries(all).flatMap(([key, isUsed]) =>
+        isUsed ? (key as Dependency) : [],
+      )
+      return { ...request, atMs: toMs(at), uses, ttlMs: ttls.at(-1) ?? 0 }
     })
-  const select = (matches: (raw: ClientCall) => boolean) =>
-    seen.filter(({ raw }) => matches(raw)).map(({ call }) => call)
-  const { leases, holderCalls } = trackLeases(seen)
-  const prefixes = seen.flatMap(({ raw }) => listLeasedKeys(raw)).map(toPrefix)
   return {
     lengthMs: toMs(run.end),
-    calls: select(() => true),
-    writes: select(isWrite),
-    localReads: select(isLocalRead),
-    pinnedReads: select((raw) => listRanges(raw).some((range) => (range?.revision ?? 0) > 0)),
-    leases,
-    holderCalls,
-    leasedPrefixes: [...new Set(prefixes)],
-    watches: select((raw) => rpcOf(raw) === 'etcdserverpb.Watch/Watch'),
-    logins: select((raw) => rpcOf(raw) === 'etcdserverpb.Auth/Authenticate'),
+    requests,
+    leasedPrefixes: [...new Set(calls.flatMap(listLeasedKeys).map(toPrefix))],
     revisionsMs: listRevisionTimes(run.simulation).map(toMs),
   }
 }
 
-/** Requests do not show the ID of a new lease, so a client is assumed to use its newest lease. */
-function trackLeases(seen: readonly { raw: ClientCall; call: ProfiledCall }[]) {
-  const leases: LeaseCall[] = []
-  const holderCalls: LeaseCall[] = []
-  const heldByClient = new Map<string, LeaseCall[]>()
-  for (const { raw, call } of seen) {
-    const held = heldByClient.get(call.client) ?? []
-    heldByClient.set(call.client, held)
-    const lease = { ...call, ttlMs: 1000 * ttlSecondsOf(raw) }
-    if (lease.ttlMs > 0) {
-      leases.push(lease)
-      held.push(lease)
-    }
-    const rpc = rpcOf(raw)
-    if (rpc === 'etcdserverpb.Lease/LeaseRevoke') held.pop()
-    const ttlMs = held.at(-1)?.ttlMs
-    if (ttlMs !== undefined && !rpc?.startsWith('etcdserverpb.Lease/'))
-      holderCalls.push({ ...call, ttlMs })
+function readCall(call: ClientCall) {
+  const { at, caller: client, callee: server, isStream } = call
+  const [name, path] = [nameCall(call), withoutQuery(call.path)]
+  const needs = {
+    replication: isLocalRead(call) || /Watch|Status|MemberList/.test(name),
+    revision: listRanges(call).some((range) => (range?.revision ?? 0) > 0),
+    stream: isStream,
+    history: name === 'Watch/Watch',
+    token: name === 'Auth/Authenticate',
   }
-  return { leases, holderCalls }
+  return { at, name, client, server, path, needs, ttlMs: 1000 * ttlSecondsOf(call) }
 }
 
-export const withoutQuery = (path: string): string => path.replace(/\?.*/, '').replace(/^\/+/, '/')
+function readStep({ scenario }: Simulation, sent: ReturnType<typeof listStepRequests>[number]) {
+  const { at, name, action } = sent
+  const client = 'from' in action ? action.from : 'operator'
+  const { args = [], endpoints = [] } = action.kind === 'etcdctl' ? action : {}
+  const word = args.find((arg) => name.endsWith(` ${arg}`)) ?? args[0]
+  const machines = scenario.machines.map((one) => one.name)
+  const machine = machines.includes(client) ? machines : client
+  const step: EventPattern = word
+    ? { kind: 'etcdctl.started', machine, args: { contains: word } }
+    : { kind: 'action.applied', 'action.kind': action.kind }
+  const servers = endpoints.map((endpoint) => findEndpointMachine(endpoint, scenario))
+  const server = 'machine' in action ? action.machine : servers.length === 1 ? servers[0] : client
+  const needs = { replication: READ.test(name), revision: / --rev\b/.test(args.join(' ')) }
+  const ttlMs = 1000 * Number(/^lease grant (\d+)/.exec(args.join(' '))?.[1] ?? 0)
+  return { at, name, client, server, path: '', step, needs, ttlMs }
+}
 
 /** Returns the message of a call, if it is a valid request of this RPC. */
 function requestOf<M extends MethodName>(
@@ -163,11 +170,6 @@ function requestOf<M extends MethodName>(
   rpc: M,
 ): Message<RequestOf<M>> | undefined {
   return rpcOf(call) === rpc ? parseBody<RequestOf<M>>(METHODS[rpc][0], call.body) : undefined
-}
-
-function isWrite(call: ClientCall): boolean {
-  const rpc = rpcOf(call)
-  return rpc === undefined ? call.method !== 'GET' && call.path !== '' : WRITING_RPC.test(rpc)
 }
 
 /** Returns true for a serializable v3 read, and for a v2 read without `quorum`. */

@@ -38,7 +38,7 @@ import {
   type SubjectKind,
 } from './catalogue.ts'
 import type { ClusterProfile, Period } from './cluster-profile.ts'
-import { type Clients, type Profile, UNKNOWN_CLIENTS } from './profile.ts'
+import { type Clients, type Dependency, listCalls, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** The faults that a search may inject. The commands `fuzz` and `exec` have the same options. */
 export interface FaultOptions {
@@ -164,12 +164,15 @@ export function createFaultSpace(
   validateFaultOptions(options)
   const { kinds, exclude = [], etcdVersion = DEFAULT_ETCD_VERSION } = options
   // A replacement would interfere with the subject's own changes, as a second operator would.
+  const hasOperator =
+    cluster?.managesMembers || (subject === 'test' && cluster?.stoppedMachines.length)
   const isDefault = (spec: FaultSpec) =>
-    isDefaultFor(spec, subject) && !(spec.kind === 'replace-member' && cluster?.managesMembers)
+    isDefaultFor(spec, subject) && !(spec.kind === 'replace-member' && hasOperator)
   const specs = FAULT_SPECS.filter(
     (spec) =>
       (kinds?.includes(spec.kind) ?? isDefault(spec)) &&
       !exclude.includes(spec.kind) &&
+      (subject === 'scenario' || !spec.causesLag) &&
       (hasV3Api(etcdVersion) || !spec.needsV3),
   )
   const machines = hosts.filter(
@@ -195,8 +198,10 @@ function listChoices(
     isRealTime,
     options: { appHosts = [] },
   } = space
-  const clientsOf = (calls: Profile['calls']) => [...new Set(calls.map(({ client }) => client))]
-  const callers = clientsOf(profile.calls)
+  const clientsOf = (used: Dependency) => [
+    ...new Set(listCalls(profile, used).map(({ client }) => client)),
+  ]
+  const callers = clientsOf('link')
   const machines = names.filter((name) => !NON_MACHINE_HOSTS.includes(name))
   const app = appHosts.length > 0 ? appHosts : machines
   const hasDiscovery = space.cluster?.hasDiscovery ?? names.includes(DISCOVERY_HOST)
@@ -206,8 +211,8 @@ function listChoices(
     etcd: machines,
     app: space.subject === 'test' ? app : [],
     caller: callers.length > 0 ? callers : [...app, 'operator'],
-    watcher: clientsOf(profile.watches),
-    user: clientsOf(profile.logins),
+    watcher: clientsOf('history'),
+    user: clientsOf('token'),
     'leased-prefix': profile.leasedPrefixes,
     discovery: hasDiscovery ? [DISCOVERY_HOST] : [],
     registrant: hasDiscovery ? machines : [],

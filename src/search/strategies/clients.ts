@@ -1,14 +1,16 @@
-// Places faults at the calls of clients, which run in the sandbox of `check` or as real processes.
-// client-aims.ts draws faults that fit the profile of the baseline, and this file turns them into
-// steps.
+// Places faults at the requests of a test or a command, and turns them into steps. Most runs have
+// faults that dependencies.ts has aimed, and some at random.
 
 import type { Random } from '../../base/random.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import { ms } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { matchesRequest } from '../../sim/network/deliver.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
+import { EvenChoices } from '../clusters/even-choices.ts'
 import type { Choice, FaultSpec } from '../faults/catalogue.ts'
-import { type ClientCall, type Profile, withoutQuery } from '../faults/profile.ts'
+import { type ClientCall, listCalls } from '../faults/profile.ts'
+import { withoutQuery } from '../faults/requests.ts'
 import {
   createSteps,
   type FaultSpace,
@@ -18,52 +20,59 @@ import {
 } from '../faults/space.ts'
 import type { FaultList } from '../shrink/faults.ts'
 import {
-  outlastingDurationMs,
+  aim,
+  between,
+  canOutlast,
+  drawRequest,
+  EXPIRY_MARGIN_MS,
   type PlacedFault,
-  placeFaults,
   REAL_TIME_SCALE_MS,
-} from './client-aims.ts'
+  TIMEOUT_SCALE_MS,
+  type Timing,
+} from './dependencies.ts'
 import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
-import { drawClusterFaults, drawPermanentFaults, drawRequestFaults } from './random.ts'
+import { drawClusterFaults, drawPermanentFaults } from './random.ts'
 
-/** The percentage of the runs whose faults are placed at the events of the cluster instead. */
-const CLUSTER_SHARE = { withoutCalls: 75, inVirtualTime: 20, inRealTime: 10 }
+/** Without a baseline, a fault waits for at most this many calls. */
+const MAX_NTH = 8
 
-/** Draws the faults of one run of a test or a command. Their times count from its start. */
-export function drawFaults(space: FaultSpace, random: Random): FaultList {
+/**
+ * Draws the faults of one run of a test or a command. Their times count from its start.
+ * @param turn Runs with consecutive numbers share the aims evenly. Default: they are independent.
+ */
+export function drawFaults(space: FaultSpace, random: Random, turn?: string): FaultList {
   const { cluster, profile, isRealTime, options } = space
-  const withCalls = isRealTime ? CLUSTER_SHARE.inRealTime : CLUSTER_SHARE.inVirtualTime
-  const share = profile.calls.length > 0 ? withCalls : CLUSTER_SHARE.withoutCalls
-  if (cluster === undefined) return drawClientFaults(space, random)
-  const permanent = drawPermanentFaults(space, random)
-  const atRequests = permanent.length > 0 || isRealTime ? [] : drawRequestFaults(space, random)
-  if (atRequests.length > 0) return atRequests
-  if (permanent.length === 0 && !random.chance(share)) return drawClientFaults(space, random)
+  const turns = turn === undefined ? random : new EvenChoices(turn)
+  const place = turns.weighted([
+    [profile.requests.length > 0 ? 7 : 0, 'aimed'],
+    [1, 'random'],
+    [cluster === undefined ? 0 : listCalls(profile).length > 0 ? 1 : 3, 'cluster'],
+  ] as const)
+  const permanent = cluster === undefined ? [] : drawPermanentFaults(space, random)
+  if (permanent.length === 0 && place !== 'cluster')
+    return drawClientFaults(limitProfile(space), random, place === 'aimed' ? turns : undefined)
   if (!isRealTime) return drawClusterFaults(space, random, permanent)
   const { maxDuration = `${REAL_TIME_SCALE_MS}ms` } = options
   return drawClusterFaults({ ...space, options: { ...options, maxDuration } }, random, permanent)
 }
 
-function drawClientFaults(space: FaultSpace, random: Random): FaultList {
-  const { options, profile, isRealTime, choices, cluster } = space
-  const { afterUs, withinUs, maxDurationUs } = readTimes(options)
-  const placed = placeFaults({
-    random,
-    isRealTime,
-    profile: withinUs === Infinity ? profile : limitProfile(profile, withinUs / 1000),
-    choices: choices.map((choice) => ({ ...choice, weight: weigh(space, choice) })),
-    stepsMs:
-      cluster?.requests.flatMap(({ at }) => (at <= withinUs ? Math.floor(at / 1000) : [])) ?? [],
-    max: options.max ?? 3,
-    afterMs: Math.ceil(afterUs / 1000),
-    maxDurationMs: Math.floor(maxDurationUs / 1000),
-  })
-  const drawn = limitMemberChanges(placed).map((one) => {
+function drawClientFaults(space: FaultSpace, random: Random, turns?: EvenChoices | Random) {
+  const { options } = space
+  const { max = 3 } = options
+  const placed = turns ? [...aim(space, random, turns)] : []
+  // Long lists find more bugs, but a further fault can mask the first, as by restarting its client.
+  const count = random.between(placed.length > 0 ? 1 : Math.ceil(max / 2), max)
+  while (placed.length < count)
+    placed.push(
+      ...(turns && random.chance(50) ? aim(space, random, random) : [drawUnaimed(space, random)]),
+    )
+  const drawn = limitMemberChanges(placed.slice(0, max)).map((one) => {
     const isOnMember = ['network', 'machine', 'etcd', 'resolver'].includes(one.spec.on)
     const fault = isOnMember ? { ...one, host: toPresentHost(space, one.host, ms(one.atMs)) } : one
     // A fault that waits for a call could overlap any other, so `keepQuorum` would drop those.
     const needsTime = options.keepQuorum && !fault.spec.keepsQuorum
-    return { ...fault, steps: toSteps(space, needsTime ? { ...fault, trigger: undefined } : fault) }
+    const timed = needsTime ? { ...fault, trigger: undefined } : fault
+    return { ...fault, steps: toSteps(space, timed, random.between(1, 1000) / 1000) }
   })
   return keepQuorum(space, drawn).map(({ steps }) => steps)
 }
@@ -81,23 +90,38 @@ function weigh(
   return Math.ceil((1000 * spec.weight) / (group.length === all.length ? 1 : 2) / group.length)
 }
 
-/** Returns a profile with another length, and without the calls that come later. */
-function limitProfile(profile: Profile, lengthMs: number): Profile {
-  const limit = <C extends { readonly atMs: number }>(calls: readonly C[]) =>
-    calls.filter(({ atMs }) => atMs <= lengthMs)
-  const { calls, writes, localReads, pinnedReads, leases, holderCalls, watches, logins } = profile
-  return {
-    ...profile,
-    lengthMs,
-    calls: limit(calls),
-    writes: limit(writes),
-    localReads: limit(localReads),
-    pinnedReads: limit(pinnedReads),
-    leases: limit(leases),
-    holderCalls: limit(holderCalls),
-    watches: limit(watches),
-    logins: limit(logins),
-  }
+/** Limits the profile to the period in which the options let a fault start. */
+function limitProfile(space: FaultSpace): FaultSpace {
+  const lengthMs = readTimes(space.options).withinUs / 1000
+  const requests = space.profile.requests.filter(({ atMs }) => atMs <= lengthMs)
+  return lengthMs < Infinity
+    ? { ...space, profile: { ...space.profile, lengthMs, requests } }
+    : space
+}
+
+const listTtls = (space: FaultSpace): readonly number[] =>
+  [...new Set(space.profile.requests.map(({ ttlMs }) => ttlMs))].filter((ttlMs) =>
+    canOutlast(space, ttlMs),
+  )
+
+function drawUnaimed(space: FaultSpace, random: Random): PlacedFault {
+  const { lengthMs, requests } = space.profile
+  const { afterUs, maxDurationUs } = readTimes(space.options)
+  const choice = random.weighted(space.choices.map((one) => [weigh(space, one), one] as const))
+  // If the test or a TTL is long, half of the durations are scaled to that length.
+  const scales = [lengthMs / 2, ...listTtls(space).map((ttlMs) => 2 * ttlMs)]
+  const longMs = Math.max(TIMEOUT_SCALE_MS, ...scales)
+  const scaleMs = space.isRealTime ? REAL_TIME_SCALE_MS : random.pick([TIMEOUT_SCALE_MS, longMs])
+  const durationMs = between(random, 1, maxDurationUs < Infinity ? maxDurationUs / 1000 : scaleMs)
+  // Many faults start early, when a cluster bootstraps and most clients set themselves up.
+  const atMs =
+    afterUs / 1000 + between(random, 0, (lengthMs - afterUs / 1000) / random.pick([1, 6]))
+  const fault = { ...choice, atMs, durationMs, side: sideOf(choice.spec) }
+  if (random.chance(67)) return fault
+  const trigger = random.pick(['request', 'response'] as const)
+  if (requests.length === 0) return { ...fault, trigger, skipped: random.between(0, MAX_NTH - 1) }
+  const request = drawRequest(random, requests)
+  return { ...fault, trigger, request, atMs: request.atMs }
 }
 
 /** Returns the faults that `everyStep` injects at the last of the calls. */
@@ -107,10 +131,11 @@ export function listFaultsAtCall(
 ): readonly DrawnFault[] {
   const call = calls.at(-1)
   const { maxDurationUs } = readTimes(space.options)
-  const durationUs = maxDurationUs < Infinity ? maxDurationUs : ms(outlastingDurationMs(space))
+  const outlastingMs = Math.max(TIMEOUT_SCALE_MS, Math.max(...listTtls(space)) + EXPIRY_MARGIN_MS)
+  const durationUs = maxDurationUs < Infinity ? maxDurationUs : ms(outlastingMs)
   return space.specs.flatMap((spec) => {
     if (call === undefined || spec.atCall === undefined) return []
-    const choice = { spec, host: targetAtCall(spec) }
+    const choice = { spec, host: EVENT_HOSTS[sideOf(spec)] }
     const start = { at: 0, when: { kind: spec.atCall }, nth: calls.length }
     const steps =
       spec.kind === 'drop-response'
@@ -128,51 +153,62 @@ function selectResponse({ caller: from, path: target }: ClientCall, calls: reado
 }
 
 /** Returns which side of the triggering call is the target of a fault. */
-const targetAtCall = ({ on }: FaultSpec): string => (on === 'etcd' ? EVENT_PEER : EVENT_MACHINE)
+const sideOf = ({ on }: FaultSpec): 'server' | 'client' => (on === 'etcd' ? 'server' : 'client')
 
-/**
- * The values of `FaultSpec.on` for which a triggered fault targets the client or the server of the
- * triggering call, instead of a named host.
- */
-const FOLLOWS_CALL: readonly FaultSpec['on'][] = ['network', 'machine', 'etcd', 'app']
+const EVENT_HOSTS = { client: EVENT_MACHINE, server: EVENT_PEER }
 
-function toSteps(space: FaultSpace, fault: PlacedFault): readonly Step[] {
-  const { isRealTime, cluster, options, profile } = space
-  const { spec, call, strength, durationMs } = fault
-  const create = (host: string) => createSteps(space, { spec, host }, strength, ms(durationMs))
-  if (fault.trigger === undefined) return startSteps({ at: ms(fault.atMs) }, create(fault.host))
-  const at = call === undefined ? ms(fault.atMs) : readTimes(options).afterUs
-  const uncounted = profile.calls.filter(
-    ({ client, path, atMs }) => client === call?.client && path === call.path && ms(atMs) < at,
-  )
-  const nth = (fault.nth ?? 1) - uncounted.length
-  // `drop-response` selects the nth call by itself. With `when`, the fault would start only after
-  // that call, too late to drop its response.
-  if (spec.kind === 'drop-response') {
-    const which = { ...(call?.path && { path: call.path }), ...(nth > 1 && { nth }) }
-    return startSteps({ at }, [{ 'drop-response': { from: call?.client ?? fault.host, ...which } }])
-  }
+/** Returns the target of a fault as a side of the triggering request, if its event shows that. */
+function toTarget({ cluster, isRealTime }: FaultSpace, fault: PlacedFault): string {
+  const { spec, host, side, trigger, request } = fault
   // The server of a call may be an application, whose host must not become a member. The step that
   // restarts etcd on a bare machine has to name that machine.
   const needsName =
-    spec.kind === 'replace-member' || (spec.stopsEtcd && cluster?.bareMachines.includes(fault.host))
-  const followsCall = FOLLOWS_CALL.includes(spec.on) && !needsName && !isRealTime
-  const steps = create(followsCall ? targetAtCall(spec) : fault.host)
-  return startSteps({ at, when: toPattern(fault, isRealTime), nth }, steps)
+    !['network', 'machine', 'etcd', 'app', 'caller'].includes(spec.on) ||
+    spec.kind === 'replace-member' ||
+    (spec.stopsEtcd && cluster?.bareMachines.includes(host))
+  if (needsName || isRealTime || !side || !trigger) return host
+  if (!request?.step) return EVENT_HOSTS[side]
+  return host === request.client && Array.isArray(request.step.machine) ? EVENT_MACHINE : host
 }
 
-function toPattern({ trigger, call }: PlacedFault, isRealTime: boolean) {
-  const from = call && { machine: call.client }
-  if (isRealTime) {
-    const url = call && { url: { contains: call.path } }
-    return { kind: 'client.requested', ...from, ...url } as const
+function toSteps(space: FaultSpace, fault: PlacedFault, strength: number): readonly Step[] {
+  const { spec, trigger, request, skipped = 0, delayMs = 0 } = fault
+  const { afterUs: from, withinUs: until, maxDurationUs } = readTimes(space.options)
+  const host = toTarget(space, fault)
+  const durationUs = Math.min(ms(fault.durationMs), maxDurationUs)
+  const by = formatDuration(durationUs)
+  // A defragmentation waits for a file of its own, and not for an fsync.
+  const steps: readonly Step[] =
+    spec.kind === 'slow-disk' && /defrag/i.test(request?.name ?? '')
+      ? [{ 'slow-disk': { machine: host, file: 'defrag', by }, duration: by }]
+      : createSteps(space, { spec, host }, strength, durationUs)
+  const at = trigger && request ? from : Math.max(from, ms(fault.atMs))
+  const start = { at, afterUs: ms(delayMs) }
+  if (trigger === undefined) return startSteps(start, steps)
+  const toKey = (one = request) => JSON.stringify(one?.step ?? [one?.client, one?.path])
+  const { requests } = space.profile
+  const earlier = requests.slice(0, request ? requests.indexOf(request) : 0)
+  const nth =
+    1 + skipped + earlier.filter((one) => ms(one.atMs) >= at && toKey(one) === toKey()).length
+  // `drop-response` selects the nth call by itself. With `when`, the fault would start only after
+  // that call, too late to drop its response.
+  if (spec.kind === 'drop-response' && !request?.step) {
+    const which = { ...(request?.path && { path: request.path }), ...(nth > 1 && { nth }) }
+    return startSteps(start, [
+      { 'drop-response': { from: request?.client ?? fault.host, ...which } },
+    ])
   }
-  if (trigger === 'stream') return { kind: 'app.responded', type: 'stream' } as const
-  // The path in the event includes the query.
-  const path = call && call.path !== '' && { path: { contains: call.path } }
+  const limit = until < Infinity && { withinUs: Math.max(1, until - at) }
+  return startSteps({ ...start, ...limit, when: toPattern(fault, space.isRealTime), nth }, steps)
+}
+
+function toPattern({ trigger, request }: Timing, isRealTime: boolean) {
+  if (request?.step) return request.step
+  const ofApp = trigger === 'request' ? 'app.requested' : 'app.responded'
   return {
-    kind: trigger === 'request' ? 'app.requested' : 'app.responded',
-    ...from,
-    ...path,
-  } as const
+    kind: isRealTime ? 'client.requested' : ofApp,
+    ...(request && { machine: request.client }),
+    // The path in the event includes the query.
+    ...(request?.path && { [isRealTime ? 'url' : 'path']: { contains: request.path } }),
+  }
 }

@@ -1,5 +1,5 @@
-// Places random faults at the events of the cluster. clients.ts does the same for the calls of
-// applications.
+// Places random faults at the events of the cluster. clients.ts does the same for the requests
+// of a test.
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
@@ -11,7 +11,6 @@ import {
   endOfSteps,
   type FaultSpace,
   hasV3,
-  readTimes,
   type Start,
   selectPeriod,
   startSteps,
@@ -211,48 +210,6 @@ function drawStart(
   const at = Math.max(from, point.at - (point.at % ms(100)))
   const nth = group.filter((other) => other.at >= at && other.at < point.at).length + 1
   return { ...wait(at, point.pattern), nth }
-}
-
-/** The percentage of a test's runs in which requests of its steps fail, if it has any. */
-const FAILED_REQUEST_PERCENT = 40
-
-/**
- * Draws faults that outlast etcdctl's timeout of 5 s and etcd's of 7 s. The cluster hides most other
- * faults from a single request, which leaves a test's handling of errors untried. The first fault
- * meets a request of the baseline. The others meet later ones, which may be retries or fallbacks.
- */
-export function drawRequestFaults(space: FaultSpace, random: Random): FaultList {
-  const { options, machines } = space
-  const period = selectPeriod(space)
-  const requests = period.requests.filter(({ at }) => at >= period.from && at <= period.until)
-  const choices = space.choices.filter(({ spec }) => spec.defeatsRequest)
-  const specs = [...new Set(choices.map(({ spec }) => spec))]
-  if (requests.length === 0 || specs.length === 0 || !random.chance(FAILED_REQUEST_PERCENT))
-    return []
-  const request = random.pick(requests)
-  const { at, nth: first = 1 } = waitForRequest(period, requests, request)
-  // Faults make a test last longer than its baseline, but `keepQuorum` knows only the baseline.
-  const until = options.keepQuorum ? period.until : readTimes(options).withinUs
-  const start = {
-    at,
-    when: request.pattern,
-    ...(until < Infinity && { withinUs: Math.max(1, until - at) }),
-  }
-  const count = random.between(1, options.max ?? 3)
-  const faults: DrawnFault[] = []
-  for (let nth = first; faults.length < count; ) {
-    const spec = random.pick(specs)
-    const suitsClient =
-      spec.on === 'network' || spec.on === 'caller' || machines.includes(request.machine)
-    const other = random.pick(choices.filter((choice) => choice.spec === spec)).host
-    const host =
-      suitsClient && random.chance(80) ? request.machine : toPresentHost(space, other, at)
-    const durationUs = Math.min(random.duration(seconds(8), seconds(12)), period.maxDurationUs)
-    const steps = createSteps(space, { spec, host }, random.between(1, 100) / 100, durationUs)
-    faults.push({ spec, host, steps: startSteps({ ...start, nth }, steps) })
-    nth += random.between(1, requests.length - requests.indexOf(request))
-  }
-  return keepQuorum(space, faults).map(({ steps }) => steps)
 }
 
 /** Starts a fault while a request is on its way. */

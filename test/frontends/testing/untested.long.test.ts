@@ -1,10 +1,19 @@
 // A search either tests each part of a test, or says that it has not.
 
 import assert from 'node:assert'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Etcd3 } from 'etcd3'
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
-import { always, check, eventually, type World } from '../../../src/frontends/testing/testing.ts'
+import {
+  always,
+  check,
+  eventually,
+  simulate,
+  type World,
+} from '../../../src/frontends/testing/testing.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { FAULT_KINDS } from '../../../src/search/faults/catalogue.ts'
 
 const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
 const readSummary = () => printed.mock.calls.join('\n')
@@ -101,7 +110,7 @@ describe('faults meet the requests of a body', () => {
   })
 })
 
-describe('the requests that no fault has met', () => {
+describe('the requests that no fault has disturbed', () => {
   const faults = { kinds: ['isolate'], within: '2s', maxDuration: '1s' } as const
   const options = { ...QUICK, runs: 5, faults }
 
@@ -111,9 +120,9 @@ describe('the requests that no fault has met', () => {
       await probe(world)
     })
 
-    expect(untested).toMatchObject([{ kind: 'requests', count: 8 }])
+    expect(untested).toMatchObject([{ kind: 'requests', name: 'etcdctl put' }])
     expect(readSummary()).toMatch(
-      /Not tested: no fault was active during 8 requests, the first at 2\d\.\d+s \(.*put \/probe/,
+      'Not tested: no fault disturbed `etcdctl put`. Raise `runs`, or widen `after`, `within`',
     )
   })
 
@@ -132,29 +141,99 @@ describe('the requests that no fault has met', () => {
         },
       )
 
-      expect(untested).toMatchObject([{ kind: 'requests' }])
+      expect(untested).toContainEqual(expect.objectContaining({ name: 'put' }))
     },
   )
 
-  test('are found although earlier retries repeat the same call', async () => {
-    const put = (world: World) => world.v3('m1', { timeout: '100ms' }).put('/a', '1')
-    const retry = (world: World): Promise<unknown> => put(world).catch(() => retry(world))
-    const crash = { ...options, faults: { ...faults, kinds: ['pause'] } } as const
-    const { untested } = await check(1, { ...crash, hosts: ['a'], runs: 20 }, async (world) => {
-      await world.advance('1s')
-      await world.runApp(() => retry(world), { on: 'a' })
-      await world.advance('1m')
-      await world.runApp(() => put(world), { on: 'a' })
-    })
+  test.each([
+    ['include a call that always succeeds', 'drop-response', 1, ['delete (KV/DeleteRange)']],
+    ['omit a call that fails long after its fault', 'half-open', 3, []],
+  ] as const)('%s', async (_, kind, max, names) => {
+    const faults = { kinds: [kind], max, within: '1s', maxDuration: '2s' } as const
+    const defaultCallOptions = () => ({ deadline: Date.now() + 2000 })
+    let hasFailed = false
+    const app = (world: World) => async () => {
+      const etcd = new Etcd3({ hosts: world.url('m1'), defaultCallOptions })
+      await etcd.put('a').value('1').exec().catch(Object)
+      await sleep(50_000)
+      await etcd
+        .delete()
+        .key('a')
+        .exec()
+        .catch(() => (hasFailed = true))
+      etcd.close()
+    }
+    const { untested } = await check(3, { ...QUICK, runs: 12, hosts: ['a'], faults }, (world) =>
+      world.runApp(app(world), { on: 'a', duration: '5m' }),
+    )
 
-    expect(untested).toMatchObject([{ kind: 'requests', count: 1 }])
+    expect(hasFailed).toBe(names.length === 0)
+    expect(untested).toMatchObject(names.map((name) => ({ name })))
   })
 
   test('include the steps of a scenario', async () => {
     const steps = [{ at: '40s', put: { key: '/late' } }]
     const { untested } = await check({ cluster: 3, steps }, options)
 
-    expect(untested).toMatchObject([{ kind: 'requests', count: 1, at: 40_000_000 }])
+    expect(untested).toMatchObject([{ kind: 'requests', name: 'put' }])
+  })
+})
+
+describe('a runbook', () => {
+  /** Goes on to the next member although a defragmentation may still be running. */
+  async function defragment(world: World): Promise<void> {
+    for (const to of world.machines)
+      await world.apply({ etcdctl: { run: 'defrag', to }, 'allow-failure': true })
+  }
+
+  test('gets a defragmentation that outlasts its timeout', async () => {
+    const body = async (world: World) => {
+      const busy = new Set<string | null>()
+      world.on('backend.blocked', ({ machine, by }) => by === 'defrag' && busy.add(machine))
+      world.on('backend.unblocked', ({ machine }) => busy.delete(machine))
+      world.on('etcdctl.started', () => assert(busy.size === 0, 'two defragmentations overlap'))
+      await defragment(world)
+    }
+
+    await expect(check(3, QUICK, body)).rejects.toThrow('two defragmentations overlap')
+  })
+
+  test('is told which fault its undisturbed command needs', async () => {
+    await check(3, { ...QUICK, runs: 3, faults: { kinds: ['duplicate'] } }, async (world) => {
+      await defragment(world)
+      await world.advance('5s')
+    })
+
+    expect(readSummary()).toContain(
+      'Not tested: no fault disturbed `etcdctl defrag`. Raise `runs`, or allow the fault `slow-disk`.',
+    )
+  })
+
+  test('gets no defragmentation that it has not asked for', () =>
+    check(3, { ...QUICK, runs: 8, faults: { kinds: ['slow-disk'], max: 8 } }, async (world) => {
+      world.on('etcdctl.started', ({ args }) => assert(!args.includes('defrag')))
+      await world.advance('2s')
+      await world.apply({ put: { key: 'a' }, 'allow-failure': true })
+    }))
+
+  test('that restarts a machine gets no replacement of a member by default', async () => {
+    const exclude = FAULT_KINDS.filter((kind) => kind !== 'replace-member')
+    const result = check(3, { ...QUICK, faults: { exclude } }, async (world) => {
+      await world.apply({ reboot: 'm1' })
+      await world.advance('30s')
+    })
+
+    await expect(result).rejects.toThrow('None of the fault kinds')
+  })
+
+  test('has the generated requests marked in its report', async () => {
+    const faults = [{ at: '1s', etcdctl: 'member remove $m3' }]
+    const result = simulate(3, { seed: 1, faults }, async (world) => {
+      await world.advance('10s')
+      assert.fail()
+    })
+
+    await expect(result).rejects.toThrow('(generated) etcdctl member remove')
   })
 })
 

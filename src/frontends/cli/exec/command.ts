@@ -170,17 +170,19 @@ class ExecJob {
     const group = { name: 'exec', range: seeds, unit: 'seed', count, note: null } as const
     const isRepeat = options.seed !== undefined && count === 1
     let space: FaultSpace
+    let withoutFaults: Execution
     const subject: Subject<string, ReportedRun & { execution: Execution; faults: FaultList }> = {
       listCases: async () => {
         const first = await this.runBaseline(base)
         if (first === undefined) return []
         requirePassWithoutFaults(first)
+        withoutFaults = first
         space = createSpace(base, first, faultOptions)
         this.timeoutUs = options.timeout ?? chooseTimeout(first, space.profile)
         return iterateSeeds(seeds)
       },
       run: async (seed, signal) => {
-        const faults = drawFaults(space, new Random(`faults ${seed}`))
+        const faults = drawFaults(space, new Random(`faults ${seed}`), seed)
         const execution = await this.run(addFaults(base, seed, faults.flat()), signal)
         if (execution === undefined) return undefined
         const report = createReport(
@@ -189,7 +191,7 @@ class ExecJob {
           formatFaults(execution, toScenarioTimes(base, faults.flat())),
         )
         const coverage = measureClientCoverage(execution.simulation, space.profile)
-        const gaps = findGaps(execution.simulation, execution)
+        const gaps = findGaps(execution, withoutFaults, faultOptions)
         return { ...report, ...coverage, gaps, report, group, execution, faults }
       },
       shrink: ({ execution, faults }, { maxTimeUs }) => this.shrink(execution, faults, maxTimeUs),
@@ -393,8 +395,8 @@ function requirePassWithoutFaults(
  * Returns the time limit of a run with faults. It includes twice the longest TTL, because a lease
  * that a fault has orphaned can block a correct program, and a new leader restarts the lease's TTL.
  */
-function chooseTimeout(baseline: Execution, { leases }: Profile): Micros {
-  const ttlMs = leases.reduce((longest, lease) => Math.max(longest, lease.ttlMs), 0)
+function chooseTimeout(baseline: Execution, { requests }: Profile): Micros {
+  const ttlMs = requests.reduce((longest, one) => Math.max(longest, one.ttlMs), 0)
   return seconds(Math.ceil(3 * baseline.seconds)) + RECOVERY_US + 2 * ms(ttlMs)
 }
 

@@ -40,7 +40,7 @@ export function resolveRequestTarget(
  */
 export function findEndpointMachine(
   endpoint: string,
-  { etcdVersion, machines }: SerializeContext,
+  { etcdVersion, machines }: Pick<SerializeContext, 'etcdVersion' | 'machines'>,
 ): string | undefined {
   const [, host = '', port] = /^http:\/\/([^:]+):(\d+)$/.exec(endpoint) ?? []
   if (Number(port) !== capabilitiesOf(etcdVersion).clientPort) return undefined

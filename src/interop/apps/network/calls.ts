@@ -54,7 +54,10 @@ export class Calls {
     if (this.responded.has(call)) return 0
     this.responded.add(call)
     const effect = this.responseEffects.get(call)
-    if (effect?.kind === 'lost') return 'lost'
+    if (effect?.kind === 'lost') {
+      call.isLost = true
+      return 'lost'
+    }
     this.report('app.responded', call)
     return effect?.byUs ?? 0
   }
