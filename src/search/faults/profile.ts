@@ -158,8 +158,12 @@ function readStep({ scenario }: Simulation, sent: ReturnType<typeof listStepRequ
     ? { kind: 'etcdctl.started', machine, args: { contains: word } }
     : { kind: 'action.applied', 'action.kind': action.kind }
   const servers = endpoints.map((endpoint) => findEndpointMachine(endpoint, scenario))
-  const server = 'machine' in action ? action.machine : servers.length === 1 ? servers[0] : client
-  const needs = { replication: READ.test(name), revision: / --rev\b/.test(args.join(' ')) }
+  const server = servers.length === 1 ? servers[0] : client
+  // A change of members is sent on a member's own machine, and is repeated until it takes effect.
+  const needs =
+    'machine' in action
+      ? { link: false, response: false }
+      : { replication: READ.test(name), revision: / --rev\b/.test(args.join(' ')) }
   const ttlMs = 1000 * Number(/^lease grant (\d+)/.exec(args.join(' '))?.[1] ?? 0)
   return { at, name, client, server, path: '', step, needs, ttlMs }
 }

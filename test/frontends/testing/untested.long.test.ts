@@ -2,7 +2,6 @@
 
 import assert from 'node:assert'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Etcd3 } from 'etcd3'
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
 import {
@@ -150,18 +149,12 @@ describe('the requests that no fault has disturbed', () => {
     ['omit a call that fails long after its fault', 'half-open', 3, []],
   ] as const)('%s', async (_, kind, max, names) => {
     const faults = { kinds: [kind], max, within: '1s', maxDuration: '2s' } as const
-    const defaultCallOptions = () => ({ deadline: Date.now() + 2000 })
     let hasFailed = false
     const app = (world: World) => async () => {
-      const etcd = new Etcd3({ hosts: world.url('m1'), defaultCallOptions })
-      await etcd.put('a').value('1').exec().catch(Object)
+      const etcd = world.v3('m1')
+      await etcd.put('a', '1').catch(Object)
       await sleep(50_000)
-      await etcd
-        .delete()
-        .key('a')
-        .exec()
-        .catch(() => (hasFailed = true))
-      etcd.close()
+      await etcd.delete('a').catch(() => (hasFailed = true))
     }
     const { untested } = await check(3, { ...QUICK, runs: 12, hosts: ['a'], faults }, (world) =>
       world.runApp(app(world), { on: 'a', duration: '5m' }),
