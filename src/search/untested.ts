@@ -59,7 +59,10 @@ interface Traffic {
   readonly simulation: Simulation
   readonly calls?: readonly ClientCall[]
   /** How long applications have waited for slow calls. The trace has only the server's side of them. */
-  readonly waits?: readonly (Pick<ClientCall, 'method' | 'path'> & { readonly waitUs: Micros })[]
+  readonly waits?: readonly (Pick<ClientCall, 'at' | 'method' | 'path'> & {
+    readonly waitUs: Micros
+    readonly isUnanswered: boolean
+  })[]
 }
 
 /** A request takes noticeably longer if it exceeds twice the baseline's longest by this much. */
@@ -101,8 +104,9 @@ function summarizeOutcomes({ simulation, calls = [], waits = [] }: Traffic) {
   )
   const steps = listStepRequests(simulation)
   const named = calls.flatMap((call) => (call.path ? { ...call, name: nameCall(call) } : []))
+  const slow = waits.map((call) => ({ ...call, name: nameCall(call) }))
   const kinds = new Map(
-    [...steps, ...named]
+    [...steps, ...named, ...slow]
       .filter(({ at }) => at < (stop?.t ?? Infinity))
       .map(({ name }) => [name, { errors: new Set<string>(), longestUs: 0, streams: 0 }]),
   )
@@ -114,7 +118,7 @@ function summarizeOutcomes({ simulation, calls = [], waits = [] }: Traffic) {
     kind.streams += Number(isStream)
   }
   for (const { name, isLost, isStream } of named) add(name, 0, isLost, isStream)
-  for (const call of waits) add(nameCall(call), call.waitUs)
+  for (const call of slow) add(call.name, call.waitUs, call.isUnanswered && 'no response')
   const own = new Set(steps.map(({ action }) => 'id' in action && action.id))
   const chunks = new Map(recordsOf(simulation, 'client.chunk').map((one) => [one.event.id, one]))
   for (const [id, outcome] of collectOutcomes(simulation.eventsOfKind(REQUEST_EVENT_KINDS))) {

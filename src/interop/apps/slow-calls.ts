@@ -65,10 +65,12 @@ export class SlowCalls {
 
   /** Returns how long the client of each slow or unanswered call has waited. */
   listWaits() {
-    return [...this.calls].map(({ at, path, summary, answeredAt = this.clock.now }) => ({
+    return [...this.calls].map(({ at, path, summary, answeredAt }) => ({
+      at,
       method: summary.split(' ')[0] ?? '',
       path,
-      waitUs: answeredAt - at,
+      waitUs: (answeredAt ?? this.clock.now) - at,
+      isUnanswered: answeredAt === undefined,
     }))
   }
 

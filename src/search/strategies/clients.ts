@@ -43,10 +43,12 @@ const MAX_NTH = 8
 export function drawFaults(space: FaultSpace, random: Random, turn?: string): FaultList {
   const { cluster, profile, isRealTime, options } = space
   const turns = turn === undefined ? random : new EvenChoices(turn)
+  // Without applications, a test is also about what the cluster does between the requests.
+  const clusterWeight = profile.requests.length > 0 ? 5 : 3
   const place = turns.weighted([
     [profile.requests.length > 0 ? 7 : 0, 'aimed'],
     [1, 'random'],
-    [cluster === undefined ? 0 : listCalls(profile).length > 0 ? 1 : 3, 'cluster'],
+    [cluster === undefined ? 0 : listCalls(profile).length > 0 ? 1 : clusterWeight, 'cluster'],
   ] as const)
   const permanent = cluster === undefined ? [] : drawPermanentFaults(space, random)
   if (permanent.length === 0 && place !== 'cluster')

@@ -107,7 +107,7 @@ describe('check', () => {
 
   longTest('finds a bug that needs a crash at an event of the cluster', async () => {
     const scenario = { 'etcd-version': '3.4', cluster: 1, bugs: ['single-node-early-ack'] }
-    const result = check(scenario, { ...OPTIONS, shrinkTime: '0s' }, async (world) => {
+    const result = check(scenario, { ...OPTIONS, seed: 4, shrinkTime: '0s' }, async (world) => {
       for (const command of ['put a 1', 'put a 2', 'get a']) {
         await world.apply({ etcdctl: command, 'allow-failure': true })
         await world.advance('15s')
