@@ -1,6 +1,7 @@
 // Checks every row of the reports of generated runs against the trace and the world, with no code of
 // the report.
 
+import { isDeepStrictEqual } from 'node:util'
 import { expect, test } from 'vitest'
 import { ETCD_VERSIONS } from '../../src/base/version.ts'
 import { FUZZ_KINDS } from '../../src/harness/scenario/fuzz-options.ts'
@@ -30,6 +31,7 @@ const WORDINGS: readonly (readonly [RegExp, RegExp])[] = [
   [/^is blocked by/, /^backend.blocked/],
   [/^applies entries again/, /^backend.unblocked/],
   [/^cannot apply the committed membership change/, /^membership.queued/],
+  [/^finds a database/, /^data-dir.read/],
   [/^restores revision/, /^snapshot.restored/],
   [/^(grants |extends )?lease/, /^lease\./],
   [/^(commits|key) /, /^(kv|store)\./],
@@ -39,7 +41,7 @@ const WORDINGS: readonly (readonly [RegExp, RegExp])[] = [
   [/^(has joined|is a voter|is no longer a member)/, /^member-change.finished/],
   [/^cannot (join|be promoted|be removed)/, /^member-change.failed/],
   [
-    /^(looks up|registers|creates _state|finds|reads back|waits for|fails discovery)/,
+    /^(looks up|registers|creates _state|finds|reads back|waits for|fails discovery|loses its watch)/,
     /^discovery\./,
   ],
   [/^(becomes a|is promoted)/, /^(proxy|standby)\./],
@@ -72,12 +74,34 @@ function checkRow(row: ReportEvent, simulation: Simulation): void {
     for (const id of text.match(/(?<=(member|cluster|lease) )[\da-f]{6}/g) ?? [])
       expect(fields).toContain(id)
   if (quote !== undefined) expect(listOutput(simulation, record)).toContain(longestWords(quote))
-  if (repeats === undefined) return
-  const alike = [...simulation.trace.unrepeated(new Set([event.kind]))].filter(
-    (other) => other.machine === machine && other.seq >= seq,
+  if (repeats !== undefined) checkRepetitions(repeats, record, simulation)
+}
+
+/** A folded row stands for at least all events that equal its first, and for all campaigns of its machine. */
+function checkRepetitions(
+  { count, lastAt }: NonNullable<ReportEvent['repeats']>,
+  { seq, machine, event }: TraceRecord,
+  { trace }: Simulation,
+): void {
+  const ofKind = [...trace.unrepeated(new Set([event.kind]))].filter(
+    (one) => one.machine === machine,
   )
-  expect(alike.length).toBeGreaterThanOrEqual(repeats.count)
-  if (repeats.lastAt !== null) expect(alike.map((other) => other.t)).toContain(repeats.lastAt)
+  const alike = ofKind.filter((one) => one.seq >= seq)
+  expect(alike.length).toBeGreaterThanOrEqual(count)
+  if (lastAt !== null) expect(alike.map(({ t }) => t)).toContain(lastAt)
+  // The rows of these events also depend on the events around them.
+  if (
+    /^(etcd\.started|process\.|member\.|kv\.|store\.|journal\.|(wal|backend)\.blocked|cluster\.boot)/.test(
+      event.kind,
+    )
+  )
+    return
+  const same = ofKind.filter(
+    (one) => event.kind === 'raft.became-candidate' || isDeepStrictEqual(one.event, event),
+  )
+  expect(same[0]?.seq).toBe(seq)
+  expect(count).toBeGreaterThanOrEqual(same.length)
+  expect(lastAt ?? Infinity).toBeGreaterThanOrEqual(same.at(-1)?.t ?? 0)
 }
 
 /** The longest run of plain words, which neither folding nor the naming of IDs has changed. */

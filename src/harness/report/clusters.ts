@@ -14,6 +14,7 @@ import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { MachineView, RunningMember } from '../../world/view.ts'
+import { raftVoters } from '../../world/voters.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -249,11 +250,19 @@ function listBlockedRoutes(
   return [...ofPeers, { text, isFault: FAULT_OBSTACLES.includes(obstacle ?? '') }]
 }
 
+/** Returns true if a member's Raft has other voters than its member list. */
+export function hasOtherVoters({ members, detailsOf, raftConfiguration: raft }: MemberView) {
+  const listed = members.flatMap((one) => detailsOf?.(one) ?? []).filter((one) => !one.isLearner)
+  return raft && (raft.count !== listed.length || listed.some(({ id }) => !raft.has(id)))
+}
+
 function describeRole(run: Simulation, { machine, view }: RunningMember): string {
   const { role, leader, alarms = [], isBlocked } = view
+  const voters = formatNameList(raftVoters(view, run.world.membership).listMachines())
   return [
     formatRole(view),
     ...(role === 'follower' && leader === '' ? ['without a leader'] : []),
+    ...(hasOtherVoters(view) ? [`its Raft counts the votes of ${voters || 'no machine'}`] : []),
     ...alarms.map((alarm) => `with the alarm ${alarm}`),
     ...(view.awaitsWal ? ['waits for an fsync'] : []),
     ...(isBlocked ? [formatBlockage(view)] : []),

@@ -3,11 +3,13 @@
 // The rows of steps, starts, exits, members and leaders are always candidates. Other events become
 // candidates if the failure cites them or concerns them, or if the `cause` of a candidate leads to
 // them. An ordinary boot is replaced by one row, and the repetitions of an event are folded. The
-// report then shows the latest rows of each topic, and keeps the others as minor rows.
+// report then shows the latest rows of each topic and those of a machine that differs from the others,
+// and keeps the rest as minor rows.
 
 import { formatEvent } from '../../analysis/render/format-event.ts'
 import { createIdNamer, ID_KINDS } from '../../analysis/render/member-ids.ts'
 import { collectOutcomes, REQUEST_EVENT_KINDS } from '../../analysis/requests/outcome.ts'
+import { isMajority } from '../../base/majority.ts'
 import { partitionPoint } from '../../base/sorted.ts'
 import { isRoutineLogLine } from '../../base/text/log-line.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
@@ -24,6 +26,7 @@ import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listRequestIds } from '../scenario/parse-steps.ts'
 import { shortId } from './clusters.ts'
+import { hasOtherVoters, shortId } from './clusters.ts'
 import { describeRequest } from './requests.ts'
 import { describeDiagnosis, type Row, RowWriter, type Topic, toPlainRow } from './rows.ts'
 import type { Subject } from './subject.ts'
@@ -103,6 +106,7 @@ const MAX_MINOR_ROWS = 200
 const MIN_FOLDED = 3
 /** A line of etcd's log that occurs less often is minor. */
 const MIN_LOG_REPEATS = 5
+const MAX_OUTLIERS = 2
 const MAX_CAUSE_DEPTH = 200
 const MAX_ACTION_DEPTH = 12
 const MAX_TEXT_LENGTH = 400
@@ -125,7 +129,7 @@ export function listEvents(
     ...diagnoses.flatMap((diagnosis) => describeDiagnosis(run, diagnosis)),
   ].sort((a, b) => a.t - b.t)
   const latestFirst = folded.toReversed().sort((a, b) => lastOf(b) - lastOf(a))
-  const shown = selectShown(latestFirst)
+  const shown = selectShown(run.trace, latestFirst)
   const minor = new Set(latestFirst.filter((row) => !shown.includes(row)).slice(0, MAX_MINOR_ROWS))
   const format = (text: string) => truncateError(nameIds(redactText(text)), MAX_TEXT_LENGTH)
   const events = folded
@@ -145,15 +149,35 @@ export function listEvents(
   return { events, messages }
 }
 
-/** Keeps the latest rows of each group, and each application's latest call of each method. */
-function selectShown(latestFirst: readonly Candidate[]): readonly Candidate[] {
+/** Keeps the latest rows of each group, each application's latest call of each method, and the outliers. */
+function selectShown(trace: Trace, latestFirst: readonly Candidate[]): readonly Candidate[] {
   const counts = new Map<string | undefined, number>()
   const countNext = (key: string | undefined) =>
     counts.set(key, (counts.get(key) ?? 0) + 1).get(key) ?? 0
-  return latestFirst.filter(({ topic, pattern, actor, text }) => {
+  const latest = latestFirst.filter(({ topic, pattern, actor, text }) => {
     const isLatestOfMethod = topic === 'call' && countNext(`${actor} ${text.split(' ')[2]}`) === 1
     return countNext(topic === 'diagnosis' ? pattern : topic) <= MAX_ROWS[topic] || isLatestOfMethod
   })
+  const kindOf = ({ seq }: Candidate) => (seq === 0 ? undefined : trace.at(seq)?.event.kind)
+  const major = latestFirst.filter(({ seq, topic }) => seq > 0 && topic !== 'minor')
+  const outliers = [...new Set(latest.map(kindOf))].flatMap((kind) =>
+    findOutliers(major.filter((row) => kindOf(row) === kind)),
+  )
+  return latestFirst.filter((row) => latest.includes(row) || outliers.includes(row))
+}
+
+/** Compares each machine's latest row, and returns those that lack a word which most have, or add to their text. */
+function findOutliers(latestFirst: readonly Candidate[]): readonly Candidate[] {
+  const rows = [...new Map(latestFirst.toReversed().map((row) => [row.actor, row])).values()]
+  const features = rows.map(({ text, quote }) => {
+    const words = `${text} ${quote}`.split(' ')
+    return new Set([...words, words.length])
+  })
+  const usual = [...new Set(features.flatMap((own) => [...own]))].filter((one) =>
+    isMajority(features.filter((own) => own.has(one)).length, rows.length),
+  )
+  const outliers = rows.filter((_, index) => usual.some((one) => !features[index]?.has(one)))
+  return isMajority(outliers.length, rows.length) ? [] : outliers.slice(-MAX_OUTLIERS)
 }
 
 function sourceOf({ actor, text, topic }: Candidate): Message['source'] {
@@ -183,7 +207,10 @@ const withDecimalLease = (row: Candidate): Candidate => ({
   text: row.text.replace(/(?<=\blease )[\da-f]{16}\b/, (id) => String(BigInt(`0x${id}`))),
 })
 
-/** Returns the candidates in the order of the trace, and the last time that was fast-forwarded. */
+/**
+ * Returns the candidates in the order of the trace, and the last time that was fast-forwarded. The other
+ * events of their kinds are among them as details, so that a folded row counts them too.
+ */
 function describeTrace(run: Simulation, subject: Subject) {
   const { trace } = run
   const writer = new RowWriter((record) => listNextEvents(trace, record), run.now)
@@ -193,6 +220,8 @@ function describeTrace(run: Simulation, subject: Subject) {
   const records = new Map<number, TraceRecord>()
   const generated = new Set(run.steps.filter((step) => step.isGenerated).flatMap(listRequestIds))
   const failedRequests = new Set<number | undefined>()
+  // A snapshot replaces the voters of a member's Raft.
+  const miscounting = run.members().filter(({ view }) => hasOtherVoters(view))
   let [nextSeq, lastAt, skippedAt] = [trace.first, 0, -1]
   for (const record of trace.unrepeated(undefined, trace.first)) {
     const { seq, event, machine } = record
@@ -215,7 +244,7 @@ function describeTrace(run: Simulation, subject: Subject) {
     }
     // What etcd logs while it handles a request that fails usually gives the reason.
     if (isWarning(event) && failedRequests.has(findAction(trace, record)?.seq))
-      row = { ...toPlainRow(record), topic: 'refusal' }
+      row = { ...(row ?? toPlainRow(record)), topic: 'refusal' }
     const change = changes.get(seq)
     if (change?.isUnacknowledged) row = describeUnacknowledged(record, change)
     else if (isCited) row = { ...(row ?? toPlainRow(record)), topic: 'cited' }
@@ -224,7 +253,9 @@ function describeTrace(run: Simulation, subject: Subject) {
     else if (
       (row?.topic ?? 'detail') === 'detail' &&
       !writer.firstReports.has(seq) &&
-      subject.concerns(record)
+      (subject.concerns(record) ||
+        (event.kind === 'raft.snapshot-restored' &&
+          miscounting.some((one) => one.machine === machine)))
     )
       row = { ...(row ?? toPlainRow(record)), topic: 'concerned' }
     if (row === undefined) continue
@@ -232,6 +263,7 @@ function describeTrace(run: Simulation, subject: Subject) {
     records.set(seq, record)
   }
   if (nextSeq <= trace.length) skippedAt = lastAt
+  const described = new Map(rows)
   collapseBoot(run, rows)
   demoteAttempts(run, rows, records)
   mergeSteps(rows, records)
@@ -239,6 +271,12 @@ function describeTrace(run: Simulation, subject: Subject) {
   promoteCauses(trace, rows, records, writer.firstReports)
   dropRepeatedOutput(trace, rows, records)
   const candidates = [...rows.values()].filter(({ topic }) => topic !== 'detail')
+  const kinds = new Set(candidates.flatMap(({ seq }) => records.get(seq)?.event.kind ?? []))
+  for (const record of trace.unrepeated(kinds, trace.first)) {
+    const { seq, machine } = record
+    if (machine && (rows.get(seq)?.topic ?? 'detail') === 'detail' && !writer.firstReports.has(seq))
+      candidates.push({ ...(described.get(seq) ?? toPlainRow(record)), topic: 'detail' })
+  }
   return { rows: candidates.sort((a, b) => a.seq - b.seq), skippedAt }
 }
 
@@ -460,9 +498,11 @@ function demoteLogLines(
   )
 }
 
+const PREFERRED_TOPICS = ['cited', 'refusal'] as const
+
 /** Replaces the repetitions of one event on one machine by their first occurrence. Steps stay. */
 function foldRepetitions(rows: readonly Candidate[], skippedAt: SimTime): readonly Candidate[] {
-  const groups = new Map<unknown, Candidate[]>()
+  const groups = new Map<unknown, { group: Candidate[]; chosen: Group[] }>()
   const keyOf = (row: Candidate) => {
     const words = `${row.text} ${row.quote}`
     return row.topic === 'step'
@@ -470,9 +510,10 @@ function foldRepetitions(rows: readonly Candidate[], skippedAt: SimTime): readon
       : `${row.actor} ${row.pattern ?? words} ${words.replace(NUMBER, '#')}`
   }
   for (const row of rows) {
-    const group = groups.get(keyOf(row)) ?? []
-    groups.set(keyOf(row), group)
-    group.push(row)
+    const alike = groups.get(keyOf(row)) ?? { group: [], chosen: [] }
+    groups.set(keyOf(row), alike)
+    alike.group.push(row)
+    if (row.topic !== 'detail') alike.chosen.push(row.topic)
   }
   const steps = rows.filter(({ seq, actor }) => seq === 0 || actor === 'step' || actor === 'fault')
   const hasStepWithin = (group: readonly Candidate[]) => {
@@ -481,11 +522,12 @@ function foldRepetitions(rows: readonly Candidate[], skippedAt: SimTime): readon
     return from < until && next !== undefined && next.t <= until
   }
   return rows.flatMap((row) => {
-    const group = groups.get(keyOf(row)) ?? []
-    if (group.length === 1 || (group.length < MIN_FOLDED && hasStepWithin(group))) return row
+    const { group = [], chosen = [] } = groups.get(keyOf(row)) ?? {}
+    if (chosen.length < 2 || (chosen.length < MIN_FOLDED && hasStepWithin(group)))
+      return row.topic === 'detail' ? [] : row
     if (row !== group[0]) return []
+    const topic = PREFERRED_TOPICS.find((one) => chosen.includes(one)) ?? chosen[0] ?? row.topic
     const lastAt = row.t <= skippedAt ? null : (group.at(-1)?.t ?? row.t)
-    const topic = group.some((one) => one.topic === 'cited') ? 'cited' : row.topic
     const text = mergeTexts(group.map((one) => one.text))
     const quote = mergeTexts(group.map((one) => one.quote ?? ''))
     return { ...row, text, quote, topic, repeats: { count: group.length, lastAt } }

@@ -42,7 +42,10 @@ export interface Generated {
   /** For such a scenario: the numbers of its turns, and a function that writes it with only some. */
   readonly life?: {
     readonly turns: readonly number[]
-    readonly rewrite: (kept: readonly number[]) => { readonly input: ScenarioInput }
+    readonly rewrite: (kept: readonly number[]) => {
+      readonly input: ScenarioInput
+      readonly turnsEndAt: Micros
+    }
   }
   /** See `CaseOptions.underFaults`. */
   readonly underFaults?: readonly Edit[]

@@ -5,7 +5,7 @@ import { valueAt } from '../../base/json.ts'
 import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import type { YamlPath } from '../../base/text/yaml.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
-import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import type { ScenarioInput, Step } from '../../harness/scenario/schema.ts'
 import { type Edit, edit, endAt, remove, type ScenarioDocument, set } from '../document.ts'
 import { toMicros } from '../faults/space.ts'
 import { listChunks, type ShrinkPass } from './shrink.ts'
@@ -50,6 +50,56 @@ const shortenRun: Pass = function* ({ steps = [], duration }, failedAt) {
     yield [...edits.reverse(), setTime(['duration'], end), remove(['end-with-workload'])]
     yield [setTime(['duration'], end)]
   }
+}
+
+const removeSteps = (indexes: readonly number[]): readonly Edit[] =>
+  indexes.toReversed().map((index) => remove(['steps', index]))
+
+/** The words of a step that name a type of step, a machine, a key or a command. */
+const listSubjects = ({ at, after, within, duration, 'allow-failure': _, ...step }: Step) =>
+  new Set(JSON.stringify(step).match(/\bm\d+\b|member \w+|"\/?[a-z-]+"/g))
+
+/** A group this small is left to `removeFromLists`. */
+const MIN_GROUP = 3
+
+/**
+ * Removes all steps with a common subject, the largest group first. In a long scenario, the steps that
+ * a failure needs are spread out, so that hardly any contiguous part can go.
+ */
+const removeGroups: Pass = ({ steps = [] }) => {
+  const subjects = steps.map(listSubjects)
+  return [...new Set(subjects.flatMap((own) => [...own]))]
+    .map((word) => subjects.flatMap((own, index) => (own.has(word) ? index : [])))
+    .filter(({ length }) => length >= Math.max(MIN_GROUP, steps.length / 10))
+    .sort((a, b) => b.length - a.length)
+    .map(removeSteps)
+}
+
+/** Replaces consecutive writes of one key by the first, with `repeat`. */
+const mergeWrites: Pass = function* ({ steps = [] }) {
+  const keyOf = ({ put, as, when, repeat }: Step = {}) =>
+    as || when || repeat ? undefined : put?.key
+  for (const [index, step] of steps.entries()) {
+    let count = 1
+    while (keyOf(step) && keyOf(steps[index + count]) === keyOf(step)) count += 1
+    if (count === 1 || keyOf(steps[index - 1]) === keyOf(step)) continue
+    const everyUs = Math.max(1, toMicros(steps[index + 1]?.at) - toMicros(step.at))
+    yield [
+      set(['steps', index, 'repeat'], count),
+      setTime(['steps', index, 'every'], everyUs),
+      remove(['steps', index + 1], count - 1),
+    ]
+  }
+}
+
+/** Removes the writes of keys that nothing else names, on which no prediction rests. */
+const removeUnobserved: Pass = function* ({ steps = [], expect = [] }) {
+  const others = JSON.stringify([expect, steps.filter(({ put }) => !put)])
+  const writes = steps.flatMap(({ put }, index) =>
+    put && !others.includes(`${put.key}`) ? index : [],
+  )
+  for (const [from, count] of listChunks(writes.length))
+    yield removeSteps(writes.slice(from, from + count))
 }
 
 const removeFromLists: Pass = function* (input) {
@@ -208,6 +258,8 @@ const toShrinkPass =
 
 export const REDUCING_PASSES = [
   shortenRun,
+  removeGroups,
+  mergeWrites,
   removeFromLists,
   removeRequests,
   reduceCluster,
@@ -219,11 +271,13 @@ export const REDUCING_PASSES = [
 
 /**
  * The expectations of a generated scenario follow from its steps and settings, so without one of those
- * they would fail on a correct etcd too. These passes leave everything before the failure as it is.
+ * they would fail on a correct etcd too. These passes keep every step that a prediction rests on.
  */
 export const TRIMMING_PASSES = [
   toShrinkPass((input, failedAt) => [endAt(input, failedAt)]),
   toShrinkPass((input) => removeItems(input, ['expect'])),
+  toShrinkPass(mergeWrites),
+  toShrinkPass(removeUnobserved),
 ]
 
 /** These come last, because a step that may not fail keeps other steps from being removed. */

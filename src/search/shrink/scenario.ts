@@ -2,6 +2,7 @@
 
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
+import { partitionPoint } from '../../base/sorted.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { type FailureFacts, formatCheckName, signatureOf } from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
@@ -180,11 +181,15 @@ export async function shrinkScenario(
 }
 
 /** Generates a lifecycle again without some of its commands, so that the model's predictions fit the rest. */
-function* omitTurns(candidate: Candidate): Iterable<Candidate> {
+function* omitTurns(candidate: Candidate, { at }: KeyedFailure): Iterable<Candidate> {
   const { identity, input } = candidate
   const life = identity.fuzz && generateScenario(identity.fuzz, String(input.seed)).life
   if (life === undefined) return
-  const { turns: all = life.turns } = candidate
+  // The turns that begin after the failure go at once.
+  const { turns: given = life.turns } = candidate
+  const endOf = (turns: readonly number[]) => life.rewrite(turns).turnsEndAt
+  const last = partitionPoint([...given.keys()], (index) => endOf(given.slice(0, index + 1)) < at)
+  const all = given.slice(0, last + 1)
   for (const [from, count] of listChunks(all.length)) {
     const turns = all.toSpliced(from, count)
     const { cluster, ...rest } = life.rewrite(turns).input

@@ -75,7 +75,9 @@ export async function shrink<T>(
   const tried = new Set([identify(original)])
 
   function* listRuns(pass: ShrinkPass<T>, from: number, reseed: Shrinkable<T>['reseed']) {
-    for (const [index, simpler] of [...pass(best.candidate, best.failure)].entries()) {
+    let index = -1
+    for (const simpler of pass(best.candidate, best.failure)) {
+      index += 1
       if (index < from) continue
       for (const candidate of [simpler, ...(reseed?.(simpler, best.candidate) ?? [])]) {
         if (isStopped()) return

@@ -1,5 +1,6 @@
 // The facts from which a reader finds the cause of a problem. Most inputs come from public reports.
 
+import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import { serializeTrace } from '../../../src/harness/view/trace.ts'
@@ -54,7 +55,7 @@ duration: 28s
 `)
 
     expect(text).toMatch(
-      /m1 becomes candidate in term 3 to 7 \(5 times.*\n.*healed.*\n.*m2 steps down/,
+      /m1 becomes candidate in term 3 to 8 \(6 times.*\n.*healed.*\n.*m2 steps down/,
     )
     expect(text).not.toContain('stream')
   })
@@ -753,4 +754,53 @@ describe('every entry point', () => {
     expect(simulation.trace.first).toBeGreaterThan(1)
     expect(formatReport(createReport(simulation)).join('\n')).toMatch(/-> m1 +powered off/)
   })
+})
+
+describe('a row that summarizes', () => {
+  const MISSING_SRV_TARGET = `etcd-version: "3.5"
+cluster: { size: 5, bootstrap: dns }
+steps:
+  - { at: 0s, dns: { state: unknown-host, from: m1, name: m5.example.com }, duration: 5s }
+expect:
+  - { at: 40s, healthy: true }
+duration: 40s`
+
+  test('counts the occurrences in the whole trace', () => {
+    const { report, trace } = run(`etcd-version: "3.4"
+cluster: 3
+steps:
+  - { at: 10s, isolate: m1, duration: 60s }
+  - { at: 40s, put: { key: /a, value: "1", to: m2 } }
+  - { at: 70.5s, get: { key: /a, to: m1, serializable: true }, as: read }
+expect:
+  - { at: 70.6s, response: read, value: "1" }
+duration: 70.6s`)
+    const campaigns = [...trace.of(new Set(['raft.became-candidate']))].filter(
+      ({ machine }) => machine === 'm1',
+    )
+
+    expect(
+      report().events.find(({ actor, text }) => actor === 'm1' && text.includes('candidate')),
+    ).toMatchObject({ t: campaigns[0]?.t, repeats: { count: campaigns.length } })
+  })
+
+  test('is shown for the machine that differs', () => {
+    expect(printReport(MISSING_SRV_TARGET)).toContain('m1 looks up the SRV records')
+  })
+
+  test('does not end a lost quorum while a member of that cluster still lacks it', () => {
+    const text = printReport(MISSING_SRV_TARGET)
+
+    expect(text).toContain('quorum-lost on')
+    expect(text).not.toContain('ends after')
+  })
+})
+
+test('a member whose Raft has other voters than its list shows both, and its snapshot', () => {
+  const text = printReport(
+    readFileSync('scenarios/upstream/abandoned-snapshot-returns.yaml', 'utf8'),
+  )
+
+  expect(text).toContain('its Raft counts the votes of m1 to m3')
+  expect(text).toContain("m3 accepts the leader's snapshot")
 })

@@ -10,7 +10,7 @@ import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
 import type { DiagnosisName } from '../../scenario/diagnoses.ts'
-import type { RecordOf, RunView } from '../run-view.ts'
+import { type RecordOf, type RunView, recordsOf } from '../run-view.ts'
 import { readSettings } from '../start-settings.ts'
 import { lintUserDataAt } from './user-data.ts'
 
@@ -182,12 +182,34 @@ export function findDiagnoses(run: RunView): readonly Diagnosis[] {
   }
   for (const end of listEndsOfWaits(past, run.now)) updateStates(found, past, end)
   const { availability, membership } = run.world
-  for (const { lacks, from: at, until } of availability.outages) {
+  for (const { lacks, from: at, until: end } of availability.outages) {
     const machines = membership.at(at)?.members ?? []
+    const until = end && findEndOfQuorumLoss(run, at, end)
     if (lacks === 'quorum')
       found.push({ name: 'quorum-lost', machines, at, ...(until && { until }) })
   }
   return found.sort((a, b) => a.at - b.at)
+}
+
+/**
+ * The world follows one cluster, so its outage ends when another cluster gets a leader. The first one
+ * lacks its quorum until it elects a leader too, or its last process has ended. Returns null if it still does.
+ */
+function findEndOfQuorumLoss(run: RunView, from: SimTime, until: SimTime): SimTime | null {
+  const [clusterId, next] = [from, until].map((t) => run.world.membership.at(t)?.clusterId)
+  if (clusterId === next) return until
+  const exits = [
+    ...recordsOf(run, 'machine.crashed'),
+    ...recordsOf(run, 'process.exited').filter(({ event }) => isEtcd(event.program)),
+  ].sort((a, b) => a.seq - b.seq)
+  const ends = recordsOf(run, 'cluster.id-learned')
+    .filter(({ event }) => event.clusterId === clusterId)
+    .map(({ machine, seq }) => exits.find((one) => one.machine === machine && one.seq > seq)?.t)
+  const election = recordsOf(run, 'raft.became-leader').find(
+    ({ t, event }) => t >= until && event.clusterId === clusterId,
+  )
+  const end = election?.t ?? Math.max(until, ...ends.map((t = Infinity) => t))
+  return end < Infinity ? end : null
 }
 
 const entriesOf = <V>(table: { readonly [N in DiagnosisName]?: V }) =>

@@ -76,6 +76,7 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
     const life = new Life(new Random(seed), setup)
     const { bootAt } = bootstrap(life, kept.includes(0))
     for (const [index, turn] of turns.entries()) if (kept.includes(index + 1)) take(life, turn)
+    const turnsEndAt = seconds(Math.ceil(life.now))
     regainQuorum(life)
     life.settle()
     life.do({ audit: setup.hasAuth ? { mix: { auth: 1 } } : true }, AUDIT)
@@ -94,7 +95,7 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
       'end-with-workload': true,
     }
     const members = nameMachines(life.machineCount).filter((name) => life.listed.includes(name))
-    return { input, members }
+    return { input, members, turnsEndAt }
   }
   const all = [...Array(turns.length + 1).keys()]
   return { ...rewrite(all), faultsFrom, life: { turns: all, rewrite } }
