@@ -21,6 +21,7 @@ export function listFaultPasses({ options, machines }: FaultSpace): readonly Fau
   const { afterUs } = readTimes(options)
   const moving = [
     changeStep((step) => removeTrigger(step, machines)),
+    changeFault(hitFirstEvent),
     changeFault((steps) => startEarlier(steps, afterUs)),
   ]
   return [
@@ -56,6 +57,11 @@ function startEarlier(steps: readonly Step[], minUs: Micros): FaultList {
     steps.map((step) => ({ ...step, at: formatDuration(toMicros(step.at) - startUs + time) })),
   )
 }
+
+/** Removes `nth`, also that of a `drop-response`, so that the input needs fewer requests. */
+const hitFirstEvent = (steps: readonly Step[]): FaultList => [
+  JSON.parse(JSON.stringify(steps, (key, value) => (key === 'nth' ? undefined : value))),
+]
 
 const shorten = (step: Step): readonly Step[] =>
   listSmallerTimes(toMicros(step.duration), ms(100)).map((time) => ({

@@ -55,6 +55,15 @@ const shortenRun: Pass = function* ({ steps = [], duration }, failedAt) {
 const removeSteps = (indexes: readonly number[]): readonly Edit[] =>
   indexes.toReversed().map((index) => remove(['steps', index]))
 
+/** Removes the expectations that have held before the failure, except those that let a request fail. */
+const removeMetExpectations: Pass = ({ expect = [] }, failedAt) => [
+  expect
+    .flatMap(({ at, by, until, response }, index) =>
+      !response && toMicros(at ?? by ?? until) < failedAt ? remove(['expect', index]) : [],
+    )
+    .reverse(),
+]
+
 /** The words of a step that name a type of step, a machine, a key or a command. */
 const listSubjects = ({ at, after, within, duration, 'allow-failure': _, ...step }: Step) =>
   new Set(JSON.stringify(step).match(/\bm\d+\b|member \w+|"\/?[a-z-]+"/g))
@@ -275,9 +284,8 @@ export const REDUCING_PASSES = [
  */
 export const TRIMMING_PASSES = [
   toShrinkPass((input, failedAt) => [endAt(input, failedAt)]),
+  ...[removeMetExpectations, mergeWrites, removeUnobserved].map(toShrinkPass),
   toShrinkPass((input) => removeItems(input, ['expect'])),
-  toShrinkPass(mergeWrites),
-  toShrinkPass(removeUnobserved),
 ]
 
 /** These come last, because a step that may not fail keeps other steps from being removed. */

@@ -20,6 +20,7 @@ import {
   append,
   type Edit,
   edit,
+  endAt,
   formatDocument,
   remove,
   resolveDocument,
@@ -55,7 +56,7 @@ const OTHER_SEEDS = ['1', '2', '3']
 const TIDYING_SHARE = 0.2
 
 /** The share of the time for leaving out the commands of a generated operator. */
-const TURNS_SHARE = 0.5
+const TURNS_SHARE = 0.6
 
 type Candidate = ScenarioDocument & {
   readonly without?: 'bugs' | 'faults'
@@ -145,8 +146,9 @@ export async function shrinkScenario(
   const passes = [...(hasModel ? TRIMMING_PASSES : []), ...(canReduce ? REDUCING_PASSES : [])]
   // Each stage ends when a share of the whole time is used up.
   const stages = [
-    { passes: hasModel ? [omitTurns] : [], until: TURNS_SHARE },
-    { passes, ...(canReduce && { reseed }), until: 1 - TIDYING_SHARE },
+    // A life that is written again is right by construction, so it needs no control.
+    { passes: hasModel ? [omitTurns] : [], controls: [], until: TURNS_SHARE },
+    { passes, ...(canReduce && { reseed }), until: canReduce ? 1 - TIDYING_SHARE : 1 },
     { passes: canReduce ? TIDYING_PASSES : [], until: 1 },
   ]
   const startedAt = Date.now()
@@ -190,12 +192,15 @@ function* omitTurns(candidate: Candidate, { at }: KeyedFailure): Iterable<Candid
   const endOf = (turns: readonly number[]) => life.rewrite(turns).turnsEndAt
   const last = partitionPoint([...given.keys()], (index) => endOf(given.slice(0, index + 1)) < at)
   const all = given.slice(0, last + 1)
-  for (const [from, count] of listChunks(all.length)) {
+  // The turn in which the failure occurs stays, and the run ends with it.
+  for (const [from, count] of listChunks(Math.min(last, all.length))) {
     const turns = all.toSpliced(from, count)
-    const { cluster, ...rest } = life.rewrite(turns).input
+    const { input: written, turnsEndAt } = life.rewrite(turns)
+    const { cluster, ...rest } = written
+    const cut = last < given.length ? endAt(written, turnsEndAt, turnsEndAt - 1) : []
     const { spares, 'boot-at': bootAt } = Object(cluster)
     const machines = [set(['cluster', 'spares'], spares), set(['cluster', 'boot-at'], bootAt)]
-    yield { ...edit({ ...candidate, input: { ...input, ...rest } }, machines), turns }
+    yield { ...edit({ ...candidate, input: { ...input, ...rest } }, [...machines, ...cut]), turns }
   }
 }
 
