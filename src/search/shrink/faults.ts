@@ -59,9 +59,10 @@ function startEarlier(steps: readonly Step[], minUs: Micros): FaultList {
 }
 
 /** Removes `nth`, also that of a `drop-response`, so that the input needs fewer requests. */
-const hitFirstEvent = (steps: readonly Step[]): FaultList => [
-  JSON.parse(JSON.stringify(steps, (key, value) => (key === 'nth' ? undefined : value))),
-]
+function hitFirstEvent(steps: readonly Step[]): FaultList {
+  const text = JSON.stringify(steps, (key, value) => (key === 'nth' ? undefined : value))
+  return text === JSON.stringify(steps) ? [] : [JSON.parse(text)]
+}
 
 const shorten = (step: Step): readonly Step[] =>
   listSmallerTimes(toMicros(step.duration), ms(100)).map((time) => ({

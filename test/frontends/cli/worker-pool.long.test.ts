@@ -73,6 +73,7 @@ describe('--jobs 1 and --jobs 3 give the same report', () => {
       '1..4',
     ],
     ['--every-step', [...EVERY_STEP, '--shard', '2/3'], 'faults 2..12/3'],
+    ['--every-step with --runs', EVERY_STEP, '--runs leaves out '],
   ])('%s', async (_, args, text) => {
     const single = await runWithWorkers([...args, '--jobs', '1'])
     const parallel = await runWithWorkers([...args, '--jobs', '3'])

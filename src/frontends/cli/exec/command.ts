@@ -48,6 +48,8 @@ import { type FaultList, removeFaults } from '../../../search/shrink/faults.ts'
 import { type Shrinkable, shrink } from '../../../search/shrink/shrink.ts'
 import { drawFaults } from '../../../search/strategies/clients.ts'
 import { findGaps } from '../../../search/untested.ts'
+import { isHarmful } from '../../../world/actions/action-properties.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ReportedRun, reportSearch } from '../report-search.ts'
@@ -217,7 +219,9 @@ class ExecJob {
   async replay(file: string): Promise<boolean> {
     const reporter = this.openReporter(1)
     // A saved scenario gives `allow-failure` to the faults that were generated.
-    const steps = this.base.steps.filter(({ written }) => written?.step['allow-failure'] !== true)
+    const steps = this.base.steps.filter(
+      ({ check, actions }) => check || !actions.map(withoutTrigger).some(isHarmful),
+    )
     await this.runBaseline({ ...this.base, steps })
     const executions = await this.repeat(this.base)
     const shown = executions.find(hasFailed) ?? executions[0]
