@@ -2,6 +2,8 @@ import { assert, expect, test } from 'vitest'
 import { detectBug, shrinkDetectedBug } from '../../scripts/bench/bug-detection.ts'
 import { signatureOf } from '../../src/harness/engine/failure.ts'
 import { runScenario } from '../../src/index.ts'
+import { documentFromText } from '../../src/search/document.ts'
+import { REDUCING_PASSES } from '../../src/search/shrink/passes.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
 import { parseText } from './subjects.ts'
 
@@ -23,3 +25,18 @@ test.each(findBugs(['half-is-a-majority', 'watch-gap', 'lease-not-refreshed-on-p
   },
   TIMEOUT_MS,
 )
+
+test('removes spread-out steps as a group, and merges repeated writes', () => {
+  const steps = Array.from({ length: 12 }, (_, index) =>
+    index % 4 === 0 ? `{ at: ${index}s, reboot: m1 }` : `{ at: ${index}s, put: { key: /a } }`,
+  )
+  const document = documentFromText(`cluster: 1\nsteps: [${steps}]\nduration: 12s`, {
+    file: 'a.yaml',
+    read: () => undefined,
+  })
+  const candidates = REDUCING_PASSES.flatMap((pass) => [...pass(document, { key: '', at: 12e6 })])
+  const lists = candidates.map(({ input }) => input.steps ?? [])
+
+  expect(lists[0]?.map(({ at }) => at)).toEqual(['0s', '4s', '8s'])
+  expect(lists.flat()).toContainEqual({ at: '1s', put: { key: '/a' }, repeat: 3, every: '1s' })
+})

@@ -46,7 +46,7 @@ import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
-import { drawInput, type Input, throwChangedInput, toExampleInput } from './inputs.ts'
+import { drawInput, type Input, restoreInput, throwChangedInput, toExampleInput } from './inputs.ts'
 import { openScenario } from './open-scenario.ts'
 import { identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import {
@@ -105,8 +105,8 @@ export interface Example<T = unknown> {
   /** The second argument of the body. With `inputs`, either this or `inputPath` is required. */
   readonly input?: T
   /**
-   * Generates a value of `inputs` that has no literal, such as an instance of a class. It gives the
-   * same value only while the arbitrary and the version of fast-check stay the same.
+   * Generates a value of `inputs` that has no literal, such as an instance of a class. It is an error
+   * once the arbitrary or the version of fast-check gives another value for it.
    */
   readonly inputPath?: string
   /** The seed of the world. Default: 1. */
@@ -142,7 +142,7 @@ const EXAMPLE_OPTIONS: OptionRules<Example> = {
   input: CHECKED_LATER,
   inputPath: {
     expected: 'the string that a failure has printed',
-    accepts: (path) => typeof path === 'string' && /^-?\d+(:\d+)*$/.test(path),
+    accepts: (path) => typeof path === 'string' && /^-?\d+(:\d+)*#\d+$/.test(path),
   },
   seed: CHECK_OPTIONS.seed,
   faults: WORLD_OPTIONS.faults,
@@ -317,7 +317,7 @@ class CaseRunner {
         hint: 'Give it one "input" if and only if check has "inputs", and a "cluster" if check has an arbitrary of scenarios.',
       })
     const input =
-      inputs && (inputPath ? drawInput(inputs, inputPath) : toExampleInput(example.input, index))
+      inputs && (inputPath ? restoreInput(inputs, inputPath) : toExampleInput(example.input, index))
     return { scenario: draw(cluster, seed), input, faults: [faults], seed, isExample: true }
   }
 

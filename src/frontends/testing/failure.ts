@@ -321,7 +321,10 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
       `Scenario of this run: ${scenarioFile}`,
       ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
       ...(isOutput(scenarioFile)
-        ? [`Copy its folder into your project, and add the file's path to \`examples\`.`]
+        ? [
+            `Copy its folder into your project, and add the file's path to \`examples\`.`,
+            'The file has its own steps and settings, so a fix to those must be made there too.',
+          ]
         : []),
       `Open in the browser: npx etcdsim playground ${trace}`,
       `Rerun the test in this world: ${saveScenarioReplay({ test, scenarioFile })}`,

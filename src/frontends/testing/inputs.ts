@@ -3,6 +3,7 @@
 
 import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
+import { hashText } from '../../base/hash.ts'
 import { Random } from '../../base/random.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { type Drawn, draw } from './fault-arbitrary.ts'
@@ -38,20 +39,39 @@ export function throwChangedInput(): never {
   })
 }
 
-/** Generates the input with an `origin`. */
+/**
+ * Generates the input with an `origin`.
+ * @param twin The same value, generated again. An object that both contain is a constant of the test,
+ *   which the body may compare by identity, so that no copy or literal can stand for it.
+ */
 export function drawInput(
   inputs: fc.Arbitrary<unknown>,
   path: string,
   { value, listSimpler } = generate(inputs, path),
+  twin = generate(inputs, path),
 ): Input {
-  const data = readData(value)
+  const seen = new Set<unknown>()
+  const data = readData(twin.value, seen) && readData(value, seen)
+  const comment = data ? '' : formatComment(value)
   return {
     origin: path,
-    field: data ? `input: ${data.text}` : `inputPath: '${path}' ${formatComment(value)}`,
+    field: data
+      ? `input: ${data.text}`
+      : `inputPath: '${path}#${hashText(comment) >>> 0}' ${comment}`,
     create: data?.copy ?? (() => generate(inputs, path).value),
-    listSimpler: () =>
-      listSimpler().map((one, index) => drawInput(inputs, `${path}:${index}`, one)),
+    listSimpler() {
+      const twins = twin.listSimpler()
+      return listSimpler().map((one, index) =>
+        drawInput(inputs, `${path}:${index}`, one, twins[index]),
+      )
+    },
   }
+}
+
+/** Generates the value of an `inputPath`, which ends with a hash of it. @throws {SimError} TESTING_INPUT_CHANGED. */
+export function restoreInput(inputs: fc.Arbitrary<unknown>, inputPath: string): Input {
+  const input = drawInput(inputs, inputPath.replace(/#.*/, ''))
+  return input.field.startsWith(`inputPath: '${inputPath}'`) ? input : throwChangedInput()
 }
 
 export function toExampleInput(value: unknown, index: number): Input {
@@ -74,13 +94,14 @@ const COLLECTIONS = [
   ...[Uint32Array, Float32Array, Float64Array, BigInt64Array, BigUint64Array],
 ]
 
-/** Returns undefined if a value contains a function, a symbol, a cycle or an instance of a custom class. */
-function readData(value: unknown, parents: readonly unknown[] = []): Data | undefined {
+/** Returns undefined if a value contains a function, a symbol, an object that was already seen or an instance of a custom class. */
+function readData(value: unknown, seen = new Set<unknown>()): Data | undefined {
   if (typeof value === 'function' || typeof value === 'symbol') return undefined
   if (typeof value !== 'object' || value === null)
     return { text: formatPrimitive(value), copy: () => value }
-  if (parents.includes(value) || Object.getOwnPropertySymbols(value).length > 0) return undefined
-  const read = (part: unknown) => readData(part, [...parents, value])
+  if (seen.has(value) || Object.getOwnPropertySymbols(value).length > 0) return undefined
+  seen.add(value)
+  const read = (part: unknown) => readData(part, seen)
   const wrap = (start: string, part: unknown, create: (copy: never) => unknown) => {
     const data = read(part)
     return data && { text: `${start}${data.text})`, copy: () => create(data.copy() as never) }

@@ -522,7 +522,7 @@ function foldRepetitions(rows: readonly Candidate[], skippedAt: SimTime): readon
   }
   return rows.flatMap((row) => {
     const { group = [], chosen = [] } = groups.get(keyOf(row)) ?? {}
-    if (chosen.length < 2 || (chosen.length < MIN_FOLDED && hasStepWithin(group)))
+    if (chosen.length < 2 || (group.length < MIN_FOLDED && hasStepWithin(group)))
       return row.topic === 'detail' ? [] : row
     if (row !== group[0]) return []
     const topic = PREFERRED_TOPICS.find((one) => chosen.includes(one)) ?? chosen[0] ?? row.topic

@@ -288,5 +288,14 @@ export const TRIMMING_PASSES = [
   toShrinkPass((input) => removeItems(input, ['expect'])),
 ]
 
+/** Lets every step fail and expects nothing, so that removing one step adds no failure. */
+export const dropPredictions = toShrinkPass(({ steps = [] }) => [
+  [
+    remove(['expect']),
+    set(['allow-etcd-failure'], true),
+    ...steps.map((_, index) => set(['steps', index, 'allow-failure'], true)),
+  ],
+])
+
 /** These come last, because a step that may not fail keeps other steps from being removed. */
 export const TIDYING_PASSES = [removeWaivers, roundTimes].map(toShrinkPass)

@@ -28,7 +28,7 @@ import {
   set,
 } from '../document.ts'
 import { stateFailures } from '../scenario-cases.ts'
-import { REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
+import { dropPredictions, REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
 import {
   DEFAULT_SHRINK_TIME_US,
   type KeyedFailure,
@@ -55,7 +55,7 @@ const OTHER_SEEDS = ['1', '2', '3']
 /** The share of the time that is kept for the tidying passes. */
 const TIDYING_SHARE = 0.2
 
-/** The share of the time for leaving out the commands of a generated operator. */
+/** The share of the time for leaving out the commands of a generated operator, if no single step can go. */
 const TURNS_SHARE = 0.6
 
 type Candidate = ScenarioDocument & {
@@ -88,9 +88,11 @@ export async function shrinkScenario(
     ...(extensions.properties ?? []),
     ...(first.simulation.scenario.properties ?? []),
   ]
+  // A violation or an unexplained exit is wrong whatever a model predicts, so any step can go.
+  const symptoms = first.failures.filter((one) => first.toKeyed(one).isSymptom && !one.knownBug)
   const main =
     first.failures.find(({ name }) => properties.some((own) => own.name === name)) ??
-    findMainFailure(first.failures)
+    findMainFailure(hasModel && symptoms.length > 0 ? symptoms : first.failures)
   if (main === undefined)
     return throwIssue({
       code: 'SHRINK_NO_FAILURE',
@@ -142,12 +144,17 @@ export async function shrinkScenario(
     baseline ? OTHER_SEEDS.map((seed) => edit(candidate, [set(['seed'], seed)])) : []
   // With an injected bug, the run without it shows whether a candidate still means the same.
   const hasBugs = first.simulation.scenario.bugs.length + (extensions.bugs?.length ?? 0) > 0
-  const canReduce = hasBugs || !hasModel || main.kind === 'invariant'
-  const passes = [...(hasModel ? TRIMMING_PASSES : []), ...(canReduce ? REDUCING_PASSES : [])]
+  const canReduce = hasBugs || !hasModel || target.isSymptom === true
+  const trimming = target.isSymptom ? [dropPredictions] : TRIMMING_PASSES
+  const passes = [...(hasModel ? trimming : []), ...(canReduce ? REDUCING_PASSES : [])]
   // Each stage ends when a share of the whole time is used up.
   const stages = [
     // A life that is written again is right by construction, so it needs no control.
-    { passes: hasModel ? [omitTurns] : [], controls: [], until: TURNS_SHARE },
+    {
+      passes: hasModel ? [omitTurns] : [],
+      controls: [],
+      until: canReduce ? TURNS_SHARE / 2 : TURNS_SHARE,
+    },
     { passes, ...(canReduce && { reseed }), until: canReduce ? 1 - TIDYING_SHARE : 1 },
     { passes: canReduce ? TIDYING_PASSES : [], until: 1 },
   ]

@@ -84,6 +84,17 @@ describe('with a body', () => {
     expect(Object.keys(example)).toEqual(['cluster', 'inputPath', 'seed'])
   })
 
+  test('keeps the identity of a constant, and rejects its path once it gives another value', async () => {
+    const [a, b] = [{ id: 1 }, { id: 2 }]
+    const example = await keep(fc.record({ to: fc.constantFrom(a, b) }), ({ to }) => to !== a)
+    vi.unstubAllEnvs()
+    const inputs = fc.record({ to: fc.constantFrom({ id: 3 }, { id: 4 }) })
+
+    expect(await messageOf(check(1, { inputs, examples: [example] }, wait))).toContain(
+      'The saved input cannot be restored',
+    )
+  })
+
   test('prints and copies any data exactly', () => {
     const values = fc.anything({
       withBigInt: true,

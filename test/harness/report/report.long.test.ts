@@ -773,8 +773,8 @@ steps:
   - { at: 40s, put: { key: /a, value: "1", to: m2 } }
   - { at: 70.5s, get: { key: /a, to: m1, serializable: true }, as: read }
 expect:
-  - { at: 70.6s, response: read, value: "1" }
-duration: 70.6s`)
+  - { at: 80s, response: read, value: "1" }
+duration: 80s`)
     const campaigns = [...trace.of(new Set(['raft.became-candidate']))].filter(
       ({ machine }) => machine === 'm1',
     )
