@@ -45,15 +45,18 @@ longTest('random faults keep to the options', () => {
   }
 })
 
-test('every-step tries each fault once, in shuffled order, and hits the window before an fsync', () => {
-  const subject = createSubject(`${ONE_WRITE}bugs: [single-node-early-ack]`, {
-    strategy: 'every-step',
-    faults: { kinds: ['crash'] },
-  })
-  const results = Array.from({ length: subject.count }, (_, index) => subject.run(index))
-  const times = results.map(({ faults }) => toMicros(faults[0]?.at))
+longTest(
+  'every-step tries each fault once, in shuffled order, and hits the window before an fsync',
+  () => {
+    const subject = createSubject(`${ONE_WRITE}bugs: [single-node-early-ack]`, {
+      strategy: 'every-step',
+      faults: { kinds: ['crash'] },
+    })
+    const results = Array.from({ length: subject.count }, (_, index) => subject.run(index))
+    const times = results.map(({ faults }) => toMicros(faults[0]?.at))
 
-  expect(new Set(results.map(({ faults }) => JSON.stringify(faults))).size).toBe(subject.count)
-  expect(times).not.toEqual(times.toSorted((a, b) => a - b))
-  expect(new Set(results.map(hasFailed))).toEqual(new Set([true, false]))
-})
+    expect(new Set(results.map(({ faults }) => JSON.stringify(faults))).size).toBe(subject.count)
+    expect(times).not.toEqual(times.toSorted((a, b) => a - b))
+    expect(new Set(results.map(hasFailed))).toEqual(new Set([true, false]))
+  },
+)

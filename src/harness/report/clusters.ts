@@ -251,7 +251,8 @@ function listBlockedRoutes(
 }
 
 /** Returns true if a member's Raft has other voters than its member list. */
-export function hasOtherVoters({ members, detailsOf, raftConfiguration: raft }: MemberView) {
+export function hasOtherVoters(view: MemberView) {
+  const { members, detailsOf, raftConfiguration: raft } = view
   const listed = members.flatMap((one) => detailsOf?.(one) ?? []).filter((one) => !one.isLearner)
   return raft && (raft.count !== listed.length || listed.some(({ id }) => !raft.has(id)))
 }
