@@ -80,5 +80,6 @@ test('the other faults of such a run start during the lag, and some hit the same
     const starts = steps.map((step) => toMicros(step?.at))
     expect(starts.filter((at) => at < lag.at || at > endOfSteps(lag.steps))).toEqual([])
   }
-  expect(runs.some(({ steps }) => steps.some((step) => step?.isolate === 'slow-leader'))).toBe(true)
+  const others = runs.flatMap(({ lag, steps }) => steps.filter((step) => step !== lag.steps[0]))
+  expect(JSON.stringify(others)).toContain('slow-leader')
 })

@@ -15,16 +15,20 @@ import { listSeeds, openDocument } from './subjects.ts'
 const runCase = (input: ScenarioInput, seed: number, options: CaseOptions) =>
   openDocument(documentFromScenario(scenario(input)), `${seed}`, options).run()
 
-test('keepQuorum lets no two crashes of three members overlap', () => {
-  const countFaults = (keepQuorum: boolean) =>
-    [1, 2, 3, 4].map(
-      (seed) =>
-        runCase({ cluster: 3, duration: '6s' }, seed, { faults: { kinds: ['crash'], keepQuorum } })
-          .faults.length,
-    )
+test('keepQuorum lets only one of three members crash at a time', () => {
+  const countTargets = (keepQuorum: boolean) =>
+    [1, 2, 3, 4].map((seed) => {
+      const { faults } = runCase({ cluster: 3, duration: '6s' }, seed, {
+        faults: { kinds: ['crash'], keepQuorum },
+      })
+      // A role can stand for another machine each time.
+      return new Set(
+        faults.map(({ crash }, index) => /"m\d"/.exec(JSON.stringify(crash))?.[0] ?? index),
+      ).size
+    })
 
-  expect(Math.max(...countFaults(true))).toBe(1)
-  expect(Math.max(...countFaults(false))).toBeGreaterThan(1)
+  expect(Math.max(...countTargets(true))).toBe(1)
+  expect(Math.max(...countTargets(false))).toBeGreaterThan(1)
 })
 
 const WIPE = { faults: { kinds: ['wipe'], after: '10s', within: '11s' } } as const

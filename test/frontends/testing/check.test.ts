@@ -166,7 +166,7 @@ describe('check', () => {
     // One run for each of the two calls, and one for each call that follows a lost write.
     expect((await check(1, pairs, writesOnce(true))).runs).toBe(4)
     expect(await messageOf(check(1, options, writesOnce(false)))).toContain(
-      "'drop-response': { from: 'app', path: '/etcdserverpb.KV/Txn', nth: 1 }",
+      "'drop-response': { from: 'app', path: '/etcdserverpb.KV/Txn' }",
     )
   })
 
