@@ -6,7 +6,7 @@ steps:
   - { at: 8s, crash: [m1, m2] }
   - { at: 9s, boot: { machine: m1, flags: [--force-new-cluster] } }
   - { at: 15s, when: { kind: disk.step, machine: m3, step: create-buckets }, crash: m3, duration: 1s }
-  - { at: 15s, join: m3 }
+  - { at: 15s, join: { machine: m3, learner: true } }
   - { at: 30s, put: { key: /a, to: m1, api: v2 } }
   - { at: 31s, etcdctl: { run: put /b 1, to: m1 } }
   - { at: 32s, reboot: m3 }
