@@ -33,7 +33,7 @@ const COVERED_KINDS = new Set([
   'client.failed',
 ])
 
-/** A search that asks for `crash-recovery` has a point for each disk step with each recovery. */
+/** A search that selects `crash-recovery` has a point for each disk step with each recovery. */
 const listCrashPoints = ({ etcdVersion, kinds }: FuzzOptions): readonly string[] =>
   (kinds?.includes('crash-recovery') && capabilitiesOf(etcdVersion).hasV3Api
     ? listDiskSteps(etcdVersion)

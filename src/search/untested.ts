@@ -21,7 +21,7 @@ export type Untested =
       /** The command or RPC method, such as `etcdctl defrag` or `KV/Put`. */
       readonly name: string
       /** What to change in the search, as a sentence. */
-      readonly remedy: string
+      readonly hint: string
     }
   /** Runs whose faults used up the budget of events. */
   | {
@@ -61,7 +61,7 @@ interface Traffic {
   /** How long applications have waited for slow calls. The trace has only the server's side of them. */
   readonly waits?: readonly (Pick<ClientCall, 'at' | 'method' | 'path'> & {
     readonly waitUs: Micros
-    readonly isUnanswered: boolean
+    readonly hasNoResponse: boolean
   })[]
 }
 
@@ -118,7 +118,7 @@ function summarizeOutcomes({ simulation, calls = [], waits = [] }: Traffic) {
     kind.streams += Number(isStream)
   }
   for (const { name, isLost, isStream } of named) add(name, 0, isLost, isStream)
-  for (const call of slow) add(call.name, call.waitUs, call.isUnanswered && 'no response')
+  for (const call of slow) add(call.name, call.waitUs, call.hasNoResponse && 'no response')
   const own = new Set(steps.map(({ action }) => 'id' in action && action.id))
   const chunks = new Map(recordsOf(simulation, 'client.chunk').map((one) => [one.event.id, one]))
   for (const [id, outcome] of collectOutcomes(simulation.eventsOfKind(REQUEST_EVENT_KINDS))) {
@@ -162,7 +162,7 @@ export class GapTally {
         : `allow the fault \`${/defrag/i.test(name) ? 'slow-disk' : 'crash'}\``
       return isTested
         ? []
-        : { kind: 'requests' as const, name, remedy: `Raise \`runs\`, or ${other}.` }
+        : { kind: 'requests' as const, name, hint: `Raise \`runs\`, or ${other}.` }
     })
     return [...requests, ...this.omissions.values()]
   }
@@ -187,7 +187,6 @@ export function formatUntested(untested: readonly Untested[]): readonly string[]
   const names = requests.slice(0, MAX_NAMES).map(({ name }) => `\`${name}\``)
   const more = requests.length > MAX_NAMES ? ` or ${requests.length - MAX_NAMES} more` : ''
   const parts = untested.filter((one) => one.kind !== 'requests').map(describe)
-  if (requests[0])
-    parts.unshift(`no fault disturbed ${names.join(', ')}${more}.`, requests[0].remedy)
+  if (requests[0]) parts.unshift(`no fault disturbed ${names.join(', ')}${more}.`, requests[0].hint)
   return parts.length === 0 ? [] : [`Not tested: ${parts.join(' ')}`]
 }

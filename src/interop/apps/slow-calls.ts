@@ -70,7 +70,7 @@ export class SlowCalls {
       method: summary.split(' ')[0] ?? '',
       path,
       waitUs: (answeredAt ?? this.clock.now) - at,
-      isUnanswered: answeredAt === undefined,
+      hasNoResponse: answeredAt === undefined,
     }))
   }
 

@@ -225,7 +225,7 @@ const hasNoVoters = ({ machine, event }: Read, { name, data }: FailureFacts): bo
   data?.machines?.[0] === machine &&
   (data.index ?? 0) <= event.databaseIndex
 
-/** Until the member has passed the index of its database, it answers no request, not even its own publication. */
+/** Until the member has passed the index of its database, it responds to no request, not even to its own publication. */
 function listSkipping(run: RunView, { machine, event }: Read) {
   const view = run.members().find((member) => member.machine === machine)?.view
   return view !== undefined && view.appliedIndex <= event.databaseIndex ? [machine] : []
