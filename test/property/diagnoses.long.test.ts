@@ -36,9 +36,12 @@ const failsNow = (run: Simulation, machine: string) =>
 const blockedNow = (run: Simulation) =>
   recordsOf(run, 'dial.blocked').filter(({ t }) => t === run.now)
 
-/** Returns true if too few voters run for a majority, whatever the network does. */
-function lacksVoters(run: Simulation): boolean {
-  const { clusterId, voterIds } = run.world.membership.current
+/** Returns true if too few voters run for a majority, whatever the network does, in the cluster that was current at a time. */
+function lacksVoters(run: Simulation, at = run.now): boolean {
+  const { membership } = run.world
+  const { clusterId, voterIds } =
+    membership.history.findLast((one) => one.clusterId === membership.at(at)?.clusterId) ??
+    membership.current
   const ids = run
     .members()
     .filter(({ machine, view }) => !run.machine(machine)?.paused && view.role !== 'standby')
@@ -49,6 +52,8 @@ function lacksVoters(run: Simulation): boolean {
 }
 
 const CUTS = /^(partition|hold|host|packet-loss)/
+const isCut = ({ world }: Simulation) =>
+  world.activeFaults.some(({ action }) => CUTS.test(action.kind))
 
 /** Each returns true if the sentence of its diagnosis is true of a machine now. */
 const CLAIMS: Readonly<Record<DiagnosisName, (run: Simulation, machine: string) => boolean>> = {
@@ -88,8 +93,7 @@ const CLAIMS: Readonly<Record<DiagnosisName, (run: Simulation, machine: string) 
     ),
   'no-user-data': (run, machine) =>
     recordsOf(run, 'datasource.failed', machine).at(-1)?.t === run.now,
-  'quorum-lost': (run) =>
-    lacksVoters(run) || run.world.activeFaults.some(({ action }) => CUTS.test(action.kind)),
+  'quorum-lost': (run) => lacksVoters(run) || isCut(run),
   'service-unreachable': (run, machine) =>
     configOf(run, machine)?.storedMemberId === '' &&
     (failsNow(run, machine) || recordsOf(run, 'http.failed', machine).at(-1)?.t === run.now),
@@ -131,7 +135,7 @@ function checkRun(scenario: Scenario, label: string): readonly DiagnosisName[] {
   for (const t of new Set(times.sort((a, b) => a - b))) {
     run.runUntil(t)
     const current = diagnoses.filter(({ at, until = Infinity }) => at <= t && t < until)
-    const isLost = current.some(({ name }) => name === 'quorum-lost')
+    const losses = current.filter(({ name }) => name === 'quorum-lost')
     for (const { name, machines } of current.filter(({ at }) => at === t))
       for (const machine of machines)
         expect(CLAIMS[name](run, machine), `${label}: ${name} on ${machine} at ${t}`).toBe(true)
@@ -139,8 +143,9 @@ function checkRun(scenario: Scenario, label: string): readonly DiagnosisName[] {
       const holds = name !== 'quorum-lost' && machines.some((one) => CLAIMS[name](run, one))
       expect(holds, `${label}: ${name} has not ended at ${t}`).toBe(false)
     }
-    if (isLost) expect(CLAIMS['quorum-lost'](run, ''), `${label}: a quorum at ${t}`).toBe(true)
-    else if (hasSettled(run))
+    for (const { at } of losses)
+      expect(lacksVoters(run, at) || isCut(run), `${label}: a quorum at ${t}`).toBe(true)
+    if (losses.length === 0 && hasSettled(run))
       expect(lacksVoters(run), `${label}: no quorum and no diagnosis at ${t}`).toBe(false)
   }
   return diagnoses.map(({ name }) => name)
