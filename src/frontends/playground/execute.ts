@@ -63,7 +63,7 @@ const MAX_OBSERVED_MACHINES = 9
 
 function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean): Execution {
   const simulation = Simulation.start(buildScenario(spec, library))
-  // A trace has the verdict of the run that saved it.
+  // A saved trace already has its verdict, so opening it needs no property or bug in code.
   if (spec.trace === undefined) requireNeeds(simulation.scenario, {})
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
   if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()

@@ -46,7 +46,7 @@ export interface Scenario {
         readonly bugs?: string[] | undefined
         /** The test whose body has failed, or the command of `exec`. */
         readonly body?: string | undefined
-        /** True if the run needs that option. */
+        /** True if the run fails only with `--fail-on-known-bugs`. */
         readonly 'fail-on-known-bugs'?: boolean | undefined
         /** The value of `--module` that the error suggests. */
         readonly module?: string | undefined
