@@ -171,7 +171,7 @@ export interface Outcome<T> {
   readonly failure: Failure | undefined
   /** True if the failure is that of `fc.pre`, which a search does not count. */
   readonly isSkipped: boolean
-  /** The failures that only the input has excused. Undefined without an input or an application. */
+  /** The applications that never contacted etcd, which an input may justify. Undefined without an input or an application. */
   readonly idleApps: readonly FailureFacts[] | undefined
   /** The steps of the `faults` option. */
   readonly faults: readonly ScenarioStep[]
@@ -185,7 +185,7 @@ export interface Outcome<T> {
   readonly machines: readonly string[]
   /** The calls that applications made. */
   readonly calls: readonly Call[]
-  /** How long they waited for those that were slow. */
+  /** How long the applications waited for their slow calls. */
   readonly waits: ReturnType<Timeline['calls']['listWaits']>
   /** The time until which a fault of the `faults` option could start while the body ran. */
   readonly faultsEndAt: SimTime

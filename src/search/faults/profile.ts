@@ -85,7 +85,7 @@ export const UNKNOWN_CLIENTS: Clients = {
   isRealTime: false,
 }
 
-/** Returns the calls of applications that have a dependency. Every call has the default. */
+/** Returns the calls of applications that have a dependency. By default, returns all calls. */
 export const listCalls = ({ requests }: Profile, dependency: Dependency = 'link') =>
   requests.filter(({ step, uses }) => !step && uses.includes(dependency))
 

@@ -149,7 +149,7 @@ export async function shrinkScenario(
   const passes = [...(hasModel ? trimming : []), ...(canReduce ? REDUCING_PASSES : [])]
   // Each stage ends when a share of the whole time is used up.
   const stages = [
-    // A life that is written again is right by construction, so it needs no control.
+    // A regenerated lifecycle has valid predictions, so it needs no run without its faults or bugs.
     {
       passes: hasModel ? [omitTurns] : [],
       controls: [],
@@ -194,7 +194,7 @@ function* omitTurns(candidate: Candidate, { at }: KeyedFailure): Iterable<Candid
   const { identity, input } = candidate
   const life = identity.fuzz && generateScenario(identity.fuzz, String(input.seed)).life
   if (life === undefined) return
-  // The turns that begin after the failure go at once.
+  // The turns that begin after the failure are left out of every candidate.
   const { turns: given = life.turns } = candidate
   const endOf = (turns: readonly number[]) => life.rewrite(turns).turnsEndAt
   const last = partitionPoint([...given.keys()], (index) => endOf(given.slice(0, index + 1)) < at)
