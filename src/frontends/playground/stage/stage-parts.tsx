@@ -1,4 +1,4 @@
-// Components and helpers that the stage's cluster view and Raft view share.
+// Components and helpers that the picture, the cluster view and the Raft view share.
 
 import type { ComponentChildren } from 'preact'
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
@@ -14,7 +14,8 @@ import {
   playback,
   selectedMachine,
 } from '../state.ts'
-import type { Point } from './layout.ts'
+import { arrowheadPath, type Point, roundedPath } from './layout.ts'
+import { truncate } from './raft/layout.ts'
 
 interface MachineButtonProps {
   readonly name: string
@@ -58,6 +59,41 @@ export function MachineButton({
     >
       {children}
     </g>
+  )
+}
+
+/** Draws a machine around the origin. The class of its group selects the look of its state. */
+export function MachineBox({ name, side }: { name: string; side: number }) {
+  const [half, arm, isLarge] = [side / 2, side * 0.36, side > 60]
+  return (
+    <>
+      <rect class="box" x={-half} y={-half} width={side} height={side} rx={side * 0.23} />
+      <path class="cross" d={`M${-arm} ${-arm}L${arm} ${arm}M${arm} ${-arm}L${-arm} ${arm}`} />
+      <text
+        class={isLarge ? 'name' : `name little ${side < 32 ? 'tiny' : ''}`}
+        y={isLarge ? 10 : 5}
+      >
+        {truncate(name, Math.max(32, side), isLarge ? 14 : 8)}
+      </text>
+    </>
+  )
+}
+
+/** Draws the way of a message, which ends in a cross if the message is lost. */
+export function ArrowLine({ points, isLost }: { points: readonly Point[]; isLost: boolean }) {
+  const [from, to] = points.slice(-2)
+  if (from === undefined || to === undefined) return null
+  const [x, y] = [to.x - 9 * Math.sign(to.x - from.x), to.y - 9 * Math.sign(to.y - from.y)]
+  return isLost ? (
+    <>
+      <path class="path undelivered" d={roundedPath(points, 16, 18)} />
+      <path class="lost" d={`M${x - 7} ${y - 7}l14 14m0 -14l-14 14`} />
+    </>
+  ) : (
+    <>
+      <path class="path now" d={roundedPath(points, 16, 10)} pathLength="1" />
+      <path class="tip now" d={arrowheadPath(points)} />
+    </>
   )
 }
 

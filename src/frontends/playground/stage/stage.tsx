@@ -36,6 +36,7 @@ import {
   formatMachineNote,
   HatchPattern,
   isolatedGroupsWithPreview,
+  MachineBox,
   MachineButton,
   participantWithPreview,
 } from './stage-parts.tsx'
@@ -244,7 +245,7 @@ function Machine({ layout, name, ip, violation, still }: MachineProps) {
   const centre = layout.at.get(name)
   if (actor === undefined || centre === undefined) return null
   const { box, hasLabels } = layout
-  const half = box / 2
+  const [half, reach] = [box / 2, MIN_TOUCH_SIZE / 2]
   const isViolating =
     playback.value.hasTerms &&
     actor.state === 'leader' &&
@@ -253,7 +254,10 @@ function Machine({ layout, name, ip, violation, still }: MachineProps) {
   const Group = still === undefined ? MachineButton : MachineFigure
   return (
     <Group name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
-      <MachineBox layout={layout} name={name} />
+      {layout.cell >= MIN_TOUCH_SIZE && layout.width < PHONE_WIDTH && (
+        <rect x={-reach} y={-reach} width={2 * reach} height={2 * reach} fill="transparent" />
+      )}
+      <MachineBox name={name} side={box} />
       {hasLabels && <Status layout={layout} status={actor.status} />}
       {hasLabels && layout.cell >= MIN_CELL_FOR_NOTE && (
         <text class={`${isViolating ? 'fault' : 'quiet'} small`} y={half + 50}>
@@ -298,28 +302,6 @@ const MachineFigure: typeof MachineButton = ({ actor, centre, children }) => (
     {children}
   </g>
 )
-
-function MachineBox({ layout: { box, cell, width }, name }: Pick<MachineProps, 'layout' | 'name'>) {
-  const [half, reach] = [box / 2, MIN_TOUCH_SIZE / 2]
-  const size = box > 60 ? '' : box > 40 ? ' little' : ' little tiny'
-  return (
-    <>
-      {box < MIN_TOUCH_SIZE && cell >= MIN_TOUCH_SIZE && width < PHONE_WIDTH && (
-        <rect
-          x={-reach}
-          y={-reach}
-          width={MIN_TOUCH_SIZE}
-          height={MIN_TOUCH_SIZE}
-          fill="transparent"
-        />
-      )}
-      <rect class="box" x={-half} y={-half} width={box} height={box} rx={box > 60 ? 20 : box / 4} />
-      <text class={`name${size}`} y={box > 60 ? 9 : 5}>
-        {name}
-      </text>
-    </>
-  )
-}
 
 /** Drops trailing words until the text fits in `room` pixels. */
 function truncateWords(text: string, room: number, charWidth: number): string {

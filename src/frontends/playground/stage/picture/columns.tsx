@@ -11,7 +11,7 @@ import { truncate } from '../raft/layout.ts'
 import { colourOf } from '../raft/log.tsx'
 import { ElectionTimer } from '../raft/member.tsx'
 import { membersBeforeStep } from '../raft/state.ts'
-import { findAbsence, MachineButton, participantWithPreview } from '../stage-parts.tsx'
+import { findAbsence, MachineBox, MachineButton, participantWithPreview } from '../stage-parts.tsx'
 import { findLastEntry, readValue } from './content.ts'
 import { Arrow, CHAR, Lines, type PartProps, Pill, wrapLabel } from './exhibits.tsx'
 import { BOX, ENTRY, listAdjacent } from './layout.ts'
@@ -47,11 +47,7 @@ export function Column(props: ColumnProps) {
         {running?.timer && hasPart(show, 'timers') && (
           <ElectionTimer box={BOX} timer={running.timer} />
         )}
-        <rect class="box" x={-half} y={-half} width={BOX} height={BOX} rx="20" />
-        {absence === 'dead' && <path class="cross" d="M-32 -32L32 32M32 -32L-32 32" />}
-        <text class="name" y="10">
-          {truncate(name, BOX, 16)}
-        </text>
+        <MachineBox name={name} side={BOX} />
         <text class="role" y={top.status - centre.y + 27}>
           <Lines lines={lines} x={0} />
         </text>

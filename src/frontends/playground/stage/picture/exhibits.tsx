@@ -5,8 +5,9 @@ import { OPERATION_MARKS } from '../../../../analysis/render/playback/client-ope
 import { isDiscoveryHost } from '../../../../world/host-roles.ts'
 import { addressOf, formatTtl } from '../../dock/registry-card.tsx'
 import { currentRun } from '../../state.ts'
-import { arrowheadPath, type Point, roundedPath } from '../layout.ts'
+import type { Point } from '../layout.ts'
 import { truncate } from '../raft/layout.ts'
+import { ArrowLine } from '../stage-parts.tsx'
 import type { Content } from './content.ts'
 import { LEVEL, type PictureLayout } from './layout.ts'
 
@@ -225,20 +226,9 @@ interface ArrowProps {
 }
 
 export function Arrow({ points, isLost = false, label }: ArrowProps) {
-  const { x = 0, y = 0 } = points.at(-1) ?? {}
   return (
     <g class="message" data-testid={label && 'message'}>
-      {isLost ? (
-        <>
-          <path class="path undelivered" d={roundedPath(points, 16, 18)} />
-          <path class="lost" d={`M${x - 7} ${y - 16}l14 14m0 -14l-14 14`} />
-        </>
-      ) : (
-        <>
-          <path class="path now" d={roundedPath(points, 16, 10)} pathLength="1" />
-          <path class="tip now" d={arrowheadPath(points)} />
-        </>
-      )}
+      <ArrowLine points={points} isLost={isLost} />
       {label && <Pill {...label} />}
     </g>
   )

@@ -2,7 +2,12 @@ import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import { formatCount } from '../../../../base/text/format-count.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import { currentFrame } from '../../state.ts'
-import { formatMachineNote, MachineButton, participantWithPreview } from '../stage-parts.tsx'
+import {
+  formatMachineNote,
+  MachineBox,
+  MachineButton,
+  participantWithPreview,
+} from '../stage-parts.tsx'
 import { type RaftLayout, truncate } from './layout.ts'
 import { members } from './state.ts'
 
@@ -29,17 +34,7 @@ export function Member({ layout, name, ip }: MemberProps) {
     <MachineButton name={name} actor={actor} note={note} centre={{ x: nodeX, y: 0 }}>
       <rect x="-24" y="-24" width="48" height="48" fill="transparent" />
       {member?.timer && <ElectionTimer box={box} timer={member.timer} />}
-      <rect
-        class="box"
-        x={-box / 2}
-        y={-box / 2}
-        width={box}
-        height={box}
-        rx={isCompact ? 10 : 12}
-      />
-      <text class="name little" y="5">
-        {truncate(name, box, 8)}
-      </text>
+      <MachineBox name={name} side={box} />
       <text
         class="start"
         x={x}

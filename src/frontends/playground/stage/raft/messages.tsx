@@ -2,7 +2,8 @@ import { labelMessage } from '../../../../analysis/render/playback/arrows.ts'
 import { isPeriodic } from '../../../../analysis/render/playback/raft-state.ts'
 import type { ObservedMessage } from '../../../../world/raft-history.ts'
 import { cursor, isPlaying, playback } from '../../state.ts'
-import { arrowheadPath, type Point, roundedPath } from '../layout.ts'
+import type { Point } from '../layout.ts'
+import { ArrowLine } from '../stage-parts.tsx'
 import { describeMessage, inspect } from './inspector.tsx'
 import { type RaftLayout, routeBetweenRows, truncate } from './layout.ts'
 import { arrivedMessages, messagesInFlight } from './state.ts'
@@ -54,7 +55,7 @@ export function Messages({ layout }: { layout: RaftLayout }) {
   return (
     <g class={isPlaying.value ? 'plays' : ''}>
       {shown.map(({ key, arrow, points }) => (
-        <Line key={key} points={points} isLost={arrow.isLost} />
+        <ArrowLine key={key} points={points} isLost={arrow.isLost} />
       ))}
       {shown.map(({ key, arrow, more, label }) => (
         <Pill key={`label ${key}`} layout={layout} arrow={arrow} more={more} centre={label} />
@@ -80,21 +81,6 @@ function findOtherMessage({ rows, clientY, isPhone, groups }: RaftLayout): reado
   )
   if (typeof fromY !== 'number' || typeof toY !== 'number') return []
   return [{ ends: [fromY, toY], isResponse: request !== null, isLost, labels: label }]
-}
-
-function Line({ points, isLost }: { points: readonly Point[]; isLost: boolean }) {
-  const { x = 0, y = 0 } = points.at(-1) ?? {}
-  return isLost ? (
-    <g>
-      <path class="path undelivered" d={roundedPath(points, 12, 14)} />
-      <path class="lost" d={`M${x - 10} ${y - 5}l10 10m0 -10l-10 10`} />
-    </g>
-  ) : (
-    <g>
-      <path class="path now" d={roundedPath(points, 12, 10)} pathLength="1" />
-      <path class="tip now" d={arrowheadPath(points)} />
-    </g>
-  )
 }
 
 interface PillProps {
