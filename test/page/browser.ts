@@ -97,6 +97,20 @@ export async function showMoreFaults(page: Page): Promise<void> {
   await button.click()
 }
 
+/** Shows the views, "View as", Play and the speed. */
+export const showOptions = (page: Page): Promise<void> =>
+  page.getByRole('button', { name: 'Options' }).click()
+
+/** Chooses from the menu of a machine, by keyboard. */
+export async function actOn(page: Page, machine: string, name: string): Promise<void> {
+  await page.getByTestId(machine).press('Enter')
+  await page
+    .getByRole('dialog', { name: machine })
+    .getByRole('button', { name, exact: true })
+    .press('Enter')
+  await settled(page)
+}
+
 /** Returns the current run's fingerprint and frame index. */
 export const shownRun = (page: Page): Promise<{ fingerprint: string; cursor: number }> =>
   page.evaluate(

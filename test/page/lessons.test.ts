@@ -4,7 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { goToEnd, openPage, settled, showMoreFaults, shownRun, startBrowser } from './browser.ts'
+import {
+  goToEnd,
+  openPage,
+  settled,
+  showMoreFaults,
+  shownRun,
+  showOptions,
+  startBrowser,
+} from './browser.ts'
 
 let browser: Browser
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'))
@@ -189,6 +197,7 @@ const DISTINCT_STAGES = `(async () => {
 
 test('shows partitioned and crashed peers identically, and detects the injected split-brain bug', async () => {
   const { page, errors } = await openPage(browser)
+  await showOptions(page)
   const seenBy = async (name: string, action: string) => {
     await page.getByRole('tab', { name: 'Config' }).click()
     await page.getByRole('combobox', { name: 'File' }).selectOption('Scenario')

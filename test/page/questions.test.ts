@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Playback } from '../../src/analysis/render/playback/playback.ts'
-import { goToEnd, goToStep, openPage, shownRun, startBrowser } from './browser.ts'
+import { goToEnd, goToStep, openPage, shownRun, showOptions, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -78,6 +78,7 @@ test('stops at a question after End, a click on the timeline and Play, but a lin
     () => page.keyboard.press('End'),
     () => page.locator('.lanes').click({ position: { x: (lanes?.width ?? 0) - 40, y: 40 } }),
     async () => {
+      await showOptions(page)
       await page.getByRole('combobox', { name: 'Speed' }).selectOption('4')
       await page.getByRole('button', { name: 'Play' }).click()
       await page.getByRole('button', { name: 'Play' }).waitFor()
@@ -91,4 +92,17 @@ test('stops at a question after End, a click on the timeline and Play, but a lin
   expect(reached).toEqual([questionFrame, questionFrame, questionFrame])
   const linked = await openPage(browser, '#s=stale-token&c=100000')
   expect(await linked.page.getByTestId('callout').textContent()).toMatch(/^Takeaway/)
+})
+
+test('takes a digit as the answer, and reaches the first choice with one Tab', async () => {
+  const { page } = await openLesson('stale-token')
+  const choices = page.locator('.choices button')
+  await page.keyboard.press('End')
+
+  await page.keyboard.press('2')
+  expect(await choices.nth(1).getAttribute('aria-pressed')).toBe('true')
+  for (const choice of await choices.allTextContents()) {
+    await page.keyboard.press('Tab')
+    expect(await page.locator(':focus').textContent()).toBe(choice)
+  }
 })

@@ -4,6 +4,7 @@ import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { findAxeViolations } from './axe.ts'
 import {
+  actOn,
   choose,
   goToEnd,
   goToStep,
@@ -12,6 +13,7 @@ import {
   saveBy,
   settled,
   shownRun,
+  showOptions,
   startBrowser,
 } from './browser.ts'
 
@@ -53,9 +55,14 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   const [, index, term] = /^Entry (\d+), term (\d+), put \/owner bob, uncommitted$/.exec(bob) ?? []
   expect(index).toBeDefined()
   expect((await logOf(page, 'm2')).at(-1)).toMatch(/put \/owner alice, committed$/)
-  expect(await page.locator('.log > g:last-child > title').nth(1).textContent()).toContain(
-    `commit ${Number(index) - 1} · match ${Number(index) - 1} · next ${Number(index) + 1}`,
-  )
+  await actOn(page, 'm2', 'Inspect')
+  for (const name of [
+    `commit ${Number(index) - 1} `,
+    `match ${Number(index) - 1} `,
+    `next ${Number(index) + 1} `,
+  ])
+    await page.getByRole('row', { name }).waitFor()
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click()
   await stage.getByRole('img', { name: 'writes /owner: bob, via m1, waiting' }).waitFor()
   expect(await page.locator('.undelivered').count()).toBe(2)
   expect(await page.locator('.registry-card').count()).toBe(0)
@@ -63,11 +70,13 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   await pressUntil(page, '.', '.machine.candidate:has-text("1 vote, needs 2")')
   await pressUntil(page, '.', '.machine.leader:has-text("term 3")')
 
-  await pressUntil(page, 'ArrowRight', '.overwritten[role=img]')
+  await pressUntil(page, 'ArrowRight', '.entry .expired')
   await page.keyboard.press('ArrowRight')
   const after = await logOf(page, 'm1')
-  expect(after).toContain(`Overwritten: entry ${index}, term ${term}, put /owner bob`)
-  expect(after.filter((entry) => !entry.startsWith('Overwritten'))).toEqual(await logOf(page, 'm2'))
+  expect(after.find((entry) => entry.startsWith(`Entry ${index},`))).toContain(
+    `Overwritten: term ${term}, put /owner bob`,
+  )
+  expect(after.map((entry) => entry.split('. Overwritten')[0])).toEqual(await logOf(page, 'm2'))
   await stage.getByRole('img', { name: /bob, via m1, request timed out/ }).waitFor()
   expect(errors).toEqual([])
 })
@@ -98,6 +107,7 @@ test('shows one quorum while the members agree, and their lists while they do no
 
   await page.keyboard.press('v')
   await page.locator('.registry-card').waitFor()
+  await showOptions(page)
   await choose(page, 'Raft')
   await page.locator('.log').first().waitFor()
 })
@@ -109,7 +119,7 @@ test('inspects and drops a heartbeat by keyboard, which a link and a saved scena
   await pressUntil(page, '.', '[aria-label*="MsgHeartbeat from"]')
 
   await choose(page, 'MsgHeartbeat from')
-  const dialog = page.getByRole('dialog', { name: 'Raft message' })
+  const dialog = page.getByRole('dialog', { name: 'Inspector' })
   await dialog.waitFor()
   expect(await dialog.getByRole('rowheader').allTextContents()).toEqual(['term', 'commit'])
   await choose(page, 'Drop this message')
@@ -140,6 +150,7 @@ test('plays on through the steps at the chosen speed, until it is paused', async
   await page.clock.install({ time: 0 })
   await page.clock.pauseAt(600_000)
 
+  await choose(page, 'Options')
   await choose(page, 'Play')
   await page.clock.runFor(3000)
   expect(await step.textContent()).toBe('2')

@@ -2,7 +2,15 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
-import { goToEnd, openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import {
+  goToEnd,
+  openPage,
+  saveBy,
+  settled,
+  shownRun,
+  showOptions,
+  startBrowser,
+} from './browser.ts'
 
 let browser: Browser
 
@@ -34,6 +42,7 @@ test('shows command responses in the journal and exports the run in every format
   await type(page, 'make coffee')
   expect(await page.getByRole('alert').textContent()).toContain('Unknown command "make"')
 
+  await showOptions(page)
   await page.getByRole('button', { name: 'Cluster', exact: true }).click()
   const { fingerprint } = await shownRun(page)
   await page.getByRole('button', { name: 'Save' }).click()

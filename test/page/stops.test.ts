@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { COURSE, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
-import { goToStep, openPage, startBrowser } from './browser.ts'
+import { goToStep, openPage, showOptions, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -38,17 +38,6 @@ test.each([
   const { page } = await openPage(browser, `#s=${name}`, { viewport })
   await goToStep(page, step)
   expect(await page.locator('.stage').textContent()).toMatch(text)
-  await page.context().close()
-})
-
-test.each([
-  ['one-write', []],
-  ['rolling-restart', [expect.stringMatching(/^commit \d+ · match \d+ · next \d+$/)]],
-])('shows the indexes only outside the course: %s', async (name, expected) => {
-  const { page } = await openPage(browser, `#s=${name}&w=raft`, { viewport: LAPTOP })
-  await goToStep(page, 1)
-  const texts = await page.locator('.indexes').allTextContents()
-  expect(texts.filter((text) => text.includes('match')).slice(0, 1)).toEqual(expected)
   await page.context().close()
 })
 
@@ -92,6 +81,7 @@ test('marks an injected bug in the Raft view, but not in the view of a machine',
   await goToStep(page, 4)
   expect(await page.locator('.stage').textContent()).toContain('bug: assume-dead-means-new')
 
+  await showOptions(page)
   await page.getByRole('combobox', { name: 'View as' }).selectOption('m4')
   await page.locator('.registry-card').waitFor()
   expect(await page.locator('.stage').textContent()).not.toContain('bug')

@@ -14,6 +14,7 @@ import { findBugs } from '../../src/world/bugs/registry.ts'
 import { FAILING_SCENARIO } from '../frontends/playground/library.ts'
 import { findAxeViolations } from './axe.ts'
 import {
+  actOn,
   choose,
   goToEnd,
   openPage,
@@ -204,9 +205,12 @@ test('builds a sandbox by keyboard, shares it by link and saves it as a regressi
   await page.getByLabel('Value', { exact: true }).fill(MARKUP)
   await page.keyboard.press('Enter')
   await settled(page)
-  for (const name of ['Add a member', 'Remove m1', 'Get', 'Crash m2']) await press(name)
+  await press('Add a member')
+  await actOn(page, 'm1', 'Remove from the cluster')
+  await press('Get')
+  expect(await page.getByLabel('Through').locator('option').allTextContents()).toEqual(['m2', 'm3'])
+  await actOn(page, 'm2', 'Crash')
 
-  expect(await page.locator('.members b').allTextContents()).toEqual(['m2', 'm3'])
   expect(await page.locator('.history samp').first().textContent()).toBe(`color\n${MARKUP}`)
   expect(await findAxeViolations(page)).toEqual([])
   const { fingerprint } = await shownRun(page)
@@ -220,7 +224,7 @@ test('builds a sandbox by keyboard, shares it by link and saves it as a regressi
 
   await page.waitForURL(/crash%22%3A%22m2/)
   const other = await openPage(browser, page.url(), PHONE)
-  await other.page.getByRole('button', { name: 'Keys, members and faults' }).click()
+  await other.page.getByRole('button', { name: 'Tap a machine' }).click()
   expect(await shownRun(other.page)).toEqual(await shownRun(page))
   expect([await findAxeViolations(other.page), errors, other.errors]).toEqual([[], [], []])
 })

@@ -10,7 +10,7 @@ import { ReportLink } from './report/report.tsx'
 import { ScenarioMenu } from './scenario-menu.tsx'
 import { ExportDialog } from './stage/export-dialog.tsx'
 import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
-import { MessageInspector } from './stage/raft/inspector.tsx'
+import { Inspector } from './stage/raft/inspector.tsx'
 import {
   baselineRun,
   currentFrame,
@@ -208,7 +208,7 @@ const NAMES = {
   save: 'Save',
   help: 'Help',
   more: 'More',
-  message: 'Raft message',
+  inspector: 'Inspector',
 } as const
 
 export function Dialogs() {
@@ -229,7 +229,7 @@ export function Dialogs() {
         Close
       </button>
       {shown === 'scenarios' && <ScenarioMenu />}
-      {shown === 'message' && <MessageInspector />}
+      {shown === 'inspector' && <Inspector />}
       {shown === 'save' && <ExportDialog />}
       {shown === 'help' && <Help />}
       {shown === 'more' && (
@@ -246,7 +246,7 @@ const KEYS: readonly (readonly [string, string])[] = [
   ['.  ,', 'next frame, previous frame'],
   ['Space', 'play, pause'],
   ['Home  End', 'first frame, last frame'],
-  ['1 to 9', "show a machine's journal"],
+  ['1 to 9', "answer a question, or show a machine's journal"],
   ['B  Esc', 'open, close the fault menu'],
   ['V', 'switch between the cluster view and the Raft view'],
   ['M', 'inspect the Raft messages in flight'],
@@ -283,6 +283,7 @@ function Help() {
           </li>
         ))}
       </ul>
+      <p>The ring around a machine is its election timer. The colour of a log entry is its term.</p>
       <h2>Keyboard shortcuts</h2>
       <dl>
         {KEYS.map(([key, description]) => (

@@ -31,6 +31,7 @@ import { installShortcuts } from './player/shortcuts.ts'
 import { Timeline } from './player/timeline.tsx'
 import { showInitialView } from './report/failures.ts'
 import { isReportShown, ReportPage } from './report/report.tsx'
+import { MachineMenu } from './stage/machine-menu.tsx'
 import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
 import { chosenView } from './stage/raft/state.ts'
 import { Stage } from './stage/stage.tsx'
@@ -49,6 +50,7 @@ import {
   isPlaying,
   journalSoFar,
   loadingScenario,
+  machineMenu,
   playback,
   runSpec,
   sandbox,
@@ -78,6 +80,7 @@ function Page() {
     >
       <Header />
       <Stage />
+      {machineMenu.value && <MachineMenu {...machineMenu.value} />}
       <CaptionBar />
       <Timeline />
       <CurrentJournalLine />

@@ -34,6 +34,7 @@ import {
 } from './report/changed-expectations.ts'
 import { createRunResult, type RunResult } from './report/result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { sandboxOf, withSandboxPictures } from './sandbox.ts'
 
 /** A completed run, or the errors that prevented it from starting. */
 export type PlayResult = { readonly kind: 'run'; readonly run: PlaygroundRun } | InvalidInput
@@ -277,7 +278,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       name,
       ip: privateIpv4 ?? publicIpv4 ?? '',
     })),
-    playback: withJournalRows(playback, rows),
+    playback: withJournalRows(sandboxOf(spec) ? withSandboxPictures(playback) : playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
     checks: INVARIANTS.map(({ name, description }) => ({

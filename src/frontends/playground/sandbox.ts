@@ -2,6 +2,7 @@
 // Everything that the user does in it is an added step, so the page's URL encodes the whole session.
 // `regression.ts` adds assertions when a session is saved.
 
+import type { Playback } from '../../analysis/render/playback/playback.ts'
 import {
   capabilitiesOf,
   DEFAULT_ETCD_VERSION,
@@ -77,4 +78,12 @@ export function createRemovalStep(
   if (hasV3Api(version)) return { etcdctl: { run: `member remove $${member}`, from: via.name } }
   const url = `http://${via.ip}:${capabilitiesOf(version).peerPort}/v2/admin/machines/${member}`
   return { curl: { url, method: 'DELETE', redirects: 1, from: via.name } }
+}
+
+/** Gives the stops that are about Raft a picture, as in a lesson. A violation needs the whole state. */
+export function withSandboxPictures(playback: Playback): Playback {
+  if (playback.violations.length > 0) return playback
+  const show = ['requests', 'terms', 'votes', 'logs', 'appends'] as const
+  const stops = playback.stops.map((stop) => (stop.view === 'raft' ? { ...stop, show } : stop))
+  return { ...playback, stops }
 }

@@ -78,7 +78,9 @@ export const isBusy = signal(false)
 /** The name of the scenario that is being simulated to replace the current one, or null. */
 export const loadingScenario = signal<string | null>(null)
 /** The open modal dialog, or null. */
-export const openDialog = signal<'scenarios' | 'save' | 'help' | 'more' | 'message' | null>(null)
+export const openDialog = signal<'scenarios' | 'save' | 'help' | 'more' | 'inspector' | null>(null)
+/** The machine whose menu is open, and its box on the stage. */
+export const machineMenu = signal<{ readonly name: string; readonly box: DOMRect } | null>(null)
 /** The playback speed, as a multiple of normal speed. */
 export const speed = signal(1)
 /** True during playback. */
@@ -108,6 +110,12 @@ export const isDockCollapsed = computed(() =>
 )
 /** The machine that the user selected. Null follows the current frame's focus. */
 export const selectedMachine = signal<string | null>(null)
+
+/** Opens a tab. On narrow windows the dock starts closed. */
+export function showTab(tab: Tab): void {
+  activeTab.value = tab
+  isDockOpen.value = true
+}
 
 const EMPTY_FRAME: Frame = {
   t: 0,

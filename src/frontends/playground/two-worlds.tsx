@@ -63,7 +63,7 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
             </div>
           )}
           {position >= asked && (
-            <p class="faults">
+            <p class="faults" data-choices>
               {choices.map(({ label }, index) => (
                 <button
                   type="button"

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { seconds } from '../../../base/time.ts'
+import { ms, seconds } from '../../../base/time.ts'
 import { ETCD_VERSIONS, parseEtcdVersion } from '../../../base/version.ts'
 import { formatStep, stepsUpTo, timeOf, type UntimedStep } from '../added-step.ts'
 import { load, saveRun, withStep } from '../player/player.ts'
@@ -13,22 +13,23 @@ import {
   type Sandbox,
 } from '../sandbox.ts'
 import {
-  activeTab,
   currentFrame,
   currentRun,
   defaultRunSpec,
   formatTimestamp,
   injectionTime,
   isBusy,
-  isDockOpen,
   issues,
   runSpec,
   sandbox,
+  showTab,
 } from '../state.ts'
 
 // The form's state is at module level, so that it survives a switch to another tab.
 const key = signal('color')
 const value = signal('blue')
+/** The default values. Each write takes the next one, so that the entries of a log differ. */
+const VALUES = ['blue', 'green', 'red', 'pink', 'gold']
 const chosenMember = signal('')
 
 /**
@@ -38,7 +39,10 @@ const chosenMember = signal('')
  * @param t - The time that the step follows.
  */
 async function act(step: UntimedStep, t = injectionTime.value): Promise<void> {
-  if (!isBusy.value) await load(withStep(step, t), lastFrameOf)
+  if (isBusy.value) return
+  const used = VALUES.indexOf(String(step.put?.value))
+  if (used >= 0) value.value = VALUES[(used + 1) % VALUES.length] ?? ''
+  await load(withStep(step, t), lastFrameOf)
 }
 
 /**
@@ -76,24 +80,52 @@ function healNetwork(): Promise<void> {
 
 const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status === 'off'
 
+const isRemoved = (name: string): boolean => pastSteps().some(({ stop }) => stop === name)
+
+/** Returns the running members, and the one of them that receives the requests of the form. */
+function listRunning(options: Sandbox) {
+  const running = listJoinedMachines(options).filter((name) => !isRemoved(name) && !isOff(name))
+  return { running, via: running.find((name) => name === chosenMember.value) ?? running[0] }
+}
+
+/** Returns what can be done to a machine of a sandbox, by label. An action that does not apply is false. */
+export function listMachineActions(name: string): Record<string, false | (() => Promise<void>)> {
+  const options = sandbox.value
+  if (options === undefined || !currentRun.value.canRerun) return {}
+  if (isRemoved(name) || !listJoinedMachines(options).includes(name)) return {}
+  const { actors, isolatedGroups, partitions } = currentFrame.value
+  const { running, via } = listRunning(options)
+  const other = [via, ...running].find((one) => one !== name)
+  const isConnected = !isolatedGroups.some((group) => group.join() === name)
+  const canWrite = !isOff(name) && key.value !== ''
+  const isolate = { isolate: name, as: 'network' }
+  const put = { put: { key: key.value, value: value.value, from: name } }
+  // An isolated leader soon steps down, so only a write that follows at once reaches its log.
+  const isolateAndWrite = (t = injectionTime.value) =>
+    act(isolate, t).then(() => act(put, t + ms(1)))
+  return {
+    Crash: !isOff(name) && (() => act({ crash: name })),
+    Boot: isOff(name) && (() => act({ boot: name })),
+    Isolate: isConnected && (() => act(isolate)),
+    'Isolate and write at once':
+      isConnected && canWrite && actors[name]?.state === 'leader' && isolateAndWrite,
+    'Heal the network': partitions.length > 0 && healNetwork,
+    [`Write ${key.value}: ${value.value}`]: canWrite && (() => act(put)),
+    'Remove from the cluster': other !== undefined && (() => removeMember(name, other)),
+  }
+}
+
 /** The controls of the sandbox. */
 export function SandboxPanel() {
   const options = sandbox.value
   if (options === undefined) return <p class="quiet">This run is not a sandbox.</p>
-  const joined = listJoinedMachines(options)
-  const count = joined.length
-  const members = joined.filter((name) => !pastSteps().some(({ stop }) => stop === name))
-  const running = members.filter((name) => !isOff(name))
-  const via = running.find((name) => name === chosenMember.value) ?? running[0]
+  const count = listJoinedMachines(options).length
+  const { running, via } = listRunning(options)
   return (
     <div class="sandbox">
       <ClusterOptions options={options} />
       <h2>Members</h2>
-      <ul class="members">
-        {members.map((name) => (
-          <Member key={name} name={name} via={[via, ...running].find((other) => other !== name)} />
-        ))}
-      </ul>
+      <p>Click a machine to crash, isolate, remove or inspect it.</p>
       <p class="buttons">
         <button
           type="button"
@@ -127,13 +159,9 @@ export function SandboxPanel() {
  * where the dock starts closed.
  */
 export function SandboxOpener() {
-  const open = (): void => {
-    activeTab.value = 'sandbox'
-    isDockOpen.value = true
-  }
   return (
-    <button type="button" class="current-line sandbox-opener" onClick={open}>
-      Keys, members and faults
+    <button type="button" class="current-line sandbox-opener" onClick={() => showTab('sandbox')}>
+      Tap a machine, or here for more
     </button>
   )
 }
@@ -184,42 +212,6 @@ function ClusterOptions({ options }: { options: Sandbox }) {
       </div>
       {runSpec.value.steps.length > 0 && <p class="hint">Changing these starts a new sandbox.</p>}
     </>
-  )
-}
-
-/** @param via - Another running member, which receives the request to remove this one. */
-function Member({ name, via }: { name: string; via: string | undefined }) {
-  const { actors, isolatedGroups } = currentFrame.value
-  const isIsolated = isolatedGroups.some((group) => group.length === 1 && group[0] === name)
-  const power = isOff(name) ? 'Boot' : 'Crash'
-  return (
-    <li>
-      <b>{name}</b>
-      <span class="quiet">{isOff(name) ? 'off' : actors[name]?.state}</span>
-      <button
-        type="button"
-        aria-label={`${power} ${name}`}
-        onClick={() => void act(isOff(name) ? { boot: name } : { crash: name })}
-      >
-        {power}
-      </button>
-      <button
-        type="button"
-        aria-label={`Isolate ${name}`}
-        disabled={isIsolated}
-        onClick={() => void act({ isolate: name, as: 'network' })}
-      >
-        Isolate
-      </button>
-      <button
-        type="button"
-        aria-label={`Remove ${name}`}
-        disabled={via === undefined}
-        onClick={() => via !== undefined && void removeMember(name, via)}
-      >
-        Remove
-      </button>
-    </li>
   )
 }
 

@@ -18,14 +18,13 @@ import {
   focusedMachine,
   formatTime,
   isBusy,
-  isDockOpen,
   loadingScenario,
   nextQuestion,
   openDialog,
   playback,
   runSpec,
+  showTab,
   stepIndex,
-  type Tab,
 } from '../state.ts'
 import { suggestFaults } from './fault-menu.ts'
 import { injectFault, load, nextStep, previousStep, runWhatIf } from './player.ts'
@@ -112,12 +111,6 @@ export function closeFaultMenu(): void {
   if (activeTab.value === 'network') activeTab.value = 'journal'
 }
 
-/** Opens a tab. On narrow windows the dock starts closed. */
-function showTab(tab: Tab): void {
-  activeTab.value = tab
-  isDockOpen.value = true
-}
-
 function Caption() {
   if (loadingScenario.value !== null) {
     return <CaptionText text={`Simulating ${loadingScenario.value} …`} />
@@ -202,7 +195,7 @@ function Question({ ask, choices }: Pick<PlaybackStep, 'ask' | 'choices'>) {
   return (
     <>
       <p>{ask}</p>
-      <div class="faults choices">
+      <div class="faults choices" data-choices>
         {choices.map((choice) => (
           <button
             type="button"

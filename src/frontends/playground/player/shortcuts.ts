@@ -43,9 +43,26 @@ const KEYS: Readonly<Record<string, () => void>> = {
   '?': () => (openDialog.value = 'help'),
 }
 
-function choose(name: string): void {
-  selectedMachine.value = name
+const listChoices = () => document.querySelectorAll<HTMLElement>('[data-choices] button')
+
+/** Gives the answer with this number or, if there is none, shows the journal of that machine. */
+function chooseByDigit(digit: number): void {
+  const [choice, machine] = [listChoices()[digit - 1], currentRun.value.machines[digit - 1]]
+  choice?.click()
+  if (choice !== undefined || machine === undefined) return
+  selectedMachine.value = machine.name
   activeTab.value = 'journal'
+}
+
+let visitedChoice: HTMLElement | undefined
+
+/** Leads the first Tab at a question to its choices. Until then, the focus stays where it was. */
+function tabToChoices(event: KeyboardEvent): void {
+  const first = listChoices()[0]
+  if (first === undefined || first === visitedChoice) return
+  visitedChoice = first
+  event.preventDefault()
+  first.focus()
 }
 
 /** Installs the keyboard shortcuts. They are inactive in text fields and while a dialog is open. */
@@ -53,6 +70,8 @@ export function installShortcuts(): void {
   addEventListener('keydown', (event) => {
     const { key, target, ctrlKey, altKey, metaKey } = event
     if (ctrlKey || altKey || metaKey || openDialog.value !== null || isReportShown.value) return
+    if (target instanceof Element && target.closest('[popover]')) return
+    if (key === 'Tab' && !event.shiftKey) tabToChoices(event)
     const isField = target instanceof Element && target.matches('textarea, select, input')
     if (isField && key !== 'Escape') return
     if (
@@ -61,8 +80,7 @@ export function installShortcuts(): void {
       target.matches('button, summary, [role=button]')
     )
       return
-    const machine = /^[1-9]$/.test(key) ? currentRun.value.machines[Number(key) - 1] : undefined
-    const act = machine === undefined ? KEYS[key] : () => choose(machine.name)
+    const act = /^[1-9]$/.test(key) ? () => chooseByDigit(Number(key)) : KEYS[key]
     if (act === undefined) return
     event.preventDefault()
     act()

@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals'
 import { chooseView, hasRaftView, stageView } from '../stage/raft/state.ts'
 import { ViewAsSelect } from '../stage/view-as.tsx'
 import { isPlaying, speed } from '../state.ts'
@@ -9,10 +10,30 @@ const VIEWS = [
   ['raft', 'Raft'],
 ] as const
 
-/** The switch between the stage's views, the play button and the playback speed. */
+const isOpen = signal(false)
+
+/** A button that shows and hides the less common controls. */
 export function Transport() {
   return (
     <div class="transport">
+      <button
+        type="button"
+        class="options quiet"
+        aria-label="Options"
+        aria-expanded={isOpen.value}
+        onClick={() => (isOpen.value = !isOpen.value)}
+      >
+        {isOpen.value ? '×' : 'Options'}
+      </button>
+      {isOpen.value && <Options />}
+    </div>
+  )
+}
+
+/** The switch between the stage's views, the play button and the playback speed. */
+function Options() {
+  return (
+    <>
       {hasRaftView.value && (
         <div class="views" role="group" aria-label="View">
           {VIEWS.map(([view, name]) => (
@@ -45,6 +66,6 @@ export function Transport() {
           </option>
         ))}
       </select>
-    </div>
+    </>
   )
 }

@@ -11,11 +11,14 @@ import {
   focusedMachine,
   isDockOpen,
   isInCourse,
+  machineMenu,
   playback,
+  sandbox,
   selectedMachine,
 } from '../state.ts'
 import { arrowheadPath, type Point, roundedPath } from './layout.ts'
 import { truncate } from './raft/layout.ts'
+import { stageView } from './raft/state.ts'
 
 interface MachineButtonProps {
   readonly name: string
@@ -27,7 +30,7 @@ interface MachineButtonProps {
   readonly children: ComponentChildren
 }
 
-/** Wraps the drawing of a machine in a button that shows its journal. */
+/** Wraps the drawing of a machine in a button that shows its journal or opens its menu. */
 export function MachineButton({
   name,
   actor,
@@ -36,11 +39,14 @@ export function MachineButton({
   isCrowded,
   children,
 }: MachineButtonProps) {
-  const choose = (): void => {
+  const hasMenu = sandbox.value !== undefined || stageView.value === 'raft'
+  const choose = ({ currentTarget }: { currentTarget: Element }): void => {
+    const box = currentTarget.querySelector('.box')?.getBoundingClientRect()
     selectedMachine.value = name
-    activeTab.value = 'journal'
+    if (sandbox.value === undefined) activeTab.value = 'journal'
+    if (hasMenu && box) machineMenu.value = { name, box }
     // In a narrow window, a lesson has no journal strip that opens the dock.
-    if (isInCourse.value) isDockOpen.value = true
+    else if (isInCourse.value) isDockOpen.value = true
   }
   return (
     <g
@@ -51,10 +57,11 @@ export function MachineButton({
       tabindex={!isCrowded || focusedMachine.value === name ? 0 : -1}
       aria-label={`${name}, ${actor.status}, ${note}`}
       aria-pressed={focusedMachine.value === name}
+      aria-haspopup={hasMenu && 'dialog'}
       onClick={choose}
       onKeyDown={(event) => {
-        if (event.key === 'Enter') choose()
-        else if (isCrowded) moveFocusBetweenMachines(event)
+        if (isCrowded) moveFocusBetweenMachines(event)
+        clickByKey(event)
       }}
     >
       {children}
@@ -119,6 +126,13 @@ export const HatchPattern = () => (
     </pattern>
   </defs>
 )
+
+/** Lets Enter and Space click an SVG element, but not the button that then gets the focus. */
+export function clickByKey(event: KeyboardEvent): void {
+  if (event.key !== 'Enter' && event.key !== ' ') return
+  event.preventDefault()
+  event.currentTarget?.dispatchEvent(new MouseEvent('click'))
+}
 
 /** Moves focus between machines with the arrow keys. */
 function moveFocusBetweenMachines(event: KeyboardEvent): void {

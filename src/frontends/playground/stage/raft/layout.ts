@@ -10,7 +10,7 @@ export interface RaftLayout {
   /** The height of the drawing. It exceeds the height of the stage if the rows do not fit. */
   readonly height: number
   readonly isPhone: boolean
-  /** Whether the rows omit the indexes, so that more of them fit on a phone. */
+  /** Whether the rows are lower, so that more of them fit on a phone. */
   readonly isCompact: boolean
   /** Whether there is room below each row for its quorum, clear of the outline of its cluster. */
   readonly hasSummaries: boolean
@@ -32,8 +32,7 @@ export interface RaftLayout {
   /** Vertical distance between the rows of a group. */
   readonly pitch: number
   readonly groups: readonly GroupLayout[]
-  /** Baseline of the banner if there is one, and otherwise of the legend. */
-  readonly noteY: number
+  readonly bannerY: number
 }
 
 export interface GroupLayout extends MachineGroup {
@@ -48,14 +47,10 @@ export interface RaftStageInput {
   readonly height: number
   readonly groups: readonly MachineGroup[]
   readonly hasClients: boolean
-  /**
-   * Whether a banner replaces the footer. The banner is at the top, so that it is visible
-   * without scrolling.
-   */
   readonly hasBanner: boolean
 }
 
-const [BANNER, CLIENT_LANE, HEADER, FOOTER] = [32, 56, 24, 32]
+const [BANNER, CLIENT_LANE, HEADER] = [32, 56, 24]
 /** The space between the outlines of two groups. */
 export const GROUP_GAP = 8
 
@@ -64,7 +59,7 @@ export function layoutRaft(input: RaftStageInput): RaftLayout {
   const isPhone = width < PHONE_WIDTH
   const gap = groups.length > 1 ? GROUP_GAP : 0
   const aboveGroups = (hasBanner ? BANNER : 0) + (hasClients ? CLIENT_LANE : 0)
-  const fixed = aboveGroups + groups.length * (HEADER + gap) + (hasBanner ? 0 : FOOTER)
+  const fixed = aboveGroups + groups.length * (HEADER + gap)
   const rowCount = groups.flatMap(({ machines }) => machines).length
   const fitting = Math.floor((height - fixed) / rowCount)
   const pitch = Math.max(isPhone ? 54 : 52, Math.min(128, fitting))
@@ -121,7 +116,7 @@ export function layoutRaft(input: RaftStageInput): RaftLayout {
     rows,
     pitch,
     groups: placed,
-    noteY: hasBanner ? top + 20 : top + used - 16,
+    bannerY: top + 20,
   }
 }
 

@@ -3,7 +3,7 @@ import { isPeriodic } from '../../../../analysis/render/playback/raft-state.ts'
 import type { ObservedMessage } from '../../../../world/raft-history.ts'
 import { cursor, isPlaying, playback } from '../../state.ts'
 import type { Point } from '../layout.ts'
-import { ArrowLine } from '../stage-parts.tsx'
+import { ArrowLine, clickByKey } from '../stage-parts.tsx'
 import { describeMessage, inspect } from './inspector.tsx'
 import { type RaftLayout, routeBetweenRows, truncate } from './layout.ts'
 import { arrivedMessages, messagesInFlight } from './state.ts'
@@ -131,12 +131,7 @@ function Pill({
       aria-haspopup="dialog"
       aria-label={`${text}: inspect ${describeMessage(raft)}${more > 0 ? ` and ${more} more` : ''}`}
       onClick={() => inspect(raft)}
-      onKeyDown={(event) => {
-        if (event.key !== 'Enter' && event.key !== ' ') return
-        // Prevent the same key press from also activating the dialog's first button.
-        event.preventDefault()
-        inspect(raft)
-      }}
+      onKeyDown={clickByKey}
     >
       {content}
     </g>

@@ -2,20 +2,14 @@
 //
 // `layout.ts` positions everything, and `state.ts` looks up the members and messages of the current
 // frame. A row consists of `member.tsx` and `log.tsx`. `messages.tsx` draws what is in flight, and
-// `inspector.tsx` shows and drops one message. `client-lane.tsx` is above the rows, and
-// `footer.tsx` is below them.
+// `inspector.tsx` has the details of a message or a member. `client-lane.tsx` is above the rows.
 
-import {
-  chooseColumns,
-  groupByCluster,
-  hasLog,
-} from '../../../../analysis/render/playback/raft-logs.ts'
+import { chooseColumns, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
 import type { Size } from '../../size.ts'
-import { banner, currentFrame, currentRun, playback } from '../../state.ts'
+import { banner, currentFrame, currentRun, playback, violations } from '../../state.ts'
 import { roundedPath } from '../layout.ts'
 import { describeFrame, findBlockedLinks, isolatedGroupsWithPreview } from '../stage-parts.tsx'
 import { ClientLane } from './client-lane.tsx'
-import { Footer } from './footer.tsx'
 import {
   GROUP_GAP,
   type GroupLayout,
@@ -26,18 +20,17 @@ import {
 import { Log, LogHeader } from './log.tsx'
 import { Member } from './member.tsx'
 import { Messages } from './messages.tsx'
-import { findCommonQuorum, members } from './state.ts'
+import { findCommonQuorum, groups, members } from './state.ts'
 
 export function RaftStage({ width, height }: Size) {
   const { machines } = currentRun.value
   const names = machines.map(({ name }) => name)
   const frame = currentFrame.value
-  const { operations = [], clusterChanges = [] } = playback.value.raft ?? {}
-  const changes = clusterChanges.filter(({ seq }) => seq <= frame.seq)
+  const { operations = [] } = playback.value.raft ?? {}
   const layout = layoutRaft({
     width,
     height,
-    groups: groupByCluster(names, members.value, changes),
+    groups: groups.value,
     hasClients: operations.length > 0,
     hasBanner: banner.value !== undefined,
   })
@@ -58,7 +51,13 @@ export function RaftStage({ width, height }: Size) {
       ))}
       <PartitionLines layout={layout} sides={isolatedGroupsWithPreview(frame)} />
       <Messages layout={layout} />
-      <Footer layout={layout} />
+      {banner.value && (
+        <g class={violations.value.length > 0 ? 'violation' : 'bug'}>
+          <text class="fault big" x={width / 2} y={layout.bannerY}>
+            {banner.value.short}
+          </text>
+        </g>
+      )}
     </svg>
   )
 }

@@ -1,16 +1,25 @@
 import { computed, signal } from '@preact/signals'
 import type { Frame } from '../../../../analysis/render/playback/frames.ts'
+import { groupByCluster } from '../../../../analysis/render/playback/raft-logs.ts'
 import { isInFlight, memberAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { StageView } from '../../../../analysis/render/playback/steps.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
-import { currentFrame, cursor, playback, stepIndex } from '../../state.ts'
+import { currentFrame, currentRun, cursor, playback, sandbox, stepIndex } from '../../state.ts'
+import { PHONE_WIDTH } from '../layout.ts'
 
 /** The view that the user chose for all steps, or null to show each step in its default view. */
 export const chosenView = signal<StageView | null>(null)
-/** The message that the inspector shows. */
-export const inspectedMessage = signal<ObservedMessage | null>(null)
+/** What the inspector shows: a message, or the member on the machine of this name. */
+export const inspected = signal<ObservedMessage | string>('')
 
-const currentStep = computed(() => playback.value.stops[stepIndex.value])
+/** The number of machines whose logs are legible side by side. A larger sandbox has a row for each. */
+const MAX_COLUMNS = innerWidth < PHONE_WIDTH ? 3 : 6
+
+const currentStep = computed(() => {
+  const step = playback.value.stops[stepIndex.value]
+  const isCrowded = sandbox.value !== undefined && currentRun.value.machines.length > MAX_COLUMNS
+  return step && isCrowded ? { ...step, show: null } : step
+})
 
 /**
  * Whether the Raft view is available. It shows all members at once, so it is disabled in a single
@@ -71,6 +80,14 @@ export function membersIn(frame: Frame | undefined): ReadonlyMap<string, Observe
 /** The members in the current frame and before the current step, by machine. */
 export const members = computed(() => membersIn(currentFrame.value))
 export const membersBeforeStep = computed(() => membersIn(frameBeforeStep.value))
+
+/** The machines of each cluster in the current frame. */
+export const groups = computed(() => {
+  const names = currentRun.value.machines.map(({ name }) => name)
+  const changes = playback.value.raft?.clusterChanges ?? []
+  const past = changes.filter(({ seq }) => seq <= currentFrame.value.seq)
+  return groupByCluster(names, members.value, past)
+})
 
 const formatMemberList = (member: ObservedMember | undefined): string =>
   [member?.voters.toSorted(), member?.learners].join(';')
