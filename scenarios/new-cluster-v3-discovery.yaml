@@ -31,7 +31,7 @@ narration:
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    ask: m1 is running, but alone. What does a client get for a write?
+    ask: One machine is running. What does a client get for a write?
     choices:
       - text: OK
         why: m1 has no member list yet, so it has not even started Raft.

@@ -72,7 +72,7 @@ narration:
     clauses:
       - { text: the client gets its response, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 5
-    ask: The next client sends its write to $other, which is only a follower. What will $other do with it?
+    ask: The next client sends its write to $other, which is a follower. What will $other do with it?
     choices:
       - text: Forward it
         correct: true

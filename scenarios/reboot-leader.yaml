@@ -47,7 +47,7 @@ narration:
     clauses:
       - { text: becomes a pre-candidate }
   - step: 4
-    ask: Could the other follower still become the leader?
+    ask: Can the other follower become the leader?
     choices:
       - text: "Yes"
         correct: true

@@ -33,7 +33,7 @@ narration:
           - { text: follows again, when: { kind: raft.became-follower, machine: m3 } }
           - { text: refreshes its address, when: { kind: discovery.heartbeat-sent, machine: m3 } }
   - step: 3
-    ask: The leader will remove m3 from the member list. Will it delete m3's address too?
+    ask: The leader will remove m3 from the member list. Will it delete m3's address from the registry?
     choices:
       - text: "Yes"
         why: A member writes only its own address in the registry.

@@ -380,3 +380,19 @@ const MEMBER_CHANGE_ENDS = {
 /** Says how a change of members has ended for its machine, without the reason of a failure. */
 export const formatMemberChangeEnd = ({ kind, action }: MemberChangeEvent): string =>
   MEMBER_CHANGE_ENDS[action.kind][kind === 'member-change.finished' ? 0 : 1]
+
+/** What a machine does in an event, other than a change of its role. */
+const EVENT_VERBS: Readonly<Record<string, string>> = {
+  'raft.appended': 'append an entry to its log',
+  'raft.truncated': 'discard uncommitted entries from its log',
+  'member.added': 'add a member',
+  'member.removed': 'remove a member',
+  'cluster.created': 'bootstrap a cluster',
+  'discovery.failed': 'fail discovery',
+}
+
+/** Returns what a machine does in an event of this kind, as an infinitive such as `become leader`. */
+export function formatEventVerb(kind: string): string {
+  const role = /^raft\.became-(.*)/.exec(kind)?.[1]
+  return role ? `become ${role}` : (EVENT_VERBS[kind] ?? `report the event ${kind}`)
+}

@@ -9,6 +9,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3MembersPrefix } from '../../etcd/discovery/v3/registry.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { listSkippedSteps } from '../../harness/report/skipped-steps.ts'
 import { describeWhatIf, NO_DIFFERENCE } from '../../harness/report/what-if.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'
@@ -246,6 +247,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         ? []
         : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
       ...narrationEnd,
+      skipped: original?.ended && ended ? listSkippedSteps(original.ended, ended) : [],
       pauses: steps
         .filter(isWeekSkip)
         .map((step) => timeOf(step) - 1 + WEEK_US)

@@ -14,6 +14,7 @@ import {
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
+import { truncate } from '../../base/text/truncate.ts'
 import { type Micros, minutes, ms, type SimTime, seconds } from '../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
@@ -86,7 +87,7 @@ export function readOutcome(simulation: Simulation): RunOutcome {
   }
 }
 
-function listRequests(simulation: Simulation): readonly RequestSummary[] {
+export function listRequests(simulation: Simulation): readonly RequestSummary[] {
   const events = [...simulation.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated')]
   const outcomes = collectOutcomes(events)
   const changes = listKeyChanges(simulation)
@@ -162,12 +163,13 @@ function groupByLeader(members: readonly RunningMember[]): readonly ClusterSumma
   return [cluster, ...groupByLeader(notFollowing.filter((member) => !group.includes(member)))]
 }
 
-/**
- * Describes how `outcome` differs from `original`. Each item says what happened, and then what
- * happened in the original run. The requests that both runs have sent come first, and then the
- * keys, the clusters, the exits and the outages.
- */
-export function describeDifference(original: RunOutcome, outcome: RunOutcome): readonly string[] {
+/** Sentences by their topic. Each says what happened, and then what happened in the original run. */
+type Difference = Readonly<
+  Record<'requests' | 'keys' | 'listed' | 'clusters' | 'exits' | 'outages', readonly string[]>
+>
+
+/** Describes how `outcome` differs from `original`. It compares the requests that both runs have sent. */
+export function describeDifference(original: RunOutcome, outcome: RunOutcome): Difference {
   const compare = (start: string, format: (one: RunOutcome) => string, again = '') =>
     format(outcome) === format(original)
       ? []
@@ -175,37 +177,42 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): r
   const sent = new Map(original.requests.map((request) => [request.id, request]))
   const keys = [original, outcome].flatMap(({ clusters }) => Object.keys(clusters[0]?.keys ?? {}))
   const hasStores = original.clusters.length > 0 && outcome.clusters.length > 0
-  return [
-    ...outcome.requests.flatMap((request) => {
+  return {
+    requests: outcome.requests.flatMap((request) => {
       const before = sent.get(request.id)
       if (before === undefined || isAlike(before, request)) return []
-      const subject = `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)}`
-      const [now, then] = [request, before].map(
-        (one) => formatResult(one) + (one.obstacle ? `, at a time when ${one.obstacle}` : ''),
-      )
-      return `${subject} ${now}. In the original run, it ${then}.`
+      return `${describeRequest(request)} In the original run, it ${explainResult(before)}.`
     }),
-    ...(hasStores ? [...new Set(keys)].sort() : [])
+    keys: (hasStores ? [...new Set(keys)].sort() : [])
       .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
       .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
     // Each of several clusters has its own member list.
-    ...(Math.max(countLeaders(original), countLeaders(outcome)) > 1
-      ? []
-      : compare(
-          'At the end, the member list has ',
-          ({ listed }) => formatNameList(listed) || 'nobody',
-          'it has ',
-        )),
-    ...compare('At the end, ', formatClusters),
-    ...describeOwnExits(outcome, original, 'exited'),
-    ...describeOwnExits(original, outcome, 'did not exit'),
-    ...(['quorum', 'leader'] as const).flatMap((lacks) => {
+    listed:
+      Math.max(countLeaders(original), countLeaders(outcome)) > 1
+        ? []
+        : compare(
+            'At the end, the member list has ',
+            ({ listed }) => formatNameList(listed) || 'nobody',
+            'it has ',
+          ),
+    clusters: compare('At the end, ', formatClusters),
+    exits: [
+      ...describeOwnExits(outcome, original, 'exited'),
+      ...describeOwnExits(original, outcome, 'did not exit'),
+    ],
+    outages: (['quorum', 'leader'] as const).flatMap((lacks) => {
       const difference = sumOutages(outcome, lacks) - sumOutages(original, lacks)
       if (Math.abs(difference) < MIN_OUTAGE_DIFFERENCE_US) return []
       return compare('The cluster ', (one) => formatOutages(one, lacks), 'it ')
     }),
-  ]
+  }
 }
+
+export const describeRequest = (request: RequestSummary): string =>
+  `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)} ${explainResult(request)}.`
+
+const explainResult = (request: RequestSummary): string =>
+  formatResult(request) + (request.obstacle ? `, at a time when ${request.obstacle}` : '')
 
 export const countLeaders = ({ clusters }: RunOutcome): number =>
   clusters.filter(({ leader }) => leader !== null).length
@@ -235,13 +242,21 @@ function formatKey({ clusters }: RunOutcome, key: string): string {
   return `${key} is ${clauses.join(', and ')}`
 }
 
+const MAX_REASON_LENGTH = 100
+
 function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): readonly string[] {
   const names = [...new Set(own.exits.map(({ machine }) => machine))]
     .filter((name) => !other.exits.some(({ machine }) => machine === name))
     .sort()
+  const [reason, ...others] = new Set(
+    names.map((name) => own.exits.find(({ machine }) => machine === name)?.reason),
+  )
+  const shared = reason && others.length === 0 ? ` (${truncate(reason, MAX_REASON_LENGTH)})` : ''
   return names.length === 0
     ? []
-    : [`Unlike in the original run, etcd ${verb} with an error on ${formatNameList(names)}.`]
+    : [
+        `Unlike in the original run, etcd ${verb} with an error on ${formatNameList(names)}${shared}.`,
+      ]
 }
 
 /** A request whose lookup or dial has timed out was never sent, so its outcome is known. */

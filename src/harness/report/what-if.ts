@@ -11,7 +11,14 @@ import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { rewind } from '../engine/rewind.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { countLeaders, describeDifference, type RunOutcome, readOutcome } from './outcome.ts'
+import {
+  countLeaders,
+  describeDifference,
+  describeRequest,
+  type RunOutcome,
+  readOutcome,
+} from './outcome.ts'
+import { describeIdleSteps, listSkippedSteps } from './skipped-steps.ts'
 import { isUncommittedWrite, type KeyChange, listKeyChanges, type Write } from './writes.ts'
 
 /** Each obstacle costs a repetition of the run up to its request. */
@@ -21,35 +28,45 @@ const MAX_OBSTACLES = 4
 const PROMPT_US = ms(100)
 
 export const NO_DIFFERENCE =
-  'The results of the requests, the stored values and the members are as in the original run.'
+  "The results of the scenario's requests, the stored values and the members are as in the original run."
 
 /** Returns the differences between two runs that have ended, the most important first. Never empty. */
 export function describeWhatIf(original: Simulation, changed: Simulation): readonly string[] {
   const outcome = readWithObstacles(changed)
   // An added step prolongs the run, which by itself must not count as a longer outage.
   const before = { ...readWithObstacles(original), endedAt: outcome.endedAt }
-  const compare = (part: Partial<RunOutcome>) =>
-    describeDifference({ ...outcome, ...part }, outcome)
+  const difference = describeDifference(before, outcome)
+  const skipped = listSkippedSteps(original, changed)
+  const unskipped = before.requests.filter(({ id }) => !skipped.some(({ ids }) => ids.includes(id)))
   const [led, ledBefore] = [countLeaders(outcome), countLeaders(before)]
   const isSplitChanged = led !== ledBefore && Math.max(led, ledBefore) > 1
   const [listed, listedBefore] = [formatRegistry(changed), formatRegistry(original)]
-  // A sentence that occurs twice keeps its first place.
-  const sentences = new Set([
-    // The sentence about the members follows those about the keys.
-    ...(isSplitChanged ? compare({ clusters: before.clusters }).slice(-1) : []),
-    ...compare({ requests: before.requests }),
-    ...describeOtherRequests(before, outcome),
-    ...compare(before),
+  const sentences = [
+    ...(isSplitChanged ? difference.clusters : []),
+    ...skipped.map(({ text }) => text),
+    ...difference.requests,
+    ...describeOtherRequests({ ...before, requests: unskipped }, outcome),
+    ...difference.keys,
+    ...difference.exits,
+    ...difference.listed,
+    ...(isSplitChanged ? [] : difference.clusters),
+    ...difference.outages,
     ...(listed === listedBefore
       ? []
       : [
           `At the end, the discovery registry lists ${listed}. In the original run, it lists ${listedBefore}.`,
         ]),
-  ])
-  return sentences.size > 0 ? [...sentences] : [NO_DIFFERENCE]
+  ]
+  const added = outcome.requests.filter(({ id }) => !before.requests.some((one) => one.id === id))
+  const usuallyIdle = describeIdleSteps(original)
+  return [
+    ...added.filter(({ obstacle }) => obstacle !== undefined).map(describeRequest),
+    ...(sentences.length > 0 ? sentences : [NO_DIFFERENCE]),
+    ...describeIdleSteps(changed).filter((text) => !usuallyIdle.includes(text)),
+  ]
 }
 
-/** A step that addresses a role, such as the leader, may reach another machine or none. */
+/** A step that addresses a role, such as the leader, may reach another machine. */
 function describeOtherRequests(original: RunOutcome, { requests }: RunOutcome): readonly string[] {
   const added = requests.filter(({ id }) => !original.requests.some((one) => one.id === id))
   return original.requests.flatMap(({ id, subject, via, sentAt }) => {
@@ -108,6 +125,7 @@ function findObstacle(run: Simulation, at: SimTime, machine: string): string | u
   const { connectivity } = then.world
   const running = then.members().map((one) => one.machine)
   if (then.machine(machine)?.power === 'off') return `${machine} had no power`
+  if (then.machine(machine)?.paused) return `${machine} was paused`
   if (machine !== '' && !running.includes(machine)) return `${machine} was not a running member`
   const { current } = then.world.membership
   if (current.clusterId === null) return 'the cluster had not formed'

@@ -61,6 +61,12 @@ test('Enter shows the next step and q quits', async () => {
   `)
 })
 
+test('the last screen offers no next step', async () => {
+  const last = splitScreens(await walkWithKeys('first-election', ...'\r'.repeat(20), 'q')).at(-1)
+
+  expect(last?.split('\n').at(-1)).toMatch(/^b back .* q quit$/)
+})
+
 test('without arguments, etcdsim pauses in a terminal', async () => {
   const [screen] = splitScreens(await walkWithKeys(undefined, 'q'))
 

@@ -46,7 +46,8 @@ test('does not caption actions that have no effect, and finds no difference', ()
 
   expect(captions).not.toMatch(/heal|m1 is powered on|wiped/)
   expect(captions.match(/m2 loses power/g)).toHaveLength(1)
-  expect(run.differences).toEqual([NO_DIFFERENCE])
+  expect(run.differences?.[0]).toBe(NO_DIFFERENCE)
+  expect(run.differences?.join()).toMatch(/The step at 11s \([^)]*m1\) had no effect, because m1/)
 })
 
 test('lets the addresses of a dead cluster expire in a week', () => {
@@ -104,10 +105,31 @@ test('names a prevented split brain first', () => {
   )
 })
 
-test('names a request that is never sent before the key that it would have written', () => {
-  const { differences } = whatIf('reboot-leader', { at: '10.5s', crash: ['m1', 'm2', 'm3'] })
+test('stops at a skipped step, and names it before the key that it would have written', () => {
+  const run = whatIf('reboot-leader', { at: '11.3s', crash: 'm2' })
+  const text =
+    'The scenario skipped the write of /owner: carol at 14s, because it looked for the leader at 14s, and there was none.'
 
-  expect(differences?.[0]).toMatch(/^The write of \/owner: carol was never sent\. .* at 14/)
+  expect(run.differences?.[0]).toBe(text)
+  expect(run.differences?.join()).not.toContain('never sent')
+  expect(captionsOf(run)).toContain(text)
+})
+
+test.each<[string, AddedStep, string, number]>([
+  ['split-brain', { at: '125s', crash: 'm4' }, 'm5 requests votes, but', 125],
+  ['reboot-leader', { at: '11.3s', crash: 'm2' }, 'm3 requests pre-votes, but', 11],
+])('stops at the first attempt of a failed campaign in %s', (name, step, caption, second) => {
+  const { stops, frames } = whatIf(name, step).playback
+  const stop = stops.find(({ text }) => text.startsWith(caption))
+
+  expect(Math.floor((frames[stop?.last ?? 0]?.t ?? 0) / 1e6)).toBe(second)
+})
+
+test.each<[string, AddedStep, RegExp]>([
+  ['one-write', { at: '9.5s', pause: 'm1' }, /alice .* when m1 was paused/],
+  ['leader-partition', { at: '16s', etcdctl: { run: 'put /a x', to: 'm1' } }, /\/a: x .* cut off/],
+])('names the obstacle of a request in %s', (name, step, obstacle) => {
+  expect(whatIf(name, step).differences?.[0]).toMatch(obstacle)
 })
 
 describe('text that was written for the original run', () => {
@@ -197,7 +219,7 @@ describe('the first captions of a changed lesson', () => {
   test('do not claim a difference after a step that has no effect', () => {
     const run = whatIf('new-cluster', { at: '18s', heal: true })
 
-    expect(run.differences).toEqual([NO_DIFFERENCE])
+    expect(run.differences?.[0]).toBe(NO_DIFFERENCE)
     expect(captionsOf(run).at(-1)).toBe('The lesson does not describe the rest of this run.')
   })
 })
@@ -272,7 +294,7 @@ test('does not say that a follower becomes one', () => {
 test('knows that a write was discarded, although another one changed its key', () => {
   const { differences } = whatIf('leader-partition', { at: '15.5s', crash: 'm3' })
 
-  expect(differences?.[0]).toMatch(/bob .* In the original run, it was not committed/)
+  expect(differences?.[1]).toMatch(/bob .* In the original run, it was not committed/)
 })
 
 test('the read in the what-if of stale-log fails for the lack of a quorum', () => {
@@ -284,8 +306,9 @@ test('the read in the what-if of stale-log fails for the lack of a quorum', () =
 
 test.each([
   ['add-a-member --without 4', /add m4 was sent at 15.* instead of 12s/, /never sent/],
+  ['stale-log --without 3', /what changed The scenario skipped .*m3.*pre-candidate/s, /never sent/],
   ['split-brain --without 1', /what changed/, /healed/],
-  ['reboot-leader', /Could the other.*\(ignored\)/s, /\(ignored\).*Could the other/s],
+  ['reboot-leader', /Can the other.*\(ignored\)/s, /\(ignored\).*Can the other/s],
   ['stale-log', /own request arrives.*pre-vote\? ─▶/s, /pre-vote\? ─▶.*own request arrives/s],
 ])('walk %s agrees with its captions', async (args, right, wrong) => {
   const { out } = await etcdsim('walk', ...args.split(' '), '--no-pause', '--width', '80')

@@ -6,6 +6,9 @@ import { generateFuzzScenario } from '../../../src/search/generated.ts'
 import { propertyRuns } from '../../support/long-suite.ts'
 import { simulateToEnd } from './runs.ts'
 
+const listDifferences = (...outcomes: Parameters<typeof describeDifference>) =>
+  Object.values(describeDifference(...outcomes)).flat()
+
 describe('the difference between two outcomes', () => {
   const outcomeWith = (step: string) =>
     readOutcome(
@@ -19,11 +22,11 @@ duration: 20s
     )
 
   test('is empty for a step that changes nothing', () => {
-    expect(describeDifference(outcomeWith('heal: true'), outcomeWith('etcdctl: get a'))).toEqual([])
+    expect(listDifferences(outcomeWith('heal: true'), outcomeWith('etcdctl: get a'))).toEqual([])
   })
 
   test('names the requests, clusters, outages and keys', () => {
-    expect(describeDifference(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
+    expect(listDifferences(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
       'The write of "a": 1 at 8s was not committed, and its client got only an error (timeout). In the original run, it succeeded.',
       'At the end, the key a is missing on m1. In the original run, a is "1" on m1 to m3.',
       'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
@@ -33,10 +36,7 @@ duration: 20s
 
   test('says which members have a key if they disagree', () => {
     expect(
-      describeDifference(
-        outcomeWith('crash: [m2, m3]'),
-        outcomeWith('partition: [[m3], [m1, m2]]'),
-      ),
+      listDifferences(outcomeWith('crash: [m2, m3]'), outcomeWith('partition: [[m3], [m1, m2]]')),
     ).toContain(
       'At the end, the key a is "1" on m1 and m2, and missing on m3. In the original run, a is missing on m1.',
     )
@@ -44,11 +44,13 @@ duration: 20s
 
   test('names the machines on which etcd exits', () => {
     expect(
-      describeDifference(
+      listDifferences(
         outcomeWith('heal: true'),
         outcomeWith('reboot: { machine: m3, flags: [--nonsense] }'),
       ),
-    ).toContain('Unlike in the original run, etcd exited with an error on m3.')
+    ).toContainEqual(
+      expect.stringMatching(/^Unlike .*, etcd exited with an error on m3 \(.*nonsense/),
+    )
   })
 })
 
@@ -109,7 +111,7 @@ duration: 20s
 `),
     )
   const lostLeader = 'when: { kind: raft.appended }, nth: 3, crash: old'
-  const differences = describeDifference(outcomeWith('heal: true'), outcomeWith(lostLeader))
+  const differences = listDifferences(outcomeWith('heal: true'), outcomeWith(lostLeader))
 
   expect(differences[0]).toMatch(
     /^The write of "a": 1 at 10s was committed, but its client got only an error/,
@@ -154,7 +156,7 @@ duration: 80s
   const requests = outcome.requests.map((one) => ({ ...one, result: 'no connection in time' }))
 
   expect(outcome.requests).toMatchObject([{ result: 'dial timeout' }])
-  expect(describeDifference(outcomeWith('heal: true'), { ...outcome, requests })[0]).toContain(
+  expect(listDifferences(outcomeWith('heal: true'), { ...outcome, requests })[0]).toContain(
     'failed (no connection in time)',
   )
 })

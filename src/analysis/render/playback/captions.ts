@@ -61,7 +61,11 @@ export function createCaptions(
   const isNarrated = ({ seq }: { readonly seq: number }): boolean =>
     hasNarration && (changedSeq === null || seq < changedSeq)
   const steps = bindNarration(narration, events).bound.filter(isNarrated)
-  const rest = mergeKeyEvents(keyEvents.filter((keyEvent) => !isNarrated(keyEvent)))
+  // An election or a request can begin before the change, and end after it.
+  const later = keyEvents
+    .filter(({ endSeq }) => !isNarrated({ seq: endSeq }))
+    .map((one) => (isNarrated(one) ? { ...one, seq: changedSeq ?? one.seq } : one))
+  const rest = mergeKeyEvents(later, hasNarration ? MAX_WHAT_IF_CAPTIONS : MAX_CAPTIONS)
   // The last narration step must not stay on screen while the changed run plays.
   const isCut = steps.length > 0 && changedSeq !== null && rest.length === 0
   const cut = isCut ? [{ seq: changedSeq, endSeq: changedSeq, text: NO_NARRATION }] : []
@@ -128,17 +132,19 @@ function toCaptionClauses({ clauses = [], clauseSeqs }: BoundStep): readonly Cap
 
 /** Target number of captions for key events. Beyond it, several events share a caption. */
 const MAX_CAPTIONS = 12
+/** A what-if gets more, because a shared caption may have no room for the event that decides it. */
+const MAX_WHAT_IF_CAPTIONS = 30
 
 /**
  * Returns the captions of key events, in the order in which they end. Each begins after the end of
  * the previous one. If there are too many, those that are close in time are merged.
  */
-export function mergeKeyEvents(all: readonly KeyEvent[]) {
+export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_IF_CAPTIONS) {
   const keyEvents = all
     .filter(({ shownAs }) => shownAs !== 'cause')
     .sort((a, b) => a.endSeq - b.endSeq)
   let groups = keyEvents.map((keyEvent) => [keyEvent])
-  for (let within = 200_000; groups.length > MAX_CAPTIONS && within < 1e13; within *= 4) {
+  for (let within = 200_000; groups.length > maxCaptions && within < 1e13; within *= 4) {
     groups = groupsWithin(keyEvents, within)
   }
   return groups.map((group, position) => {

@@ -52,7 +52,7 @@ export interface KeyEvent {
 interface ScanState {
   readonly machines: ReadonlySet<string>
   readonly learners: Learners
-  /** For each current candidate, the event at which it started campaigning. */
+  /** For each candidate or pre-candidate, the event of its first attempt in that role. */
   readonly campaigns: Map<string, TraceRecord>
   /** The term in which the running etcd of a machine last became the leader. */
   readonly leaders: Map<string, number>
@@ -114,6 +114,8 @@ export function findKeyEvents(
     const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
     const text = describeKeyEvent(state, recorded)
+    if (since && since !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
+      keyEvents.push(describeFailedCampaign(since, t - since.t))
     if (text === undefined || state.emitted.has(text)) continue
     state.emitted.add(text)
     const id = isResult && 'id' in event ? String(event.id) : ''
@@ -122,11 +124,22 @@ export function findKeyEvents(
     const shownAs = chooseUse(event, state)
     keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...roleIn(event, state) })
   }
-  for (const [machine, { seq, t }] of state.campaigns) {
-    const text = `${machine} requests votes, but does not reach a quorum.`
-    keyEvents.push({ seq, endSeq: seq, t, machine, text, shownAs: 'step' })
-  }
+  for (const first of state.campaigns.values()) keyEvents.push(describeFailedCampaign(first))
   return keyEvents.sort((a, b) => a.seq - b.seq)
+}
+
+/** A campaign that lasts this long has a caption at its first attempt, however it ends. */
+const SLOW_CAMPAIGN_US = seconds(1)
+
+/** @param durationUs - Default: until the end of the run. */
+function describeFailedCampaign(
+  { seq, t, machine, event }: TraceRecord,
+  durationUs?: number,
+): KeyEvent {
+  const votes = event.kind === 'raft.became-candidate' ? 'votes' : 'pre-votes'
+  const duration = formatDurationSuffix(durationUs && durationUs - (durationUs % seconds(1)))
+  const text = `${machine} requests ${votes}, but does not reach a quorum${duration}.`
+  return { seq, endSeq: seq, t, machine, text, shownAs: 'step' }
 }
 
 /** Whether a request ends so soon that one caption covers it from its start to its result. */
@@ -176,8 +189,9 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
   const role = state.roles.get(machine)
   if (event.kind.startsWith('raft.became-')) state.roles.set(machine, event.kind)
   switch (event.kind) {
+    case 'raft.became-pre-candidate':
     case 'raft.became-candidate':
-      if (campaign === undefined) state.campaigns.set(machine, recorded)
+      if (campaign?.event.kind !== event.kind) state.campaigns.set(machine, recorded)
       return undefined
     case 'raft.became-leader':
       state.campaigns.delete(machine)
@@ -225,8 +239,9 @@ function describeMemberEvent(
 ): string | undefined {
   switch (event.kind) {
     case 'process.exited':
+      if (!isEtcd(event.program)) return undefined
       state.campaigns.delete(machine)
-      if (!isEtcd(event.program) || !event.code) return undefined
+      if (!event.code) return undefined
       return `etcd on ${machine} exits (${formatExitStatus(event)}).`
     case 'config.rejected':
       return `The user-data of ${machine} is rejected${formatErrorLocation(event)}.`
@@ -325,7 +340,6 @@ function endFaults(state: ScanState, matches: (fault: Fault) => boolean): readon
 }
 
 function handleAction(state: ScanState, action: AppliedAction): string | undefined {
-  if (isPowerCut(action)) state.campaigns.delete(action.machine)
   if (action.kind === 'heal') {
     const [fault] = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
     return fault && (action.id === undefined ? 'All faults are healed.' : describeHealing(fault))
@@ -356,6 +370,7 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean 
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
 
 function describeHealing(fault: Fault): string {
+  if (fault.kind === 'pause') return `${fault.machine} resumes.`
   if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
   return `The partition heals: ${formatSides(fault.groups)}.`
 }
@@ -382,6 +397,8 @@ function describeAction(action: AppliedAction): string {
         : toSentence(formatAction(action))
     case 'stop':
       return `${action.machine} is powered off${formatDurationSuffix(action.durationUs)}.`
+    case 'pause':
+      return `${action.machine} is paused${formatDurationSuffix(action.durationUs)}.`
     case 'kill':
       return `${action.program} is killed on ${action.machine}.`
     case 'start':

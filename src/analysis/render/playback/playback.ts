@@ -87,6 +87,8 @@ export interface PlaybackSource {
    * happens at `changedAt`. Default: 0.
    */
   readonly narratedSeq?: number | undefined
+  /** Captions for the steps that a change has made the scenario skip, by their events. Default: none. */
+  readonly skipped?: readonly { readonly seq: number | null; readonly text: string }[] | undefined
   /** Times at which a skip of seven days was completed. The trace has no event for this. */
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
@@ -104,6 +106,13 @@ export function createPlayback(source: PlaybackSource): Playback {
   const keyEvents = [
     ...pauses.map((t) => createSkipEvent(all, t)),
     ...findKeyEvents(all, names),
+    ...(source.skipped ?? []).flatMap(({ seq: at, text }) =>
+      all
+        .filter(({ seq }) => seq === at)
+        .map(
+          ({ seq, t }): KeyEvent => ({ seq, endSeq: seq, t, machine: null, text, shownAs: 'step' }),
+        ),
+    ),
   ].sort((a, b) => a.seq - b.seq)
   const changedSeq = findChangedSeq(all, source)
   const captions = createCaptions(all, { narration, keyEvents, violations, changedSeq })

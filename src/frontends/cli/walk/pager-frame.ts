@@ -18,9 +18,9 @@ export interface PagerView {
   readonly choice?: number | undefined
 }
 
-const KEY_HELP = 'Enter next step  b back  j/k one line  o all lines  i machines  q quit'
+const KEY_HELP = 'b back  j/k one line  o all lines  i machines  q quit'
 const QUESTION_KEY_HELP = 'Enter find out  b back  q quit'
-const SHORT_KEY_HELP = 'Enter b j k o i q'
+const SHORT_KEY_HELP = 'b j k o i q'
 
 /** Renders the screen as at most `height` lines. */
 export function renderPagerFrame(view: PagerView): readonly string[] {
@@ -34,7 +34,10 @@ export function renderPagerFrame(view: PagerView): readonly string[] {
   const details = showMachines
     ? view.machines.map((machine) => formatMachineDetails(machine, view.members))
     : []
-  const usualKeys = KEY_HELP.length <= width ? KEY_HELP : SHORT_KEY_HELP
+  const [long, short] = isAtEnd
+    ? [KEY_HELP, SHORT_KEY_HELP]
+    : [`Enter next step  ${KEY_HELP}`, `Enter ${SHORT_KEY_HELP}`]
+  const usualKeys = long.length <= width ? long : short
   const keys = results.length > 0 ? `1-${results.length} answer  ${QUESTION_KEY_HELP}` : usualKeys
   const status = [...details, formatStatusLine(view), keys].map((line) => line.slice(0, width))
   const footer = status.slice(Math.max(0, status.length - Math.max(2, height - 1)))

@@ -44,6 +44,7 @@ export function CaptionBar() {
         <div aria-live="polite">
           <Caption />
           {loadingScenario.value === null && <Callout />}
+          {loadingScenario.value === null && <WhatIfOffer />}
         </div>
       )}
       <div class="controls">
@@ -128,6 +129,23 @@ function Caption() {
   const { text: caption, clauses } = stop
   const clause = clauses.findLast(({ seq }) => seq <= currentFrame.value.seq)?.text
   return <CaptionText text={caption} clause={clause} />
+}
+
+/** Offers the what-ifs of the current paragraph. The fault menu keeps them afterwards. */
+function WhatIfOffer() {
+  const { whatIfs = [] } = playback.value.stops[stepIndex.value] ?? {}
+  if (whatIfs.length === 0 || cursor.value === 0 || hasCallout() || !currentRun.value.canRerun)
+    return null
+  return (
+    <p class="faults what-ifs">
+      <b>What if …</b>
+      {whatIfs.map((whatIf) => (
+        <button type="button" key={whatIf.label} onClick={() => void runWhatIf(whatIf)}>
+          {whatIf.label}
+        </button>
+      ))}
+    </p>
+  )
 }
 
 function hasCallout(): boolean {

@@ -344,19 +344,22 @@ export function rerunWithSeed(seed?: string): void {
  */
 export async function injectFault(step: UntimedStep, t = injectionTime.value): Promise<void> {
   isDockOpen.value = false
-  await load(withStep(step, t), ({ playback: { frames } }) =>
-    isWeekSkip(step)
-      ? frames.findLastIndex((frame) => frame.t <= t + WEEK_US)
-      : frames.findIndex((frame) => frame.t > t),
-  )
+  await load(withStep(step, t), (run) => {
+    const { frames, stops } = run.playback
+    if (isWeekSkip(step)) return frameIndexAt(frames, t + WEEK_US)
+    // A picture shows what its caption names only at the stop.
+    return stops.at(-1)?.show ? findStopFrom(run, t + 1) : frames.findIndex((frame) => frame.t > t)
+  })
 }
+
+/** Returns the frame of the first stop at or after time `t`, or else the last frame. */
+const findStopFrom = ({ playback: { frames, stops } }: PlaygroundRun, t: number): number =>
+  stops.find(({ last }) => (frames[last]?.t ?? 0) >= t)?.last ?? frames.length - 1
 
 /** Reruns the scenario with a what-if of its narration in place of any added steps, and seeks to it. */
 export async function runWhatIf({ do: step }: WhatIf): Promise<void> {
   isDockOpen.value = false
-  await load({ ...runSpec.value, steps: [step] }, ({ playback: { frames } }) =>
-    frames.findIndex(({ t }) => t >= timeOf(step)),
-  )
+  await load({ ...runSpec.value, steps: [step] }, (run) => findStopFrom(run, timeOf(step)))
 }
 
 /** Returns the current spec with one more step, which follows time `t`, and without later steps. */

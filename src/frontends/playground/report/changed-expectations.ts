@@ -1,3 +1,4 @@
+import { formatEventVerb } from '../../../analysis/render/format-event.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
@@ -27,16 +28,6 @@ export function describeChangedExpectations(
     .map((failure) => ({ at: failure.at, text: resolve(describeFailure(failure, aliases)) }))
 }
 
-/** What a machine does in an event, other than a change of its role. */
-const EVENT_VERBS: Readonly<Record<string, string>> = {
-  'raft.appended': 'append an entry to its log',
-  'raft.truncated': 'discard uncommitted entries from its log',
-  'member.added': 'add a member',
-  'member.removed': 'remove a member',
-  'cluster.created': 'bootstrap a cluster',
-  'discovery.failed': 'fail discovery',
-}
-
 const EVENT_FAILURE = /^(there was(?: no)?|the count of) (\w+\.[\w-]+)(?: on "([\w-]+)")?(.*)\.$/
 
 function describeFailure(
@@ -46,8 +37,7 @@ function describeFailure(
   const [, finding, kind, name = 'a machine', rest = ''] = EVENT_FAILURE.exec(message) ?? []
   if (kind !== undefined) {
     const who = aliases.get(name)?.replace(' and ', ' or ') || name
-    const role = /^raft\.became-(.*)/.exec(kind)?.[1]
-    const verb = role ? `become ${role}` : (EVENT_VERBS[kind] ?? `report the event ${kind}`)
+    const verb = formatEventVerb(kind)
     if (finding === 'there was')
       return `The lesson does not expect ${who} to ${verb} here, but that happened.`
     const wanted = `The lesson expects ${who} to ${verb}`

@@ -98,7 +98,7 @@ test('generated captions keep the case of names', () => {
       'A client reads /job: key not found.',
       'A client reads /job, and waits.',
       'etcd 3.7 is installed on m1.',
-      'Pause m1.',
+      'm1 is paused.',
     ]),
   )
 })
