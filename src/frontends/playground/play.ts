@@ -80,6 +80,8 @@ export interface PlaygroundRun {
   readonly isTruncated: boolean
   /** Sequence number of the response to the user's last command, or null if there is none. */
   readonly lastResponseSeq: number | null
+  /** The time at which the last added step ran, which may have waited for an event. */
+  readonly lastStepAt: SimTime
   readonly checks: readonly {
     readonly name: string
     readonly description: string
@@ -283,6 +285,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     playback: withJournalRows(sandboxOf(spec) ? withSandboxPictures(playback) : playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
+    lastStepAt: findLastStepTime(simulation, steps),
     checks: INVARIANTS.map(({ name, description }) => ({
       name,
       description,
@@ -300,6 +303,12 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         ? []
         : [{ file: SCENARIO_FILE, text, machines: [] }, ...collectUserData(scenario)],
   }
+}
+
+function findLastStepTime(simulation: Simulation | null, steps: RunSpec['steps']): SimTime {
+  const due = Math.max(0, ...steps.map(timeOf))
+  const actions = simulation?.steps.findLast(({ at }) => at === due)?.actions ?? []
+  return simulation?.world.effects.all.findLast(({ origin }) => actions.includes(origin))?.at ?? due
 }
 
 function findReason({ scenario, trace }: Pick<Run, 'scenario' | 'trace'>, steps: RunSpec['steps']) {

@@ -43,8 +43,10 @@ export function describeWhatIf(original: Simulation, changed: Simulation): reado
   const [listed, listedBefore] = [formatRegistry(changed), formatRegistry(original)]
   const sentences = [
     ...(isSplitChanged ? difference.clusters : []),
-    ...skipped.map(({ text }) => text),
+    // The page shows only the first sentences, so skipped steps must not displace all results.
+    ...skipped.slice(0, 1).map(({ text }) => text),
     ...difference.requests,
+    ...skipped.slice(1).map(({ text }) => text),
     ...describeOtherRequests({ ...before, requests: unskipped }, outcome),
     ...difference.keys,
     ...difference.exits,

@@ -117,7 +117,7 @@ test('stops at a skipped step, and names it before the key that it would have wr
 
 test.each<[string, AddedStep, string, number]>([
   ['split-brain', { at: '125s', crash: 'm4' }, 'm5 requests votes, but', 125],
-  ['reboot-leader', { at: '11.3s', crash: 'm2' }, 'm3 requests pre-votes, but', 11],
+  ['reboot-leader', { at: '11.3s', crash: 'm2' }, 'm3 requests pre-votes, but', 12],
 ])('stops at the first attempt of a failed campaign in %s', (name, step, caption, second) => {
   const { stops, frames } = whatIf(name, step).playback
   const stop = stops.find(({ text }) => text.startsWith(caption))
@@ -300,8 +300,10 @@ test('knows that a write was discarded, although another one changed its key', (
 test('the read in the what-if of stale-log fails for the lack of a quorum', () => {
   const { stops } = playValid({ scenarioName: 'stale-log' }).playback
   const steps = stops.flatMap(({ whatIfs }) => whatIfs.map((one) => one.do))
+  const { differences, lastStepAt } = whatIf('stale-log', ...steps)
 
-  expect(whatIf('stale-log', ...steps).differences?.[0]).toContain('only 1 of the 3 members')
+  expect(differences?.[0]).toContain('only 1 of the 3 members')
+  expect(lastStepAt).toBeGreaterThan(19_000_000)
 })
 
 test.each([

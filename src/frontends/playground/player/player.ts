@@ -359,7 +359,7 @@ const findStopFrom = ({ playback: { frames, stops } }: PlaygroundRun, t: number)
 /** Reruns the scenario with a what-if of its narration in place of any added steps, and seeks to it. */
 export async function runWhatIf({ do: step }: WhatIf): Promise<void> {
   isDockOpen.value = false
-  await load({ ...runSpec.value, steps: [step] }, (run) => findStopFrom(run, timeOf(step)))
+  await load({ ...runSpec.value, steps: [step] }, (run) => findStopFrom(run, run.lastStepAt))
 }
 
 /** Returns the current spec with one more step, which follows time `t`, and without later steps. */
