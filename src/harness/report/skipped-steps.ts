@@ -96,10 +96,12 @@ function listSkippedActions(run: Simulation): readonly SkippedAction[] {
   )
 }
 
-/** Returns a sentence for each step that has run without an effect. */
+/** Returns a sentence for each step that has run without an effect, unless it only ends a fault. */
 export const describeIdleSteps = ({ world, steps }: Simulation): readonly string[] =>
   groupEffects(world.effects.all, steps).flatMap(({ step, effects }) =>
-    step === undefined || effects[0].action.kind === 'select' || effects.some(isEffective)
+    step === undefined ||
+    ['select', 'heal'].includes(effects[0].action.kind) ||
+    effects.some(isEffective)
       ? []
       : `The ${formatStep(effects[0])} had no effect, because ${effects[0].reason}.`,
   )
