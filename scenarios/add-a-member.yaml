@@ -76,7 +76,7 @@ narration:
     when: { kind: raft.appended, machine: m4 }
     show: [members, appends]
     clauses:
-      - { text: the entry that added m4 itself, when: { kind: member.added, machine: m4, peerUrl: "http://10.10.10.4:2380" } }
+      - { text: m4 learns the member list, when: { kind: member.added, machine: m4, peerUrl: "http://10.10.10.4:2380" } }
   - step: 7
     text: When $other fails, m4 completes the quorum, and a write succeeds.
     when: { kind: action.applied, action.kind: crash }

@@ -26,7 +26,7 @@ narration:
     show: [{ config: [--discovery] }]
     claims: [flatcar/sample-config]
     clauses:
-      - { text: Three machines boot }
+      - { text: the same config }
   - step: 2
     text: m1 starts first. It reads the cluster size and registers its peer address at the discovery URL.
     when: { kind: process.started, machine: m1, program: etcd }

@@ -23,7 +23,7 @@ narration:
     show: [{ config: [--discovery] }]
     claims: [flatcar/own-service]
     clauses:
-      - { text: Three machines boot }
+      - { text: that token }
   - step: 2
     text: m1 starts first. It reads the size, registers its peer address, and watches for more registrations.
     when: { kind: process.started, machine: m1, program: etcd }

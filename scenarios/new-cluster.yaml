@@ -45,7 +45,7 @@ narration:
     show: [{ config: ["discovery:", peer-addr] }]
     claims: [coreos/sample-config]
     clauses:
-      - { text: Three machines boot }
+      - { text: the same settings file }
   - step: 2
     text: m1 starts first, and registers its peer address at that URL. Other members (its peers) can reach it there.
     when: { kind: process.started, machine: m1, program: etcd }
@@ -104,7 +104,7 @@ narration:
         why: Only the leader adds members, but a follower tells m3 which member that is.
     text: m3 tries one address. Either works, because a follower redirects it to the leader. m1 adds m3.
     when: { kind: http.requested, machine: m3, path: /join }
-    show: [registry, peers, members]
+    show: [peers, members]
     clauses:
       - { text: m1 adds m3, when: { kind: cluster.join-accepted, machine: m3 } }
     what-ifs:
@@ -115,12 +115,12 @@ narration:
           - { text: it exits, when: { kind: process.exited, machine: m3, code: 1 } }
           - { text: still accept a write, when: { kind: client.responded, id: write, status: 201 } }
   - step: 7
-    text: The cluster is complete, with a leader and two followers.
+    text: m3 follows. The cluster is complete, with a leader and two followers.
     when: { kind: raft.became-follower, machine: m3 }
     show: [clusters]
     claims: [coreos/leader-and-two-followers]
     clauses:
-      - { text: two followers }
+      - { text: m3 follows }
   - step: 8
     text: Every machine had the same config, and etcd worked out its role. That config also suits the 30th machine of an auto-scaling group.
     when: { kind: cluster.id-learned, machine: m3 }
@@ -130,9 +130,9 @@ narration:
   - step: 9
     text: m3 needed only one address. Raft, the algorithm by which the members agree, keeps the full member list, and sends it to m3.
     when: { kind: member.added, machine: m3 }
-    show: [registry, members]
+    show: [registry, last-join, members]
     claims: [coreos/member-list-from-peer]
     clauses:
-      - { text: sends it to m3, when: { kind: member.added, machine: m3, peerMachine: m2 } }
+      - { text: the full member list, when: { kind: member.added, machine: m3, peerMachine: m2 } }
 takeaway: The discovery URL only introduces the peers. In etcd 0.4, the machine that creates _state leads, and the others join it.
 duration: 20s

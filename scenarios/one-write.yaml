@@ -49,7 +49,7 @@ narration:
     when: { kind: raft.appended, machine: others }
     show: [logs, appends]
     clauses:
-      - { text: the followers }
+      - { text: writes it to disk }
   - step: 4
     ask: How many of the two acknowledgements does $head need before it responds to the client?
     choices:

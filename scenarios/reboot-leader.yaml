@@ -54,6 +54,12 @@ narration:
         why: Asking first wins nothing. A member ignores a request for a second after a heartbeat, and may then ask itself.
       - text: "No"
         why: Asking first wins nothing. A member ignores a request for a second after a heartbeat, and may then ask itself.
+    text: The other follower ignores the request if its last heartbeat is less than a second old, because the leader may be alive.
+    when: { kind: journal.line, text: { matches: "(ignored|cast|rejected) MsgPreVote" } }
+    show: [timers, votes]
+    clauses:
+      - { text: ignores the request }
+  - step: 4
     text: Asking first wins nothing. The first pre-candidate that gets a yes becomes a candidate, starts the next term and asks for real votes.
     when: { kind: raft.became-candidate }
     show: [terms, votes]

@@ -56,7 +56,7 @@ narration:
     when: { kind: machine.powered-on, machine: m3, boot: 2 }
     show: [logs, votes]
     clauses:
-      - { text: asks m2 for a pre-vote, when: { kind: raft.became-pre-candidate, machine: m3 } }
+      - { text: asks m2 for a pre-vote, when: { kind: journal.line, machine: m3, text: { contains: sent MsgPreVote } } }
   - step: 6
     ask: m3's request arrives first. Who will be the next leader?
     choices:

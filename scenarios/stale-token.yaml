@@ -60,7 +60,7 @@ narration:
     when: { kind: http.responded, machine: m4, status: 412 }
     show: [registry]
     clauses:
-      - { text: already exists }
+      - { text: The _state key already exists }
   - step: 5
     text: An old peer does not answer. m4 cannot tell whether it is down, or cut off by the network (a partition).
     when: { kind: http.failed, machine: m4 }

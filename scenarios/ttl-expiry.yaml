@@ -44,7 +44,7 @@ narration:
     when: { kind: member.removed, machine: m1 }
     show: [registry, members]
     clauses:
-      - { text: the leader removes m3, when: { kind: member.removed, machine: m2 } }
+      - { text: removes m3 from the member list, when: { kind: member.removed, machine: m2 } }
   - step: 4
     text: Every 21 hours, each running member registers again, which resets its TTL. m3 cannot, so its TTL runs down.
     when: { kind: discovery.heartbeat-sent, machine: m1 }

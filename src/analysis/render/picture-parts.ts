@@ -6,6 +6,8 @@ export const PICTURE_PARTS = {
   registry: 'the discovery registry, and the requests to it',
   ttls: 'the time to live of each registration',
   peers: 'the other HTTP requests between machines, such as those to join',
+  'last-join':
+    'the address through which the newest member has joined, and the member list as it arrives',
   members: "each member's member list, and the quorum",
   clusters: 'an outline around each cluster',
   exits: 'how often etcd has exited, and its restarts',

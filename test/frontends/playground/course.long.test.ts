@@ -104,12 +104,26 @@ test.each(['new-cluster', 'stale-token', 'split-brain'])(
 )
 
 test.each([
-  ['new-cluster', 'Either works', ['m2 m3 redirect to leader', 'm1 m3 joined']],
-  ['one-write', 'With one ack', ['m2 m1 ack']],
+  [
+    'new-cluster',
+    'Either works',
+    ['m3 m2 1. join', 'm2 m3 2. redirect to leader', 'm3 m1 3. join', 'm1 m3 4. joined'],
+  ],
+  [
+    'new-cluster',
+    'only one address',
+    ['m3 m2 1. join via 10.10.10.2', 'm1 m3 2. append: member list'],
+  ],
+  ['reboot-leader', 'that it missed', ['m2 m1 append']],
+  ['one-write', 'With one ack', ['m1 m2 1. append', 'm2 m1 2. ack']],
   ['one-write', 'as a proposal', ['m2 m1 proposal']],
-  ['first-election', 'Two votes of three', ['m1 m3 request vote', 'm2 m1 vote granted']],
+  [
+    'first-election',
+    'Two votes of three',
+    ['m1 m3 1. request vote', 'm1 m2 1. request vote', 'm2 m1 2. vote granted'],
+  ],
   ['stale-log', 'asks m2 for', ['m3 m2 request pre-vote']],
-  ['stale-log', 'both majorities', ['m2 m3 pre-vote rejected']],
+  ['stale-log', 'both majorities', ['m3 m2 1. request pre-vote', 'm2 m3 2. pre-vote rejected']],
 ])('in %s, the picture for "%s" has the messages of its caption', (scenarioName, words, arrows) => {
   const { playback } = playValid({ scenarioName })
   const stop = assertDefined(

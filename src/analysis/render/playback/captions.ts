@@ -10,6 +10,7 @@ import {
 } from '../narration.ts'
 import { hasPart, listParts, type PicturePart } from '../picture-parts.ts'
 import { joinKeyEvents, type KeyEvent } from './key-events.ts'
+import { listSubjects, type Subject } from './subjects.ts'
 
 /** A playback caption. `seq` is the event at which it appears. */
 export interface Caption {
@@ -38,6 +39,8 @@ export interface Caption {
 export interface CaptionClause {
   readonly text: string
   readonly seq: number
+  /** The ways to mark its event in a picture, best first. */
+  readonly subjects: readonly (readonly Subject[])[]
 }
 
 export interface CaptionSource {
@@ -73,7 +76,7 @@ export function createCaptions(
   const plain = { ...PLAIN_CAPTION, show: chooseParts(narration, violations) }
   return [
     ...steps.map((step) => {
-      const clauses = toCaptionClauses(step)
+      const clauses = toCaptionClauses(step, events)
       return {
         step: step.step,
         seq: step.seq,
@@ -124,10 +127,17 @@ export const PLAIN_CAPTION = {
   isCollapsed: false,
 }
 
-function toCaptionClauses({ clauses = [], clauseSeqs }: BoundStep): readonly CaptionClause[] {
+function toCaptionClauses(
+  { seq, clauses = [], clauseSeqs }: BoundStep,
+  events: readonly TraceRecord[],
+): readonly CaptionClause[] {
   // After a fault, some clauses may never match, and `clauseSeqs` does not record which.
   if (clauses.length !== clauseSeqs.length) return []
-  return clauses.map(({ text }, position) => ({ text, seq: clauseSeqs[position] ?? 0 }))
+  return clauses.flatMap(({ text }, position) => {
+    const record = events.find((one) => one.seq === clauseSeqs[position])
+    const since = (clauseSeqs[position - 1] ?? seq - 1) + 1
+    return record ? { text, seq: record.seq, subjects: listSubjects(events, record, since) } : []
+  })
 }
 
 /** Target number of captions for key events. Beyond it, several events share a caption. */

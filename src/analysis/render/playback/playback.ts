@@ -9,8 +9,9 @@
 // If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
 // `client-operations.ts` prepares the rest of the Raft view. `raft-state.ts` looks
 // up a frame's state, and `raft-logs.ts` selects the clusters and log entries that a frame shows.
-// `arrows.ts` selects the messages for a paragraph that says what it shows.
+// `arrows.ts` selects the messages for a paragraph that says what it shows, and `subjects.ts` what it marks.
 
+import { hostOf } from '../../../base/address.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
@@ -28,6 +29,7 @@ import { addRaftFrames, keepShown } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { findCauses } from './raft-state.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
+import { isIgnoredVote } from './subjects.ts'
 import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
 /**
@@ -62,6 +64,15 @@ export interface RaftPlayback extends RaftHistory {
   /** For each step, the messages that its last frame shows although they have arrived. */
   readonly stepMessages: readonly (readonly ObservedMessage[])[]
   readonly operations: readonly ClientOperation[]
+  /** The accepted joins, each with the peer that the machine has asked first and that peer's address. */
+  readonly joins: readonly {
+    readonly seq: number
+    readonly from: string
+    readonly to: string
+    readonly host: string
+  }[]
+  /** The instants at which a member has ignored a request for its vote. */
+  readonly ignoredVotes: readonly Pick<TraceRecord, 't' | 'machine'>[]
 }
 
 /** A journal line without its date and level prefix. */
@@ -165,6 +176,8 @@ export function createPlayback(source: PlaybackSource): Playback {
               return frame && machine && !isCollapsed ? findCauses(raft, machine, frame.t) : []
             }),
             operations: findClientOperations(all, machines),
+            joins: findJoins(all, machines),
+            ignoredVotes: all.filter(isIgnoredVote).map(({ t, machine }) => ({ t, machine })),
           },
   }
 }
@@ -181,6 +194,14 @@ function findChangedSeq(
 function createSkipEvent(events: readonly TraceRecord[], t: SimTime): KeyEvent {
   const seq = events.find((event) => event.t > t)?.seq ?? (events.at(-1)?.seq ?? 0) + 1
   return { seq, endSeq: seq, t, machine: null, text: 'Seven days have passed.', shownAs: 'both' }
+}
+
+function findJoins(events: readonly TraceRecord[], machines: readonly PlaybackMachine[]) {
+  return events.flatMap(({ seq, machine, event }) => {
+    if (event.kind !== 'cluster.join-accepted' || machine === null) return []
+    const peer = machines.find(({ ip }) => ip === hostOf(event.via))
+    return peer ? { seq, from: machine, to: peer.name, host: peer.ip } : []
+  })
 }
 
 function collectBootTimes(

@@ -6,6 +6,7 @@ import { findNextScenario } from '../../../harness/scenario/lessons.ts'
 import { formatStep } from '../added-step.ts'
 import { FailureCaption } from '../report/failure-view.tsx'
 import { currentFailure } from '../report/failures.ts'
+import { highlight } from '../stage/picture/mark.ts'
 import { ViewAsOffer } from '../stage/view-as.tsx'
 import {
   activeTab,
@@ -126,9 +127,7 @@ function Caption() {
     return <CaptionText text={description === '' ? title : description} />
   }
   if (cursor.value > stop.last && hasCallout()) return null
-  const { text: caption, clauses } = stop
-  const clause = clauses.findLast(({ seq }) => seq <= currentFrame.value.seq)?.text
-  return <CaptionText text={caption} clause={clause} />
+  return <CaptionText text={stop.text} clause={highlight.value} />
 }
 
 /** Offers the what-ifs of the current paragraph. The fault menu keeps them afterwards. */

@@ -13,8 +13,9 @@ import { ElectionTimer } from '../raft/member.tsx'
 import { membersBeforeStep } from '../raft/state.ts'
 import { findAbsence, MachineBox, MachineButton, participantWithPreview } from '../stage-parts.tsx'
 import { findLastEntry, readValue } from './content.ts'
-import { Arrow, CHAR, Lines, type PartProps, Pill, wrapLabel } from './exhibits.tsx'
+import { Arrow, Backing, CHAR, Lines, type PartProps, Pill, wrapLabel } from './exhibits.tsx'
 import { BOX, ENTRY, listAdjacent } from './layout.ts'
+import { named } from './mark.ts'
 
 interface ColumnProps extends PartProps {
   readonly name: string
@@ -43,6 +44,9 @@ export function Column(props: ColumnProps) {
   )
   return (
     <>
+      <g {...named(`machine:${name}`)}>
+        <Backing {...centre} width={BOX + 20} height={BOX + 20} />
+      </g>
       <MachineButton name={name} actor={actor} note={status} centre={centre}>
         {running?.timer && hasPart(show, 'timers') && (
           <ElectionTimer box={BOX} timer={running.timer} />
@@ -81,7 +85,15 @@ function Votes({ layout: { top }, content, name, member }: MemberProps) {
   if (isOver && state !== 'candidate') return null
   if (state !== 'leader' && state !== 'candidate')
     return member.votedFor === '' ? null : (
-      <text y={top.votes + 18}>voted for {member.votedFor}</text>
+      <g {...named(`vote:${name}`)}>
+        <Backing
+          x={0}
+          y={top.votes + 12}
+          width={(12 + member.votedFor.length) * CHAR}
+          height={28}
+        />
+        <text y={top.votes + 18}>voted for {member.votedFor}</text>
+      </g>
     )
   const count = state === 'leader' ? quorumOf(member) : Math.max(1, member.votes)
   const text = formatCount(count, status === 'pre-candidate' ? 'pre-vote' : 'vote')
@@ -135,17 +147,15 @@ function Exits({ layout, name }: ColumnProps) {
 }
 
 function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
-  const format = ({ voters, learners, commitIndex }: ObservedMember) =>
-    // A joining member does not know the others until it has committed entries.
-    commitIndex === 0 ? '' : [...voters.toSorted(), ...learners.map((one) => `(${one})`)].join(' ')
-  const [list, old] = [format(member), membersBeforeStep.value.get(name)]
-  if (list === '') return null
+  const { voters, learners, commitIndex } = member
+  const list = [...voters.toSorted(), ...learners.map((one) => `(${one})`)].join(' ')
+  // A joining member does not know the others until it has committed entries.
+  if (commitIndex === 0 || list === '') return null
   const fits = (text: string) => text.length * CHAR + 8 <= cell - 28
   const text = fits(`members: ${list}`) ? `members: ${list}` : list
   const width = Math.min(cell - 28, text.length * CHAR + 24)
-  const isNew = membersBeforeStep.value.size > 0 && list !== (old && format(old))
   return (
-    <g class={isNew ? 'row new' : 'row'}>
+    <g class="row" {...named(`members:${name}`)}>
       <rect x={-width / 2} y={top.members + 2} width={width} height="38" rx="8" />
       <text
         class="members"
@@ -172,7 +182,6 @@ function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
         const isBootstrap = first < last
         const state = isBootstrap ? 'committed' : findCommitState(member, first, peers)
         const label = isBootstrap ? 'bootstrap' : entry.label
-        const isNew = content.before && entry.term !== entryAt(old, entry.index)?.term
         const replaced = member.overwritten.findLast(({ index }) => index === first)
         const isReplacedNow = replaced && entryAt(old, first)?.term === replaced.term
         const box = { x: -width / 2, y: 3, width, height: ENTRY - 8, rx: 8 }
@@ -181,10 +190,11 @@ function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
             key={first}
             class={`entry ${state.replaceAll(' ', '-')} ${isBootstrap ? '' : colourOf(entry.term)}`}
             transform={`translate(0 ${top.logs + position * ENTRY})`}
+            {...named(`entry:${name}:${first}`)}
             role="img"
             aria-label={`${label}, ${state}`}
           >
-            {isNew && <rect class="halo" {...box} />}
+            <rect class="halo" {...box} />
             <rect class="cell" {...box} />
             <text y={state === 'committed' ? 33 : 24}>
               <tspan class="small">
@@ -251,12 +261,20 @@ export function Values({ layout: { top, xOf }, content }: PartProps) {
       {groups.map(({ value, run }) => {
         const x = (xOf(run[0] ?? '') + xOf(run.at(-1) ?? '')) / 2
         return (
-          <text key={x} class="key-value" x={x} y={top.value + 22}>
-            <tspan class="code quiet">{key}</tspan>
-            <tspan class={value === '' ? 'large quiet' : 'large'} x={x} dy="46">
-              {value || 'not set'}
-            </tspan>
-          </text>
+          <g key={x} {...named('value')}>
+            <Backing
+              x={x}
+              y={top.value + 41}
+              width={Math.max(140, 32 * value.length, 13 * key.length)}
+              height={80}
+            />
+            <text class="key-value" x={x} y={top.value + 22}>
+              <tspan class="code quiet">{key}</tspan>
+              <tspan class={value === '' ? 'large quiet' : 'large'} x={x} dy="46">
+                {value || 'not set'}
+              </tspan>
+            </text>
+          </g>
         )
       })}
     </>

@@ -8,7 +8,7 @@ import {
   type PicturePart,
   selectConfigLines,
 } from '../../../../analysis/render/picture-parts.ts'
-import { listArrows } from '../../../../analysis/render/playback/arrows.ts'
+import { isTaught, listArrows } from '../../../../analysis/render/playback/arrows.ts'
 import type { Frame } from '../../../../analysis/render/playback/frames.ts'
 import { findIsolatedGroups } from '../../../../analysis/render/playback/partitions.ts'
 import {
@@ -18,7 +18,6 @@ import {
 } from '../../../../analysis/render/playback/raft-logs.ts'
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
-import { NO_OP_ENTRY } from '../../../../sim/host/raft-view.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { PlaygroundRun } from '../../play.ts'
 import { membersIn } from '../raft/state.ts'
@@ -35,7 +34,7 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
   const { playback, documents } = run
   const show = step.show ?? []
   const machines = run.machines.map(({ name }) => name)
-  const members = membersIn(frame)
+  const members = membersIn(frame, playback)
   const before = playback.frames[step.first - 1]
   const changes = playback.raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
   const clusters = listClusters(machines, members, changes)
@@ -46,7 +45,6 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     to,
     label: 'packets dropped',
     isLost: true,
-    isRefusal: false,
   }))
   const arrows = stackArrows([...listArrows(playback, step, cursor), ...blocked], machines)
   const refusal = arrows.find(({ isRefusal }) => isRefusal)
@@ -92,22 +90,17 @@ function findBanner({ playback }: PlaygroundRun, show: readonly PicturePart[], {
 
 /** Returns the requests that have begun or ended during the step, the latest one for each machine. */
 function listRequests({ playback }: PlaygroundRun, { seq }: Frame, before: Frame | undefined) {
-  const current = (playback.raft?.operations ?? []).flatMap(({ request, via, states }) => {
+  const current = (playback.raft?.operations ?? []).flatMap(({ id, request, via, states }) => {
     const state = states.findLast((one) => one.seq <= seq)
-    return state !== undefined && state.seq > (before?.seq ?? 0) ? { request, via, state } : []
+    return state !== undefined && state.seq > (before?.seq ?? 0) ? { id, request, via, state } : []
   })
   return [...new Map(current.map((one) => [one.via, one])).values()]
 }
 
-/** Leaves out the entries that etcd appends for itself, apart from a leader's first, and the bootstrap of a short log. */
+/** Leaves out the entries that are not taught, and the bootstrap of a long log. */
 function listColumns(members: readonly ObservedMember[]) {
-  const isTaught = (index: number) =>
-    members.some((member) => {
-      const { kind, label } = entryAt(member, index) ?? {}
-      return kind === 'data' || kind === 'config' || label === NO_OP_ENTRY.label
-    })
   const [bootstrap, ...others] = chooseColumns(members, Infinity).filter(
-    ({ first }) => first === 1 || isTaught(first),
+    ({ first }) => first === 1 || members.some((member) => isTaught(entryAt(member, first) ?? {})),
   )
   return others.length > 1 || !bootstrap ? others.slice(-MAX_ENTRIES) : [bootstrap, ...others]
 }

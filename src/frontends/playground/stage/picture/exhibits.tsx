@@ -10,6 +10,7 @@ import { truncate } from '../raft/layout.ts'
 import { ArrowLine } from '../stage-parts.tsx'
 import type { Content } from './content.ts'
 import { LEVEL, type PictureLayout } from './layout.ts'
+import { named } from './mark.ts'
 
 export interface PartProps {
   readonly layout: PictureLayout
@@ -36,6 +37,23 @@ export const Lines = ({ lines, x }: { lines: readonly string[]; x: number }) => 
   </>
 )
 
+/** Draws the background that appears around a point when its group is marked. */
+export const Backing = ({
+  x,
+  y,
+  width,
+  height = 36,
+}: Point & { width: number; height?: number }) => (
+  <rect
+    class="backing"
+    x={x - width / 2}
+    y={y - height / 2}
+    width={width}
+    height={height}
+    rx={height / 4}
+  />
+)
+
 /** Returns the left edge and the width of a card that spans the machines. */
 function spanMachines({ layout, content: { machines } }: PartProps) {
   const width = Math.min(layout.width - 16, Math.max(760, machines.length * layout.cell - 16))
@@ -48,7 +66,7 @@ export function Config(props: PartProps) {
   const { lines, users = [] } = props.content.config
   const { x, width } = spanMachines(props)
   return (
-    <g>
+    <g {...named('config')}>
       <rect
         class="registry-card"
         x={x}
@@ -77,63 +95,89 @@ const drop = (x: number, from: number, to: number): readonly Point[] => [
   { x, y: to - 6 },
 ]
 
-/** Draws the registry with its entries side by side, and the step's latest exchange with it. */
+/** Draws the registry: `_state` beside its title, and each address above its machine. */
 export function Registry(props: PartProps) {
-  const { layout, content } = props
-  const { top, xOf, isNarrow } = layout
-  const { frame, before, show, machines } = content
+  const { top, xOf, cell, isNarrow } = props.layout
+  const { frame, show } = props.content
   const { x, width } = spanMachines(props)
-  const { clusterSize } = currentRun.value
-  const rows = Object.entries(frame.registry)
-  const pitch = Math.min(250, (width - 28) / Math.max(rows.length, machines.length))
-  const height = top.requests - top.registry
-  const { message } = frame
-  const ends = message && message.seq > (before?.seq ?? 0) ? [message.from, message.to] : []
-  const machine = ends.some(isDiscoveryHost) ? ends.find((name) => name in frame.actors) : undefined
-  const route = drop(xOf(machine ?? ''), top.requests, top.machines)
+  const { clusterSize, machines } = currentRun.value
+  const { _state: state, ...addresses } = frame.registry
+  const rows = Object.entries(addresses).map(([key, row]) => {
+    const host = addressOf(row.value).replace(/:\d+$/, '')
+    return { ...row, key, host, owner: machines.find(({ ip }) => ip === host)?.name }
+  })
+  // Unless each address has a machine of its own, they stand in the order of registration.
+  const isAligned = new Set(rows.flatMap(({ owner }) => owner ?? [])).size === rows.length
+  const pitch = isAligned ? cell : width / rows.length
+  const [room, height] = [Math.min(220, pitch - 28), top.requests - top.registry]
+  const title = `${isNarrow ? 'Registry' : 'Discovery registry'}${clusterSize === null ? '' : `, size ${clusterSize}`}`
+  const indent = 44 + title.length * CHAR
   return (
     <g>
       <rect class="registry-card" x={x} y={top.registry} width={width} height={height} rx="12" />
-      <text class="start role" x={x + 20} y={top.registry + 30}>
-        Discovery registry{clusterSize === null ? '' : `, size ${clusterSize}`}
+      <text class="start role" x={x + 16} y={top.registry + 32}>
+        {title}
       </text>
-      {rows.map(([key, { value, until, isExpired }], position) => {
-        const old = before?.registry[key]
-        const isNew = before !== undefined && (old === undefined || old.isExpired !== isExpired)
-        const host = addressOf(value).replace(/:\d+$/, '')
-        const state = pitch < 200 ? '_state' : '_state: started'
+      {state && (
+        <g class="row" {...named('key:_state')}>
+          <rect x={x + indent} y={top.registry + 8} width={width - indent - 8} height="34" rx="8" />
+          <text class="code" x={x + (width + indent) / 2} y={top.registry + 31}>
+            _state: started{hasPart(show, 'ttls') && ', no TTL'}
+          </text>
+        </g>
+      )}
+      {rows.map(({ key, host, owner = '', until, isExpired }, position) => {
+        const centre = isAligned ? xOf(owner) : x + pitch * (position + 0.5)
         const ttl = isExpired ? 'expired' : until === null ? 'no TTL' : formatTtl(until - frame.t)
         return (
           <g
             key={key}
-            class={isNew ? 'row new' : 'row'}
-            transform={`translate(${x + 18 + pitch * position} ${top.registry + 44})`}
+            class="row"
+            transform={`translate(${centre} ${top.registry + 52})`}
+            {...named(`key:${key}`, `address:${owner}`)}
           >
-            <rect width={pitch - 8} height={height - 54} rx="8" />
-            <text class={isExpired ? 'code expired' : 'code'} x={pitch / 2 - 4} y="28">
-              {key === '_state'
-                ? state
-                : pitch < 130
-                  ? host.replace(/^[\d.]*(?=\.\d+$)/, '')
-                  : host}
+            <rect x={-room / 2} width={room} height={height - 60} rx="8" />
+            <text class={isExpired ? 'code expired' : 'code'} y="28">
+              {room < host.length * CHAR ? host.replace(/^[\d.]*(?=\.\d+$)/, '…') : host}
             </text>
             {hasPart(show, 'ttls') && (
-              <text class="small" x={pitch / 2 - 4} y="52">
+              <text class="small" y="52">
                 {isNarrow ? ttl.replace('TTL ', '') : ttl}
               </text>
             )}
           </g>
         )
       })}
-      {message && machine !== undefined && (
-        <Arrow
-          key={message.seq}
-          points={message.to === machine ? route : route.toReversed()}
-          isLost={message.isLost}
-          label={{ text: message.label[0], x: xOf(machine), y: top.arrows + LEVEL + 4, layout }}
-        />
-      )}
+      <RegistryRequest {...props} />
     </g>
+  )
+}
+
+/** Draws the step's latest request to the registry, with its result. One for `_state` passes between the addresses. */
+function RegistryRequest({ layout, content: { frame, before, arrows, requests } }: PartProps) {
+  const { top, xOf, cell, width } = layout
+  if (!frame.message || arrows.length + requests.length > 0) return null
+  const { seq, from, to, label, request, isLost } = frame.message
+  const machine = isDiscoveryHost(from) ? to : isDiscoveryHost(to) ? from : ''
+  if (seq <= (before?.seq ?? 0) || !(machine in frame.actors)) return null
+  const short = label.find(({ length }) => length * CHAR < 300) ?? label.at(-1) ?? ''
+  const text = request ? `${request[0]} → ${short}` : short
+  const [x, y] = [xOf(machine), top.requests + 18]
+  const gap = x + (x < width / 2 ? cell : -cell) / 2
+  const toState = [
+    { x: gap, y: top.registry + 44 },
+    { x: gap, y },
+    { x, y },
+    { x, y: top.machines - 6 },
+  ]
+  const route = text.includes('_state') ? toState : drop(x, top.requests, top.machines)
+  return (
+    <Arrow
+      key={seq}
+      points={request || from === machine ? route.toReversed() : route}
+      isLost={isLost}
+      label={{ text, x, y: top.machines - 52, layout }}
+    />
   )
 }
 
@@ -142,7 +186,7 @@ export function Requests({ layout, content: { requests } }: PartProps) {
   const { top, xOf, width: room } = layout
   return (
     <>
-      {requests.map(({ request, via, state }) => {
+      {requests.map(({ id, request, via, state }) => {
         const lines = [
           `a client ${request.replace(/^((?:etcdctl|curl) .*?)(?: --.*)?$/, 'runs $1')}`,
           `${OPERATION_MARKS[state.kind]} ${state.text}`,
@@ -151,7 +195,7 @@ export function Requests({ layout, content: { requests } }: PartProps) {
         const width = Math.min(room / requests.length - 16, longest * CHAR + 32)
         const x = clamp(layout, via === '' ? room / 2 : xOf(via), width)
         return (
-          <g key={via} class={`operation new ${state.kind}`}>
+          <g key={via} class={`operation ${state.kind}`} {...named(`request:${id}`)}>
             <rect x={x - width / 2} y={top.requests + 8} width={width} height="68" rx="12" />
             {lines.map((line, position) => (
               <text
@@ -180,8 +224,8 @@ export function Arrows({ layout, content: { arrows } }: PartProps) {
   const { top, xOf } = layout
   return (
     <>
-      {arrows.map(({ from, to, label: text, isLost, level }) => {
-        const inward = Math.sign(xOf(to) - xOf(from)) * (30 - 11 * level)
+      {arrows.toReversed().map(({ from, to, label: text, isLost, level }) => {
+        const inward = Math.sign(xOf(to) - xOf(from)) * (36 - 12 * level)
         const [start, end] = [xOf(from) + inward, xOf(to) - inward]
         const [low, y] = [top.machines - 6, top.machines - 48 - level * LEVEL]
         const points = [
@@ -191,7 +235,14 @@ export function Arrows({ layout, content: { arrows } }: PartProps) {
           { x: end, y: low },
         ]
         const label = { text, x: (start + end) / 2, y, layout }
-        return <Arrow key={`${from} ${to} ${text}`} points={points} isLost={isLost} label={label} />
+        return (
+          <g
+            key={`${from} ${to} ${text}`}
+            {...named(`arrow:${from}:${to}`, `from:${from}`, `to:${to}`)}
+          >
+            <Arrow points={points} isLost={isLost} label={label} />
+          </g>
+        )
       })}
     </>
   )
@@ -205,14 +256,14 @@ interface PillProps extends Point {
   readonly text: string
 }
 
-/** Draws a highlighted text around a point, or as close to it as the picture allows. */
+/** Draws a label around a point, or as close to it as the picture allows. */
 export function Pill({ layout, text, x: wanted, y }: PillProps) {
   const width = Math.min(layout.width - 12, text.length * (CHAR - 0.5) + 28)
   const x = clamp(layout, wanted, width)
   return (
     <>
       <rect class="pill" x={x - width / 2} y={y - 17} width={width} height="34" rx="17" />
-      <text class="on-now" x={x} y={y + 6}>
+      <text class="label" x={x} y={y + 6}>
         {text}
       </text>
     </>
@@ -221,7 +272,7 @@ export function Pill({ layout, text, x: wanted, y }: PillProps) {
 
 interface ArrowProps {
   readonly points: readonly Point[]
-  readonly isLost?: boolean
+  readonly isLost?: boolean | undefined
   readonly label?: PillProps
 }
 

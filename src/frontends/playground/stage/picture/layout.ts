@@ -1,5 +1,6 @@
 // Places the parts of a picture in bands from top to bottom, and scales them to fill the stage. All
-// lengths but those of `Size` are in the picture's own units.
+// lengths but those of `Size` are in the picture's own units. The scale and the row of machines are the
+// same for all pictures of a lesson.
 
 import type { PictureArrow } from '../../../../analysis/render/playback/arrows.ts'
 import type { Size } from '../../size.ts'
@@ -46,20 +47,34 @@ export interface PictureLayout {
 }
 
 /** The side of a machine's box, and the heights of a level of arrows and of a log entry. */
-export const [BOX, LEVEL, ENTRY] = [88, 42, 54]
+export const [BOX, LEVEL, ENTRY] = [88, 40, 54]
 
 const MAX_SCALE = 1.5
-const [MARGIN, MIN_WIDTH, MAX_CELL, NARROW_CELL] = [10, 560, 400, 220]
+const [MARGIN, MIN_WIDTH, MAX_CELL] = [10, 560, 400]
 
-/** @param minCell The width that the widest label of a machine needs. */
+const sum = (bands: readonly Band[], heights: BandHeights): number =>
+  bands.reduce((total, band) => total + (heights[band] || 0), 0)
+
+const ABOVE = BANDS.slice(0, BANDS.indexOf('machines'))
+const BELOW = BANDS.slice(ABOVE.length)
+
+/**
+ * @param minCell The width that the widest label of a machine needs.
+ * @param all The bands of each picture of the lesson.
+ */
 export function layoutPicture(
   size: Size,
   machines: readonly string[],
   minCell: number,
-  ...all: readonly BandHeights[]
-): PictureLayout {
-  const heightOf = (band: Band) => Math.max(...all.map((heights) => heights[band] || 0))
-  const needed = BANDS.reduce((sum, band) => sum + heightOf(band), 0)
+  all: readonly BandHeights[],
+  current: BandHeights,
+): Omit<PictureLayout, 'isNarrow'> {
+  const above = Math.max(...all.map((heights) => sum(ABOVE, heights)))
+  const needed = above + Math.max(...all.map((heights) => sum(BELOW, heights)))
+  // A card stays at the top, and everything else close to the machines.
+  const spare = current.config || current.registry ? 'arrows' : 'banner'
+  const heightOf = (band: Band) =>
+    (current[band] || 0) + (band === spare ? above - sum(ABOVE, current) : 0)
   const scale = Math.min(
     MAX_SCALE,
     size.height / (needed + 2 * MARGIN),
@@ -76,7 +91,6 @@ export function layoutPicture(
     width,
     height,
     cell,
-    isNarrow: cell < NARROW_CELL,
     xOf: (machine) => width / 2 + (machines.indexOf(machine) - (machines.length - 1) / 2) * cell,
     top: Object.fromEntries(tops),
     bottom: y,

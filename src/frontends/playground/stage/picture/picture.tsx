@@ -3,14 +3,15 @@
 // `content.ts` reads the parts from the frame, and `layout.ts` places them. `exhibits.tsx` draws what is
 // above the machines, and `columns.tsx` each machine with what is below it.
 
+import { computed } from '@preact/signals'
 import { hasPart, listParts } from '../../../../analysis/render/picture-parts.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
 import type { Size } from '../../size.ts'
-import { currentFrame, currentRun, cursor, isPlaying } from '../../state.ts'
+import { baselineRun, currentFrame, currentRun, cursor, isPlaying } from '../../state.ts'
 import { describeFrame, HatchPattern, isolatedGroupsWithPreview } from '../stage-parts.tsx'
 import { Column, Comparison, Values } from './columns.tsx'
 import { type Content, readContent } from './content.ts'
-import { Arrows, Config, LINE, Lines, Registry, Requests, wrapLabel } from './exhibits.tsx'
+import { Arrows, Backing, Config, LINE, Lines, Registry, Requests, wrapLabel } from './exhibits.tsx'
 import {
   type BandHeights,
   BOX,
@@ -20,21 +21,43 @@ import {
   listAdjacent,
   type PictureLayout,
 } from './layout.ts'
+import { named, useMark } from './mark.ts'
+
+/** Below this distance between two machines, a long label needs two lines. */
+const NARROW_CELL = 220
+
+/** What the run shows at each stop and at its end. A changed run also has room for the original. */
+const allContents = computed(() =>
+  [baselineRun.value ?? [], currentRun.value].flat().flatMap((run) => {
+    const { stops, frames } = run.playback
+    const end = stops.slice(-1).map((step) => ({ ...step, last: frames.length - 1 }))
+    return [...stops, ...end].flatMap((step) => {
+      const frame = frames[step.last]
+      return step.show && frame ? readContent(run, step, step.last, frame) : []
+    })
+  }),
+)
 
 export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep }) {
   const run = currentRun.value
   const content = readContent(run, step, cursor.value, currentFrame.value)
   const { show, machines, banner, frame } = content
-  // The step's last frame has room too, so that the picture stays in place while the step plays.
-  const last = readContent(run, step, step.last, run.playback.frames[step.last] ?? frame)
-  const minCell = hasPart(show, 'logs', 'last-entries', 'votes') ? 196 : 128
-  const heights = [measure(content), measure(last)]
-  const wide = layoutPicture(size, machines, minCell, ...heights)
-  const twoLines = { status: 62, outlines: content.outlines.length > 0 && 62 }
-  const layout = wide.isNarrow ? layoutPicture(size, machines, minCell, ...heights, twoLines) : wide
+  const all = allContents.value
+  const isDetailed = all.some((one) => hasPart(one.show, 'logs', 'last-entries', 'votes'))
+  const minCell = isDetailed ? (machines.length > 3 ? 168 : 196) : 128
+  const place = (isNarrow: boolean) => {
+    const heights = all.map((one) => measure(one, isNarrow))
+    return {
+      ...layoutPicture(size, machines, minCell, heights, measure(content, isNarrow)),
+      isNarrow,
+    }
+  }
+  const layout = place(place(false).cell < NARROW_CELL)
+  const picture = useMark()
   const props = { layout, content }
   return (
     <svg
+      ref={picture}
       class={isPlaying.value ? 'picture plays' : 'picture'}
       {...size}
       viewBox={`0 0 ${layout.width} ${layout.height}`}
@@ -43,7 +66,12 @@ export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep 
     >
       <HatchPattern />
       {banner && (
-        <g class={banner.look}>
+        <g class={banner.look} {...(banner.look === 'bug' && named('bug'))}>
+          <Backing
+            x={layout.width / 2}
+            y={layout.top.banner + 16}
+            width={banner.text.length * 14 + 48}
+          />
           <text class="fault" x={layout.width / 2} y={layout.top.banner + 24}>
             {banner.text}
           </text>
@@ -63,19 +91,20 @@ export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep 
   )
 }
 
-function measure(content: Content): BandHeights {
+function measure(content: Content, isNarrow: boolean): BandHeights {
   const { show, arrows, config, columns, outlines, cut } = content
   const levels = Math.max(0, ...arrows.map(({ level }) => level + 1))
   const hasCard = config.lines.length > 0 || hasPart(show, 'registry')
   return {
     banner: content.banner !== undefined && 44,
     config: config.lines.length > 0 && 52 + 30 * config.lines.length,
-    registry: hasPart(show, 'registry') && (hasPart(show, 'ttls') ? 118 : 96),
+    registry: hasPart(show, 'registry') && (hasPart(show, 'ttls') ? 124 : 102),
     requests: content.requests.length > 0 && 80,
     arrows:
-      Math.max(hasCard ? 2 : 0, levels) * LEVEL + (hasPart(show, 'exits') && !hasCard ? 64 : 32),
-    machines: BOX + (hasPart(show, 'timers') ? 8 : 0),
-    status: 38,
+      Math.max(hasCard && content.requests.length === 0 ? 2 : 0, levels) * LEVEL +
+      (hasPart(show, 'exits') && !hasCard ? 64 : 32),
+    machines: BOX + 6,
+    status: isNarrow ? 62 : 38,
     timers: hasPart(show, 'timers') && 28,
     terms: hasPart(show, 'terms') && 28,
     votes: hasPart(show, 'votes') && !hasPart(show, 'last-entries') && 54,
@@ -84,7 +113,7 @@ function measure(content: Content): BandHeights {
     logs: columns.length * ENTRY,
     'last-entries': hasPart(show, 'last-entries') && (content.comparison ? 96 : 54),
     value: listParts(show, 'value').length > 0 && 84,
-    outlines: outlines.length > 0 && 40,
+    outlines: outlines.length > 0 && (isNarrow ? 62 : 40),
     partitions: cut.isolatedGroups.length > 0 && 34,
   }
 }
@@ -106,23 +135,27 @@ function Outlines({ layout, content }: { layout: PictureLayout; content: Content
           const x = look === 'majority' ? xOf(run.at(-layer) ?? '') : (left + right) / 2
           const end = look === 'partition' ? bottom : top.partitions
           const lines = wrapLabel(layout, label, look === 'majority' ? cell : right - left)
+          // The label of a lone cluster interrupts its outline at a corner, where it belongs to no machine.
+          const isLegend = look === 'cluster'
+          const baseline = end - (look === 'partition' ? 12 : 18) - LINE * (lines.length - 1)
+          const height = (isLegend ? baseline : end + 6 * layer) - y - 6
+          const box = { x: left, y, width: right - left, height, rx: 22 }
+          const subjects =
+            look === 'partition' ? [look] : run.map((one) => `cluster:${one}` as const)
           return (
-            <g key={`${label} ${run}`} class={`outline layer-${layer}`}>
-              <rect
-                class={look}
-                x={left}
-                y={y}
-                width={right - left}
-                height={end - y - 6 + 6 * layer}
-                rx="22"
-              />
+            <g
+              key={`${label} ${run}`}
+              class={`outline layer-${layer}`}
+              {...(look !== 'majority' && named(...subjects))}
+            >
+              <rect class="halo" {...box} />
+              <rect class={look} {...box} />
               {position === 0 && (
                 <text
-                  class={look === 'split' ? 'fault' : 'role'}
-                  x={x}
-                  y={end - (look === 'partition' ? 12 : 18) - LINE * (lines.length - 1)}
+                  class={isLegend ? 'start quiet aside' : look === 'split' ? 'fault' : 'role'}
+                  y={baseline}
                 >
-                  <Lines lines={lines} x={x} />
+                  <Lines lines={lines} x={isLegend ? left + 24 : x} />
                 </text>
               )}
             </g>

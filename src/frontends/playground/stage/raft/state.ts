@@ -66,8 +66,10 @@ export const frameBeforeStep = computed(() => {
   return step === undefined || step.isCollapsed ? undefined : playback.value.frames[step.first - 1]
 })
 
-export function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember> {
-  const { raft } = playback.value
+export function membersIn(
+  frame: Frame | undefined,
+  { raft } = playback.value,
+): ReadonlyMap<string, ObservedMember> {
   if (raft === null || frame === undefined) return new Map()
   return new Map(
     Object.keys(raft.members).flatMap((name) => {
