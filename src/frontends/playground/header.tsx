@@ -283,7 +283,10 @@ function Help() {
           </li>
         ))}
       </ul>
-      <p>The ring around a machine is its election timer. The colour of a log entry is its term.</p>
+      <p>
+        The ring around a machine is its election timer. The colour of a log entry is its term, and
+        a tick says that its member knows it to be committed.
+      </p>
       <h2>Keyboard shortcuts</h2>
       <dl>
         {KEYS.map(([key, description]) => (

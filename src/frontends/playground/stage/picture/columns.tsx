@@ -1,14 +1,14 @@
 // The machines of a picture, each with the parts below it.
 
 import { formatLastEntry, hasPart, listParts } from '../../../../analysis/render/picture-parts.ts'
-import { entryAt, findCommitState, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
+import { entryAt, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import { formatCount } from '../../../../base/text/format-count.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import { currentRun, cursor, playback } from '../../state.ts'
 import { truncate } from '../raft/layout.ts'
-import { colourOf } from '../raft/log.tsx'
+import { LogEntry } from '../raft/log-entry.tsx'
 import { ElectionTimer } from '../raft/member.tsx'
 import { membersBeforeStep } from '../raft/state.ts'
 import { findAbsence, MachineBox, MachineButton, participantWithPreview } from '../stage-parts.tsx'
@@ -176,44 +176,20 @@ function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
   const old = membersBeforeStep.value.get(name)
   return (
     <g class={member.isRunning ? 'log' : 'log stopped'} role="group" aria-label={`Log of ${name}`}>
-      {content.columns.map(({ first, last }, position) => {
-        const entry = entryAt(member, Math.min(last, member.lastIndex))
-        if (entry === undefined || first > member.lastIndex) return null
-        const isBootstrap = first < last
-        const state = isBootstrap ? 'committed' : findCommitState(member, first, peers)
-        const label = isBootstrap ? 'bootstrap' : entry.label
-        const replaced = member.overwritten.findLast(({ index }) => index === first)
-        const isReplacedNow = replaced && entryAt(old, first)?.term === replaced.term
-        const box = { x: -width / 2, y: 3, width, height: ENTRY - 8, rx: 8 }
-        return (
-          <g
-            key={first}
-            class={`entry ${state.replaceAll(' ', '-')} ${isBootstrap ? '' : colourOf(entry.term)}`}
-            transform={`translate(0 ${top.logs + position * ENTRY})`}
-            {...named(`entry:${name}:${first}`)}
-            role="img"
-            aria-label={`${label}, ${state}`}
-          >
-            <rect class="halo" {...box} />
-            <rect class="cell" {...box} />
-            <text y={state === 'committed' ? 33 : 24}>
-              <tspan class="small">
-                {isBootstrap ? `${first}–${Math.min(last, member.lastIndex)}` : first}:{' '}
-              </tspan>
-              {isReplacedNow && <tspan class="fault expired">{replaced.label}</tspan>}
-              <tspan class={isBootstrap ? 'quiet' : 'role'} dx={isReplacedNow ? 12 : 0}>
-                {truncate(label, width - 24, 12)}
-                {state === 'committed' && !isBootstrap && ' ✓'}
-              </tspan>
-              {state !== 'committed' && (
-                <tspan class="small" x="0" dy="18">
-                  {width < 200 ? state.replace('known to be', 'known as') : state}
-                </tspan>
-              )}
-            </text>
-          </g>
-        )
-      })}
+      {content.columns.map((column, position) => (
+        <g key={column.first} transform={`translate(0 ${top.logs + (position + 0.5) * ENTRY - 1})`}>
+          <LogEntry
+            {...{ member, peers, column, width }}
+            {...named(`entry:${name}:${column.first}`)}
+            height={ENTRY - 8}
+            charWidth={CHAR + 1}
+            replaced={member.overwritten.findLast(
+              ({ index, term }) => index === column.first && entryAt(old, index)?.term === term,
+            )}
+            hasHalo
+          />
+        </g>
+      ))}
     </g>
   )
 }

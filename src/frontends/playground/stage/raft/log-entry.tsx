@@ -20,7 +20,8 @@ interface LogEntryProps extends Size {
   readonly charWidth: number
   /** The overwritten entry to cross out. */
   readonly replaced: RaftEntryView | undefined
-  readonly isMarked: boolean
+  readonly hasHalo: boolean
+  readonly 'data-subject'?: string
   /** Whether a header has the index, so that the entry shows its term instead. Default: false. */
   readonly hasHeader?: boolean
 }
@@ -41,8 +42,9 @@ export function LogEntry(props: LogEntryProps) {
   const term = entry && hasHeader ? `term ${entry.term}` : ''
   const lost = replaced ? truncate(replaced.label, width - 8, charWidth) : ''
   const isInline = !hasHeader && (prefix + lost + text).length * charWidth < width
-  const shortState = width < 150 ? state.replace(/^not.*/, 'unconfirmed') : state
-  const note = (isInline ? '' : lost) || (state === 'committed' ? term : shortState)
+  const shortState = width < 200 ? state.replace('to be', 'as') : state
+  const hasState = hasHeader ? state === 'uncommitted' : state !== 'committed'
+  const note = (isInline ? '' : lost) || (hasState ? shortState : term)
   const description = [
     entry ? `Entry ${index}, term ${entry.term}, ${entry.command}` : `${index}: ${label}`,
     replaced ? `${state}. Overwritten: term ${replaced.term}, ${replaced.command}` : state,
@@ -53,28 +55,30 @@ export function LogEntry(props: LogEntryProps) {
   return (
     <g
       class={`entry ${state.replaceAll(' ', '-')} ${entry ? `term-${entry.term % TERM_COLOURS}` : ''}`}
+      data-subject={props['data-subject']}
       role="img"
       aria-label={description}
     >
       {hasHeader && <title>{description}</title>}
-      {props.isMarked && <rect class="halo" {...box} />}
+      {props.hasHalo && <rect class="halo" {...box} />}
       <rect class="cell" {...box} />
-      <text y={note === '' ? height / 7 : -2} {...condense(prefix.length * 0.7 + text.length)}>
-        <tspan class="small">{prefix}</tspan>
-        {isInline && lost && <tspan class="fault expired">{lost}</tspan>}
-        <tspan class={entry ? 'role' : 'quiet'} dx={isInline && lost ? 12 : 0}>
-          {text}
+      <text y={note === '' ? height / 7 : -2}>
+        <tspan {...condense(prefix.length * 0.7 + text.length)}>
+          <tspan class="small">{prefix}</tspan>
+          {isInline && lost && <tspan class="fault expired">{lost}</tspan>}
+          <tspan class={entry ? 'role' : 'quiet'} dx={isInline && lost ? 12 : 0}>
+            {text}
+          </tspan>
         </tspan>
-      </text>
-      {note && (
-        <text
-          class={note === lost ? 'fault expired' : 'small'}
+        <tspan
+          class={lost && !isInline ? 'small fault expired' : 'small'}
+          x="0"
           y={height * 0.35}
           {...condense(note.length * (hasHeader ? 0.9 : 0.7))}
         >
           {note}
-        </text>
-      )}
+        </tspan>
+      </text>
     </g>
   )
 }

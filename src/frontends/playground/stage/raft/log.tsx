@@ -12,11 +12,6 @@ interface ColumnProps {
 
 /** The space between two entries. */
 const GAP = 6
-/** The number of colours that terms cycle through. */
-const TERM_COLOURS = 4
-
-/** Returns the class that tints the entries of a term. */
-export const colourOf = (term: number): string => `term-${term % TERM_COLOURS}`
 
 interface HeaderProps extends ColumnProps {
   readonly y: number
@@ -87,7 +82,7 @@ export function Log({ layout, name, columns, peers, showsMembers }: LogProps) {
             height={cell.height}
             charWidth={layout.charWidth + 1.5}
             replaced={member.overwritten.findLast(({ index }) => index === column.first)}
-            isMarked={
+            hasHalo={
               isCompared &&
               entryAt(member, column.last)?.term !== entryAt(before, column.last)?.term
             }
