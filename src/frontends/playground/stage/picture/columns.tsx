@@ -171,7 +171,7 @@ function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
 
 /** Draws the newest entries from top to bottom, so that equal indexes are side by side. */
 function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
-  const width = Math.min(280, cell - 36)
+  const width = Math.min(280, cell - 26)
   const peers = [...content.members.values()]
   const old = membersBeforeStep.value.get(name)
   return (

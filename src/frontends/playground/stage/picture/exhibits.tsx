@@ -174,7 +174,7 @@ function RegistryRequest({ layout, content: { frame, before, arrows, requests } 
   return (
     <Arrow
       key={seq}
-      points={request || from === machine ? route.toReversed() : route}
+      points={route.toReversed()}
       isLost={isLost}
       label={{ text, x, y: top.machines - 52, layout }}
     />
