@@ -106,5 +106,5 @@ test('fits two clusters of five machines and the banner on the stage of a phone'
   const layout = layoutRaft({ width: 390, height: 428, groups, hasClients: true, hasBanner: true })
 
   expect(layout.height).toBe(428)
-  expect(layout.noteY).toBeLessThan(layout.groups[0]?.top ?? 0)
+  expect(layout.bannerY).toBeLessThan(layout.groups[0]?.top ?? 0)
 })
