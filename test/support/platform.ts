@@ -6,3 +6,7 @@ export const IS_WINDOWS = process.platform === 'win32'
 export const loopbackRangeTest: (name: string, body: () => Promise<void>) => void = test.skipIf(
   process.platform === 'darwin',
 )
+
+/** Returns the value of `ETCDSIM_REPLAY` in the command that a failure prints, for `sh` or PowerShell. */
+export const findReplayFile = (message: string): string | undefined =>
+  /ETCDSIM_REPLAY='?([^\s;']+)/.exec(message)?.[1]

@@ -57,6 +57,8 @@ export const normalizeOutput = (text: string): string =>
     .replace(/\b(?!\d{16})[0-9a-f]{16}\b/g, 'HASH')
     .replace(/'([^'\n]*\.yaml)'/g, (quoted, path) => (path.startsWith(folder) ? path : quoted))
     .replaceAll(`${folder}/`, '')
+    // A GitHub annotation escapes the colon after a drive letter of Windows.
+    .replaceAll(`${folder.replace(':', '%3A')}/`, '')
     .replace(/etcdsim [\d.]+, Node [\d.]+/g, 'etcdsim X, Node Y')
     .replace(/(<property name="(?:etcdsim|node)" value=")[\d.]+/g, '$1X')
     .replace(/ time="[\d.]+"/g, ' time="T"')

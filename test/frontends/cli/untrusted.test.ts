@@ -19,9 +19,6 @@ describe('files that a scenario names', () => {
   const project = join(root, 'project')
   mkdirSync(project)
   for (const file of ['outside.txt', 'project/.env']) writeFileSync(join(root, file), 'canary\n')
-  // On Windows, a link to a file needs a privilege. A junction does not.
-  if (!IS_WINDOWS) symlinkSync(join(root, 'outside.txt'), join(project, 'link.txt'))
-  symlinkSync(root, join(project, 'up'), 'junction')
 
   function writeScenario(line: string): string {
     const path = join(project, 'scenario.yaml')
@@ -50,14 +47,7 @@ describe('files that a scenario names', () => {
     expect(readFileSync(scenario, 'utf8')).toContain('title: kept')
   })
 
-  test.each([
-    '../outside.txt',
-    join(root, 'outside.txt'),
-    ...(IS_WINDOWS ? [] : ['link.txt']),
-    'up/outside.txt',
-    '.env',
-    '../missing.txt',
-  ])('%s is not read', async (file) => {
+  async function expectNotRead(file: string): Promise<void> {
     for (const use of USES) {
       const scenario = writeScenario(use(file))
       for (const command of [
@@ -73,6 +63,20 @@ describe('files that a scenario names', () => {
         expect(out + err).not.toContain('canary')
       }
     }
+  }
+
+  test.each(['../outside.txt', join(root, 'outside.txt'), '.env', '../missing.txt'])(
+    '%s is not read',
+    (file) => expectNotRead(file),
+  )
+
+  // On Windows, a symbolic link needs a privilege.
+  test.skipIf(IS_WINDOWS)('a link to a file or directory outside is not followed', async () => {
+    symlinkSync(join(root, 'outside.txt'), join(project, 'link.txt'))
+    symlinkSync(root, join(project, 'up'))
+
+    await expectNotRead('link.txt')
+    await expectNotRead('up/outside.txt')
   })
 
   test('ETCDSIM_ALLOW_READ allows a directory, but `new` writes nothing outside its own', async () => {

@@ -9,6 +9,7 @@ import { documentFromScenario } from '../../../src/search/document.ts'
 import { shrinkScenario } from '../../../src/search/shrink/scenario.ts'
 import { injectBugs } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
+import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')
@@ -107,7 +108,7 @@ longTest(
     expect(shrunk).not.toMatch(/crash|isolate|partition/)
     const walked = await etcdsim('walk', /etcdsim playground (\S+)/.exec(message)?.[1] ?? '')
     expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
-    vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
+    vi.stubEnv('ETCDSIM_REPLAY', findReplayFile(message))
     await expect(search()).rejects.toThrow(message.split('\n')[0])
     await expect(fuzz(BOOTSTRAPS)).rejects.toThrow('needs the property "forbidden"')
   },

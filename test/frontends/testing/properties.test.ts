@@ -25,6 +25,7 @@ import { documentFromScenario } from '../../../src/search/document.ts'
 import { runGeneratedBaseline } from '../../../src/search/generated.ts'
 import { createCases } from '../../../src/search/scenario-cases.ts'
 import { describeLong, fullTest, longTest, sampleCases } from '../../support/long-suite.ts'
+import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-properties-'))
@@ -51,7 +52,7 @@ const messageOf = (result: Promise<unknown>): Promise<string> =>
 /** Returns the message of a search that fails, after checking that its printed command repeats it. */
 async function failAndReplay(search: () => Promise<unknown>): Promise<string> {
   const message = await messageOf(search())
-  vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
+  vi.stubEnv('ETCDSIM_REPLAY', findReplayFile(message))
   const replayed = await messageOf(search())
   expect(replayed.split('\n')[0]).toBe(message.split('\n')[0])
   expect(replayed).not.toContain('Failed ')

@@ -15,6 +15,7 @@ import {
   type World,
 } from '../../../src/frontends/testing/testing.ts'
 import type { InjectedBug } from '../../../src/index.ts'
+import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-regression-'))
@@ -61,7 +62,7 @@ describe('with a body', () => {
       [await search({}), {}],
       [kept, { examples }],
     ] as const) {
-      vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY='?([^\s;']+)/.exec(message)?.[1])
+      vi.stubEnv('ETCDSIM_REPLAY', findReplayFile(message))
       expect(readExample(await search({ ...options, seed: 3 }))).toEqual(examples[0])
     }
     return examples[0]
