@@ -1,6 +1,7 @@
 // Follows whether the cluster has a quorum and a leader. Both are read from the machines and the
 // network, and not from the members' opinion of them.
 
+import { memoize } from '../base/memoize.ts'
 import { type SimTime, seconds } from '../base/time.ts'
 import { hasProperty } from './actions/action-properties.ts'
 import { Connectivity } from './connectivity.ts'
@@ -27,6 +28,7 @@ export interface Outage {
 /** The events, apart from actions and processes, after which the availability may have changed. */
 const CHANGE_KIND =
   /^(fault\.|machine\.|member\.|standby\.|cluster\.(?!join-failed)|raft\.became-(leader|follower))/
+const isChangeKind = memoize((kind: string) => CHANGE_KIND.test(kind), { maxEntries: 256 })
 
 /** The members of a new cluster never start at quite the same time, and a shorter wait is no outage. */
 const MIN_BOOT_OUTAGE_US = seconds(1)
@@ -43,10 +45,11 @@ export class Availability {
 
   observe(event: TraceEvent, machine: string | null): void {
     if (this.mayHaveChanged || isDiscoveryHost(machine)) return
-    if (event.kind === 'action.applied') this.mayHaveChanged = !hasProperty(event.action, 'traffic')
-    else if (event.kind === 'process.started' || event.kind === 'process.exited')
+    const { kind } = event
+    if (kind === 'action.applied') this.mayHaveChanged = !hasProperty(event.action, 'traffic')
+    else if (kind === 'process.started' || kind === 'process.exited')
       this.mayHaveChanged = isEtcd(event.program)
-    else this.mayHaveChanged = CHANGE_KIND.test(event.kind)
+    else this.mayHaveChanged = isChangeKind(kind)
   }
 
   /** Call it after each event, once `membership` is up to date. */

@@ -284,25 +284,27 @@ export const v3Api: InvariantGroup<V3State> = {
 
 function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   const { event, machine, t: now } = record
-  if (event.kind === 'action.applied') {
+  // Events have many shapes, which makes each read of `event.kind` slow.
+  const { kind } = event
+  if (kind === 'action.applied') {
     const { action } = event
     trackDiskStep(state, action, record.seq)
     if (action.kind === 'expire' && action.target.kind === 'lease')
       state.expireStep = { at: now, prefix: action.target.prefix }
   }
-  if (machine === null || event.kind === 'action.applied') return undefined
-  if (event.kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
-  else if (event.kind === 'database.restored') restoreDatabase(state, machine, event, now)
-  else if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event, record)
-  else if (event.kind === 'raft.snapshot-restored') {
+  if (machine === null || kind === 'action.applied') return undefined
+  if (kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
+  else if (kind === 'database.restored') restoreDatabase(state, machine, event, now)
+  else if (kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event, record)
+  else if (kind === 'raft.snapshot-restored') {
     const raft = state.shadows.get(memberKey(machine, event.memberId))?.raft
     if (raft !== undefined) raft.restored = { index: event.index, at: now, staleChanges: [] }
-  } else if (event.kind === 'disk.stalled') trackStalls(state.stalls, record)
-  else if (event.kind === 'machine.paused' || event.kind === 'machine.resumed') {
+  } else if (kind === 'disk.stalled') trackStalls(state.stalls, record)
+  else if (kind === 'machine.paused' || kind === 'machine.resumed') {
     trackStalls(state.stalls, record)
     for (const shadow of state.shadows.values()) {
       if (shadow.machine !== machine) continue
-      shadow.isPaused = event.kind === 'machine.paused'
+      shadow.isPaused = kind === 'machine.paused'
       if (shadow.isPaused) shadow.pausedAt = now
       else shadow.resumedAt = now
     }
@@ -326,10 +328,10 @@ function onApiEvent(
   machine: string,
   event: ApiEvent,
 ): Violation | undefined {
-  const { source } = event
+  const { kind, source } = event
   const { t: now, seq } = record
   const key = memberKey(machine, source.member)
-  const isStart = event.kind === 'api.state-loaded' && event.reason !== 'snapshot'
+  const isStart = kind === 'api.state-loaded' && event.reason !== 'snapshot'
   if (isStart) {
     state.shadows.set(key, createShadow(state, machine, event))
     state.hasVolatileCheckpoints ||= event.checkpoints !== 'persisted'
@@ -365,33 +367,33 @@ function onApiEvent(
   const history = shadow.history ?? NO_HISTORY
   const { profile } = shadow.settings
   const context: Context = { state, shadow, history, profile, source, now, report }
-  if (event.kind === 'api.database-saved') {
+  if (kind === 'api.database-saved') {
     saveDatabase(context, event)
     return undefined
   }
   if (shadow.history !== undefined) checkTimers(context, event)
-  if (event.kind === 'api.received') receive(context, call, event, seq)
-  else if (event.kind === 'raft.ready') {
+  if (kind === 'api.received') receive(context, call, event, seq)
+  else if (kind === 'raft.ready') {
     if (event.ready.snapshot !== undefined) retainReceived(context, event.ready.snapshot.index)
     checkReads(context, event)
     checkReady(context, event)
     checkLeaseEntries(context, event)
-  } else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
-  else if (event.kind === 'raft.read-requested') trackReadRequest(context, event)
-  else if (event.kind === 'raft.confirmation-received') trackConfirmation(context, event)
-  else if (event.kind === 'lease.answered') recordLeaseAnswer(context, event)
-  else if (event.kind === 'lease.revoking') trackRevocation(context, event)
-  else if (event.kind === 'raft.stopped') shadow.raft.isStopped = true
-  else if (event.kind === 'lease.locked') shadow.unlockedAt = event.isLocked ? NEVER : now
-  else if (event.kind === 'api.state-loaded') {
+  } else if (kind === 'raft.messages-sent') checkMessages(context, event)
+  else if (kind === 'raft.read-requested') trackReadRequest(context, event)
+  else if (kind === 'raft.confirmation-received') trackConfirmation(context, event)
+  else if (kind === 'lease.answered') recordLeaseAnswer(context, event)
+  else if (kind === 'lease.revoking') trackRevocation(context, event)
+  else if (kind === 'raft.stopped') shadow.raft.isStopped = true
+  else if (kind === 'lease.locked') shadow.unlockedAt = event.isLocked ? NEVER : now
+  else if (kind === 'api.state-loaded') {
     restore(context, loadHistory(context, event), event)
     if (isStart) checkRestart(context, event)
-  } else if (event.kind === 'api.state-saved') {
+  } else if (kind === 'api.state-saved') {
     trackSavedVoters(context, event.index)
     saveSnapshot(context, event)
   }
-  if (shadow.history !== undefined && event.kind !== 'api.state-loaded') check(context, call, event)
-  if (call !== undefined && event.kind === 'api.sent') {
+  if (shadow.history !== undefined && kind !== 'api.state-loaded') check(context, call, event)
+  if (call !== undefined && kind === 'api.sent') {
     checkOrder(context, call, event.response, record)
     if (readOf(call) !== undefined && isLinearizable(call)) checkReadIndex(context, call)
   }
@@ -417,12 +419,13 @@ function checkTimers(context: Context, { kind }: ApiEvent): void {
 }
 
 function check(context: Context, call: Call | undefined, event: ApiEvent): void {
+  const { kind } = event
   const { shadow, now } = context
   // Check deadlines only at the member's first event after virtual time has advanced, because the
   // member has then finished all work that was due earlier. A paused member has not, although it
   // reports a connection that a fault has closed.
   const hasCaughtUp = now > shadow.activeAt && !shadow.isPaused
-  if (event.kind === 'api.running') {
+  if (kind === 'api.running') {
     const isDue = now >= shadow.activeAt + DEADLINE_CHECK_INTERVAL_US
     if (hasCaughtUp && isDue) checkWatchDeadlines(context)
     return
@@ -433,22 +436,22 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
     markDueCalls(context)
   }
   shadow.activeAt = now
-  if (event.kind === 'api.applied') apply(context, call, event)
-  else if (event.kind === 'api.skipped') {
+  if (kind === 'api.applied') apply(context, call, event)
+  else if (kind === 'api.skipped') {
     startTimers(context, event.term)
     checkSkipped(context, event)
     shadow.raft.applied = event.index
-  } else if (event.kind === 'api.change-checked') checkChangeDecision(context, event)
-  else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
-  else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
-  else if (event.kind === 'lease.scanned') {
+  } else if (kind === 'api.change-checked') checkChangeDecision(context, event)
+  else if (kind === 'lease.renewed') checkRenewal(context, event.lease)
+  else if (kind === 'lease.checkpointed') checkCheckpoint(context, event)
+  else if (kind === 'lease.scanned') {
     checkExpirations(context, event.leases)
     trackDroppedRevocations(context, event.leases)
-  } else if (event.kind === 'lease.revoking') expectRevocation(context, event.lease)
-  else if (event.kind === 'lease.answered') checkLeaseAnswer(context, event)
-  else if (call !== undefined && event.kind === 'api.paused') trackReading(context, call, event)
-  else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
-  else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
+  } else if (kind === 'lease.revoking') expectRevocation(context, event.lease)
+  else if (kind === 'lease.answered') checkLeaseAnswer(context, event)
+  else if (call !== undefined && kind === 'api.paused') trackReading(context, call, event)
+  else if (call !== undefined && kind === 'api.failed') checkOutcome(context, call, event)
+  else if (call !== undefined && kind === 'api.sent') checkResponse(context, call, event)
 }
 
 const NO_HISTORY = createHistory()

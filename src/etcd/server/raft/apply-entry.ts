@@ -90,8 +90,12 @@ function emitApplied(
   const { index, term } = server.applied
   const mayChangeVoters = command.api === 'members' || command.api === 'none'
   const raftVoters = mayChangeVoters ? describeRaftVoters(server) : undefined
-  const details = { index, term, command, exchange, refusal: refusalOf(result), raftVoters }
-  emitApiEvent(server, { kind: 'api.applied', ...details }, system)
+  const refusal = refusalOf(result)
+  emitApiEvent(
+    server,
+    { kind: 'api.applied', index, term, command, exchange, refusal, raftVoters },
+    system,
+  )
 }
 
 function describeRaftVoters({ raft, membership }: RaftMember): RaftVoters {
