@@ -166,7 +166,7 @@ export function respawnProgram(core: Core, action: Of<'respawn'>): void {
 }
 
 /** The exit code that a shell reports after SIGKILL. */
-const KILLED = 137
+export const KILLED_EXIT_CODE = 137
 
 /** Sends a signal to every process of a program on a machine. */
 export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>): void {
@@ -174,7 +174,7 @@ export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>
   for (const process of [...core.processes.values()]) {
     if (process.machine !== number || process.program !== program) continue
     if (signal === 'SIGKILL' && process.status !== 'ended')
-      failRequest(core, process, KILLED, 'Killed\n')
+      failRequest(core, process, KILLED_EXIT_CODE, 'Killed\n')
     signalProcess(core, process, signal)
   }
 }

@@ -217,7 +217,6 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['to', 'm2'],
   ['rate', '5%'],
   ['method', 'PUT'],
-  ['path', '"*/_state"'],
   ['duration', '70s'],
   ['for', '10s'],
   ['size', '3'],

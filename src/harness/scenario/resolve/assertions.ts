@@ -1,6 +1,7 @@
 import { isKeyRequest } from '../../../analysis/requests/outcome.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { isRequestAction } from '../../../world/actions/action-properties.ts'
+import { KILLED_EXIT_CODE } from '../../../world/actions/machines.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { listMachines } from '../../../world/pattern.ts'
 import { CONNECTION_FAILURES } from '../../../world/trace/event-schema.ts'
@@ -197,7 +198,9 @@ function resolveProcessAssertions(
     assertions.push({ kind: 'journal', on, source: shape.source ?? null, matcher })
   }
   const program = shape.response === undefined ? (shape.program ?? 'etcd') : 'etcdctl'
-  validateExitCode(context, [...path, 'exit-code'], program, shape['exit-code'])
+  // The response of a killed command has the shell's exit code, although its process has none.
+  const expectsKill = shape.response !== undefined && shape['exit-code'] === KILLED_EXIT_CODE
+  if (!expectsKill) validateExitCode(context, [...path, 'exit-code'], program, shape['exit-code'])
   // Together with `response`, the exit code refers to that etcdctl step instead.
   if (shape['exit-code'] !== undefined && shape.response === undefined) {
     const { program: name = 'etcd' } = shape
