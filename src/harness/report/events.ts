@@ -212,7 +212,11 @@ const withDecimalLease = (row: Candidate): Candidate => ({
  */
 function describeTrace(run: Simulation, subject: Subject) {
   const { trace } = run
-  const writer = new RowWriter((record) => listNextEvents(trace, record), run.now)
+  const writer = new RowWriter(
+    (record) => listNextEvents(trace, record),
+    run.now,
+    run.scenario.etcdVersion,
+  )
   const outcomes = collectOutcomes(run.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated'))
   const changes = new Map(listKeyChanges(run).map((change) => [change.record.seq, change]))
   const rows = new Map<number, Candidate>()

@@ -106,6 +106,8 @@ const isFailure = (event: TraceEvent): boolean =>
 
 /** What is known about one machine at an event. */
 interface MachineLog {
+  /** The version of the etcd that started last, or the scenario's if that event was discarded. */
+  etcdVersion: string
   settings?: ReturnType<typeof readSettings>
   /** The lines and errors of its etcd since that started. */
   output: TraceEvent[]
@@ -133,15 +135,18 @@ export class RowWriter {
   private readonly listNext: (record: TraceRecord) => Iterable<TraceEvent>
   /** The time of the report. */
   private readonly end: SimTime
+  private readonly etcdVersion: string
 
-  constructor(listNext: RowWriter['listNext'], end: SimTime) {
+  constructor(listNext: RowWriter['listNext'], end: SimTime, etcdVersion: string) {
+    this.etcdVersion = etcdVersion
     this.end = end
     this.listNext = listNext
   }
 
   /** Returns undefined for an event that is routine, or that another row implies. */
   describe(record: TraceRecord): Row | undefined {
-    const log = this.machines.get(record.machine) ?? { output: [], isLeader: false }
+    const { etcdVersion } = this
+    const log = this.machines.get(record.machine) ?? { etcdVersion, output: [], isLeader: false }
     this.machines.set(record.machine, log)
     const description = this.repeatsEarlierReport(record, log)
       ? undefined
@@ -238,9 +243,8 @@ export class RowWriter {
   private repeatsEarlierReport(record: TraceRecord, log: MachineLog): boolean {
     const { event, seq } = record
     if (!REPLICATED_KIND.test(event.kind)) return false
-    // etcd 0.4, whose members have their names as IDs, reports an entry before its effects.
-    const isAfterEntry = 'memberId' in event && event.memberId === event.name
-    const entry = isAfterEntry ? log.applied : this.findNext(record, 'raft.applied')
+    // etcd 0.4 reports an entry before its effects, and later versions after them.
+    const entry = log.etcdVersion === '0.4' ? log.applied : this.findNext(record, 'raft.applied')
     const { clusterId, index, term } = entry ?? {}
     const change = { ...event, name: '', memberId: '', peerName: '', peerMachine: '' }
     const key = JSON.stringify([change, clusterId, index, term])
@@ -342,7 +346,7 @@ function describeStart(
 ): Description {
   const settings = readSettings(event)
   const changes = log.settings === undefined ? '' : formatChangedSettings(log.settings, settings)
-  Object.assign(log, { settings, output: [], isLeader: false })
+  Object.assign(log, { etcdVersion: event.etcdVersion, settings, output: [], isLeader: false })
   log.hasStartedWithData = Boolean(config?.storedMemberId)
   const text = [
     `starts etcd ${event.etcdVersion}`,

@@ -1,7 +1,6 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { ProcessId, Program, Signal } from '../../sim/host/program.ts'
 
-/** A simulated process. The world owns this record, and the program owns `state`. */
 /** The request of a step that a client process sends. */
 export interface ClientRequest {
   readonly id: string
@@ -9,6 +8,7 @@ export interface ClientRequest {
   readonly isFinite: boolean
 }
 
+/** A simulated process. The world owns this record, and the program owns `state`. */
 export interface Process {
   readonly id: ProcessId
   /** Host number of its machine. */

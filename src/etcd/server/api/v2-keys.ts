@@ -84,7 +84,6 @@ interface KeysParamError {
   readonly cause: string
 }
 
-/** A request, or the first of its parameters that cannot be read. */
 /** The parsed request, or the error for its first invalid parameter. */
 export type ParsedKeysRequest =
   | { readonly kind: 'request'; readonly request: KeysRequest }
