@@ -92,7 +92,7 @@ function scenarioPage(): string {
     fieldTable(fieldsOf(SCHEMA), [...sections, 'steps', 'expect', 'properties']),
     ...sections.flatMap((name) => [
       `## ${code(name)}`,
-      fieldTable(fieldsOf(fieldOf(SCHEMA, name).schema), ['when']),
+      fieldTable(fieldsOf(fieldOf(SCHEMA, name).schema), ['when', 'do']),
     ]),
   )
 }
@@ -232,7 +232,7 @@ function eventsPage(): string {
       names.toSorted().map((name) => [code(name), escapeText(describeField(name))]),
     ),
     '## Disk steps',
-    'A `crash` or a `kill` with SIGKILL that waits for a `disk.step` of its own machine, without `after`, stops the process exactly there: the earlier steps are done, and no later one runs. An example is `{ at: 10s, when: { kind: disk.step, machine: m3, step: snapshot-file }, crash: m3, duration: 5s }`. `kill` hits the program that took the step. A killed `snapshot restore` exits with code 137.',
+    'A `crash` or a `kill` with SIGKILL that waits for a `disk.step` of its own machine, without `after`, stops the process exactly there: the earlier steps are done, and no later one runs. A [guide](../guide/crashes.md) has examples. `kill` hits the program that took the step. A killed `snapshot restore` exits with code 137.',
     'Any other action, such as `stop`, `reboot`, `pause` or `wipe`, follows a microsecond later, when the process has run on to its next wait.',
     'The trace has only the steps that the `when` of a scenario step waits for. Expectations and listeners for `disk.step` see them all.',
     table(

@@ -2,7 +2,7 @@ import type { EtcdVersion } from '../../base/version.ts'
 import { WORKLOAD_FEATURES } from '../../etcd/workload/config.ts'
 
 /**
- * The kinds of generated scenario, as described in docs/reference/search.md. A group of workload operations, such
+ * The kinds of generated scenario, as described in docs/reference/generator.md. A group of workload operations, such
  * as `membership`, stands for the `traffic` runs whose clients use that group.
  */
 export const FUZZ_KINDS = [

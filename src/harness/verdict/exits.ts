@@ -1,6 +1,6 @@
 // Finds the cause of each error exit of etcd. An exit without one fails a search, even if a restart
 // repairs it. A fault is a cause only if it has touched the process, its disk, or a host that it
-// needed. docs/reference/search.md shows the table.
+// needed. docs/reference/exemptions.md shows the table.
 
 import type { Cause } from '../../analysis/invariants/cause.ts'
 import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
