@@ -83,7 +83,7 @@ function listSkippedActions(run: Simulation): readonly SkippedAction[] {
       const armed = run.world.armedTriggers.find(({ trigger }) => trigger === written)
       if (armed !== undefined && armed.dueAt === undefined) {
         const events = armed.trigger.when.map(describeAwaited).join(', then ')
-        return { action, at, seq: null, reason: `it waited in vain for ${events}` }
+        return { action, at, seq: null, reason: `it waited for ${events}, which did not happen` }
       }
       const empty = listHosts(withoutTrigger(written))
         .map(selectionOf)
