@@ -160,7 +160,7 @@ type NarrationEnd = Pick<UserChanges, 'changedAt' | 'narratedSeq'>
 /**
  * Returns where the narration of a run ends. `changedAt` is null if it describes the whole run.
  * Bugs, edits and faults always end it. Another seed or a command ends it if a check of the scenario
- * fails, and a command also if it changes the outcome.
+ * fails, and a command also if it waits, writes or changes the outcome.
  */
 function findNarrationEnd(
   { run }: Execution,
@@ -234,7 +234,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   const result = createRunResult(execution, spec)
   const ended = findEnded(execution)
   const differences = original?.ended && ended ? describeWhatIf(original.ended, ended) : null
-  const hasDifferences = differences !== null && !differences.includes(NO_DIFFERENCE)
+  const hasDifferences = differences !== null && differences[0] !== NO_DIFFERENCE
   const narrationEnd = findNarrationEnd(execution, spec, library, original, hasDifferences)
   const { changedAt } = narrationEnd
   const { rows, responseSeqs } = collectCommands(run, steps)

@@ -15,11 +15,12 @@ import { capitalize } from '../../base/text/capitalize.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
-import { type Micros, minutes, ms, type SimTime, seconds } from '../../base/time.ts'
+import { type Micros, minutes, ms, type SimTime } from '../../base/time.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { Outage } from '../../world/availability.ts'
 import { addressOf } from '../../world/config.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { RunningMember } from '../../world/view.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { readKeys } from '../engine/cluster-view.ts'
@@ -37,6 +38,9 @@ export interface RunOutcome {
   readonly clusters: readonly ClusterSummary[]
   /** The machines on the member list at the end. */
   readonly listed: readonly string[]
+  /** The machines that have taken part in Raft at some time. */
+  readonly joined: readonly string[]
+  readonly firstElectedAt: SimTime | null
   /** The exits of etcd with an error. */
   readonly exits: ReturnType<typeof listErrorExits>
   readonly outages: readonly Outage[]
@@ -59,8 +63,10 @@ interface RequestSummary {
   readonly failure: ConnectionFailure | null
   /** For a write that failed for its client, whether it was committed. Absent if the trace cannot tell. */
   readonly isCommitted?: boolean
+  /** When the first member applied such a write. */
+  readonly committedAt?: SimTime
   /** For a request that has not succeeded, what stood in its way, such as `m1 had no power`. */
-  readonly obstacle?: string | undefined
+  readonly obstacle?: { readonly at: SimTime; readonly text: string }
 }
 
 interface ClusterSummary {
@@ -75,13 +81,20 @@ interface ClusterSummary {
 
 type Keys = Readonly<Record<string, string>>
 
+const JOIN_KINDS = new Set(['raft.became-follower', 'raft.became-leader', 'cluster.join-accepted'])
+
 /** Returns the outcome of a run up to now. Needs the complete trace. */
 export function readOutcome(simulation: Simulation): RunOutcome {
+  const joins = [...simulation.eventsOfKind(JOIN_KINDS, 'unrepeated')].filter(
+    ({ machine }) => !isDiscoveryHost(machine),
+  )
   return {
     endedAt: simulation.now,
     requests: listRequests(simulation),
     clusters: listClusters(simulation),
     listed: simulation.world.membership.current.members,
+    joined: [...new Set(joins.flatMap(({ machine }) => machine ?? []))].sort(),
+    firstElectedAt: joins.find(({ event }) => event.kind === 'raft.became-leader')?.t ?? null,
     exits: listErrorExits(simulation),
     outages: simulation.world.availability.outages,
   }
@@ -95,8 +108,8 @@ export function listRequests(simulation: Simulation): readonly RequestSummary[] 
     name: one.name,
     ip: addressOf(one),
   }))
-  const unacknowledged = changes.flatMap(({ isUnacknowledged, sources }) =>
-    isUnacknowledged && sources.length === 1 ? sources : [],
+  const unacknowledged = changes.filter(
+    ({ isUnacknowledged, sources }) => isUnacknowledged && sources.length === 1,
   )
   return findClientOperations(events, machines).flatMap(({ id, request: call, via, states }) => {
     const outcome = outcomes.get(id)
@@ -111,23 +124,23 @@ export function listRequests(simulation: Simulation): readonly RequestSummary[] 
       change ?? (verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`)
     const summary = { id, request, subject, via, sentAt, endedAt, state, result, failure } as const
     if (state !== 'failed') return summary
-    if (
-      unacknowledged.some((write) => write.outcome.action.id === id) ||
-      (change !== undefined && isChangeApplied(simulation, outcome, outcomes))
-    )
-      return { ...summary, isCommitted: true }
+    const committedAt =
+      change === undefined
+        ? unacknowledged.find(({ sources }) => sources[0]?.outcome.action.id === id)?.record.t
+        : findMemberChange(simulation, outcome, outcomes)
+    if (committedAt !== undefined) return { ...summary, isCommitted: true, committedAt }
     return isUncommittedWrite(action, sentAt, changes)
       ? { ...summary, isCommitted: false }
       : summary
   })
 }
 
-/** Returns true if the members have changed at a time when no other request could have changed them. */
-function isChangeApplied(
+/** Returns when the members changed, if no other request could have changed them then. */
+function findMemberChange(
   { world: { membership } }: Simulation,
   request: RequestOutcome,
   outcomes: ReadonlyMap<string, RequestOutcome>,
-): boolean {
+): SimTime | undefined {
   const rivals = [...outcomes.values()].filter(
     (one) =>
       one !== request &&
@@ -136,10 +149,8 @@ function isChangeApplied(
       (one.sentAt >= request.sentAt || !hasSucceeded(one)),
   )
   const until = Math.min(...rivals.map(({ sentAt }) => sentAt))
-  return (
-    Boolean(membership.at(request.sentAt)?.clusterId) &&
-    membership.history.some(({ since }) => since > request.sentAt && since < until)
-  )
+  if (!membership.at(request.sentAt)?.clusterId) return undefined
+  return membership.history.find(({ since }) => since > request.sentAt && since < until)?.since
 }
 
 /** Groups the running members by their leader. The largest cluster comes first. */
@@ -165,7 +176,10 @@ function groupByLeader(members: readonly RunningMember[]): readonly ClusterSumma
 
 /** Sentences by their topic. Each says what happened, and then what happened in the original run. */
 type Difference = Readonly<
-  Record<'requests' | 'keys' | 'listed' | 'clusters' | 'exits' | 'outages', readonly string[]>
+  Record<
+    'requests' | 'joins' | 'election' | 'keys' | 'listed' | 'clusters' | 'exits' | 'outages',
+    readonly string[]
+  >
 >
 
 /** Describes how `outcome` differs from `original`. It compares the requests that both runs have sent. */
@@ -177,12 +191,14 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): D
   const sent = new Map(original.requests.map((request) => [request.id, request]))
   const keys = [original, outcome].flatMap(({ clusters }) => Object.keys(clusters[0]?.keys ?? {}))
   const hasStores = original.clusters.length > 0 && outcome.clusters.length > 0
+  const unjoined = formatNameList(original.joined.filter((one) => !outcome.joined.includes(one)))
   return {
     requests: outcome.requests.flatMap((request) => {
       const before = sent.get(request.id)
       if (before === undefined || isAlike(before, request)) return []
       return `${describeRequest(request)} In the original run, it ${explainResult(before)}.`
     }),
+    joins: unjoined ? [`Unlike in the original run, ${unjoined} never joined the cluster.`] : [],
     keys: (hasStores ? [...new Set(keys)].sort() : [])
       .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
       .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
@@ -200,6 +216,7 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): D
       ...describeOwnExits(outcome, original, 'exited'),
       ...describeOwnExits(original, outcome, 'did not exit'),
     ],
+    election: compareFirstElections(original.firstElectedAt, outcome.firstElectedAt),
     outages: (['quorum', 'leader'] as const).flatMap((lacks) => {
       const difference = sumOutages(outcome, lacks) - sumOutages(original, lacks)
       if (Math.abs(difference) < MIN_OUTAGE_DIFFERENCE_US) return []
@@ -208,11 +225,25 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): D
   }
 }
 
+/** The wait for the first leader is not among the outages. */
+function compareFirstElections(original: SimTime | null, at: SimTime | null): readonly string[] {
+  if (at === original) return []
+  if (at === null) return ['Unlike in the original run, no leader was ever elected.']
+  if (original !== null && Math.abs(at - original) < MIN_OUTAGE_DIFFERENCE_US) return []
+  const usual = original === null ? 'none was' : `it was elected at ${formatSeconds(original)}`
+  return [`The first leader was elected at ${formatSeconds(at)}. In the original run, ${usual}.`]
+}
+
 export const describeRequest = (request: RequestSummary): string =>
   `${capitalize(request.subject)} at ${formatTimeMs(request.sentAt)} ${explainResult(request)}.`
 
-const explainResult = (request: RequestSummary): string =>
-  formatResult(request) + (request.obstacle ? `, at a time when ${request.obstacle}` : '')
+function explainResult(request: RequestSummary): string {
+  const { obstacle, isCommitted } = request
+  if (obstacle === undefined) return formatResult(request)
+  // The obstacle of a committed write did not hold at the time of the commit.
+  const when = isCommitted ? `; at ${formatTimeMs(obstacle.at)},` : ', at a time when'
+  return `${formatResult(request)}${when} ${obstacle.text}`
+}
 
 export const countLeaders = ({ clusters }: RunOutcome): number =>
   clusters.filter(({ leader }) => leader !== null).length
@@ -262,9 +293,11 @@ function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): rea
 /** A request whose lookup or dial has timed out was never sent, so its outcome is known. */
 const TIMEOUTS: readonly ConnectionFailure[] = ['header-timeout', 'total-timeout']
 
-function formatResult({ subject, state, result, failure, isCommitted }: RequestSummary): string {
+function formatResult(request: RequestSummary): string {
+  const { subject, state, result, failure, isCommitted, committedAt } = request
   const unknown = `its client got only an error (${result})`
-  if (isCommitted) return `was committed, but ${unknown}`
+  if (committedAt !== undefined)
+    return `was committed at ${formatTimeMs(committedAt)}, but ${unknown}`
   const hasTimedOut = failure === null ? /time|deadline/i.test(result) : TIMEOUTS.includes(failure)
   if (state === 'failed' && hasTimedOut && !subject.startsWith('the read'))
     return isCommitted === false
@@ -285,9 +318,9 @@ const sumOutages = ({ outages, endedAt }: RunOutcome, lacks: Outage['lacks']): M
     .filter((outage) => outage.lacks === lacks)
     .reduce((sum, { from, until }) => sum + (until ?? endedAt) - from, 0)
 
-/** Rounds to whole seconds, or to a larger unit from ten minutes on. */
+/** Rounds to tenths of a second, or to a larger unit from ten minutes on. */
 const formatSeconds = (us: Micros): string =>
-  us < minutes(10) ? `${Math.max(1, Math.round(us / seconds(1)))}s` : formatElapsed(us)
+  us < minutes(10) ? `${Math.max(1, Math.round(us / ms(100))) / 10}s` : formatElapsed(us)
 
 function formatOutages(outcome: RunOutcome, lacks: Outage['lacks']): string {
   const sum = sumOutages(outcome, lacks)

@@ -1,5 +1,6 @@
 // Describes the events of a trace as the rows of a report. events.ts chooses among those rows.
 
+import { findEtcdError } from '../../analysis/health/etcd-error.ts'
 import {
   formatEvent,
   formatExitStatus,
@@ -18,7 +19,6 @@ import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
-import { findEtcdError } from '../engine/etcd-errors.ts'
 import type { RecordOf, RunView } from '../engine/run-view.ts'
 import { readSettings } from '../engine/start-settings.ts'
 import { DIAGNOSES } from '../scenario/diagnoses.ts'

@@ -7,6 +7,7 @@ import { capitalize } from '../../base/text/capitalize.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { ms, type SimTime } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { rewind } from '../engine/rewind.ts'
@@ -41,17 +42,21 @@ export function describeWhatIf(original: Simulation, changed: Simulation): reado
   const [led, ledBefore] = [countLeaders(outcome), countLeaders(before)]
   const isSplitChanged = led !== ledBefore && Math.max(led, ledBefore) > 1
   const [listed, listedBefore] = [formatRegistry(changed), formatRegistry(original)]
+  const kept = listStepIds(changed)
+  const removed = listStepIds(original).filter((id) => !kept.includes(id))
   const sentences = [
     ...(isSplitChanged ? difference.clusters : []),
     // The page shows only the first sentences, so skipped steps must not displace all results.
     ...skipped.slice(0, 1).map(({ text }) => text),
     ...difference.requests,
     ...skipped.slice(1).map(({ text }) => text),
-    ...describeOtherRequests({ ...before, requests: unskipped }, outcome),
+    ...describeOtherRequests({ ...before, requests: unskipped }, outcome, removed),
+    ...difference.joins,
     ...difference.keys,
     ...difference.exits,
     ...difference.listed,
     ...(isSplitChanged ? [] : difference.clusters),
+    ...difference.election,
     ...difference.outages,
     ...(listed === listedBefore
       ? []
@@ -60,16 +65,35 @@ export function describeWhatIf(original: Simulation, changed: Simulation): reado
         ]),
   ]
   const added = outcome.requests.filter(({ id }) => !before.requests.some((one) => one.id === id))
+  const writers = listKeyChanges(changed).flatMap(({ sources }) =>
+    sources.map((one) => one.outcome.action.id),
+  )
+  // A request that waits or writes changes the course of a run, even if the run ends as usual.
+  const notable = added.filter(
+    ({ id, obstacle, sentAt, endedAt }) =>
+      obstacle !== undefined ||
+      (sentences.length === 0 &&
+        (writers.includes(id) || (endedAt ?? Infinity) - sentAt > PROMPT_US)),
+  )
   const usuallyIdle = describeIdleSteps(original)
   return [
-    ...added.filter(({ obstacle }) => obstacle !== undefined).map(describeRequest),
+    ...notable.map(describeRequest),
     ...(sentences.length > 0 ? sentences : [NO_DIFFERENCE]),
     ...describeIdleSteps(changed).filter((text) => !usuallyIdle.includes(text)),
   ]
 }
 
+const listStepIds = ({ steps }: Simulation): readonly string[] =>
+  steps
+    .flatMap(({ actions }) => actions.map(withoutTrigger))
+    .flatMap((action) => ('id' in action ? (action.id ?? []) : []))
+
 /** A step that addresses a role, such as the leader, may reach another machine. */
-function describeOtherRequests(original: RunOutcome, { requests }: RunOutcome): readonly string[] {
+function describeOtherRequests(
+  original: RunOutcome,
+  { requests }: RunOutcome,
+  removedIds: readonly string[],
+): readonly string[] {
   const added = requests.filter(({ id }) => !original.requests.some((one) => one.id === id))
   return original.requests.flatMap(({ id, subject, via, sentAt }) => {
     const other = requests.find((one) => one.id === id)?.via
@@ -77,6 +101,7 @@ function describeOtherRequests(original: RunOutcome, { requests }: RunOutcome): 
     const substitute = other === undefined && added.find((one) => one.subject === subject)
     if (substitute)
       return `${capitalize(subject)} was sent at ${formatTimeMs(substitute.sentAt)} instead of ${formatTimeMs(sentAt)}, by another step.`
+    if (removedIds.includes(id)) return `This run leaves out ${subject} at ${formatTimeMs(sentAt)}.`
     return other === undefined
       ? `${capitalize(subject)} was never sent. In the original run, it was sent at ${formatTimeMs(sentAt)}.`
       : `${capitalize(subject)} went to ${other} instead of ${via}, because the scenario chooses that machine by its role.`
@@ -94,7 +119,8 @@ function readWithObstacles(simulation: Simulation): RunOutcome {
   const requests = outcome.requests.map((request) => {
     if (!failed.slice(0, MAX_OBSTACLES).includes(request)) return request
     const at = Math.min(request.sentAt + PROMPT_US, request.endedAt ?? simulation.now)
-    return { ...request, obstacle: findObstacle(simulation, at, request.via) }
+    const text = findObstacle(simulation, at, request.via)
+    return text === undefined ? request : { ...request, obstacle: { at, text } }
   })
   const lost = listLostWrites(listKeyChanges(simulation))
   return {
@@ -131,8 +157,14 @@ function findObstacle(run: Simulation, at: SimTime, machine: string): string | u
   if (machine !== '' && !running.includes(machine)) return `${machine} was not a running member`
   const { current } = then.world.membership
   if (current.clusterId === null) return 'the cluster had not formed'
+  const { leader, following, notFollowing, starting } = clusterStatus(then.members())
+  if (starting.some((one) => one.machine === machine))
+    return current.members.includes(machine)
+      ? `etcd on ${machine} was still starting`
+      : `${machine} had not joined the cluster`
+  const inRaft = [...following, ...notFollowing].map((one) => one.machine)
   const voters = clusterVoters(current)
-  const runningVoters = current.voters.filter((one) => running.includes(one))
+  const runningVoters = current.voters.filter((one) => inRaft.includes(one))
   const outage = run.world.availability.outages.find(
     ({ from, until }) => from <= at && at < (until ?? Infinity),
   )
@@ -144,7 +176,6 @@ function findObstacle(run: Simulation, at: SimTime, machine: string): string | u
   }
   const isCut = (one: string) => !connectivity.canHear(machine, one)
   if (runningVoters.includes(machine) && runningVoters.some(isCut)) {
-    const { leader } = clusterStatus(then.members())
     const reached = runningVoters.filter((one) => !isCut(one))
     if (!holdMajority(reached, voters)) return `${machine} was cut off from the majority`
     if (leader && isCut(leader.machine)) return `${machine} was cut off from the leader`

@@ -132,6 +132,75 @@ test.each<[string, AddedStep, RegExp]>([
   expect(whatIf(name, step).differences?.[0]).toMatch(obstacle)
 })
 
+const PAUSE_M2: AddedStep = { at: '10.5s', pause: 'm2', duration: '4s' }
+const putDave = (at: string): AddedStep => ({
+  at,
+  etcdctl: { run: 'put /owner dave', to: 'm1', from: 'operator' },
+})
+
+test.each<[string, string, AddedStep, RegExp]>([
+  [
+    'counts only members that run Raft',
+    'add-a-member',
+    { at: '13s', crash: 'm3' },
+    /only 1 of the 4 .* m4 never joined/,
+  ],
+  ['dates a late commit', 'stale-log', PAUSE_M2, /committed at 27\.4.*; at 11\.1s, only 1 of/],
+  [
+    'names a late first election',
+    'first-election',
+    { at: '3s', pause: 'm1', duration: '3s' },
+    /^The first leader was elected at 7\.5s.* 4\.6s/,
+  ],
+  [
+    'blames a machine that has not joined',
+    'new-cluster',
+    { at: '7s', isolate: 'm2' },
+    /\(refused\), at a time when m3 had not joined/,
+  ],
+])('the answer %s', (_, name, step, text) => {
+  expect(whatIf(name, step).differences?.join(' ')).toMatch(text)
+})
+
+test.each<[string, string, AddedStep, RegExp]>([
+  ['why a vote is refused', 'stale-log', PAUSE_M2, /m2 refuses, because its own log is longer/],
+  [
+    'why a request is ignored',
+    'one-write',
+    { at: '6s', partition: [['m1'], ['m2']] },
+    /m3 ignores it, because it has recently heard from a leader/,
+  ],
+  ['the length of a campaign', 'lost-write', { at: '12.5s', boot: 'm1' }, /quorum for 1\.9s/],
+  [
+    'why etcd exits',
+    'reboot-leader',
+    { at: '15s', wipe: 'm1' },
+    /exits \(member \w+ has already been/,
+  ],
+  [
+    'an added write that fails',
+    'leader-partition',
+    putDave('22s'),
+    /dave, and waits.*dave times out/,
+  ],
+  [
+    'an added write that is overwritten',
+    'leader-partition',
+    putDave('12s'),
+    /writes \/owner: dave/,
+  ],
+])('the captions tell %s', (_, name, step, text) => {
+  expect(captionsOf(whatIf(name, step)).join(' ')).toMatch(text)
+})
+
+test('finds no difference in the timing of another seed', () => {
+  const scenarioName = 'new-cluster'
+
+  expect(playValid({ scenarioName, seed: '2' }, { scenarioName }).differences).toEqual([
+    NO_DIFFERENCE,
+  ])
+})
+
 describe('text that was written for the original run', () => {
   const scenarioName = 'new-cluster'
   const text = LIBRARY.scenarios[scenarioName] ?? ''
@@ -244,7 +313,9 @@ describe('a what-if in one-write', () => {
     const run = whatIf('one-write', { at: afterStop(2), crash: 'm1' })
     const election = run.playback.stops.find(({ text }) => text.includes('becomes leader'))
 
-    expect(run.differences?.[0]).toMatch(/alice at 10s was committed, .* when m1 had no power\./)
+    expect(run.differences?.[0]).toMatch(
+      /alice at 10s was committed at .*; at 10\S+, m1 had no power\./,
+    )
     expect(run.differences?.join()).not.toContain('no quorum')
     expect(Object.values(run.playback.frames[election?.last ?? 0]?.actors ?? {})).toContainEqual(
       expect.objectContaining({ state: 'leader' }),
@@ -309,6 +380,7 @@ test('the read in the what-if of stale-log fails for the lack of a quorum', () =
 test.each([
   ['add-a-member --without 4', /add m4 was sent at 15.* instead of 12s/, /never sent/],
   ['stale-log --without 3', /what changed The scenario skipped .*m3.*pre-candidate/s, /never sent/],
+  ['leader-partition --without 5', /This run leaves out the write of \/owner: bob/, /never sent/],
   ['split-brain --without 1', /what changed/, /healed/],
   ['reboot-leader', /Can the other.*\(ignored\)/s, /\(ignored\).*Can the other/s],
   ['stale-log', /own request arrives.*pre-vote\? ─▶/s, /pre-vote\? ─▶.*own request arrives/s],

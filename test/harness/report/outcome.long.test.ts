@@ -114,7 +114,7 @@ duration: 20s
   const differences = listDifferences(outcomeWith('heal: true'), outcomeWith(lostLeader))
 
   expect(differences[0]).toMatch(
-    /^The write of "a": 1 at 10s was committed, but its client got only an error/,
+    /^The write of "a": 1 at 10s was committed at \S+, but its client got only an error/,
   )
   expect(differences.at(-1)).toMatch(/^The cluster had a quorum but no leader for /)
   expect(differences.join()).not.toContain('no quorum')

@@ -3,6 +3,7 @@ import { isSameJson } from '../../../base/json.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
+import { truncate } from '../../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
@@ -10,6 +11,7 @@ import { isFault, isPowerCut, isRequestAction } from '../../../world/actions/act
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { findEtcdError } from '../../health/etcd-error.ts'
 import { Learners } from '../../health/learners.ts'
 import {
   collectOutcomes,
@@ -19,18 +21,14 @@ import {
 } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
 import { describeEtcdctlCall, describeMemberRequest, formatEtcdctlExit } from '../format-etcdctl.ts'
-import {
-  formatConnectionFailure,
-  formatDiscoveryFailure,
-  formatEvent,
-  formatExitStatus,
-} from '../format-event.ts'
+import { formatConnectionFailure, formatDiscoveryFailure, formatEvent } from '../format-event.ts'
 import {
   type ClientCall,
   describeClientCall,
   formatCompletedCall,
   formatFailedCall,
 } from '../format-http.ts'
+import { type Campaign, describeFailedCampaign, recordRefusal } from './campaigns.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -52,8 +50,9 @@ export interface KeyEvent {
 interface ScanState {
   readonly machines: ReadonlySet<string>
   readonly learners: Learners
-  /** For each candidate or pre-candidate, the event of its first attempt in that role. */
-  readonly campaigns: Map<string, TraceRecord>
+  readonly campaigns: Map<string, Campaign>
+  /** The events of each machine in the last instant in which it had any. */
+  readonly latest: Map<string | null, TraceRecord[]>
   /** The term in which the running etcd of a machine last became the leader. */
   readonly leaders: Map<string, number>
   /** The event kind with which the running etcd of a machine took on its role. */
@@ -83,6 +82,7 @@ export function findKeyEvents(
     machines,
     learners: new Learners(),
     campaigns: new Map(),
+    latest: new Map(),
     leaders: new Map(),
     roles: new Map(),
     emitted: new Set(),
@@ -110,12 +110,16 @@ export function findKeyEvents(
     if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
     if (event.kind === 'action.applied' && isRequestAction(event.action))
       state.sent.set(event.action.id, recorded)
-    const since = machine === null ? undefined : state.campaigns.get(machine)
+    const latest = state.latest.get(machine)
+    if (latest?.[0]?.t === t) latest.push(recorded)
+    else state.latest.set(machine, [recorded])
+    const campaign = state.campaigns.get(machine ?? '')
+    const since = campaign?.first
     const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
     const text = describeKeyEvent(state, recorded)
-    if (since && since !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
-      keyEvents.push(describeFailedCampaign(since, t - since.t))
+    if (since && campaign !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
+      keyEvents.push(toKeyEvent(campaign, t - since.t))
     if (text === undefined || state.emitted.has(text)) continue
     state.emitted.add(text)
     const id = isResult && 'id' in event ? String(event.id) : ''
@@ -124,21 +128,18 @@ export function findKeyEvents(
     const shownAs = chooseUse(event, state)
     keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...roleIn(event, state) })
   }
-  for (const first of state.campaigns.values()) keyEvents.push(describeFailedCampaign(first))
+  for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
 /** A campaign that lasts this long has a caption at its first attempt, however it ends. */
 const SLOW_CAMPAIGN_US = seconds(1)
 
-/** @param durationUs - Default: until the end of the run. */
-function describeFailedCampaign(
-  { seq, t, machine, event }: TraceRecord,
-  durationUs?: number,
-): KeyEvent {
-  const votes = event.kind === 'raft.became-candidate' ? 'votes' : 'pre-votes'
-  const duration = formatDurationSuffix(durationUs && durationUs - (durationUs % seconds(1)))
-  const text = `${machine} requests ${votes}, but does not reach a quorum${duration}.`
+const MAX_ERROR_LENGTH = 100
+
+function toKeyEvent(campaign: Campaign, durationUs?: number): KeyEvent {
+  const { seq, t, machine } = campaign.first
+  const text = describeFailedCampaign(campaign, durationUs)
   return { seq, endSeq: seq, t, machine, text, shownAs: 'step' }
 }
 
@@ -191,7 +192,13 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
   switch (event.kind) {
     case 'raft.became-pre-candidate':
     case 'raft.became-candidate':
-      if (campaign?.event.kind !== event.kind) state.campaigns.set(machine, recorded)
+      if (campaign?.first.event.kind !== event.kind) {
+        const { memberId, term } = event
+        state.campaigns.set(machine, { first: recorded, memberId, term, refusals: new Map() })
+      }
+      return undefined
+    case 'journal.line':
+      recordRefusal(state.campaigns.values(), recorded, role === 'raft.became-leader')
       return undefined
     case 'raft.became-leader':
       state.campaigns.delete(machine)
@@ -238,11 +245,13 @@ function describeMemberEvent(
   event: TraceRecord['event'],
 ): string | undefined {
   switch (event.kind) {
-    case 'process.exited':
+    case 'process.exited': {
       if (!isEtcd(event.program)) return undefined
       state.campaigns.delete(machine)
       if (!event.code) return undefined
-      return `etcd on ${machine} exits (${formatExitStatus(event)}).`
+      const events = state.latest.get(machine)?.map((one) => one.event) ?? []
+      return `etcd on ${machine} exits (${truncate(findEtcdError(events, event.code), MAX_ERROR_LENGTH)}).`
+    }
     case 'config.rejected':
       return `The user-data of ${machine} is rejected${formatErrorLocation(event)}.`
     case 'discovery.failed':

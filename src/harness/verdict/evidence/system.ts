@@ -1,6 +1,7 @@
 // The rules of the verdict about etcd itself: it must not break without a fault, and the cluster
 // must come up. `findHealthProblems` is the only definition of a working cluster.
 
+import { findEtcdError } from '../../../analysis/health/etcd-error.ts'
 import { isRoutineLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { STOPPED_BEFORE_READY } from '../../../etcd/server/boot/exit.ts'
@@ -16,7 +17,7 @@ import { bindAlias } from '../../engine/assertions/bind-machines.ts'
 import { matchesEvent } from '../../engine/assertions/history.ts'
 import { describeHealth, isHealthy } from '../../engine/assertions/state.ts'
 import { listDisturbances } from '../../engine/disturbances.ts'
-import { findEtcdError, formatEtcdErrors } from '../../engine/etcd-errors.ts'
+import { formatEtcdErrors } from '../../engine/etcd-errors.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../../engine/failure.ts'
 import { recordsOf } from '../../engine/run-view.ts'
 import type { Simulation } from '../../engine/simulation.ts'
