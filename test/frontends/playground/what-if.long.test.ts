@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { listChangedOperations } from '../../../src/analysis/render/playback/client-operations.ts'
 import { isInFlight, memberAt } from '../../../src/analysis/render/playback/raft-state.ts'
 import type { AddedStep } from '../../../src/frontends/playground/added-step.ts'
 import type { PlaygroundRun } from '../../../src/frontends/playground/play.ts'
@@ -191,6 +192,23 @@ test.each<[string, string, AddedStep, RegExp]>([
   ],
 ])('the captions tell %s', (_, name, step, text) => {
   expect(captionsOf(whatIf(name, step)).join(' ')).toMatch(text)
+})
+
+test('draws the request that a caption names, if a machine has two', () => {
+  const { stops, frames, raft } = whatIf('leader-partition', putDave('22s')).playback
+  const drawn = stops
+    .filter(({ text }) => /and waits|times out/.test(text))
+    .flatMap(({ first, last }) =>
+      listChangedOperations(
+        raft?.operations ?? [],
+        frames[first - 1]?.seq ?? 0,
+        frames[last]?.seq ?? 0,
+      ),
+    )
+    .filter(({ via }) => via === 'm1')
+    .map(({ request }) => request)
+
+  expect(drawn).toEqual(['dave', 'bob', 'dave'].map((value) => `writes /owner: ${value}`))
 })
 
 test('finds no difference in the timing of another seed', () => {

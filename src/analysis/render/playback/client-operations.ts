@@ -76,6 +76,19 @@ export function findClientOperations(
   return [...operations.values()]
 }
 
+/** Returns, for each machine, the operation that has last begun or ended between two events. */
+export function listChangedOperations(
+  operations: readonly ClientOperation[],
+  afterSeq: number,
+  untilSeq: number,
+) {
+  const changed = operations.flatMap(({ id, request, via, states }) => {
+    const state = states.findLast(({ seq }) => seq <= untilSeq)
+    return state !== undefined && state.seq > afterSeq ? { id, request, via, state } : []
+  })
+  return changed.filter((a) => !changed.some((b) => b.via === a.via && b.state.seq > a.state.seq))
+}
+
 /** Returns the machine that a request is sent to, or an empty string if there are several. */
 function findContactedMachine(
   { action, http }: RequestOutcome,

@@ -9,6 +9,7 @@ import {
   selectConfigLines,
 } from '../../../../analysis/render/picture-parts.ts'
 import { isTaught, listArrows } from '../../../../analysis/render/playback/arrows.ts'
+import { listChangedOperations } from '../../../../analysis/render/playback/client-operations.ts'
 import type { Frame } from '../../../../analysis/render/playback/frames.ts'
 import { findIsolatedGroups } from '../../../../analysis/render/playback/partitions.ts'
 import {
@@ -63,7 +64,9 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     arrows,
     banner: findBanner(run, show, frame),
     config: { lines: selectConfigLines(show, userData?.text ?? ''), users: userData?.machines },
-    requests: hasPart(show, 'requests') ? listRequests(run, frame, before) : [],
+    requests: hasPart(show, 'requests')
+      ? listChangedOperations(playback.raft?.operations ?? [], before?.seq ?? 0, frame.seq)
+      : [],
     columns: hasPart(show, 'logs') ? listColumns([...members.values()]) : [],
     comparison: refusal && {
       ...refusal,
@@ -86,15 +89,6 @@ function findBanner({ playback }: PlaygroundRun, show: readonly PicturePart[], {
   const bug = playback.bugs.findLast((one) => one.seq <= seq && hasPart(show, 'bug'))
   if (violation !== undefined) return { look: 'violation', text: violation.short }
   return bug && { look: 'bug', text: `injected bug: ${bug.name}` }
-}
-
-/** Returns the requests that have begun or ended during the step, the latest one for each machine. */
-function listRequests({ playback }: PlaygroundRun, { seq }: Frame, before: Frame | undefined) {
-  const current = (playback.raft?.operations ?? []).flatMap(({ id, request, via, states }) => {
-    const state = states.findLast((one) => one.seq <= seq)
-    return state !== undefined && state.seq > (before?.seq ?? 0) ? { id, request, via, state } : []
-  })
-  return [...new Map(current.map((one) => [one.via, one])).values()]
 }
 
 /** Leaves out the entries that are not taught, and the bootstrap of a long log. */
