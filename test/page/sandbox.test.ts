@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { findAxeViolations } from './axe.ts'
-import { actOn, FOCUSED, openPage, showOptions, startBrowser } from './browser.ts'
+import { actOn, FOCUSED, goToEnd, openPage, settled, showOptions, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -71,3 +71,45 @@ test.each([
     expect(await findAxeViolations(page)).toEqual([])
   },
 )
+
+const withSteps = (name: string, ...steps: object[]) => `#s=${name}&steps=${JSON.stringify(steps)}`
+
+test('counts the votes of an election among the voters of that time', async () => {
+  for (const [address, votes] of [
+    ['#s=sandbox:0.4:3:discovery', []],
+    [withSteps('sandbox:3.6:1', { at: '15s', join: 'm2' }), ['won with 1 vote']],
+  ] as const) {
+    const { page } = await openPage(browser, address)
+    await goToEnd(page)
+    await page.locator('.picture .leader').waitFor()
+    expect(await page.getByText('won with').allTextContents()).toEqual(votes)
+  }
+})
+
+test('waits for a member whose connection is slow to recover', async () => {
+  const steps = [
+    { at: '15s', isolate: 'm2' },
+    { at: '45s', put: { key: 'color', value: 'pink', from: 'm2' } },
+    { at: '75s', heal: true },
+  ]
+  const { page } = await openPage(browser, withSteps('sandbox:3.6:3:discovery', ...steps))
+  const log = page.getByRole('group', { name: 'Log of m2' })
+  await goToEnd(page)
+  expect(await log.textContent()).not.toContain('no-op')
+  await page.getByRole('button', { name: 'Wait 30 s' }).click()
+  await settled(page)
+  expect(await log.textContent()).toContain('no-op')
+})
+
+test.each([LAPTOP, PHONE])('keeps the machines still and in view: %o', async (viewport) => {
+  const { page } = await openPage(browser, '#s=sandbox', { viewport })
+  const box = page.getByTestId('m1').locator('.box')
+  const before = await box.boundingBox()
+  for (let puts = 0; puts < 3; puts += 1) {
+    if (viewport === PHONE) await page.getByRole('button', { name: 'Tap a machine' }).click()
+    await page.getByRole('button', { name: 'Put', exact: true }).click()
+    await settled(page)
+    expect(await box.boundingBox()).toEqual(before)
+    expect(await page.locator('.dock').isVisible()).toBe(viewport === LAPTOP)
+  }
+})

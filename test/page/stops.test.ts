@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { COURSE, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
-import { goToStep, openPage, showOptions, startBrowser } from './browser.ts'
+import { goToStep, openPage, settled, showOptions, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -132,6 +132,24 @@ test.each([
     thing,
     words,
   ])
+  await page.context().close()
+})
+
+test('new-cluster marks the member list that has grown', async () => {
+  const { page } = await openPage(browser, '#s=new-cluster', { viewport: LAPTOP })
+  await goToStep(page, 5)
+  expect((await page.evaluate<Screen>(READ_SCREEN)).marks).toEqual(['members:m1', 'members:m2'])
+  await page.context().close()
+})
+
+test('split-brain keeps still in its what-if, which has no key before it is written', async () => {
+  const { page } = await openPage(browser, '#s=split-brain', { viewport: LAPTOP })
+  await goToStep(page, 2)
+  const { machines } = await page.evaluate<Screen>(READ_SCREEN)
+  await page.getByRole('button', { name: 'The partition heals early' }).click()
+  await settled(page)
+  expect((await page.evaluate<Screen>(READ_SCREEN)).machines).toEqual(machines)
+  expect(await page.locator('.stage').textContent()).not.toContain('/owner')
   await page.context().close()
 })
 

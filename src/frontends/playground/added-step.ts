@@ -10,11 +10,10 @@ import type { Step } from '../../harness/scenario/schema.ts'
 
 /** What a button does: a step without its time. */
 export type UntimedStep = Omit<Step, 'at'> & {
-  /**
-   * Delays the rest of the scenario by a week. This is the only key that is not valid in a
-   * scenario's steps.
-   */
+  /** Delays the rest of the scenario by a week. Not valid in a scenario's steps. */
   readonly 'skip-week'?: true
+  /** Only makes the run longer. Not valid in a scenario's steps. */
+  readonly wait?: true
 }
 
 export type AddedStep = UntimedStep & { readonly at: string }
@@ -81,6 +80,7 @@ function describeStep(step: UntimedStep): string | undefined {
   if (get !== undefined) return `get ${get.key}`
   if (step.delete !== undefined) return `delete ${step.delete.key}`
   if (isWeekSkip(step)) return '7 days pass'
+  if (step.wait) return '30 s pass'
   if (curl !== undefined) return `curl ${curl.method ?? 'GET'} ${curl.url}`
   if (typeof etcdctl === 'object' && 'run' in etcdctl)
     return `etcdctl ${[etcdctl.run].flat().join(' ')}`

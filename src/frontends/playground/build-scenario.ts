@@ -1,5 +1,4 @@
 import { SimError } from '../../base/errors.ts'
-import type { SimTime } from '../../base/time.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import { MIN_RUN_AFTER_STEP_US, withAddedStep } from '../../harness/scenario/parse-steps.ts'
@@ -99,10 +98,9 @@ function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   const { fuzz, ...fixed } = scenario
   let result: Scenario = fuzz === undefined ? fixed : { ...fixed, expectedFailure: null }
   for (const [position, step] of steps.entries()) {
-    // An entry that has other keys besides `at` and `skip-week` is parsed as an ordinary step, so
-    // that the parser reports the error.
-    const isSkip = isWeekSkip(step) && Object.keys(step).length === 2
-    result = isSkip ? delayByWeek(result, timeOf(step)) : addStep(result, step, position)
+    // A pause that has other keys is parsed as an ordinary step, so that the parser reports the error.
+    const isPause = (isWeekSkip(step) || step.wait === true) && Object.keys(step).length === 2
+    result = isPause ? addPause(result, step) : addStep(result, step, position)
   }
   return result
 }
@@ -117,7 +115,8 @@ function addStep(scenario: Scenario, step: AddedStep, position: number): Scenari
   }
 }
 
-function delayByWeek(scenario: Scenario, from: SimTime): Scenario {
+function addPause(scenario: Scenario, step: AddedStep): Scenario {
+  const [from, delay] = [timeOf(step), isWeekSkip(step) ? WEEK_US : 0]
   const endsAt = Math.max(scenario.endsAt, from + MIN_RUN_AFTER_STEP_US)
-  return mapTimes({ ...scenario, endsAt }, (at) => (at >= from ? at + WEEK_US : at))
+  return mapTimes({ ...scenario, endsAt }, (at) => (at >= from ? at + delay : at))
 }

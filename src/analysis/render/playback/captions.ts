@@ -136,7 +136,9 @@ function toCaptionClauses(
   return clauses.flatMap(({ text }, position) => {
     const record = events.find((one) => one.seq === clauseSeqs[position])
     const since = (clauseSeqs[position - 1] ?? seq - 1) + 1
-    return record ? { text, seq: record.seq, subjects: listSubjects(events, record, since) } : []
+    return record
+      ? { text, seq: record.seq, subjects: listSubjects(events, record, since, seq) }
+      : []
   })
 }
 

@@ -118,9 +118,13 @@ export function chooseColumns(
   members: readonly ObservedMember[],
   count: number,
 ): readonly LogColumn[] {
+  const unsettled = members.flatMap((member) => [
+    ...member.overwritten,
+    ...member.log.filter(({ index }) => findCommitState(member, index, members) === 'uncommitted'),
+  ])
   const bootstrapEnd = Math.min(
     Math.max(0, ...members.map(findBootstrapEnd)),
-    ...members.flatMap(({ overwritten }) => overwritten.map(({ index }) => index - 1)),
+    ...unsettled.map(({ index }) => index - 1),
   )
   const candidates = members.map(({ log, overwritten }) =>
     [...log.filter(({ kind }) => kind !== 'periodic'), ...overwritten]

@@ -72,3 +72,9 @@ export function findCauses({ messages }: RaftHistory, machine: string, t: SimTim
 /** Returns the number of votes that form a majority. */
 export const quorumOf = ({ voters }: Pick<ObservedMember, 'voters'>): number =>
   Math.floor(voters.length / 2) + 1
+
+/** Returns the voters that a leader had when it was elected, or the current ones of any other member. */
+export function findElectorate(states: readonly ObservedMember[], now: ObservedMember) {
+  const elected = states.find(({ role, term }) => role === 'leader' && term === now.term)
+  return now.role === 'leader' && elected ? elected.voters : now.voters
+}

@@ -20,13 +20,20 @@ export type Subject =
  * group, as when three machines lose power at once.
  *
  * @param since The first event that belongs to the clause, and not to an earlier one.
+ * @param start The first event of the paragraph.
  */
 export function listSubjects(
   events: readonly TraceRecord[],
   record: TraceRecord,
   since: number,
+  start: number,
 ): readonly (readonly Subject[])[] {
-  const group = events.filter((one) => one === record || (one.seq >= since && isAlike(one, record)))
+  const group = events.filter(
+    (one) =>
+      one === record ||
+      (one.seq >= since && isAlike(one, record)) ||
+      (one.seq >= start && isAdmission(one, record)),
+  )
   const earlier = events.filter(({ seq }) => seq < record.seq)
   return [
     group.flatMap((one) => findSubjects(one, earlier)),
@@ -34,6 +41,13 @@ export function listSubjects(
     [`machine:${record.machine}`],
   ]
 }
+
+/** Returns true if `record` is about the list of a member that `other` has added to an existing list. */
+const isAdmission = (other: TraceRecord, record: TraceRecord): boolean =>
+  record.event.kind === 'member.added' &&
+  other.event.kind === 'member.added' &&
+  other.event.peerMachine === record.machine &&
+  other.seq < record.seq
 
 const isResult = ({ event }: TraceRecord): boolean =>
   event.kind === 'client.responded' || event.kind === 'etcdctl.exited'

@@ -19,6 +19,7 @@ import {
   formatTimestamp,
   injectionTime,
   isBusy,
+  isDockOpen,
   issues,
   runSpec,
   sandbox,
@@ -38,11 +39,12 @@ const chosenMember = signal('')
  *
  * @param t - The time that the step follows.
  */
-async function act(step: UntimedStep, t = injectionTime.value): Promise<void> {
+export async function act(step: UntimedStep, t = injectionTime.value): Promise<void> {
   if (isBusy.value) return
   const used = VALUES.indexOf(String(step.put?.value))
   if (used >= 0) value.value = VALUES[(used + 1) % VALUES.length] ?? ''
   await load(withStep(step, t), lastFrameOf)
+  if (issues.value.length === 0) isDockOpen.value = false
 }
 
 /**
@@ -276,7 +278,9 @@ function KeyForm({ running, via }: KeyFormProps) {
 
 /** Copies the steps as the `steps` key of a scenario file. */
 function copySteps(): void {
-  const lines = runSpec.value.steps.map((step) => `  - ${JSON.stringify(step)}\n`)
+  const lines = runSpec.value.steps.map((step) =>
+    step.wait ? '' : `  - ${JSON.stringify(step)}\n`,
+  )
   void navigator.clipboard.writeText(`steps:\n${lines.join('')}`)
 }
 

@@ -4,6 +4,7 @@ import { formatChoiceVerdict, type NarrationChoice } from '../../../analysis/ren
 import type { PlaybackStep } from '../../../analysis/render/playback/steps.ts'
 import { findNextScenario } from '../../../harness/scenario/lessons.ts'
 import { formatStep } from '../added-step.ts'
+import { act } from '../dock/sandbox-panel.tsx'
 import { FailureCaption } from '../report/failure-view.tsx'
 import { currentFailure } from '../report/failures.ts'
 import { highlight } from '../stage/picture/mark.ts'
@@ -24,6 +25,7 @@ import {
   openDialog,
   playback,
   runSpec,
+  sandbox,
   showTab,
   stepIndex,
 } from '../state.ts'
@@ -87,7 +89,11 @@ function PlaybackControls() {
       >
         ←
       </button>
-      {isOver ? (
+      {isOver && sandbox.value ? (
+        <button type="button" class="next" onClick={() => void act({ wait: true })}>
+          Wait 30 s
+        </button>
+      ) : isOver ? (
         <button type="button" class="next" onClick={openNextScenario}>
           {following === undefined ? 'All lessons' : 'Next lesson'} <span class="key">→</span>
         </button>

@@ -52,6 +52,14 @@ duration: 20s`)
   expect(group?.logs).toEqual(Array(3).fill(['1-8', 'green', 'no-op', 'publish']))
 })
 
+test('does not collapse the uncommitted entries of a first leader', () => {
+  const [group] = showScenario(`cluster: 3
+steps: [{ at: 0s, when: { kind: raft.became-leader }, isolate: leader }]
+duration: 8s`)
+
+  expect(group?.logs.map((log) => log.slice(0, 2))).toEqual(Array(3).fill(['1-3', 'no-op']))
+})
+
 test('does not collapse a member that joins later', () => {
   const [group] = showScenario('cluster: 1\nsteps: [{ at: 8s, join: m2 }]\nduration: 30s')
 

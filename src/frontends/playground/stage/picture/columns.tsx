@@ -1,8 +1,8 @@
 // The machines of a picture, each with the parts below it.
 
-import { formatLastEntry, hasPart, listParts } from '../../../../analysis/render/picture-parts.ts'
+import { formatLastEntry, hasPart } from '../../../../analysis/render/picture-parts.ts'
 import { entryAt, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
-import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { findElectorate, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import { formatCount } from '../../../../base/text/format-count.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
@@ -75,14 +75,14 @@ export function Column(props: ColumnProps) {
 
 /**
  * A candidate and a leader have one dot for each voter. A leader won as soon as it had a quorum. The
- * votes of a term are left out once a member asks for pre-votes for the next.
+ * votes of a term are left out once a member asks for pre-votes for the next. Term 0 has no election.
  */
 function Votes({ layout: { top }, content, name, member }: MemberProps) {
   const { state, status } = content.frame.actors[name] ?? {}
   const isOver = Object.values(content.frame.actors).some(
     (other) => other.status === 'pre-candidate' && (other.term ?? 0) >= member.term,
   )
-  if (isOver && state !== 'candidate') return null
+  if (state !== 'candidate' && (isOver || member.term === 0)) return null
   if (state !== 'leader' && state !== 'candidate')
     return member.votedFor === '' ? null : (
       <g {...named(`vote:${name}`)}>
@@ -95,16 +95,17 @@ function Votes({ layout: { top }, content, name, member }: MemberProps) {
         <text y={top.votes + 18}>voted for {member.votedFor}</text>
       </g>
     )
-  const count = state === 'leader' ? quorumOf(member) : Math.max(1, member.votes)
+  const voters = findElectorate(playback.value.raft?.members[name] ?? [], member)
+  const count = state === 'leader' ? quorumOf({ voters }) : Math.max(1, member.votes)
   const text = formatCount(count, status === 'pre-candidate' ? 'pre-vote' : 'vote')
   return (
     <>
       <text y={top.votes + 18}>{state === 'leader' ? `won with ${text}` : text}</text>
-      {member.voters.map((voter, position) => (
+      {voters.map((voter, position) => (
         <circle
           key={voter}
           class={position < count ? 'vote won' : 'vote'}
-          cx={(position - (member.voters.length - 1) / 2) * 24}
+          cx={(position - (voters.length - 1) / 2) * 24}
           cy={top.votes + 38}
           r="8"
         />
@@ -215,8 +216,7 @@ export function Comparison({ layout, content: { comparison, show } }: PartProps)
 
 /** Draws the value of a key once for the members of a cluster that agree on it. */
 export function Values({ layout: { top, xOf }, content }: PartProps) {
-  const { show, clusters, members, machines } = content
-  const [{ value: key } = { value: undefined }] = listParts(show, 'value')
+  const { key, clusters, members, machines } = content
   if (key === undefined) return null
   const valueOn = (name: string) => {
     const member = members.get(name)

@@ -26,9 +26,10 @@ import { findBlockedLinks } from '../stage-parts.tsx'
 import { stackArrows } from './layout.ts'
 
 export type Content = ReturnType<typeof readContent>
+type Parts = readonly PicturePart[]
 
 /** The number of entries of a log that a picture has. */
-const MAX_ENTRIES = 3
+export const MAX_ENTRIES = 3
 
 /** @param cursor The index of `frame`. */
 export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: number, frame: Frame) {
@@ -53,6 +54,10 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     findLastEntry(members.get(name ?? '')),
   )
   const userData = documents.find((one) => one.machines.length > 0)
+  const requests = hasPart(show, 'requests')
+    ? listChangedOperations(playback.raft?.operations ?? [], before?.seq ?? 0, frame.seq)
+    : []
+  const isWritten = (key: string) => [...members].some(([on, now]) => readValue(run, on, key, now))
   return {
     show,
     frame,
@@ -62,11 +67,10 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     members,
     clusters,
     arrows,
-    banner: findBanner(run, show, frame),
+    banner: findBanner(run, show, frame, requests.length > 0),
     config: { lines: selectConfigLines(show, userData?.text ?? ''), users: userData?.machines },
-    requests: hasPart(show, 'requests')
-      ? listChangedOperations(playback.raft?.operations ?? [], before?.seq ?? 0, frame.seq)
-      : [],
+    requests,
+    key: listParts(show, 'value').find(({ value }) => isWritten(value))?.value,
     columns: hasPart(show, 'logs') ? listColumns([...members.values()]) : [],
     comparison: refusal && {
       ...refusal,
@@ -81,12 +85,13 @@ export function findLastEntry(member: ObservedMember | undefined): LastEntry | u
   return member && term !== undefined ? { term, index: member.lastIndex } : undefined
 }
 
-function findBanner({ playback }: PlaygroundRun, show: readonly PicturePart[], { seq }: Frame) {
+/** The reminder of an injected bug leaves its room to a request. */
+function findBanner({ playback }: PlaygroundRun, show: Parts, { seq }: Frame, hasRequest: boolean) {
   const named = listParts(show, 'violation').map(({ violation }) => violation)
   const violation = playback.violations.find(
     (one) => one.seq <= seq && named.includes(one.invariant),
   )
-  const bug = playback.bugs.findLast((one) => one.seq <= seq && hasPart(show, 'bug'))
+  const bug = playback.bugs.findLast((one) => one.seq <= seq && hasPart(show, 'bug') && !hasRequest)
   if (violation !== undefined) return { look: 'violation', text: violation.short }
   return bug && { look: 'bug', text: `injected bug: ${bug.name}` }
 }
@@ -108,7 +113,7 @@ interface Outline {
 }
 
 function listOutlines(
-  show: readonly PicturePart[],
+  show: Parts,
   clusters: readonly (readonly string[])[],
   members: ReadonlyMap<string, ObservedMember>,
 ): readonly Outline[] {

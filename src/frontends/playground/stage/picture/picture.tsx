@@ -4,13 +4,13 @@
 // above the machines, and `columns.tsx` each machine with what is below it.
 
 import { computed } from '@preact/signals'
-import { hasPart, listParts } from '../../../../analysis/render/picture-parts.ts'
+import { hasPart } from '../../../../analysis/render/picture-parts.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
 import type { Size } from '../../size.ts'
-import { baselineRun, currentFrame, currentRun, cursor, isPlaying } from '../../state.ts'
+import { baselineRun, currentFrame, currentRun, cursor, isPlaying, sandbox } from '../../state.ts'
 import { describeFrame, HatchPattern, isolatedGroupsWithPreview } from '../stage-parts.tsx'
 import { Column, Comparison, Values } from './columns.tsx'
-import { type Content, readContent } from './content.ts'
+import { type Content, MAX_ENTRIES, readContent } from './content.ts'
 import { Arrows, Backing, Config, LINE, Lines, Registry, Requests, wrapLabel } from './exhibits.tsx'
 import {
   type BandHeights,
@@ -25,6 +25,9 @@ import { named, useMark } from './mark.ts'
 
 /** Below this distance between two machines, a long label needs two lines. */
 const NARROW_CELL = 220
+
+/** The room that a sandbox keeps for what its user may do. */
+const RESERVED = { requests: 80, arrows: 2 * LEVEL + 32, logs: MAX_ENTRIES * ENTRY, partitions: 34 }
 
 /** What the run shows at each stop and at its end. A changed run also has room for the original. */
 const allContents = computed(() =>
@@ -47,10 +50,9 @@ export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep 
   const minCell = isDetailed ? (machines.length > 3 ? 168 : 196) : 128
   const place = (isNarrow: boolean) => {
     const heights = all.map((one) => measure(one, isNarrow))
-    return {
-      ...layoutPicture(size, machines, minCell, heights, measure(content, isNarrow)),
-      isNarrow,
-    }
+    const current = measure(content, isNarrow)
+    if (sandbox.value) heights.push({ ...current, ...RESERVED })
+    return { ...layoutPicture(size, machines, minCell, heights, current), isNarrow }
   }
   const layout = place(place(false).cell < NARROW_CELL)
   const picture = useMark()
@@ -112,7 +114,7 @@ function measure(content: Content, isNarrow: boolean): BandHeights {
     members: hasPart(show, 'members') && 48,
     logs: columns.length * ENTRY,
     'last-entries': hasPart(show, 'last-entries') && (content.comparison ? 96 : 54),
-    value: listParts(show, 'value').length > 0 && 84,
+    value: content.key !== undefined && 84,
     outlines: outlines.length > 0 && (isNarrow ? 62 : 40),
     partitions: cut.isolatedGroups.length > 0 && 34,
   }
