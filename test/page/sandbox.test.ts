@@ -77,7 +77,7 @@ const withSteps = (name: string, ...steps: object[]) => `#s=${name}&steps=${JSON
 test('counts the votes of an election among the voters of that time', async () => {
   for (const [address, votes] of [
     ['#s=sandbox:0.4:3:discovery', []],
-    [withSteps('sandbox:3.6:1', { at: '15s', join: 'm2' }), ['won with 1 vote']],
+    [withSteps('sandbox', { at: '15s', join: 'm4' }), ['won with 2 votes']],
   ] as const) {
     const { page } = await openPage(browser, address)
     await goToEnd(page)
@@ -101,7 +101,7 @@ test('waits for a member whose connection is slow to recover', async () => {
   expect(await log.textContent()).toContain('no-op')
 })
 
-test.each([LAPTOP, PHONE])('keeps the machines still and in view: %o', async (viewport) => {
+test.each([LAPTOP, PHONE])('keeps three machines still and in view: %o', async (viewport) => {
   const { page } = await openPage(browser, '#s=sandbox', { viewport })
   const box = page.getByTestId('m1').locator('.box')
   const before = await box.boundingBox()

@@ -27,7 +27,7 @@ import { named, useMark } from './mark.ts'
 const NARROW_CELL = 220
 
 /** The room that a sandbox keeps for what its user may do. */
-const RESERVED = { requests: 80, arrows: 2 * LEVEL + 32, logs: MAX_ENTRIES * ENTRY, partitions: 34 }
+const ROOM = { requests: 80, logs: MAX_ENTRIES * ENTRY, partitions: 34 }
 
 /** What the run shows at each stop and at its end. A changed run also has room for the original. */
 const allContents = computed(() =>
@@ -49,9 +49,8 @@ export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep 
   const isDetailed = all.some((one) => hasPart(one.show, 'logs', 'last-entries', 'votes'))
   const minCell = isDetailed ? (machines.length > 3 ? 168 : 196) : 128
   const place = (isNarrow: boolean) => {
-    const heights = all.map((one) => measure(one, isNarrow))
+    const heights = all.map((one) => ({ ...measure(one, isNarrow), ...(sandbox.value && ROOM) }))
     const current = measure(content, isNarrow)
-    if (sandbox.value) heights.push({ ...current, ...RESERVED })
     return { ...layoutPicture(size, machines, minCell, heights, current), isNarrow }
   }
   const layout = place(place(false).cell < NARROW_CELL)
