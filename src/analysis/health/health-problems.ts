@@ -95,9 +95,11 @@ function classifyMember(
   if (isOtherLeader && view.members.length === 1) return 'separate-cluster'
   if (!following.includes(member)) return 'lagging'
   if (view.isLearner) return 'learner'
-  // A member serves clients only once it has applied the entry that publishes its client URL.
-  if (!view.members.some(({ name, clientUrl }) => name === view.name && clientUrl !== ''))
-    return 'starting'
+  // The member list can have the client URL of an earlier start, so it does not show that etcd 3.x serves.
+  const isListed = view.members.some(
+    ({ name, clientUrl }) => name === view.name && clientUrl !== '',
+  )
+  if (!isListed || view.isPublishing) return 'starting'
   // The member notices a partition only after an election timeout, but cannot commit from its start.
   if (!cluster.connectivity.canHear(leader.machine, member.machine)) return 'cut-off'
   return view.alarms?.length ? 'alarm' : undefined

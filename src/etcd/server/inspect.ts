@@ -65,6 +65,7 @@ function inspectServer(server: Server): MemberView {
     alarms: backend.checks.guards.map((guard) => (guard === 'corrupt' ? 'CORRUPT' : 'NOSPACE')),
     isBlocked: server.database.blockage?.isLong === true,
     awaitsWal: driver.walWait === 'long',
+    isPublishing: !server.serving.isReady,
     readIndex: server.reads.round?.index ?? undefined,
     raftConfiguration: {
       count: raft.members.voters.length,

@@ -83,6 +83,8 @@ export interface MemberView {
   readonly isBlocked?: boolean
   /** True if an fsync of the WAL has lasted for an election timeout, and has not ended. */
   readonly awaitsWal?: boolean
+  /** 3.x only: true until the process has published its attributes, which it does at every start. */
+  readonly isPublishing?: boolean
   /**
    * 3.x only: the index that the member's linearizable reads wait for, once the leader has given it.
    *

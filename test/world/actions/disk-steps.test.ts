@@ -131,3 +131,26 @@ test('suggests the name of a step', () => {
     'Did you mean "create-wal"?',
   )
 })
+
+test('a member that skips its own publication after a killed restore is not healthy', () => {
+  const peerUrl = 'http://10.10.10.1:2380'
+  const restore = `snapshot restore b.db --data-dir /new --name m1 --initial-advertise-peer-urls ${peerUrl} --initial-cluster m1=${peerUrl}`
+  const run = runScenario(
+    scenario({
+      cluster: 1,
+      steps: [
+        { at: '6s', etcdctl: 'put a 1' },
+        { at: '7s', etcdctl: { run: 'snapshot save b.db', from: 'm1' } },
+        { at: '8s', when: at('restore-members'), kill: 'm1' },
+        { at: '9s', etcdutl: { run: restore, from: 'm1' }, as: 'restore' },
+        { at: '12s', reboot: { machine: 'm1', flags: ['--data-dir=/new'] } },
+      ],
+      expect: [
+        { at: '10s', response: 'restore', 'exit-code': 137 },
+        { at: '20s', leader: 'm1', healthy: false },
+      ],
+      duration: '20s',
+    }),
+  )
+  expect(run.verdict).toEqual({ kind: 'passed' })
+})
