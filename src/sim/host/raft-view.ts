@@ -93,11 +93,11 @@ export function describeConfigEntry(
 }
 
 /** The empty entry that a new leader appends. */
-export const NO_OP_ENTRY: RaftEntryContent = {
+export const NO_OP_ENTRY = {
   kind: 'internal',
   label: 'no-op',
   command: 'the empty entry of a new leader',
-}
+} as const satisfies RaftEntryContent
 
 /** The entry with which a leader expires v2 keys, twice a second. */
 export const SYNC_ENTRY: RaftEntryContent = { kind: 'periodic', label: 'sync', command: 'sync' }

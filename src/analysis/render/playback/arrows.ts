@@ -2,7 +2,7 @@
 // parts name, the latest exchange between each two machines.
 
 import { ms, type SimTime } from '../../../base/time.ts'
-import { NO_OP_ENTRY } from '../../../sim/host/raft-view.ts'
+import type { NO_OP_ENTRY } from '../../../sim/host/raft-view.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { Label } from '../label.ts'
 import { hasPart, type PartName, type PicturePart } from '../picture-parts.ts'
@@ -51,9 +51,11 @@ export function labelMessage(message: ObservedMessage): Label {
   return [`append ${first === last ? first : `${first}–${last}`}`, 'append']
 }
 
+const NO_OP_LABEL: typeof NO_OP_ENTRY.label = 'no-op'
+
 /** Returns false for the entries that etcd appends for itself, apart from a leader's first. */
 export const isTaught = ({ kind, label }: { readonly kind?: string; readonly label?: string }) =>
-  kind === 'data' || kind === 'config' || label === NO_OP_ENTRY.label
+  kind === 'data' || kind === 'config' || label === NO_OP_LABEL
 
 /** A request, and its response if there is one. */
 type Exchange = readonly (PictureArrow & { readonly at: SimTime })[]
