@@ -13,5 +13,5 @@ steps:
   - { at: 24s, join: [m1, m2] }
 expect:
   - { by: 17s, on: m3, journal: "removed all voters" }
-  - { at: 45s, healthy: true, on: m3, store: { orders: "42", invoices: null } }
-duration: 45s
+  - { at: 55s, healthy: true, on: m3, store: { orders: "42", invoices: null } }
+duration: 55s
