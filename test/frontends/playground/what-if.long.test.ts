@@ -171,6 +171,12 @@ test.each<[string, string, AddedStep, RegExp]>([
     { at: '6s', partition: [['m1'], ['m2']] },
     /m3 ignores it, because it has recently heard from a leader/,
   ],
+  [
+    'a registration that outlasts its machine',
+    'new-cluster-v3-discovery',
+    { at: '3s', crash: 'm1' },
+    /so the cluster bootstraps with m1\./,
+  ],
   ['the length of a campaign', 'lost-write', { at: '12.5s', boot: 'm1' }, /quorum for 1\.9s/],
   [
     'why etcd exits',
@@ -413,4 +419,12 @@ test('knows that a write has failed if its client never had a connection', () =>
   const { differences } = whatIf('split-brain', { at: '19s', crash: ['m1', 'm2', 'm3'] })
 
   expect(differences?.join(' ')).toContain('/owner: old at 2m failed (dial timeout)')
+})
+
+test('does not blame a campaign for the refusal of a delayed request from an earlier one', () => {
+  const captions = captionsOf(whatIf('leader-partition', { at: '18s', crash: 'm3' }))
+
+  expect(captions.find((text) => text.startsWith('m2 requests pre-votes'))).not.toContain(
+    'm1 refuses',
+  )
 })

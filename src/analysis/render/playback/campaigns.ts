@@ -10,8 +10,20 @@ export interface Campaign {
   readonly first: TraceRecord
   readonly memberId: string
   readonly term: number
+  /** Its requests, as `toRequestKey` returns them. A delayed request of an earlier campaign has another key. */
+  readonly requests: Set<string>
   /** For each kind of refusal, the first journal line that reports it. */
   readonly refusals: Map<string, TraceRecord>
+}
+
+const REQUEST = /\[logterm: (\d+), index: (\d+)\] sent Msg(Pre)?Vote request/
+
+const toRequestKey = (pre = '', logTerm = '', index = ''): string => `${pre} ${logTerm} ${index}`
+
+/** Adds a journal line of the candidate to its campaign, if the line reports a request for a vote. */
+export function recordRequest({ requests }: Campaign, line: string): void {
+  const [match, logTerm, index, pre] = REQUEST.exec(line) ?? []
+  if (match !== undefined) requests.add(toRequestKey(pre, logTerm, index))
 }
 
 const REFUSAL =
@@ -27,7 +39,7 @@ export function recordRefusal(
   if (!match) return
   const [, ownLogTerm, ownIndex, vote, verb, pre, from, logTerm, index, term] = match
   const campaign = [...campaigns].find(({ memberId }) => memberId === from)
-  if (campaign === undefined) return
+  if (!campaign?.requests.has(toRequestKey(pre, logTerm, index))) return
   const describe = (): string => {
     if (verb === 'ignored')
       return `ignores it, because it ${isLeader ? 'is the leader' : 'has recently heard from a leader'}`

@@ -28,7 +28,7 @@ import {
   formatCompletedCall,
   formatFailedCall,
 } from '../format-http.ts'
-import { type Campaign, describeFailedCampaign, recordRefusal } from './campaigns.ts'
+import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -51,6 +51,8 @@ interface ScanState {
   readonly machines: ReadonlySet<string>
   readonly learners: Learners
   readonly campaigns: Map<string, Campaign>
+  /** The machine of each member that has registered for discovery, by its ID. */
+  readonly registered: Map<string, string>
   /** The events of each machine in the last instant in which it had any. */
   readonly latest: Map<string | null, TraceRecord[]>
   /** The term in which the running etcd of a machine last became the leader. */
@@ -82,6 +84,7 @@ export function findKeyEvents(
     machines,
     learners: new Learners(),
     campaigns: new Map(),
+    registered: new Map(),
     latest: new Map(),
     leaders: new Map(),
     roles: new Map(),
@@ -194,10 +197,17 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
     case 'raft.became-candidate':
       if (campaign?.first.event.kind !== event.kind) {
         const { memberId, term } = event
-        state.campaigns.set(machine, { first: recorded, memberId, term, refusals: new Map() })
+        state.campaigns.set(machine, {
+          first: recorded,
+          memberId,
+          term,
+          requests: new Set(),
+          refusals: new Map(),
+        })
       }
       return undefined
     case 'journal.line':
+      if (campaign !== undefined) recordRequest(campaign, event.text)
       recordRefusal(state.campaigns.values(), recorded, role === 'raft.became-leader')
       return undefined
     case 'raft.became-leader':
@@ -259,6 +269,15 @@ function describeMemberEvent(
         return `The token is stale: _state is "started", but no other peer address is registered. ${machine} cannot join.`
       }
       return `${machine} fails discovery: ${formatDiscoveryFailure(event.reason)}.`
+    case 'discovery.registered':
+      state.registered.set(event.memberId, machine)
+      return undefined
+    case 'cluster.bootstrapped': {
+      const members = event.memberIds.flatMap((id) => state.registered.get(id) ?? [])
+      const off = formatNameList(members.filter((name) => state.isOn.get(name) === false))
+      if (off === '') return undefined
+      return `The registry is full. A registration counts even without power, so the cluster bootstraps with ${off}.`
+    }
     case 'cluster.created':
       return `${machine} bootstraps a cluster.`
     case 'cluster.join-accepted':
