@@ -381,7 +381,7 @@ const MEMBER_CHANGE_ENDS = {
 export const formatMemberChangeEnd = ({ kind, action }: MemberChangeEvent): string =>
   MEMBER_CHANGE_ENDS[action.kind][kind === 'member-change.finished' ? 0 : 1]
 
-/** What a machine does in an event, other than a change of its role. */
+/** The verb for each kind of event, other than a change of role. */
 const EVENT_VERBS: Readonly<Record<string, string>> = {
   'raft.appended': 'append an entry to its log',
   'raft.truncated': 'discard uncommitted entries from its log',

@@ -80,7 +80,7 @@ export function createRemovalStep(
   return { curl: { url, method: 'DELETE', redirects: 1, from: via.name } }
 }
 
-/** Gives the stops that are about Raft a picture, as in a lesson. A violation needs the whole state. */
+/** Adds a picture to the stops that are about Raft, as in a lesson. A violation needs the whole state. */
 export function withSandboxPictures(playback: Playback): Playback {
   if (playback.violations.length > 0) return playback
   const show = ['requests', 'terms', 'votes', 'logs', 'appends'] as const

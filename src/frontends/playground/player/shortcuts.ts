@@ -45,7 +45,7 @@ const KEYS: Readonly<Record<string, () => void>> = {
 
 const listChoices = () => document.querySelectorAll<HTMLElement>('[data-choices] button')
 
-/** Gives the answer with this number or, if there is none, shows the journal of that machine. */
+/** Chooses the answer with this number or, if there is none, shows the journal of that machine. */
 function chooseByDigit(digit: number): void {
   const [choice, machine] = [listChoices()[digit - 1], currentRun.value.machines[digit - 1]]
   choice?.click()

@@ -29,7 +29,7 @@ const NARROW_CELL = 220
 /** The room that a sandbox keeps for what its user may do. */
 const ROOM = { requests: 80, logs: MAX_ENTRIES * ENTRY, partitions: 34 }
 
-/** What the run shows at each stop and at its end. A changed run also has room for the original. */
+/** The picture's content at each stop and at the end. A changed run also has room for the original. */
 const allContents = computed(() =>
   [baselineRun.value ?? [], currentRun.value].flat().flatMap((run) => {
     const { stops, frames } = run.playback

@@ -9,7 +9,7 @@ import { PHONE_WIDTH } from '../layout.ts'
 
 /** The view that the user chose for all steps, or null to show each step in its default view. */
 export const chosenView = signal<StageView | null>(null)
-/** What the inspector shows: a message, or the member on the machine of this name. */
+/** The subject of the inspector: a message, or the member on the machine of this name. */
 export const inspected = signal<ObservedMessage | string>('')
 
 /** The number of machines whose logs are legible side by side. A larger sandbox has a row for each. */
