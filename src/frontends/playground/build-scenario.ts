@@ -98,7 +98,7 @@ function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   const { fuzz, ...fixed } = scenario
   let result: Scenario = fuzz === undefined ? fixed : { ...fixed, expectedFailure: null }
   for (const [position, step] of steps.entries()) {
-    // A pause that has other keys is parsed as an ordinary step, so that the parser reports the error.
+    // A wait or a skipped week that has other keys goes to the parser, which reports the error.
     const isPause = (isWeekSkip(step) || step.wait === true) && Object.keys(step).length === 2
     result = isPause ? addPause(result, step) : addStep(result, step, position)
   }

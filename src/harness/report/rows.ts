@@ -106,7 +106,7 @@ const isFailure = (event: TraceEvent): boolean =>
 
 /** What is known about one machine at an event. */
 interface MachineLog {
-  /** The version of the etcd that started last, or the scenario's if that event was discarded. */
+  /** The version of the etcd that started last, or the scenario's if the trace lacks that start. */
   etcdVersion: string
   settings?: ReturnType<typeof readSettings>
   /** The lines and errors of its etcd since that started. */

@@ -39,7 +39,7 @@ export interface Caption {
 export interface CaptionClause {
   readonly text: string
   readonly seq: number
-  /** The ways to mark its event in a picture, best first. */
+  /** The ways to mark the event of the clause in a picture, best first. */
   readonly subjects: readonly (readonly Subject[])[]
 }
 

@@ -106,7 +106,7 @@ export function Registry(props: PartProps) {
     const host = addressOf(row.value).replace(/:\d+$/, '')
     return { ...row, key, host, owner: machines.find(({ ip }) => ip === host)?.name }
   })
-  // Unless each address has a machine of its own, they stand in the order of registration.
+  // Unless each address belongs to a different machine, the addresses stand in the order of registration.
   const isAligned = new Set(rows.flatMap(({ owner }) => owner ?? [])).size === rows.length
   const pitch = isAligned ? cell : width / rows.length
   const [room, height] = [Math.min(220, pitch - 28), top.requests - top.registry]

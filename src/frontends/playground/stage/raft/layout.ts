@@ -10,7 +10,7 @@ export interface RaftLayout {
   /** The height of the drawing. It exceeds the height of the stage if the rows do not fit. */
   readonly height: number
   readonly isPhone: boolean
-  /** Whether the rows are lower, so that more of them fit on a phone. */
+  /** Whether the rows have less height, so that more of them fit on a phone. */
   readonly isCompact: boolean
   /** Whether there is room below each row for its quorum, clear of the outline of its cluster. */
   readonly hasSummaries: boolean
