@@ -19,6 +19,13 @@ const checkDiscovery = (version: string) =>
 
 const failover = { at: '10s', crash: 'leader', duration: '10s' }
 
+const lostMachine = {
+  'etcd-version': '0.4',
+  cluster: { size: 3, bootstrap: 'discovery' },
+  steps: [{ at: '20s', crash: 'm3' }],
+} as const
+const expired = { registry: ['m1', 'm2'] }
+
 const CASES: Readonly<Record<string, () => unknown>> = {
   'check, 100 runs on etcd 0.4': () => checkDiscovery('0.4'),
   'check, 100 runs on etcd 3.6': () => checkDiscovery('3.6'),
@@ -30,6 +37,16 @@ const CASES: Readonly<Record<string, () => unknown>> = {
     const stale = loadScenario('scenarios/stale-token.yaml')
     return runScenario({ ...stale, endsAt: stale.endsAt + days(7) })
   },
+  'a registration expires, with by': () =>
+    runScenario(
+      scenario({
+        ...lostMachine,
+        expect: [{ by: '7d1m', since: '20s', ...expired }],
+        duration: '7d1m',
+      }),
+    ),
+  'a registration expires, with world.eventually': () =>
+    simulate(lostMachine, {}, (world) => world.eventually(expired, { within: '7d1m' })),
   '5,000 puts from a test': () =>
     simulate(3, { seed: 1 }, (world) =>
       world.runApp(

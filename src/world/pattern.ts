@@ -1,4 +1,5 @@
 import type { DomainEvent } from '../sim/host/event.ts'
+import { isDiscoveryHost } from './host-roles.ts'
 
 /** The parts of a trace record that a pattern can match. */
 export interface ObservedEvent {
@@ -32,18 +33,28 @@ export interface EventPattern {
   readonly [field: string]: PatternValue
 }
 
+/** The changes of keys. On a host of the discovery service, they are the registrations. */
+const KEY_CHANGES: ReadonlySet<string> = new Set(['store.changed', 'store.expired', 'kv.changed'])
+
+/**
+ * Returns true for an event that reaches only a pattern which names its host. The discovery service
+ * runs an etcd of its own, whose elections and exits are not those of the cluster under test.
+ */
+export const isInternalToService = ({ machine, event }: ObservedEvent): boolean =>
+  isDiscoveryHost(machine) && !KEY_CHANGES.has(event.kind)
+
 export function matchesPattern(pattern: EventPattern, record: ObservedEvent): boolean {
   if (record.event.kind !== pattern.kind) return false
-  for (const field of Object.keys(pattern)) {
-    const expected = pattern[field]
-    if (field === 'kind' || expected === undefined) continue
-    const isMatch =
-      field === 'machine' && Array.isArray(expected)
-        ? expected.includes(record.machine)
-        : matchesValue(expected, fieldOf(record, field))
-    if (!isMatch) return false
-  }
-  return true
+  if (pattern.machine === undefined && isInternalToService(record)) return false
+  return Object.keys(pattern).every((field) => matchesField(pattern, field, record))
+}
+
+export function matchesField(pattern: EventPattern, field: string, record: ObservedEvent): boolean {
+  const expected = pattern[field]
+  if (expected === undefined) return true
+  return field === 'machine' && Array.isArray(expected)
+    ? expected.includes(record.machine)
+    : matchesValue(expected, fieldOf(record, field))
 }
 
 /**

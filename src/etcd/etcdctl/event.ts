@@ -23,6 +23,12 @@ export type EtcdctlEvent =
       readonly result?: KeyResult
     }
 
+/** A transient event: the command with this ID has opened a stream. */
+export interface StreamOpened {
+  readonly kind: 'etcdctl.stream-opened'
+  readonly id: string
+}
+
 /** Trace events of `snapshot save` and `snapshot restore`. `file` is the path as given. */
 export type SnapshotEvent =
   | { readonly kind: 'snapshot.saved'; readonly file: string; readonly revision: number }

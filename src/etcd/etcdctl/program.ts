@@ -16,6 +16,7 @@ import type { RpcStatus } from '../api/errors.ts'
 import { profileOf } from '../server/profile.ts'
 import { parseEtcdctlArgs } from './command-line.ts'
 import { EXIT, exitWithError, type RpcOutcome, type Task } from './command-step.ts'
+import type { StreamOpened } from './event.ts'
 import {
   beginSession,
   delayUntilKeepAlive,
@@ -155,6 +156,13 @@ function send(state: EtcdctlState, task: Task, system: ToolSystem): void {
   const dialTimeoutUs =
     hasUntriedEndpoint && !system.isServing(endpoint) ? FIRST_DIAL_TIMEOUT_US : undefined
   state.call = startRpc(request, endpoint, token, system, dialTimeoutUs)
+  // The server confirms a watch, but sends nothing to the observer of an election without a leader.
+  if (request.method === 'v3electionpb.Election/Observe' && system.isServing(endpoint))
+    reportOpenStream(state, system)
+}
+
+function reportOpenStream({ options: { id } }: EtcdctlState, system: ToolSystem): void {
+  system.emitTransient<StreamOpened>({ kind: 'etcdctl.stream-opened', id })
 }
 
 type NetworkInput = Extract<ProgramInput, { readonly exchange: number }>
@@ -171,7 +179,9 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
     return
   }
   if (pending?.exchange !== input.exchange) return
-  if (input.kind === 'chunk') {
+  if (input.kind === 'head' && currentTask(state).kind === 'stream') {
+    reportOpenStream(state, system)
+  } else if (input.kind === 'chunk') {
     state.call = withChunk(pending, input.body)
     handleStreamMessages(state, state.call, system)
   } else if (input.kind === 'ended') {

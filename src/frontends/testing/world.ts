@@ -1,6 +1,5 @@
 import type { ClusterView } from '../../analysis/invariants/property.ts'
 import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
-import { requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
   CHECKED_LATER,
@@ -11,6 +10,7 @@ import {
   STRING,
   validateOptions,
 } from '../../base/arguments.ts'
+import { assert } from '../../base/assert.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import {
   type Duration,
@@ -24,11 +24,7 @@ import { hasV3Api } from '../../base/version.ts'
 import { formatOverrun, formatTimeMs } from '../../harness/engine/assertions/actual.ts'
 import { followersOf, leaderOf } from '../../harness/engine/assertions/state.ts'
 import { LazyClusterView } from '../../harness/engine/cluster-view.ts'
-import {
-  type ExpectationResult,
-  evaluateNow,
-  markIfIdle,
-} from '../../harness/engine/expectation-monitor.ts'
+import type { ExpectationResult } from '../../harness/engine/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { formatFailures } from '../../harness/report/format-failures.ts'
@@ -38,7 +34,7 @@ import {
   parseSteps,
   rejectExtraArguments,
 } from '../../harness/scenario/parse-steps.ts'
-import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.ts'
+import type { ScenarioStep, Timing } from '../../harness/scenario/scenario.ts'
 import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
@@ -80,48 +76,17 @@ import type { TestProcess } from '../../interop/apps/runtime/test-process.ts'
 import { V3Client, type V3Options } from '../../interop/apps/v3.ts'
 import { isFinalHeal } from '../../world/actions/action-properties.ts'
 import { latestBootOf } from '../../world/config.ts'
+import { isInternalToService, matchesPattern, renameMachines } from '../../world/pattern.ts'
 import type { EventKind, EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
+import { isOnDemand } from '../../world/trace/event-schema.ts'
 import { flattenRecord } from '../../world/trace/ndjson.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { type AppEvidence, type AppEvidenceOptions, examineApps } from './app-evidence.ts'
 import { markClaim } from './claims.ts'
 import { toError, VerdictError } from './failure.ts'
 import type { FaultSchedule } from './fault-schedule.ts'
 
-/** Creates the runner of a test's steps, and wakes it when a request or a change of members that it awaits has a result. */
-function createStepRunner(scheduler: Scheduler): StepRunner {
-  const runner = new StepRunner(scheduler)
-  const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
-  for (const kind of kinds) {
-    scheduler.on(kind, (record) => {
-      if (runner.isAwaiting(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
-    })
-  }
-  wakeOn(scheduler, ['member-change.finished', 'member-change.failed'])
-  return runner
-}
-
-/**
- * Schedules an empty task at each event of the given kinds, because the scheduler checks conditions
- * only after a task.
- */
-function wakeOn(scheduler: Scheduler, kinds: readonly EventKind[]): void {
-  for (const kind of kinds) scheduler.on(kind, () => scheduler.after(0, () => undefined))
-}
-
-/** The events at which a condition about the cluster can become false without a step. */
-const STATE_CHANGES: readonly EventKind[] = [
-  'raft.became-leader',
-  'raft.became-candidate',
-  'raft.became-follower',
-  'member.added',
-  'member.removed',
-  'process.exited',
-  'raft.leader-changed',
-  'kv.changed',
-  'store.changed',
-  'store.expired',
-  'lease.expired',
-]
+type Results = readonly (ExpectationResult | null)[]
 
 /** The verdict on a test that did not fail, and the counts on which it rests. */
 export interface TestResult {
@@ -183,9 +148,11 @@ export class World {
   /** The steps that `apply` has scheduled, each with an error whose stack shows the call. */
   private readonly applied = new Map<ScenarioStep, Error>()
   /** The calls of `always`. */
-  private readonly watched: { readonly since: SimTime; readonly toleranceUs: Micros }[] = []
-  /** The latest result of each of the body's assertions that has held. */
-  private readonly asserted = new Map<Expectation, ExpectationResult>()
+  private readonly watched: {
+    readonly since: SimTime
+    readonly toleranceUs: Micros
+    readonly verifyAtEnd?: () => void
+  }[] = []
   private readonly warnings: RunWarning[] = []
   private decided: TestResult | undefined
 
@@ -193,7 +160,7 @@ export class World {
   constructor(parts: WorldParts) {
     this.parts = parts
     this.scheduler = parts.runtime.scheduler
-    this.steps = createStepRunner(this.scheduler)
+    this.steps = new StepRunner(this.scheduler)
     this.machines = parts.machines
   }
 
@@ -282,7 +249,7 @@ export class World {
    * Resolves once the step has taken effect, for a `join` when the new member serves clients, and
    * for `promote` and `remove-member` when the leader's member list shows the change.
    * A request resolves with its result when it has ended,
-   * or when a command such as `lock` has printed, but after five minutes at the latest. The steps of
+   * when a command such as `lock` has printed or a watch is open, but after five minutes at the latest. The steps of
    * a list start together, and the result is that of the last request. A step with `when`, or with
    * an `at` (counted from power-on), is only scheduled, and must run before the test ends.
    *
@@ -418,14 +385,17 @@ export class World {
   }
 
   /**
-   * Lets virtual time pass until a condition holds. The condition may be asynchronous. It runs as an
-   * application on `operator`, so it may use the network and `apply`.
+   * Lets virtual time pass until a condition holds.
    *
    * It returns at once if the condition already holds. A leader that has lost its quorum stays leader
    * for a while, so wait for `{ healthy: true }`, a request or an event, not for `world.leader`.
    *
-   * An attempt starts 250 ms after the previous one has failed, or once that one has taken a tenth
-   * of `within`. The slow attempt then keeps running, and still counts if it succeeds.
+   * Assertions are evaluated as under a scenario's `by`: after every change, with idle time skipped.
+   * Those that a later event can make false, such as an exact `count`, wait for the whole of `within`.
+   *
+   * A function may be asynchronous. It runs as an application on `operator`, so it may use the network
+   * and `apply`. An attempt starts 250 ms after the previous one has failed, or once that one has taken
+   * a tenth of `within`. The slow attempt then keeps running, and still counts if it succeeds.
    * @param condition A function, or a scenario's assertions. Events count from this call.
    * @param options `within` is the time allowed. Default: 1 minute, plus the length of the longest
    *   of the `faults` up to 2 minutes, for which TCP's backoff can stall a connection.
@@ -440,23 +410,38 @@ export class World {
     options: { readonly within?: Duration } = {},
   ): Promise<void> {
     const error = new Error()
-    return this.calls.track('eventually', () => this.retry(condition, options, error))
+    return this.calls.track('eventually', () => {
+      validateOptions('eventually', options, { within: CHECKED_LATER })
+      requireCondition('eventually', condition)
+      const givenUs = requireDuration(options.within ?? '1m', 'within')
+      const withinUs = givenUs + (options.within === undefined ? this.parts.faults.maxStallUs : 0)
+      return typeof condition === 'function'
+        ? this.poll(condition, { withinUs, slowUs: givenUs * SLOW_ATTEMPT_FRACTION }, error)
+        : this.waitFor(condition, withinUs, error)
+    })
   }
 
-  private retry(
-    given: Condition | Assertions,
-    options: { readonly within?: Duration },
+  private waitFor(assertions: Assertions, withinUs: Micros, error: Error): Promise<void> {
+    const until = this.scheduler.now + withinUs
+    const getResults = this.expect(assertions, (from) => ({ kind: 'by', from, until }))
+    const cause = `eventually() timed out after ${formatDuration(withinUs)}: `
+    const verify = () => requirePass(getResults(), markClaim(error, 'progress'), cause)
+    // The monitor decides once all events at the deadline have been handled.
+    return this.scheduler
+      .runUntil(until + 1, () => !getResults().includes(null))
+      .then(() => this.failOnError(verify))
+  }
+
+  private poll(
+    condition: Condition,
+    { withinUs, slowUs }: { readonly withinUs: Micros; readonly slowUs: Micros },
     error: Error,
   ): Promise<void> {
-    validateOptions('eventually', options, { within: CHECKED_LATER })
-    const condition = this.toCondition('eventually', given, error)
-    const givenUs = requireDuration(options.within ?? '1m', 'within')
-    const withinUs = givenUs + (options.within === undefined ? this.parts.faults.maxStallUs : 0)
     let last: Error | undefined
     const poll: App = () =>
       retryUntilSuccess(
         async () => requireHolds('eventually', await condition(), error),
-        givenUs * SLOW_ATTEMPT_FRACTION,
+        slowUs,
         (thrown) => {
           last = toError(thrown)
         },
@@ -472,10 +457,10 @@ export class World {
   }
 
   /**
-   * Checks a synchronous condition now, after every task of an application, and whenever the cluster
-   * changes. The test fails as soon as the condition does not hold.
-   * @param condition A function, which is called like the predicate of an `always` property, or a
-   *   scenario's assertions. Events count from this call.
+   * Checks a condition from now until the end of the test, which fails as soon as it does not hold.
+   * @param condition A scenario's assertions, as under its `always`; events count from this call. Or
+   *   a synchronous function, which is called like the predicate of an `always` property, and also
+   *   after every task of an application.
    * @param options With `tolerance`, the condition may be false, or throw, for at most that long at
    *   a time. Default: none.
    * @example
@@ -489,13 +474,35 @@ export class World {
     options: { readonly tolerance?: Duration } = {},
   ): void {
     validateOptions('world.always', options, { tolerance: CHECKED_LATER })
-    const toleranceUs = requireDuration(options.tolerance ?? '0s', 'tolerance')
+    requireCondition('always', condition)
     const { scheduler } = this
+    const toleranceUs = requireDuration(options.tolerance ?? '0s', 'tolerance')
+    const isTimed = options.tolerance !== undefined
     // A claim with a tolerance is about the length of an outage.
-    const error = markClaim(new Error(), options.tolerance === undefined ? 'safety' : 'progress')
-    const holds =
-      typeof condition === 'function' ? condition : this.toCondition('always', condition, error)
-    const timer = options.tolerance === undefined ? undefined : new ToleranceTimer(toleranceUs)
+    const error = markClaim(new Error(), isTimed ? 'progress' : 'safety')
+    const watched = { since: scheduler.now, toleranceUs }
+    if (typeof condition === 'function') {
+      this.observe(condition, isTimed ? new ToleranceTimer(toleranceUs) : undefined, error)
+      this.watched.push(watched)
+      return
+    }
+    const getResults = this.expect(
+      condition,
+      (from) => ({ kind: 'always', from, until: MAX_DURATION_US }),
+      isTimed ? { tolerance: formatDuration(toleranceUs) } : {},
+    )
+    const verify = () => requirePass(getResults(), error)
+    this.failOnError(verify)
+    scheduler.observers.add(verify)
+    this.watched.push({ ...watched, verifyAtEnd: verify })
+  }
+
+  private observe(
+    holds: (cluster: ClusterView) => boolean,
+    timer: ToleranceTimer | undefined,
+    error: Error,
+  ): void {
+    const { scheduler } = this
     const observe = (cluster?: ClusterView): void => {
       // A timer also has to see the state become right, for which the simulation must not lag.
       const view = cluster ?? new LazyClusterView(timer ? this.simulation : scheduler.lagging)
@@ -505,36 +512,39 @@ export class World {
     }
     this.failOnError(observe)
     scheduler.observers.add(observe)
-    if (this.watched.length === 0) wakeOn(scheduler, STATE_CHANGES)
-    if (typeof condition === 'function' || timer !== undefined)
-      scheduler.observeState((cluster) => this.failOnError(() => observe(cluster)))
-    this.watched.push({ since: scheduler.now, toleranceUs })
+    scheduler.observeState((cluster) => this.failOnError(() => observe(cluster)))
   }
 
   /**
-   * Calls `listener` for each later event of a kind, of a group such as `'raft.*'`, or of any kind
-   * for `'*'`. The event has the fields of a line of a trace file: `t` in microseconds, `machine`,
+   * Calls `listener` for each later event of a kind, of a group such as `'raft.*'`, of any kind for
+   * `'*'`, or that matches the pattern of an `event` assertion. As there, the discovery service's own
+   * etcd is seen only by a pattern whose `machine` names its host.
+   *
+   * The event has the fields of a line of a trace file: `t` in microseconds, `machine`,
    * `kind`, and those of its kind. The listener runs at the event's virtual time, as a timer of its
    * caller would, and may call the world. An error that it throws fails the test.
    * @returns A function that ends the subscription.
-   * @throws {SimError} EVENT_UNKNOWN_KIND; EVENT_IMPOSSIBLE if this scenario has no such events.
+   * @throws {SimError} EVENT_UNKNOWN_KIND; EVENT_IMPOSSIBLE if this scenario has no such events;
+   *   a `SCENARIO_*` code for an invalid pattern.
    * @example
    * ```ts
    * const leaders: (string | null)[] = []
    * world.on('raft.became-leader', ({ machine }) => leaders.push(machine))
+   * world.on({ kind: 'process.exited', machine: 'm1' }, ({ code }) => console.log(code))
    * ```
    */
   on<P extends EventKindPattern>(
-    pattern: P,
+    pattern: P | (NonNullable<Assertions['event']> & { readonly kind: P }),
     listener: (event: FlatEvent<P>) => unknown,
   ): () => void {
     requireArgument('listener', listener, FUNCTION)
     const owner = currentProcess() ?? this.parts.testProcess
+    const { kinds, matches } = this.selectEvents(pattern)
     let isEnded = false
-    for (const kind of this.simulation.selectEventKinds(pattern)) {
+    for (const kind of kinds) {
       this.scheduler.on(kind, (record) => {
         const call = () => listener(flattenRecord(record) as FlatEvent<P>)
-        if (!isEnded) owner.schedule(0, call, () => isEnded)
+        if (!isEnded && matches(record)) owner.schedule(0, call, () => isEnded)
       })
     }
     return () => {
@@ -542,31 +552,42 @@ export class World {
     }
   }
 
-  /** Converts assertions to a condition, which throws `error` with the actual state if one is false. */
-  private toCondition(
-    method: 'eventually' | 'always' | 'assert',
-    given: Condition | Assertions,
-    error: Error,
-  ): Condition {
-    requireArgument(`condition of ${method}`, given, either(FUNCTION, OBJECT))
-    if (typeof given === 'function') return given
-    const expectations = parseAssertions(given, this.simulation.stepScope)
-    const from = method === 'assert' || given.response !== undefined ? 0 : this.scheduler.now
-    const text = formatLiteral(given).slice(1, -1).trim()
-    return () => {
-      const { simulation } = this
-      const timing = { kind: 'at', from, at: simulation.now } as const
-      for (const expectation of expectations) {
-        const result = evaluateNow({ ...expectation, text, timing }, simulation, simulation.aliases)
-        if (!result.holds) {
-          const claim = expectation.assertions.every(needsWorkingCluster) ? 'progress' : 'safety'
-          if (method === 'assert') markClaim(error, claim)
-          throw withMessage(error, [`Expected { ${text} }, but ${result.actual}.`])
-        }
-        this.asserted.set(expectation, result)
-      }
-      return true
+  private selectEvents(pattern: string | object): {
+    readonly kinds: readonly EventKind[]
+    readonly matches: (record: TraceRecord) => boolean
+  } {
+    const { simulation } = this
+    if (!OBJECT.accepts(pattern)) {
+      const kinds = simulation.selectEventKinds(pattern as string)
+      return { kinds, matches: (record) => !isInternalToService(record) }
     }
+    const assertion = parseAssertions({ event: pattern }, simulation.stepScope)[0]?.assertions[0]
+    assert(assertion?.kind === 'event', 'a valid pattern gives an event assertion')
+    const bind = (name: string) => simulation.world.machinesOf(name) ?? name
+    return {
+      kinds: [assertion.pattern.kind as EventKind],
+      matches: (record) => matchesPattern(renameMachines(assertion.pattern, bind), record),
+    }
+  }
+
+  /**
+   * Hands assertions to the monitor of the scenario's expectations. The returned function gives a
+   * result for each machine in `on`, which is null while it is pending.
+   * @param toTiming Gets the start of the window: now, or power-on for a `response`, which may have arrived.
+   * @param always See `parseAssertions`.
+   */
+  private expect(
+    given: Assertions,
+    toTiming: (from: SimTime) => Timing,
+    always?: { readonly tolerance?: string },
+  ): () => Results {
+    const { simulation } = this
+    const timing = toTiming(given.response === undefined ? simulation.now : 0)
+    const text = formatLiteral(given).slice(1, -1).trim()
+    const getters = parseAssertions(given, simulation.stepScope, always).map((parsed) =>
+      simulation.addExpectation({ ...parsed, timing, text }),
+    )
+    return () => getters.map((getResult) => getResult())
   }
 
   private warnOfIdleCall(subject: string, reason: string): void {
@@ -601,12 +622,10 @@ export class World {
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
     this.simulation.decideExpectations()
+    for (const { verifyAtEnd } of this.watched) verifyAtEnd?.()
     const decision = recoverAndDecide(this.simulation, baseline, {
       ...options,
       otherFailures: apps.failures,
-      bodyExpectations: [...this.asserted.values()].map((result) =>
-        markIfIdle(result, this.simulation),
-      ),
       bodyWarnings: this.warnings,
     })
     const { verdict, warnings, evidence } = decision
@@ -642,10 +661,25 @@ export class World {
   assert(condition: boolean | (() => boolean) | Assertions): void {
     const error = markClaim(new Error(), 'safety')
     this.failOnError(() => {
-      const result =
-        typeof condition === 'boolean' ? condition : this.toCondition('assert', condition, error)()
-      requireHolds('assert', result, error)
+      if (typeof condition !== 'boolean') requireCondition('assert', condition)
+      if (typeof condition === 'object') this.assertNow(condition, error)
+      else requireHolds('assert', typeof condition === 'function' ? condition() : condition, error)
     })
+  }
+
+  private assertNow(given: Assertions, error: Error): void {
+    const results = this.expect(given, () => ({ kind: 'at', at: this.scheduler.now }))()
+    const failed = results.find((result) => !result?.holds)
+    const kind = String(given.event?.kind)
+    // The trace has only some of these events, so it can show that one has occurred, but nothing else.
+    if (isOnDemand(kind) && (failed || given.count !== undefined))
+      throwIssue({
+        code: 'TESTING_EVENT_NOT_RECORDED',
+        message: `world.assert() looks at the past, but ${kind} events are recorded only on demand.`,
+        hint: `Before they occur, pass the assertion to world.always() or world.eventually(), or put it in the scenario's "expect".`,
+      })
+    if (failed?.expectation.assertions.every(needsWorkingCluster)) markClaim(error, 'progress')
+    requirePass(results, error)
   }
 
   private failOnError(code: () => void): void {
@@ -721,6 +755,18 @@ export class World {
       hint: "Use fetch with world.url(), or set 'etcd-version' to '3.6'.",
     })
   }
+}
+
+function requireCondition(method: string, condition: unknown): void {
+  requireArgument(`condition of ${method}`, condition, either(FUNCTION, OBJECT))
+}
+
+/** Throws `error`, with the actual state as its message, if an expectation has failed. */
+function requirePass(results: Results, error: Error, prefix = ''): void {
+  const failed = results.find((result) => result?.holds === false)
+  if (!failed) return
+  const { expectation, actual } = failed
+  throw withMessage(error, [`${prefix}Expected { ${expectation.text} }, but ${actual}.`])
 }
 
 /** Calls `verify`, and rethrows its error only once it has thrown for longer than the tolerance. */

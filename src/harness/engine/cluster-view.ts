@@ -15,11 +15,14 @@ import { isHealthy } from './assertions/state.ts'
 import { endSentence } from './failure.ts'
 import { type RunView, recordsOf } from './run-view.ts'
 
-/** Compares every field of `MemberState` that can change, except for `keys`. */
+/** Compares the fields that a predicate or an assertion can read. Keys change only with `appliedIndex`. */
 export const isSameMemberState = (a: MemberView, b: MemberView): boolean =>
   a.commitIndex === b.commitIndex &&
   a.appliedIndex === b.appliedIndex &&
   a.isBlocked === b.isBlocked &&
+  a.awaitsWal === b.awaitsWal &&
+  a.isPublishing === b.isPublishing &&
+  a.leader === b.leader &&
   a.role === b.role &&
   a.term === b.term &&
   a.id === b.id &&

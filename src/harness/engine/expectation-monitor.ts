@@ -1,13 +1,12 @@
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
 import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
-import { memoize } from '../../base/memoize.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isHarmful } from '../../world/actions/action-properties.ts'
-import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import { EVENT_KINDS, isOnDemand } from '../../world/trace/event-schema.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import type { Assertion, Expectation } from '../scenario/scenario.ts'
 import { formatFields, serializeAssertions } from '../scenario/serialize/assertions.ts'
@@ -84,6 +83,11 @@ interface TrackedExpectation {
   change: ExpectationResult | null
   /** Present if the expectation has a tolerance. */
   readonly timer: ToleranceTimer | undefined
+  /**
+   * True if a test's body has added the expectation, and waits for it. It is decided as soon as its
+   * outcome is certain, whereas that of a file waits to see how the window continues.
+   */
+  readonly isAwaited: boolean
   /** The failure at the moment at which the tolerance ran out. */
   exceeded?: ExpectationResult
   result: ExpectationResult | null
@@ -97,9 +101,6 @@ export const STATELESS_KINDS = new Set<string>([
   'link.dropping',
 ])
 
-/** Transient event kinds that can change the result of a `store` assertion. */
-export const STORE_KINDS = new Set<string>(['api.applied', 'raft.restored'])
-
 /**
  * Evaluates a scenario's expectations during a run.
  *
@@ -109,54 +110,68 @@ export const STORE_KINDS = new Set<string>(['api.applied', 'raft.restored'])
 export class ExpectationMonitor implements WorldSink {
   /** True if an event since the last evaluation may affect a pending expectation. */
   isDue = false
-  private readonly tracked: readonly TrackedExpectation[]
-  /** The expectations that have a tolerance. */
-  private readonly timed: readonly TrackedExpectation[]
-  private pendingCount: number
+  /** The expectations of the scenario, followed by those that were added. */
+  private readonly tracked: Map<Expectation, TrackedExpectation>
+  private pending: readonly TrackedExpectation[] = []
+  /** The pending expectations that count events of each kind, computed on demand. */
+  private readonly counting = new Map<string, readonly TrackedExpectation[]>()
   /** The programs and units that have written to each host's journal. */
   private readonly sources = new Map<string | null, Set<string>>()
   private readonly aliases: Map<string, readonly string[]>
-  /** Returns the expectations that count events of a kind. */
-  private readonly listCounting = memoize(
-    (kind: string) =>
-      this.tracked.filter(({ expectation }) =>
-        expectation.assertions.some((assertion) => canMatchKind(assertion, kind)),
-      ),
-    { maxEntries: EVENT_KINDS.length },
-  )
 
   constructor(expectations: readonly Expectation[], from?: ExpectationMonitor) {
     this.aliases = new Map(from?.aliases)
-    this.tracked =
-      from?.tracked.map((tracked) => ({
-        ...tracked,
-        histories: [...tracked.histories],
-        timer: tracked.timer?.fork(),
-      })) ??
-      expectations.map((expectation) => ({
-        expectation,
-        histories: expectation.assertions.map(() => EMPTY_HISTORY),
-        isOpen: expectation.timing.kind === 'at',
-        wasObservable: false,
-        awaitsChange:
-          expectation.timing.kind === 'by' && expectation.assertions.some(isStateAssertion),
-        wasFalse: false,
-        change: null,
-        timer:
-          expectation.toleranceUs === undefined
-            ? undefined
-            : new ToleranceTimer(expectation.toleranceUs),
-        result: null,
-      }))
-    this.timed = this.tracked.filter(({ timer }) => timer !== undefined)
-    this.pendingCount = from?.pendingCount ?? expectations.length
+    const all =
+      from === undefined
+        ? expectations.map((expectation) => track(expectation, false))
+        : [...from.tracked.values()].map((one) => ({
+            ...one,
+            histories: [...one.histories],
+            timer: one.timer?.fork(),
+          }))
+    this.tracked = new Map(all.map((one) => [one.expectation, one]))
+    this.setPending(all)
     this.isDue = from?.isDue ?? false
     for (const [host, names] of from?.sources ?? []) this.sources.set(host, new Set(names))
   }
 
+  /**
+   * Adds an expectation whose window has begun, and evaluates it at once. It counts the recorded
+   * events of its window, and from now on also those that exist only on demand.
+   */
+  add(expectation: Expectation, view: RunView): void {
+    const tracked = track(expectation, true)
+    const kinds = EVENT_KINDS.filter((kind) => countsKind(tracked, kind))
+    if (kinds.length > 0)
+      for (const record of view.eventsOfKind(new Set(kinds)))
+        advanceHistories(tracked, record, this.aliases)
+    const evaluation = createEvaluation(view, expectation, this.aliases)
+    const isDeadline = deadlineOf(expectation.timing) <= view.now
+    tracked.result = this.decide(tracked, evaluation, view.now, isDeadline)
+    this.tracked.set(expectation, tracked)
+    this.setPending([...this.pending, tracked])
+  }
+
+  /** Returns null while the expectation is pending. */
+  resultOf(expectation: Expectation): ExpectationResult | null {
+    return this.tracked.get(expectation)?.result ?? null
+  }
+
+  private setPending(candidates: readonly TrackedExpectation[]): void {
+    this.pending = candidates.filter(({ result }) => result === null)
+    this.counting.clear()
+  }
+
+  private listCounting(kind: string): readonly TrackedExpectation[] {
+    const cached = this.counting.get(kind)
+    if (cached !== undefined) return cached
+    const counting = this.pending.filter((tracked) => countsKind(tracked, kind))
+    this.counting.set(kind, counting)
+    return counting
+  }
+
   /** Adds a recorded event to the histories of the assertions that it matches. */
   emit(event: TraceRecord<DomainEvent>): void {
-    if (this.tracked.length === 0) return
     // Sinks are typed with the base event type, but the world only emits TraceEvents.
     const recorded = event as TraceRecord
     if (recorded.event.kind === 'journal.line') {
@@ -164,11 +179,9 @@ export class ExpectationMonitor implements WorldSink {
       this.sources.set(recorded.machine, names.add(recorded.event.source))
     }
     if (recorded.event.kind === 'action.applied') this.recordAction(recorded.event.action, event.t)
-    if (this.pendingCount === 0) return
-    for (const tracked of this.listCounting(recorded.event.kind)) {
-      if (tracked.result !== null) continue
+    if (this.pending.length === 0) return
+    for (const tracked of this.listCounting(recorded.event.kind))
       if (advanceHistories(tracked, recorded, this.aliases)) this.isDue = true
-    }
     if (!STATELESS_KINDS.has(recorded.event.kind)) this.isDue = true
   }
 
@@ -183,18 +196,17 @@ export class ExpectationMonitor implements WorldSink {
 
   /** Returns true if an expectation whose window has begun still counts events of this kind. */
   countsKind(kind: string): boolean {
-    return this.listCounting(kind).some(({ result, isOpen }) => result === null && isOpen)
+    return this.listCounting(kind).some(({ isOpen }) => isOpen)
   }
 
-  /** Returns true if any expectation counts events of this kind, at any time. */
+  /** Returns true if a pending expectation counts events of this kind, now or later. */
   namesKind(kind: string): boolean {
     return this.listCounting(kind).length > 0
   }
 
   emitTransient(record: TraceRecord<DomainEvent>): void {
     const { event } = record
-    if (event.kind === 'disk.step' && this.namesKind(event.kind)) this.emit(record)
-    if (this.pendingCount > 0 && STORE_KINDS.has(event.kind)) this.isDue = true
+    if (isOnDemand(event.kind) && this.namesKind(event.kind)) this.emit(record)
   }
 
   /**
@@ -203,8 +215,7 @@ export class ExpectationMonitor implements WorldSink {
    */
   nextCheckAt(now: SimTime): SimTime | undefined {
     let next: SimTime | undefined
-    for (const { expectation, isOpen, awaitsChange, result } of this.tracked) {
-      if (result !== null) continue
+    for (const { expectation, isOpen, awaitsChange } of this.pending) {
       const { from = 0 } = expectation.timing
       // A change in the first microsecond of a window shows only against the state just before it.
       const start = awaitsChange && now < from - 1 ? from - 1 : from
@@ -216,13 +227,19 @@ export class ExpectationMonitor implements WorldSink {
 
   /** The timers of the pending expectations. */
   get timers(): readonly ToleranceTimer[] {
-    return this.timed.flatMap(({ timer, result }) => (result === null && timer) || [])
+    return this.pending.flatMap(({ timer }) => timer ?? [])
   }
 
   /** True if a pending expectation must be evaluated after every relevant event. */
   get needsEveryEvent(): boolean {
-    return this.tracked.some(
-      ({ expectation, result }) => result === null && expectation.timing.kind !== 'at',
+    return this.pending.some(({ expectation }) => expectation.timing.kind !== 'at')
+  }
+
+  /** True if such an expectation is about the state, which can also change without a recorded event. */
+  get needsState(): boolean {
+    return this.pending.some(
+      ({ expectation: { timing, assertions }, isOpen }) =>
+        isOpen && timing.kind !== 'at' && assertions.some(isStateAssertion),
     )
   }
 
@@ -230,12 +247,12 @@ export class ExpectationMonitor implements WorldSink {
    * Evaluates the pending expectations against the current state.
    * @param isTimeComplete True once all events at `now` are handled, so deadlines at `now` have
    *   passed.
+   * @returns True if an added expectation has been decided.
    */
-  evaluate(now: SimTime, view: RunView, isTimeComplete: boolean): void {
+  evaluate(now: SimTime, view: RunView, isTimeComplete: boolean): boolean {
     this.isDue = false
     const hasPassed = (time: SimTime): boolean => now > time || (isTimeComplete && now === time)
-    for (const tracked of this.tracked) {
-      if (tracked.result !== null) continue
+    for (const tracked of this.pending) {
       const { timing } = tracked.expectation
       tracked.isOpen ||= hasPassed(timing.from ?? 0)
       const isDeadline = hasPassed(deadlineOf(timing))
@@ -247,13 +264,19 @@ export class ExpectationMonitor implements WorldSink {
         now,
         isDeadline,
       )
-      if (tracked.result !== null) this.pendingCount -= 1
     }
+    const decided = this.pending.filter(({ result }) => result !== null)
+    if (decided.length > 0) this.setPending(this.pending)
+    return decided.some(({ isAwaited }) => isAwaited)
   }
 
-  /** Returns the results in file order. Expectations that are still pending count as failed. */
+  /**
+   * Returns the results in file order. Expectations that are still pending count as failed. The added
+   * ones follow if they have held, since their caller reports a failure.
+   */
   results(view: RunView): readonly ExpectationResult[] {
-    return this.tracked.map((tracked) => {
+    const listed = [...this.tracked.values()].filter((one) => !one.isAwaited || one.result?.holds)
+    return listed.map((tracked) => {
       const { expectation } = tracked
       const result = tracked.result ?? tracked.exceeded ?? tracked.change
       if (result !== null) {
@@ -288,11 +311,12 @@ export class ExpectationMonitor implements WorldSink {
       return createFailure(expectation, now, assertions, [{ actual: NOT_RETAINED }])
     }
     for (const [position, assertion] of assertions.entries()) {
-      if (timing.kind === 'by' && isKeyStillPresent(assertion, evaluation))
+      if (tracked.awaitsChange && isKeyStillPresent(assertion, evaluation))
         tracked.histories[position] = { ...EMPTY_HISTORY, count: 1 }
     }
     const holdsAll = assertions.every((assertion, position) =>
-      !isDeadline && waitsForDeadline(assertion, timing, historyAt(tracked, position))
+      !isDeadline &&
+      waitsForDeadline(assertion, timing, historyAt(tracked, position), tracked.awaitsChange)
         ? timing.kind === 'always'
         : assertionHolds(assertion, historyAt(tracked, position), evaluation),
     )
@@ -319,7 +343,7 @@ export class ExpectationMonitor implements WorldSink {
   private recordAction(action: Action, at: SimTime): void {
     if (action.kind === 'select') this.aliases.set(action.name, action.machines ?? [])
     if (!isHarmful(action)) return
-    for (const tracked of this.tracked) {
+    for (const tracked of this.pending) {
       if (at < deadlineOf(tracked.expectation.timing) && tracked.change?.at !== at)
         tracked.change = null
     }
@@ -341,6 +365,25 @@ export class ExpectationMonitor implements WorldSink {
   }
 }
 
+function track(expectation: Expectation, isAwaited: boolean): TrackedExpectation {
+  const { timing, assertions, toleranceUs } = expectation
+  return {
+    expectation,
+    histories: assertions.map(() => EMPTY_HISTORY),
+    isOpen: isAwaited || timing.kind === 'at',
+    wasObservable: false,
+    awaitsChange: !isAwaited && timing.kind === 'by' && assertions.some(isStateAssertion),
+    wasFalse: false,
+    change: null,
+    timer: toleranceUs === undefined ? undefined : new ToleranceTimer(toleranceUs),
+    isAwaited,
+    result: null,
+  }
+}
+
+const countsKind = ({ expectation }: Progress, kind: string): boolean =>
+  expectation.assertions.some((assertion) => canMatchKind(assertion, kind))
+
 /** Decides `always` or `never`. An interval that is too long is reported when it or the window ends. */
 function decideInterval(
   tracked: TrackedExpectation,
@@ -354,7 +397,7 @@ function decideInterval(
   const overrun = timer?.observe(at, isWrong)
   if (overrun === undefined) return isDeadline ? createPass(expectation, evaluation, now) : null
   tracked.exceeded ??= { ...describeFailure(tracked, evaluation, null), at }
-  if (overrun.isOngoing && !isDeadline) return null
+  if (overrun.isOngoing && !isDeadline && !tracked.isAwaited) return null
   const { actual, received } = tracked.exceeded
   return {
     ...tracked.exceeded,
@@ -362,23 +405,6 @@ function decideInterval(
     actual: `it did not hold ${formatOverrun(overrun)}: ${actual}`,
     received: `${received} ${formatOverrun(overrun)}`,
   }
-}
-
-/** Evaluates an expectation once, against the current state and the recorded events of its window. */
-export function evaluateNow(
-  expectation: Expectation,
-  view: RunView,
-  aliases: Aliases,
-): ExpectationResult {
-  const { assertions } = expectation
-  const progress = { expectation, histories: assertions.map(() => EMPTY_HISTORY) }
-  const kinds = assertions
-    .filter(isHistoryAssertion)
-    .flatMap((assertion) => EVENT_KINDS.filter((kind) => canMatchKind(assertion, kind)))
-  if (kinds.length > 0)
-    for (const record of view.eventsOfKind(new Set(kinds)))
-      advanceHistories(progress, record, aliases)
-  return evaluateProgress(progress, createEvaluation(view, expectation, aliases))
 }
 
 export const allHold = (progress: Progress, evaluation: Evaluation): boolean =>

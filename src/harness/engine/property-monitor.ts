@@ -16,6 +16,7 @@ import {
 import { MIN_RECOVERY_US, ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
+import { isOnDemand } from '../../world/trace/event-schema.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import { parsePropertyAssertions } from '../scenario/parse-steps.ts'
@@ -33,7 +34,6 @@ import {
   markIfIdle,
   type Progress,
   STATELESS_KINDS,
-  STORE_KINDS,
 } from './expectation-monitor.ts'
 import { endSentence, type RunWarning } from './failure.ts'
 import type { RunView } from './run-view.ts'
@@ -122,8 +122,7 @@ export class PropertyMonitor implements WorldSink {
 
   emitTransient(record: TraceRecord<DomainEvent>): void {
     const { event } = record
-    if (event.kind === 'disk.step' && this.countsKind(event.kind)) this.emit(record)
-    this.isDue ||= STORE_KINDS.has(event.kind)
+    if (isOnDemand(event.kind) && this.countsKind(event.kind)) this.emit(record)
   }
 
   /** Ignores fast-forwarded events, because those for which `countsKind` is true are never skipped. */

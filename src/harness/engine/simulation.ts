@@ -25,11 +25,17 @@ import {
   validateOptions,
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import {
+  type Duration,
+  formatDuration,
+  MAX_DURATION_US,
+  requireDuration,
+} from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/actions/action.ts'
+import type { AppCallEvent } from '../../world/app-call.ts'
 import type { ScheduledStep } from '../../world/config.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
@@ -45,7 +51,7 @@ import type { MachineView, RunningMember } from '../../world/view.ts'
 import { SimulatedWorld } from '../../world/world.ts'
 import { isScenario } from '../scenario/build.ts'
 import { parseSteps, rejectExtraArguments, type StepScope } from '../scenario/parse-steps.ts'
-import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import type { Expectation, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
@@ -146,6 +152,12 @@ export class Simulation {
    * @internal
    */
   readonly stateObservers: ((cluster: ClusterView) => void)[] = []
+  /**
+   * Called when a request, a change of members or an added expectation has a result, for which a
+   * caller may be waiting. A fork does not inherit it.
+   * @internal
+   */
+  onResult = (): void => {}
   /** @internal */
   readonly properties: PropertyMonitor
   private readonly timeControl: TimeControl
@@ -154,6 +166,8 @@ export class Simulation {
   /** True if the last evaluation of the properties read a field whose changes are not tracked. */
   private hasReadUntracked = false
   private raftObserver: RaftObserver | undefined
+  /** The kinds of event that the custom invariants list. */
+  private readonly invariantKinds: ReadonlySet<string>
 
   /** @internal */
   private constructor(parts: Parts, from?: Simulation) {
@@ -185,8 +199,11 @@ export class Simulation {
       world.recordAssertions()
       world.diskSteps = []
     }
-    const isCounted = monitor.namesKind('disk.step') || this.properties.countsKind('disk.step')
-    world.observesDiskSteps = () => isCounted || this.listeners.observesDiskSteps
+    const invariants = (options.properties ?? []).flatMap((one) =>
+      isStateProperty(one) ? [] : one,
+    )
+    this.invariantKinds = new Set(invariants.flatMap(({ kinds }) => kinds))
+    world.observesDiskSteps = () => this.observes('disk.step')
     world.sampler = {
       sample: (at) =>
         checker.checkLiveness(this.sample(at), trace.length, (violation) =>
@@ -205,8 +222,10 @@ export class Simulation {
       recording,
       view: this,
       properties: this.properties,
-      needsState: () => this.properties.needsState || this.stateObservers.length > 0,
+      needsState: () =>
+        monitor.needsState || this.properties.needsState || this.stateObservers.length > 0,
       checkState: () => this.checkState(),
+      onResult: () => this.onResult(),
       isComplete,
     }
     this.timeControl = new TimeControl(controlParts, from?.timeControl)
@@ -245,6 +264,7 @@ export class Simulation {
   private checkState(): boolean {
     const { memberWatch } = this.world
     const hasChanged = memberWatch.update(isSameMemberState)
+    if (hasChanged && this.parts.monitor.needsState) this.parts.monitor.isDue = true
     if (!hasChanged && !this.hasReadUntracked && this.stateObservers.length === 0)
       return this.properties.check(undefined)
     this.hasReadUntracked = false
@@ -370,7 +390,7 @@ export class Simulation {
   }
 
   /**
-   * Calls `listener` for every future event of a kind (`*` for all kinds). If it throws, `runUntil`
+   * Calls `listener` for every future event of a kind (`*` for all kinds) on any host, as in the trace. If it throws, `runUntil`
    * or `apply` rethrows after the event is fully handled, so the run can be resumed.
    * @throws {SimError} BAD_ARGUMENT for a kind that no event has, unless there are custom programs;
    *   EVENT_IMPOSSIBLE for a kind that this scenario cannot produce.
@@ -397,6 +417,29 @@ export class Simulation {
     this.validateListener(kind, listener)
     this.listeners.off(kind, listener)
     return this
+  }
+
+  /**
+   * Returns true if an assertion, a property, an invariant or a listener names a kind of event that
+   * exists only on demand.
+   * @internal
+   */
+  observes(kind: string): boolean {
+    return (
+      this.parts.monitor.namesKind(kind) ||
+      this.properties.countsKind(kind) ||
+      this.invariantKinds.has(kind) ||
+      this.listeners.namesKind(kind)
+    )
+  }
+
+  /**
+   * Shows an application's call to the observers that name its kind. The run does not change.
+   * @internal
+   */
+  publish(host: string, event: AppCallEvent): void {
+    this.world.publish(host, event)
+    this.timeControl.evaluate()
   }
 
   /**
@@ -504,6 +547,17 @@ export class Simulation {
   }
 
   /**
+   * Adds an expectation of a test's body, whose window has begun. Returns a function that returns its
+   * result, or null while it is pending.
+   * @internal
+   */
+  addExpectation(expectation: Expectation): () => ExpectationResult | null {
+    const { monitor } = this.parts
+    monitor.add(expectation, this)
+    return () => monitor.resultOf(expectation)
+  }
+
+  /**
    * The machines that each alias stands for.
    *
    * @internal
@@ -514,15 +568,16 @@ export class Simulation {
   }
 
   /**
-   * Returns a function that lists the steps that have failed since this call, other than requests:
-   * joins, and steps that had nothing to act on.
+   * Returns the failures of these steps so far, other than those of requests: changes of members, and
+   * steps that had nothing to act on.
    *
    * @internal
    */
-  collectStepFailures(): () => readonly FailureFacts[] {
-    const { failedChanges } = this.stepMonitor
-    const [effects, changes] = [this.world.effects.all.length, failedChanges.length]
-    return () => [...findFinalFailures(this, effects), ...failedChanges.slice(changes)]
+  listFailures(steps: readonly ScenarioStep[]): readonly FailureFacts[] {
+    const changes = this.stepMonitor.failedChanges.filter(({ step }) =>
+      steps.some(({ actions }) => actions === step.actions),
+    )
+    return [...findFinalFailures(this, steps), ...changes.map(({ failure }) => failure)]
   }
 
   /**
@@ -532,6 +587,8 @@ export class Simulation {
    */
   decideExpectations(): void {
     this.parts.monitor.evaluate(this.scenario.endsAt, this, true)
+    // The body of a test can outlast its scenario.
+    this.parts.monitor.evaluate(MAX_DURATION_US, this, true)
   }
 
   /**
@@ -555,9 +612,9 @@ export class Simulation {
    */
   apply(step: Step | readonly Step[], ...extra: never[]): void {
     rejectExtraArguments(extra)
-    const listFailures = this.collectStepFailures()
-    this.timeControl.addSteps(parseSteps(step, this.stepScope), true)
-    const { message, hint = '' } = listFailures()[0] ?? {}
+    const steps = parseSteps(step, this.stepScope)
+    this.timeControl.addSteps(steps, true)
+    const { message, hint = '' } = this.listFailures(steps)[0] ?? {}
     if (message !== undefined) throwIssue({ code: 'STEP_NO_EFFECT', message, hint })
   }
 

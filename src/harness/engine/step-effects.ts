@@ -2,6 +2,7 @@
 // counts to the steps of a run.
 
 import { formatAction } from '../../analysis/render/format-action.ts'
+import { partitionPoint } from '../../base/sorted.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { type Effect, isEffective } from '../../world/actions/effects.ts'
@@ -24,12 +25,15 @@ export interface EffectGroup {
   readonly effects: [Effect, ...Effect[]]
 }
 
-/**
- * Reports the steps that have had no effect and cannot have one later.
- * @param from The number of effects to skip.
- */
-export function findFinalFailures(run: RunWithEffects, from: number): readonly FailureFacts[] {
-  const effects = run.world.effects.all.slice(from)
+/** Reports those of the steps that have had no effect and cannot have one later. */
+export function findFinalFailures(
+  run: RunWithEffects,
+  steps: readonly ScenarioStep[],
+): readonly FailureFacts[] {
+  const { all } = run.world.effects
+  const effects = all
+    .slice(partitionPoint(all, ({ at }) => steps.every((step) => at < step.at)))
+    .filter(({ origin }) => steps.some(({ actions }) => actions.includes(origin)))
   if (effects.every(isEffective)) return []
   return groupEffects(effects, run.steps).filter(isFinalGroup).flatMap(describeNoEffect)
 }

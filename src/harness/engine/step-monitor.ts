@@ -10,11 +10,12 @@ import {
 import { toRequestResult } from '../../analysis/requests/result.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { StreamOpened } from '../../etcd/etcdctl/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { getLifetime } from '../../world/actions/action-properties.ts'
 import type { PendingChange } from '../../world/actions/member-changes.ts'
-import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import { listRequestIds, StepIndex } from '../scenario/parse-steps.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { lastActionAt } from '../scenario/timing.ts'
@@ -27,7 +28,16 @@ import type { RunView } from './run-view.ts'
 interface MonitoredRequest {
   readonly step: ScenarioStep
   readonly outcome: RequestOutcome | null
+  /** True once the server has accepted the stream of a command such as `watch`. */
+  readonly isListening?: boolean
 }
+
+interface FailedChange {
+  readonly step: ScenarioStep
+  readonly failure: FailureFacts
+}
+
+type MonitoredRun = RunView & { onResult(): void }
 
 /**
  * Finds the steps that failed: requests that returned an error or never finished, and changes of members.
@@ -35,12 +45,12 @@ interface MonitoredRequest {
  */
 export class StepMonitor implements WorldSink {
   private readonly scenario: Scenario
-  private readonly view: RunView
+  private readonly view: MonitoredRun
   private readonly requests: Map<string, MonitoredRequest>
   /** The scenario's steps, followed by those that were added during the run. */
   readonly index: StepIndex
   /** The changes of members that have failed so far. */
-  readonly failedChanges: FailureFacts[]
+  readonly failedChanges: FailedChange[]
   /**
    * The failures that were already thrown to a test as errors. A failed request is identified by
    * its name, and any other failure by its message.
@@ -49,7 +59,7 @@ export class StepMonitor implements WorldSink {
   /** The time by which the steps with `repeat` that have begun will have sent all their requests. */
   lastRepetitionAt: SimTime
 
-  constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
+  constructor(scenario: Scenario, view: MonitoredRun, from?: StepMonitor) {
     this.scenario = scenario
     this.view = view
     this.requests = new Map(from?.requests ?? listRequests(scenario))
@@ -70,6 +80,22 @@ export class StepMonitor implements WorldSink {
     return this.requests.get(name)?.outcome
   }
 
+  /** Returns true if a command such as `watch` has opened its stream, and has not ended. */
+  isListening(name: string): boolean {
+    const request = this.requests.get(name)
+    return request?.isListening === true && request.outcome?.endedAt === null
+  }
+
+  /**
+   * Returns true if a request has ended, or is a command that keeps running and has printed or is
+   * listening. A request that was not sent, because no machine had its role, has a result too.
+   */
+  hasResult(name: string): boolean {
+    const outcome = this.outcomeOf(name) ?? null
+    if (outcome === null || outcome.endedAt !== null || this.isListening(name)) return true
+    return outcome.text !== '' && getLifetime(outcome.action) !== 'finite'
+  }
+
   /** True while a step with `repeat` has requests to send, or waits for their responses. */
   get isRepeating(): boolean {
     return (
@@ -88,14 +114,29 @@ export class StepMonitor implements WorldSink {
     const recorded = event as TraceRecord
     if (recorded.event.kind === 'member-change.failed')
       this.failedChanges.push(...this.describeChangeFailure(recorded.event, 'failed', event.t))
+    if (CHANGE_RESULTS.has(recorded.event.kind)) this.view.onResult()
     const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
     const request = id === undefined ? undefined : this.requests.get(id)
     if (id === undefined || request === undefined) return
     const outcome = advanceOutcome(request.outcome, recorded)
-    this.requests.set(id, { ...request, outcome })
+    this.update(id, { ...request, outcome })
     if (outcome?.action.repetition?.index !== 0) return
     const lastAt = lastActionAt({ ...request.step, at: outcome.sentAt })
     this.lastRepetitionAt = Math.max(this.lastRepetitionAt, lastAt)
+  }
+
+  emitTransient(record: TraceRecord<DomainEvent>): void {
+    if (record.event.kind !== 'etcdctl.stream-opened') return
+    const { id } = record.event as StreamOpened
+    const request = this.requests.get(id)
+    if (request?.outcome && getLifetime(request.outcome.action) === 'listening')
+      this.update(id, { ...request, isListening: true })
+  }
+
+  private update(id: string, request: MonitoredRequest): void {
+    const wasPending = !this.hasResult(id)
+    this.requests.set(id, request)
+    if (wasPending && this.hasResult(id)) this.view.onResult()
   }
 
   /** No request starts or ends during a fast-forward. */
@@ -107,7 +148,8 @@ export class StepMonitor implements WorldSink {
     const changes = this.view.world.pendingChanges.flatMap((change) =>
       this.describeChangeFailure(change, 'had not finished when the run ended', this.view.now),
     )
-    return [...this.failedChanges, ...requests, ...changes]
+    const toFailure = ({ failure }: FailedChange) => failure
+    return [...this.failedChanges.map(toFailure), ...requests, ...changes.map(toFailure)]
       .filter(({ name, message }) => !this.reported.has(name) && !this.reported.has(message))
       .sort((a, b) => a.at - b.at)
   }
@@ -135,23 +177,21 @@ export class StepMonitor implements WorldSink {
     change: PendingChange,
     outcome: string,
     at: SimTime,
-  ): readonly FailureFacts[] {
+  ): readonly FailedChange[] {
     const { action, since, reason } = change
-    const check = this.findStep(change)?.check
-    if (check === undefined) return []
-    const step = `The step at ${formatDuration(since)} (${formatAction(action)})`
-    return [
-      {
-        kind: 'step',
-        name: action.kind,
-        message: `${step} ${outcome}, because ${reason}.`,
-        expected: 'the change to take effect',
-        received: reason,
-        hint: 'Change the step, or add `allow-failure: true` to it.',
-        at,
-        location: check.location,
-      },
-    ]
+    const step = this.findStep(change)
+    if (step?.check === undefined) return []
+    const failure: FailureFacts = {
+      kind: 'step',
+      name: action.kind,
+      message: `The step at ${formatDuration(since)} (${formatAction(action)}) ${outcome}, because ${reason}.`,
+      expected: 'the change to take effect',
+      received: reason,
+      hint: 'Change the step, or add `allow-failure: true` to it.',
+      at,
+      location: step.check.location,
+    }
+    return [{ step, failure }]
   }
 
   /** Finds the step of a change. The step may name a role or an alias instead of the machine. */
@@ -169,6 +209,11 @@ export class StepMonitor implements WorldSink {
     )
   }
 }
+
+const CHANGE_RESULTS = new Set<TraceEvent['kind']>([
+  'member-change.finished',
+  'member-change.failed',
+])
 
 const isOn = (action: Action, machine: string | null): boolean =>
   'machine' in action && action.machine === machine

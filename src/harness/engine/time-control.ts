@@ -28,6 +28,8 @@ export interface TimeControlParts {
   readonly needsState: () => boolean
   /** Returns true if the timer of a property has started or stopped. */
   readonly checkState: () => boolean
+  /** See `Simulation.onResult`. */
+  readonly onResult: () => void
   /**
    * If true, idle periods are simulated instead of fast-forwarded, because every packet is
    * retained.
@@ -83,6 +85,14 @@ export class TimeControl {
     } finally {
       this.requestedTime = typeof until === 'number' ? Math.min(until, world.now) : world.now
     }
+  }
+
+  /** Evaluates the assertions after an event from outside the world, unless the run loop is about to. */
+  evaluate(): void {
+    const { world, monitor, properties, view } = this.parts
+    if (this.isRunning) return
+    properties.check(undefined)
+    if (monitor.evaluate(world.now, view, false)) this.parts.onResult()
   }
 
   /** See `Simulation.applyAction`. */
@@ -172,7 +182,7 @@ export class TimeControl {
         predicate?.rethrow()
         const events = world.eventCount - before
         const isOver = end.kind === 'time-reached' || end.kind === 'idle'
-        monitor.evaluate(end.at, view, isOver)
+        if (monitor.evaluate(end.at, view, isOver)) this.parts.onResult()
         if (end.kind === 'max-events' || (isOver && end.at >= last)) {
           return { kind: end.kind, at: end.at, events }
         }

@@ -1,7 +1,6 @@
 // Applies the steps of a test, and reports failed steps of the test or its scenario. `World` and
 // `serve` both use `StepRunner`, each with its own `StepClock`.
 
-import type { RequestOutcome } from '../../analysis/requests/outcome.ts'
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { isSameJson } from '../../base/json.ts'
@@ -57,18 +56,11 @@ export class FailedRunError extends Error {}
 export class StepRunner {
   private readonly clock: StepClock
   private readonly steps: ScenarioStep[]
-  /** The names of the requests that are being waited for. */
-  private readonly awaited = new Set<string>()
 
   /** @param from The runner to copy, if the clock's simulation is a fork. */
   constructor(clock: StepClock, from?: StepRunner) {
     this.clock = clock
     this.steps = [...(from?.steps ?? [])]
-  }
-
-  /** Returns true if `apply` or `runToEnd` is waiting for the named request. */
-  isAwaiting(name: string): boolean {
-    return this.awaited.has(name)
   }
 
   /**
@@ -81,13 +73,12 @@ export class StepRunner {
     const { clock } = this
     const { simulation } = clock
     const dueAt = simulation.now + 1
-    const listFailures = simulation.collectStepFailures()
     simulation.scheduleSteps(steps)
     this.steps.push(...steps)
     await clock.runUntil(dueAt)
     const changes = steps.filter((step) => step.at <= dueAt && changesMembers(step))
-    if (changes.length > 0) await this.waitForMemberChanges()
-    const ineffective = listFailures()
+    if (changes.length > 0) await this.waitForMemberChanges(dueAt)
+    const ineffective = simulation.listFailures(steps)
     const due = steps.filter(
       ({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'),
     )
@@ -107,7 +98,12 @@ export class StepRunner {
       const outcomes = listRequestIds(last).flatMap(
         (id) => simulation.stepMonitor.outcomeOf(id) ?? [],
       )
-      const failure = outcomes.find((one) => !hasSucceeded(one) && !isMissingKey(last, one))
+      const failure = outcomes.find(
+        (one) =>
+          !hasSucceeded(one) &&
+          !isMissingKey(last, one) &&
+          !simulation.stepMonitor.isListening(one.action.id),
+      )
       const ok = outcomes.length > 0 && failure === undefined
       return { ...toRequestResult(failure ?? outcomes.at(-1) ?? null), ok }
     }
@@ -134,7 +130,7 @@ export class StepRunner {
     const names = checked.flatMap(listRequestIds)
     await this.waitForRequests(
       names.filter(
-        (name) => !clock.lagging.stepMonitor.reported.has(name) && !this.isListening(name),
+        (name) => !clock.lagging.stepMonitor.reported.has(name) && !this.mayNeverPrint(name),
       ),
     )
   }
@@ -155,14 +151,18 @@ export class StepRunner {
     throw new FailedRunError(lines.join('\n'))
   }
 
-  private isListening(name: string): boolean {
+  private mayNeverPrint(name: string): boolean {
     const outcome = this.clock.lagging.stepMonitor.outcomeOf(name)
     return outcome != null && getLifetime(outcome.action) === 'listening'
   }
 
-  private async waitForMemberChanges(): Promise<void> {
+  /** @param begunAt Selects the changes that began at this time. Default: all. */
+  private async waitForMemberChanges(begunAt?: SimTime): Promise<void> {
     const { clock } = this
-    const isDone = () => clock.lagging.world.pendingChanges.every(({ action }) => isFault(action))
+    const isDone = () =>
+      clock.lagging.world.pendingChanges.every(
+        ({ action, since }) => isFault(action) || since !== (begunAt ?? since),
+      )
     if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
   }
 
@@ -177,15 +177,11 @@ export class StepRunner {
   }
 
   private async waitForRequests(names: readonly string[]): Promise<void> {
-    const { clock, awaited } = this
-    const isPending = (name: string) =>
-      !hasResult(clock.lagging.stepMonitor.outcomeOf(name) ?? null)
+    const { clock } = this
+    const isPending = (name: string) => !clock.lagging.stepMonitor.hasResult(name)
     // Later requests tend to end later, so this order finds a pending one soonest.
     const isDone = () => names.findLast(isPending) === undefined
-    if (isDone()) return
-    for (const name of names) awaited.add(name)
-    await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
-    for (const name of names) awaited.delete(name)
+    if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
   }
 }
 
@@ -220,15 +216,6 @@ function describeChanges(
  */
 const laterIfFinite = (latest: SimTime, time: SimTime): SimTime =>
   time < MAX_DURATION_US ? Math.max(latest, time) : latest
-
-/**
- * Returns true if a request has ended, or is a command that keeps running and has printed.
- * @param outcome Null if the request was not sent, because no machine had its role.
- */
-const hasResult = (outcome: RequestOutcome | null): boolean =>
-  outcome === null ||
-  outcome.endedAt !== null ||
-  (outcome.text !== '' && getLifetime(outcome.action) !== 'finite')
 
 function throwIfAny(failures: readonly FailureFacts[], error: Error): void {
   if (failures.length === 0) return

@@ -102,12 +102,16 @@ export function parseSteps(value: unknown, scope: StepScope): readonly ScenarioS
 const expectSchema = scenarioSchema.pick({ expect: true })
 
 /**
- * Parses assertions without a time, such as `{ healthy: true }`. Returns one expectation for each
- * machine in `on`, with a placeholder for its timing.
+ * Parses assertions without a time, such as `{ healthy: true }`, as if a scenario had them under
+ * `at` or `always`. Returns one expectation for each machine in `on`, with a placeholder for its timing.
  *
  * @throws {SimError} BAD_ARGUMENT for a time, or `SCENARIO_*` issues.
  */
-export function parseAssertions(assertions: object, scope: StepScope): readonly Expectation[] {
+export function parseAssertions(
+  assertions: object,
+  scope: StepScope,
+  always?: { readonly tolerance?: string },
+): readonly Expectation[] {
   const timeKey = [...TIMING_KEYS, 'since', 'until', 'tolerance'].find((key) => key in assertions)
   if (timeKey !== undefined)
     throwIssue({
@@ -117,9 +121,9 @@ export function parseAssertions(assertions: object, scope: StepScope): readonly 
     })
   const { scenario, earlier = new StepIndex(scenario.steps) } = scope
   const context = createContext(scope, earlier)
-  const value = {
-    expect: [toPlainData({ ...assertions, at: formatDuration(MAX_DURATION_US) }, 'assertions')],
-  }
+  const plain = toPlainData(assertions, 'assertions') as object
+  const at = formatDuration(MAX_DURATION_US)
+  const value = { expect: [always ? { ...always, always: plain } : { ...plain, at }] }
   context.errors.push(...findUndefinedValues({ expect: [assertions] }), ...findReservedKeys(value))
   const shape = expectSchema.safeParse(value)
   if (!shape.success) context.errors.push(...convertZodIssues(value, shape.error.issues))
@@ -130,7 +134,10 @@ export function parseAssertions(assertions: object, scope: StepScope): readonly 
   )
   if (context.errors.length === 0) return expectations
   throw toSimError(
-    context.errors.map((issue) => ({ ...issue, path: ['assertions', ...issue.path.slice(2)] })),
+    context.errors.map((issue) => {
+      const path = issue.path.slice(issue.path[2] === 'always' ? 3 : 2)
+      return { ...issue, path: ['assertions', ...path] }
+    }),
   )
 }
 

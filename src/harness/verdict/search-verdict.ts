@@ -266,12 +266,12 @@ function checkHistory(simulation: Simulation, allowed: readonly string[], isInte
 /** Decides a run as its author wrote it. It must be linearizable too, unless it states otherwise. */
 function decideBaseline(simulation: Simulation, options: VerdictOptions): CaseDecision {
   const { scenario } = simulation
-  const { allowViolations = [], bodyExpectations = [], otherFailures = [] } = options
+  const { allowViolations = [], otherFailures = [] } = options
   const isIntended =
     scenario.expectedFailure !== null ||
-    [...scenario.expect, ...bodyExpectations.map(({ expectation }) => expectation)].some(
-      ({ assertions }) => assertions.some(({ kind }) => kind === 'linearizable'),
-    )
+    simulation
+      .expectations()
+      .some(({ expectation }) => expectation.assertions.some(({ kind }) => kind === 'linearizable'))
   const allowed = [...allowViolations, ...listExpectedViolations(scenario)]
   const { found } = options.isSearch ? checkHistory(simulation, allowed, isIntended) : { found: [] }
   const decision = decideVerdict(simulation, {

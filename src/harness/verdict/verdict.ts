@@ -20,7 +20,6 @@ import {
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { ActiveFault } from '../../world/actions/action.ts'
 import type { UnusedBug } from '../../world/hook-users.ts'
-import type { ExpectationResult } from '../engine/expectation-monitor.ts'
 import {
   describeExpectationFailure,
   describeFailedAssertion,
@@ -79,8 +78,6 @@ export interface Evidence {
 }
 
 export interface VerdictOptions {
-  /** The assertions that have held in a test's body. Default: none. */
-  readonly bodyExpectations?: readonly ExpectationResult[]
   /** The warnings about a test's body. Default: none. */
   readonly bodyWarnings?: readonly RunWarning[]
   /** Why the simulation stopped. Default: it reached the time at which it was meant to stop. */
@@ -109,7 +106,7 @@ export interface Decision {
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
   const { end, hasGeneratedFaults = false, allowViolations = [] } = options
   const { scenario, now } = simulation
-  const expectations = [...simulation.expectations(), ...(options.bodyExpectations ?? [])]
+  const expectations = simulation.expectations()
   const input = { simulation, expectations, hasGeneratedFaults }
   const system = examineSystem(input)
   const faults = examineFaults(input)

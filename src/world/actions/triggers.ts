@@ -1,9 +1,11 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
 import type { DiskStepReached } from '../../sim/host/disk-steps.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
 import { isAppCall } from '../app-call.ts'
 import { addressOf, type ScheduledStep } from '../config.ts'
 import type { Core } from '../core.ts'
 import { matchesPattern, type ObservedEvent, renameMachines } from '../pattern.ts'
+import type { TraceRecord } from '../trace-record.ts'
 import type { Action, Trigger } from './action.ts'
 import { isHarmful } from './action-properties.ts'
 import { listHosts, type RoleAliases, renameHosts } from './role-aliases.ts'
@@ -28,7 +30,7 @@ export interface ArmedTrigger {
 }
 
 /** The action of a trigger that has fired. It is due at once only if it halts a process. */
-interface FiredStep extends ScheduledStep {
+export interface FiredStep extends ScheduledStep {
   readonly trigger: Trigger
 }
 
@@ -41,10 +43,13 @@ export class Triggers {
   private armed: readonly ArmedTrigger[]
   /** The triggers that have fired. Their actions may still be waiting for `afterUs` to pass. */
   private fired: readonly ArmedTrigger[]
+  /** The recorded events of the latest microsecond that has any. */
+  private latest: TraceRecord<DomainEvent>[]
 
   constructor(from?: Triggers) {
     this.armed = from?.armed ?? []
     this.fired = from?.fired ?? []
+    this.latest = [...(from?.latest ?? [])]
   }
 
   /** Returns the triggers whose action has not run by `now`. */
@@ -52,8 +57,18 @@ export class Triggers {
     return [...this.armed, ...this.fired.filter(({ dueAt = 0 }) => dueAt > now)]
   }
 
-  arm(trigger: Trigger, since: SimTime): void {
-    this.armed = [...this.armed, { trigger, since, matched: 0 }]
+  /**
+   * Arms a trigger, and returns its step if it fires at once. Like the window of an expectation, it
+   * includes the earlier events of its first microsecond, except for the arming of triggers.
+   */
+  arm(core: Core, trigger: Trigger, aliases: RoleAliases): readonly FiredStep[] {
+    const others = this.armed
+    this.armed = [{ trigger, since: core.now, matched: 0 }]
+    const steps = this.latest
+      .filter((record) => record.t === core.now && !isArming(record as TraceRecord))
+      .flatMap((record) => this.advance(core, record, aliases))
+    this.armed = [...others, ...this.armed]
+    return steps
   }
 
   /** Cancels the triggers of harmful actions, also those that have fired and wait for their delay. */
@@ -80,7 +95,17 @@ export class Triggers {
   }
 
   /** Counts a recorded event, and returns the steps of the triggers that it fires. */
-  observe(core: Core, record: ObservedEvent, aliases: RoleAliases): readonly FiredStep[] {
+  observe(
+    core: Core,
+    record: TraceRecord<DomainEvent>,
+    aliases: RoleAliases,
+  ): readonly FiredStep[] {
+    if (this.latest[0]?.t === record.t) this.latest.push(record)
+    else this.latest = [record]
+    return this.advance(core, record, aliases)
+  }
+
+  private advance(core: Core, record: ObservedEvent, aliases: RoleAliases): readonly FiredStep[] {
     if (!this.awaits(record.event.kind, core.now)) return NO_STEPS
     const steps: FiredStep[] = []
     this.armed = this.armed.flatMap((armed) => {
@@ -110,6 +135,9 @@ export class Triggers {
 }
 
 const NO_STEPS: readonly FiredStep[] = []
+
+const isArming = ({ event }: TraceRecord): boolean =>
+  event.kind === 'action.applied' && event.action.kind === 'trigger'
 
 const expiryOf = ({ since, trigger, isCancelled }: ArmedTrigger): SimTime =>
   isCancelled ? -1 : since + (trigger.withinUs ?? NEVER)

@@ -2,6 +2,7 @@ import { EventEmitter } from 'eventemitter3'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
 import type { TraceEvent, TraceRecord, WorldSink } from '../trace-record.ts'
+import { isOnDemand } from './event-schema.ts'
 
 /** An event kind to subscribe to, or `*` for all kinds. */
 export type EventKind = TraceEvent['kind'] | '*'
@@ -83,14 +84,14 @@ export class RunEvents implements WorldSink {
     if (this.registrations.has('*')) this.emitter.emit('*', args[0])
   }
 
-  get observesDiskSteps(): boolean {
-    return this.isUsed && this.emitter.listenerCount('disk.step') > 0
+  /** Returns true if a listener has subscribed to this very kind, and not just to `*`. */
+  namesKind(kind: string): boolean {
+    return this.isUsed && this.emitter.listenerCount(kind as EventKind) > 0
   }
 
-  /** A listener for `disk.step`, unlike one for `*`, also gets the steps that are not recorded. */
   emitTransient(record: TraceRecord<DomainEvent>): void {
-    if (record.event.kind === 'disk.step')
-      this.emitter.emit('disk.step', record as TraceRecordOf<'disk.step'>)
+    const args = [record] as RunEventMap[TraceEvent['kind']]
+    if (isOnDemand(record.event.kind)) this.emitter.emit(args[0].event.kind, ...args)
   }
 
   /** Emits the events of a fast-forwarded period, if any of their kinds has a listener. */

@@ -599,6 +599,13 @@ const ROWS = new Map(
 /** All event kinds that narration and expectations can match. */
 export const EVENT_KINDS: readonly string[] = [...ROWS.keys()]
 
+/**
+ * Returns true for the kinds that are too frequent to record. Such an event enters the trace only if
+ * a step waits for it. Otherwise it is transient, and reaches only the observers that name its kind.
+ */
+export const isOnDemand = (kind: string): boolean =>
+  kind === 'disk.step' || kind === 'app.requested' || kind === 'app.responded'
+
 /** Returns the field types of an event kind, or undefined for an unknown kind. */
 export function eventFieldsOf(kind: string): ReadonlyMap<string, FieldType> | undefined {
   return ROWS.get(kind)?.types

@@ -88,16 +88,21 @@ export const needsWholeTrace = ({ kind }: Assertion): boolean =>
 /**
  * Returns true if the assertion is evaluated only at the deadline. Either evaluating it is
  * expensive, or under `by` it could hold early and be false later, as an exact event count can. An
- * assertion that a key is absent is deferred only until the key has been present.
+ * expectation that awaits a change defers the absence of a key until the key has been present.
  */
-export function waitsForDeadline(assertion: Assertion, timing: Timing, history: History): boolean {
+export function waitsForDeadline(
+  assertion: Assertion,
+  timing: Timing,
+  history: History,
+  awaitsChange: boolean,
+): boolean {
   if (needsWholeTrace(assertion)) return true
   if (timing.kind !== 'by') return false
   switch (assertion.kind) {
     case 'holds':
       return true
     case 'store':
-      return assertion.value === null && history.count === 0
+      return awaitsChange && assertion.value === null && history.count === 0
     case 'event':
       return assertion.count !== null
     case 'command':

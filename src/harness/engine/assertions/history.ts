@@ -8,8 +8,7 @@ import {
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { getLifetime } from '../../../world/actions/action-properties.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { matchesPattern } from '../../../world/pattern.ts'
+import { isInternalToService, matchesPattern } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
@@ -68,12 +67,8 @@ export function matchesEvent(
   recorded: TraceRecord,
 ): boolean {
   const { event, machine } = recorded
-  // The discovery service runs an etcd of its own. Apart from the changes of its keys, which are
-  // the registrations, its events count only if the assertion names the host.
-  const on = assertion.kind === 'event' ? (assertion.pattern.machine ?? null) : assertion.on
-  if (on === null && isDiscoveryHost(machine) && !('key' in event)) return false
   if (assertion.kind === 'event') return matchesPattern(assertion.pattern, recorded)
-  if (on !== null && on !== machine) return false
+  if (assertion.on === null ? isInternalToService(recorded) : assertion.on !== machine) return false
   if (assertion.kind === 'exit') {
     const { program, code } = assertion
     return event.kind === 'process.exited' && event.program === program && event.code === code

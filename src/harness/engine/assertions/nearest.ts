@@ -3,7 +3,7 @@
 import { summarizeLogLine } from '../../../base/text/log-line.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { fieldOf, matchesPattern } from '../../../world/pattern.ts'
+import { fieldOf, matchesField } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Assertion, Expectation, Timing } from '../../scenario/scenario.ts'
 import { formatFields } from '../../scenario/serialize/assertions.ts'
@@ -64,9 +64,9 @@ function compare(assertion: Sought, record: TraceRecord): Resemblance | undefine
   const { event, machine } = record
   if (assertion.kind === 'event') {
     const { kind, ...fields } = assertion.pattern
-    const wrong = Object.entries(fields)
-      .filter(([field, value]) => !matchesPattern({ kind, [field]: value }, record))
-      .map(([field]) => field)
+    const wrong = Object.keys(fields).filter(
+      (field) => !matchesField(assertion.pattern, field, record),
+    )
     const shown = wrong.filter((field) => field !== 'machine')
     const values = Object.fromEntries(shown.map((field) => [field, fieldOf(record, field) ?? null]))
     return {

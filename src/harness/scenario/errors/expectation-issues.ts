@@ -131,10 +131,12 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `No step or unit starts a program named "${d.name}".`,
     hint: (d) => withSuggestion(d, `Use one of ${formatList(d.known)}.`),
   }),
-  SCENARIO_ALWAYS_WITH_EVENT: defineIssue<{ key: string; at: string }>({
+  SCENARIO_ALWAYS_WITH_EVENT: defineIssue<{ key: string; at: string | undefined }>({
     message: (d) => `"${d.key}" asserts a single event, so it cannot be used with "always".`,
     hint: (d) =>
-      `Replace "always" with the time by which it must have happened, such as \`at: ${d.at}\`.`,
+      d.at === undefined
+        ? 'Wait for it with world.eventually(), or forbid an event with `count: 0`.'
+        : `Replace "always" with the time by which it must have happened, such as \`at: ${d.at}\`.`,
   }),
   SCENARIO_PLAIN_PATTERN: defineIssue<{ key: string; text: string }>({
     message: (d) => `"${d.text}" is matched literally, not as a regular expression.`,

@@ -3,7 +3,7 @@
 // checked by the `ExpectationMonitor`.
 
 import type { StateProperty } from '../../../analysis/invariants/property.ts'
-import { formatDuration } from '../../../base/text/duration.ts'
+import { formatDuration, MAX_DURATION_US } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { Assertion, Timing } from '../scenario.ts'
@@ -119,7 +119,8 @@ function validateAlways(
   timing: Timing,
 ): void {
   const key = findOneOffKey(fields)
-  const at = formatDuration(deadlineOf(timing))
+  // Only the scenario of a test can lack an end.
+  const at = deadlineOf(timing) < MAX_DURATION_US ? formatDuration(deadlineOf(timing)) : undefined
   if (key !== undefined) {
     const data = { key, at }
     context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, key], data, 'key'))

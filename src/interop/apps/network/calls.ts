@@ -93,14 +93,14 @@ export class Calls {
     )
   }
 
-  /**
-   * Records a call's event in the simulation. Recording is slow, so it is skipped unless a step is
-   * waiting for such an event.
-   */
+  /** Recording a call's event is slow, so it is only published unless a step is waiting for it. */
   private report(kind: AppCallEvent['kind'], call: Call): void {
-    const { armedTriggers } = this.scheduler.lagging.world
-    if (!armedTriggers.some(({ trigger }) => trigger.when.some((one) => one.kind === kind))) return
-    this.scheduler.apply({ kind: 'app-call', from: call.caller, event: toEvent(kind, call) })
+    const { scheduler } = this
+    const { armedTriggers } = scheduler.lagging.world
+    if (armedTriggers.some(({ trigger }) => trigger.when.some((one) => one.kind === kind)))
+      scheduler.apply({ kind: 'app-call', from: call.caller, event: toEvent(kind, call) })
+    else if (scheduler.lagging.observes(kind))
+      scheduler.simulation.publish(call.caller, toEvent(kind, call))
   }
 }
 

@@ -10,9 +10,11 @@
 import type { ClusterView } from '../../../analysis/invariants/property.ts'
 import { partitionPoint } from '../../../base/sorted.ts'
 import { minutes, type SimTime } from '../../../base/time.ts'
+import { STATELESS_KINDS } from '../../../harness/engine/expectation-monitor.ts'
 import type { Simulation } from '../../../harness/engine/simulation.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import type { EventKind, RunListener } from '../../../world/trace/emitter.ts'
+import { EVENT_KINDS, isOnDemand } from '../../../world/trace/event-schema.ts'
 import { runAs, setActiveTest, type TaskOwner } from './context.ts'
 import { EventLoopMonitor } from './event-loop.ts'
 
@@ -78,6 +80,8 @@ export class Scheduler {
 
   constructor(simulation: Simulation) {
     this.lagging = simulation
+    // The scheduler checks what it waits for only after a task.
+    simulation.onResult = () => this.after(0, () => undefined)
   }
 
   get now(): SimTime {
@@ -108,9 +112,11 @@ export class Scheduler {
     this.lagging.listeners.on(kind, listener)
   }
 
-  /** Calls `observe` after every event, except while the simulation is catching up. */
+  /** Calls `observe` after every event, except while the simulation catches up with idle time. */
   observeState(observe: (cluster: ClusterView) => void): void {
-    this.lagging.stateObservers.push((cluster) => {
+    for (const kind of EVENT_KINDS as readonly EventKind[])
+      if (!STATELESS_KINDS.has(kind) && !isOnDemand(kind)) this.kinds.add(kind)
+    this.simulation.stateObservers.push((cluster) => {
       if (!this.isStopped && this.lagging.now >= this.time) observe(cluster)
     })
   }
@@ -265,17 +271,17 @@ export class Scheduler {
   }
 
   /**
-   * Runs a fork of the simulation to find the time just before its next subscribed event. Returns
+   * Runs a fork of the simulation to find the time just before its next subscribed event or result. Returns
    * at most `by`.
    */
   private lookAhead(by: SimTime): SimTime {
     const fork = this.lagging.fork()
     let eventAt: SimTime | undefined
-    for (const kind of this.kinds) {
-      fork.listeners.on(kind, ({ t }) => {
-        eventAt ??= t
-      })
+    const stop = (at: SimTime) => {
+      eventAt ??= at
     }
+    for (const kind of this.kinds) fork.listeners.on(kind, ({ t }) => stop(t))
+    fork.onResult = () => stop(fork.now)
     fork.runUntil(() => eventAt !== undefined, { by, isEventDriven: true })
     return eventAt === undefined ? by : eventAt - 1
   }
