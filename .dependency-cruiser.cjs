@@ -91,8 +91,8 @@ module.exports = {
           '^src/sim/host/cluster-status\\.ts$',
           // The names of files and of disk steps.
           '^src/sim/host/disk(-steps)?\\.ts$',
-          // The parsers of etcdctl's arguments, which the trace records as they were written.
-          '^src/etcd/etcdctl/(command-line|id-variables)\\.ts$',
+          // The parsers of etcdctl's arguments and input, which the trace records as they were written.
+          '^src/etcd/etcdctl/(command-line|id-variables|txn)\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],
       },

@@ -207,6 +207,7 @@ event-fields:
   text: The text that was logged or printed.
   to: The host that the request, connection or packets are for, or the dialled address if no host has it.
   token: The discovery token. Null without discovery.
+  tool: "`etcdutl` if the command is one of that tool. Absent for etcdctl."
   traits: "Settings that affect clients and peers: `v2-off`, `force-new-cluster`, `tls`, `http-proxy` and `v3-discovery`."
   type: "`stream` for a watch or another streaming call, and otherwise `unary`."
   unit: The name of the systemd unit.

@@ -186,6 +186,7 @@ const FIELD_TYPES: Readonly<Record<FieldType, string>> = {
   headers: ' (list of pairs)',
   record: ' (map)',
   object: ' (map)',
+  'optional text': ' (optional)',
   'optional object': ' (optional map)',
 }
 

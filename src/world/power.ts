@@ -172,7 +172,13 @@ export function failRequest(
   const event: WorldEvent =
     program === 'curl'
       ? { kind: 'client.failed', id, failure: 'reset' }
-      : { kind: 'etcdctl.exited', id, code, output }
+      : {
+          kind: 'etcdctl.exited',
+          id,
+          ...(program === 'etcdutl' && { tool: program }),
+          code,
+          output,
+        }
   core.record(machine, event)
 }
 

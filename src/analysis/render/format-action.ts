@@ -1,6 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { Micros } from '../../base/time.ts'
+import { spellCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Action, Fault } from '../../world/actions/action.ts'
 import { isAudit, isFault } from '../../world/actions/action-properties.ts'
 import { repetitionOf } from '../../world/actions/repetition.ts'
@@ -185,7 +186,7 @@ const OTHER_ACTIONS: {
   },
   etcdctl: {
     shows: 'lane',
-    format: ({ tool = 'etcdctl', args, from: via }) => `${tool} ${args.join(' ')} on ${via}`,
+    format: (action) => `${spellCommand(action).join(' ')} on ${action.from}`,
   },
   'raw-request': {
     shows: 'lane',

@@ -1,4 +1,11 @@
+import {
+  type CommandName,
+  readCommand,
+  spellCommand,
+  type WrittenCommand,
+} from '../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../etcd/etcdctl/event.ts'
+import { listTxnBranches } from '../../etcd/etcdctl/txn.ts'
 import {
   type AnswerDetail,
   type ClientCall,
@@ -11,8 +18,10 @@ type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind:
 
 /** The description of an etcdctl command. */
 export interface EtcdctlCall extends ClientCall {
-  /** The subcommand, e.g. `put` or `lock`. */
-  readonly name: string
+  /** Empty if the command cannot be parsed. */
+  readonly name: CommandName | ''
+  /** True if the description is the command line, for want of a verb. */
+  readonly isQuoted?: boolean
   /** The first positional argument: a key, or a lock or election name. */
   readonly target: string
   /** True for a `get` that prints one line for each key, instead of two. */
@@ -53,52 +62,51 @@ const VERBS: Readonly<Record<string, string>> = {
   elect: 'campaigns in election',
 }
 
-export function describeEtcdctlCall({
-  args,
-  input,
-}: Pick<Of<'etcdctl.started'>, 'args' | 'input'>): EtcdctlCall {
-  const [name = '', ...operands] = args
-  const [target = '', value = ''] = operands.filter((arg) => !arg.startsWith('-'))
-  if (name === 'txn') return describeTxn(input)
-  if (name === 'snapshot' && (target === 'save' || target === 'restore')) {
-    return { name, target, description: `${target}s snapshot ${truncateValue(value)}`, value: '' }
+const MEMBER_CHANGES: Readonly<Record<string, string>> = {
+  'member add': 'add',
+  'member remove': 'remove',
+  'member promote': 'promote',
+  'member update': 'update',
+}
+
+export function describeEtcdctlCall(written: WrittenCommand & { input: string }): EtcdctlCall {
+  const { name = '', positionals, flags } = readCommand(written)
+  const [target = '', value = written.input] = positionals
+  const put = name === 'txn' && listTxnBranches(written.input)[0]?.find((one) => one.name === 'put')
+  if (put) {
+    const [key = '', text = ''] = put.positionals
+    const description = `conditionally writes ${quoteName(key)}`
+    return { name, target: key, description, value: truncateValue(text) }
+  }
+  if (name === 'snapshot save' || name === 'snapshot restore') {
+    const verb = name === 'snapshot save' ? 'saves' : 'restores'
+    return { name, target, description: `${verb} snapshot ${truncateValue(target)}`, value: '' }
   }
   const verb = VERBS[name]
   if (verb === undefined) {
     // Drop the `$` of an ID variable, so that the member ID `$m4` is shown as the machine name.
-    const words = args.map((arg) => arg.replace(/^\$/, ''))
-    return { name, target, description: `etcdctl ${words.join(' ')}`, value: '' }
+    const words = spellCommand(written).map((arg) => arg.replace(/^\$/, ''))
+    return { name, target, description: words.join(' '), value: '', isQuoted: true }
   }
-  const isSerializable = args.some((arg) => /^--consistency=s$/.test(arg))
-  const written = name === 'put' ? describeValue(value || input) : ''
+  const isSerializable = flags.get('consistency') === 's'
   return {
     name,
     target,
     description: `${verb} ${quoteName(target)}${isSerializable ? ' (serializable)' : ''}`,
-    value: written,
-    isOneLinePerKey: args.some((arg) => /^--(print-value|keys)-only(=true)?$/.test(arg)),
+    value: name === 'put' ? describeValue(value) : '',
+    isOneLinePerKey: ['print-value-only', 'keys-only'].some((flag) => flags.get(flag) === 'true'),
   }
 }
 
 const describeValue = (value: string): string =>
   value.length > MAX_VALUE_LENGTH ? `${value.length} characters` : value
 
-/**
- * Describes a txn by the first put in its success branch, which is the second section of the input.
- */
-function describeTxn(input: string): EtcdctlCall {
-  const [, success = ''] = input.split(/\n\s*\n|^\n/)
-  const [, target = '', value = ''] = /^put\s+(\S+)\s+"?(.*?)"?$/m.exec(success) ?? []
-  const description = target === '' ? 'etcdctl txn' : `conditionally writes ${quoteName(target)}`
-  return { name: 'txn', target, description, value: truncateValue(value) }
-}
-
 /** Describes output from a long-running command: lock, elect, lease keep-alive or watch. */
 export function formatEtcdctlOutput({ name, target }: EtcdctlCall, text: string): string {
   const [first = '', key = '', value = ''] = text.split('\n')
   if (name === 'lock') return `holds lock ${quoteName(target)}`
   if (name === 'elect') return `wins election ${quoteName(target)}: ${truncateValue(key)}`
-  if (name === 'lease') return 'keeps its lease alive'
+  if (name === 'lease keep-alive') return 'keeps its lease alive'
   if (name !== 'watch') return truncateValue(first)
   return first === 'DELETE'
     ? `watch event: ${quoteName(key)} deleted`
@@ -130,7 +138,7 @@ export function formatEtcdctlExit(
     return answer === '' ? description : `${description}: ${answer}`
   }
   const isShort =
-    VERBS[name] === undefined && !['txn', 'snapshot'].includes(name) && lines.length === 1
+    command.isQuoted && name !== 'txn' && name !== 'snapshot status' && lines.length === 1
   const result = value || (isShort && output.length <= MAX_VALUE_LENGTH ? lines[0] : '')
   return result ? `${description}: ${result}` : description
 }
@@ -164,11 +172,8 @@ function extractValues(
 }
 
 /** Returns the lines of a command's output that its description does not already imply. */
-function listAnswerLines(
-  { name, target }: EtcdctlCall,
-  lines: readonly string[],
-): readonly string[] {
-  if (name === 'member' && target === 'list') {
+function listAnswerLines({ name }: EtcdctlCall, lines: readonly string[]): readonly string[] {
+  if (name === 'member list') {
     const members = lines.map((line) => {
       const [, status, member, peerUrl, , isLearner] = line.split(', ')
       const notes = [
@@ -180,8 +185,8 @@ function listAnswerLines(
     return [members.sort().join(', ')]
   }
   // The other lines are the new member's configuration, or the log of the client.
-  if (name === 'member') return lines.slice(0, 1)
-  if (name === 'snapshot' && target !== 'status') return []
+  if (MEMBER_CHANGES[name] !== undefined) return lines.slice(0, 1)
+  if (name === 'snapshot save' || name === 'snapshot restore') return []
   if (name === 'del' && lines[0] !== '1') return [`${lines[0]} keys`, ...lines.slice(1)]
   const isWrite = ['put', 'del', 'txn'].includes(name)
   return isWrite ? lines.slice(1).filter((line) => line !== 'OK') : name === 'watch' ? [] : lines
@@ -197,8 +202,8 @@ function extractError(lines: readonly string[]): string {
 }
 
 /** Names a command that changes the members by its purpose, such as `the request to add m4`. */
-export function describeMemberRequest({ args }: { args: readonly string[] }): string | undefined {
-  const [group, verb = '', member = ''] = args.filter((arg) => !arg.startsWith('-'))
-  if (group !== 'member' || !['add', 'remove', 'promote', 'update'].includes(verb)) return undefined
-  return `the request to ${verb} ${/^\$?([\w-]*)/.exec(member)?.[1]}`
+export function describeMemberRequest(written: WrittenCommand): string | undefined {
+  const { name = '', positionals } = readCommand(written)
+  const verb = MEMBER_CHANGES[name]
+  return verb && `the request to ${verb} ${/^\$?([\w-]*)/.exec(positionals[0] ?? '')?.[1]}`
 }

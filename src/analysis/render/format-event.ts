@@ -11,6 +11,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
+import { spellCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { DISK_STEP_DESCRIPTIONS } from '../../sim/host/disk-steps.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
@@ -132,11 +133,11 @@ export function formatEvent(event: TraceEvent): string {
     case 'client.failed':
       return `client request fails: ${formatConnectionFailure(event.failure)}`
     case 'etcdctl.started':
-      return `client runs etcdctl ${event.args.join(' ')}`
+      return `client runs ${spellCommand(event).join(' ')}`
     case 'etcdctl.output':
       return `etcdctl prints ${oneLine(event.text)}`
     case 'etcdctl.exited':
-      return `etcdctl exits with code ${event.code}: ${oneLine(event.output)}`
+      return `${event.tool ?? 'etcdctl'} exits with code ${event.code}: ${oneLine(event.output)}`
     case 'snapshot.saved':
       return `saves revision ${event.revision} to ${event.file}`
     case 'snapshot.restored':

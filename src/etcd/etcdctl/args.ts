@@ -1,6 +1,6 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Task } from './command-step.ts'
-import type { FlagTable } from './flags.ts'
+import type { FlagSet } from './flags.ts'
 
 /** The parsed arguments and environment of a command. All strings are byte strings. */
 export interface Invocation {
@@ -22,14 +22,17 @@ export interface Invocation {
 }
 
 /** An `etcdctl` subcommand. */
-export interface Command {
-  readonly flags: FlagTable
+export interface Command extends FlagSet {
   readonly run: (invocation: Invocation) => Task
 }
 
 /** Returns true if a boolean flag is set. */
 export const isFlagSet = ({ flags }: Pick<Invocation, 'flags'>, name: string): boolean =>
   flags.get(name) === 'true'
+
+/** Returns the value of an `integer` flag, or 0 if it is absent. */
+export const numberFlag = ({ flags }: Pick<Invocation, 'flags'>, name: string): number =>
+  Number(flags.get(name) ?? 0)
 
 /**
  * A parsed integer as a decimal string, or Go's error message.

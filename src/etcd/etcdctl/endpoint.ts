@@ -2,7 +2,7 @@ import { formatGoDuration } from '../../base/go/duration.ts'
 import { formatHexId } from '../../base/text/hex-id.ts'
 import { encodeUtf8 } from '../../base/text/utf8.ts'
 import type { Message } from '../api/schema.ts'
-import { type Command, type Invocation, isFlagSet } from './args.ts'
+import { type Command, type Invocation, isFlagSet, numberFlag } from './args.ts'
 import {
   EXIT,
   exitOk,
@@ -171,14 +171,14 @@ const ENDPOINT_COMMANDS = {
       ),
   },
   'endpoint hashkv': {
-    flags: { ...CLUSTER_FLAG, rev: 'text' },
+    flags: { ...CLUSTER_FLAG, rev: 'integer' },
     run: (invocation) =>
       forEachEndpoint(
         invocation,
         (endpoint, output, next) =>
           unaryRpc(
             'etcdserverpb.Maintenance/HashKV',
-            { revision: Number(invocation.flags.get('rev') ?? 0) || 0 },
+            { revision: numberFlag(invocation, 'rev') },
             {
               endpoint,
               failed: (reason) =>

@@ -6,7 +6,9 @@ export type EtcdctlEvent =
       readonly kind: 'etcdctl.started'
       /** The ID of the step. */
       readonly id: string
-      /** The arguments after `etcdctl`. */
+      /** Absent for etcdctl. */
+      readonly tool?: 'etcdutl'
+      /** The arguments after the name of the tool. */
       readonly args: readonly string[]
       /** Standard input; empty for none. */
       readonly input: string
@@ -17,6 +19,7 @@ export type EtcdctlEvent =
   | {
       readonly kind: 'etcdctl.exited'
       readonly id: string
+      readonly tool?: 'etcdutl'
       readonly code: number
       readonly output: string
       /** Set if the command is a `put`, `get`, `delete` or `watch` step that succeeded. */

@@ -1,7 +1,7 @@
 import { goQuote } from '../../base/go/quote.ts'
 import { seconds } from '../../base/time.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
-import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
+import { type Command, type Invocation, isFlagSet, numberFlag, parseGoInt } from './args.ts'
 import {
   EXIT,
   exitOk,
@@ -35,9 +35,6 @@ const hasConflictingRangeFlags = (invocation: Arguments): boolean =>
 const reject = (text: string, code: number = EXIT.badArguments) => ({
   exit: exitWithError(text, code),
 })
-
-/** Returns the value of a numeric flag; 0 if it is absent or invalid. */
-const numberFlag = ({ flags }: Arguments, name: string): number => Number(flags.get(name) ?? 0) || 0
 
 const ORDERS = ['', 'ASCEND', 'DESCEND']
 const TARGETS: Readonly<Record<string, number>> = {
@@ -163,14 +160,14 @@ export const KEY_COMMANDS = {
       consistency: 'text',
       'count-only': 'switch',
       'keys-only': 'switch',
-      limit: 'text',
-      'max-create-rev': 'text',
-      'max-mod-rev': 'text',
-      'min-create-rev': 'text',
-      'min-mod-rev': 'text',
+      limit: 'integer',
+      'max-create-rev': 'integer',
+      'max-mod-rev': 'integer',
+      'min-create-rev': 'integer',
+      'min-mod-rev': 'integer',
       order: 'text',
       'print-value-only': 'switch',
-      rev: 'text',
+      rev: 'integer',
       'sort-by': 'text',
     },
     run(invocation) {
@@ -196,7 +193,7 @@ export const KEY_COMMANDS = {
       )
     },
   },
-  watch: { flags: { prefix: 'switch', 'prev-kv': 'switch', rev: 'text' }, run: watch },
+  watch: { flags: { prefix: 'switch', 'prev-kv': 'switch', rev: 'integer' }, run: watch },
   compaction: { flags: { physical: 'switch' }, run: compact },
 } as const satisfies Readonly<Record<string, Command>>
 

@@ -1,4 +1,4 @@
-import { type Command, type Invocation, parseGoInt } from './args.ts'
+import { type Command, type Invocation, isFlagSet } from './args.ts'
 import {
   chainTask,
   type ExitTask,
@@ -46,15 +46,13 @@ const NO_FLAGS = { flags: new Map<string, string>() }
  */
 export const SESSION_COMMANDS = {
   lock: {
-    flags: { ttl: 'text' },
+    flags: { ttl: 'integer' },
     run(invocation) {
       const [name, ...command] = invocation.args
       if (name === undefined) {
         return exitWithBadArgs('lock takes a lock name argument and an optional command to execute')
       }
-      const ttl = parseGoInt(invocation.flags.get('ttl') ?? '10', 10, 'signed')
-      if ('error' in ttl) return exitWithBadArgs(ttl.error)
-      return withSession(invocation, Number(ttl.number), (lease) =>
+      return withSession(invocation, Number(invocation.flags.get('ttl') ?? 10), (lease) =>
         unaryRpc(
           'v3lockpb.Lock/Lock',
           { name, lease },
@@ -71,15 +69,15 @@ export const SESSION_COMMANDS = {
   },
   elect: {
     flags: { listen: 'switch' },
+    shortFlags: { l: 'listen' },
     run(invocation) {
       const [name, proposal, ...more] = invocation.args
-      const isListening = invocation.flags.get('listen') === 'true'
       if (name === undefined || more.length > 0) {
         return exitWithBadArgs(
           'elect takes one election name argument and an optional proposal argument',
         )
       }
-      if (isListening) {
+      if (isFlagSet(invocation, 'listen')) {
         if (proposal !== undefined) return exitWithBadArgs('proposal given but -l is set')
         return observe(name)
       }

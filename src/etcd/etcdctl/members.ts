@@ -1,6 +1,7 @@
 import { hostOf } from '../../base/address.ts'
 import { formatHexId } from '../../base/text/hex-id.ts'
 import type { Message } from '../api/schema.ts'
+import { parseEtcdUrls } from '../server/options/urls.ts'
 import { profileOf } from '../server/profile.ts'
 import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import {
@@ -59,18 +60,17 @@ export function resolveMemberId(
   )
 }
 
-/** Returns the URLs in `--peer-urls`, or undefined if the flag is absent. */
-function parsePeerUrlsFlag({ flags }: Invocation): readonly string[] | undefined {
-  const text = flags.get('peer-urls') ?? ''
-  return text === '' ? undefined : text.split(',')
-}
-
-const NO_URLS = 'member peer urls not provided'
-
-/** Source: etcd v3.4.23, pkg/types/urls.go, NewURLs. */
-function validatePeerUrls(urls: readonly string[]): string | undefined {
-  const bad = urls.find((url) => !/^(https?|unixs?):\/\//.test(url))
-  return bad === undefined ? undefined : `URL scheme must be http, https, unix, or unixs: ${bad}`
+/**
+ * Continues with the URLs in `--peer-urls`, unless the client library would refuse them.
+ *
+ * Source: etcd v3.5.30, client/v3/cluster.go, memberAdd and MemberUpdate.
+ */
+function withPeerUrls(invocation: Invocation, andThen: (urls: readonly string[]) => Task): Task {
+  const text = invocation.flags.get('peer-urls') ?? ''
+  if (text === '') return exitWithBadArgs('member peer urls not provided')
+  const urls = text.split(',')
+  const parsed = parseEtcdUrls(urls, etcdctlProfileOf(invocation).acceptsSocketPaths)
+  return parsed.kind === 'error' ? exitWithError(parsed.message) : andThen(urls)
 }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/member_command.go. */
@@ -89,7 +89,7 @@ export const MEMBER_COMMANDS = {
       )
     },
   },
-  'member add': { flags: { learner: 'switch', 'peer-urls': 'text' }, run: addMember },
+  'member add': { flags: { 'peer-urls': 'text', learner: 'switch' }, run: addMember },
   'member remove': {
     flags: {},
     run: (invocation) =>
@@ -103,17 +103,16 @@ export const MEMBER_COMMANDS = {
   },
   'member update': {
     flags: { 'peer-urls': 'text' },
-    run(invocation) {
-      const peerUrls = parsePeerUrlsFlag(invocation)
-      if (invocation.args.length === 1 && peerUrls === undefined) return exitWithBadArgs(NO_URLS)
-      return withMember(invocation, (id) =>
-        unaryRpc(
-          'etcdserverpb.Cluster/MemberUpdate',
-          { id, peerUrls },
-          { andThen: reportChanged(id, 'updated in') },
+    run: (invocation) =>
+      withMember(invocation, (id) =>
+        withPeerUrls(invocation, (peerUrls) =>
+          unaryRpc(
+            'etcdserverpb.Cluster/MemberUpdate',
+            { id, peerUrls },
+            { andThen: reportChanged(id, 'updated in') },
+          ),
         ),
-      )
-    },
+      ),
   },
   'member promote': {
     flags: {},
@@ -146,17 +145,15 @@ function formatMember({ id, name, peerUrls, clientUrls, isLearner }: Member): st
 function addMember(invocation: Invocation): Task {
   const [name, ...more] = invocation.args
   if (name === undefined || more.length > 0) return exitWithBadArgs('member name not provided')
-  const peerUrls = parsePeerUrlsFlag(invocation)
-  if (peerUrls === undefined) return exitWithBadArgs(NO_URLS)
-  const error = validatePeerUrls(peerUrls)
-  if (error !== undefined) return exitWithError(error)
-  return unaryRpc(
-    'etcdserverpb.Cluster/MemberAdd',
-    { peerUrls, isLearner: isFlagSet(invocation, 'learner') },
-    {
-      andThen: ({ header, member, members }) =>
-        reportAdded(invocation, header?.clusterId, member, members),
-    },
+  return withPeerUrls(invocation, (peerUrls) =>
+    unaryRpc(
+      'etcdserverpb.Cluster/MemberAdd',
+      { peerUrls, isLearner: isFlagSet(invocation, 'learner') },
+      {
+        andThen: ({ header, member, members }) =>
+          reportAdded(invocation, header?.clusterId, member, members),
+      },
+    ),
   )
 }
 

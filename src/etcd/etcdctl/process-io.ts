@@ -9,7 +9,7 @@ import type { Endpoint } from '../../sim/network/http.ts'
 import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
 import type { KeyRequest } from '../client/key-request.ts'
 import type { Invocation } from './args.ts'
-import { parseEtcdctlArgs, rejectUnavailable, withCommandFirst } from './command-line.ts'
+import { parseEtcdctlArgs, readCommand, rejectUsage, withCommandFirst } from './command-line.ts'
 import {
   chainTask,
   exitOk,
@@ -31,7 +31,11 @@ export interface EtcdctlOptions {
   /** Identifies the process in trace events. */
   readonly id: string
   /** The command before `$name` variables were expanded. Used only in trace events. */
-  readonly unexpanded: { readonly args: readonly string[]; readonly input: string }
+  readonly unexpanded: {
+    readonly tool?: 'etcdutl'
+    readonly args: readonly string[]
+    readonly input: string
+  }
   /** The tool to run. Default: etcdctl. */
   readonly tool?: 'etcdutl' | undefined
   /** The arguments after `etcdctl`. */
@@ -114,7 +118,7 @@ function initialTask(options: EtcdctlOptions): Task {
       line.kind === 'unknown-command' ? `unknown command "${line.name}" for "etcdctl"` : line.name,
     )
   }
-  const rejection = tool === undefined ? rejectUnavailable(line, etcdVersion) : undefined
+  const rejection = rejectUsage(line, etcdVersion, tool)
   if (rejection !== undefined) return rejection
   const { command, positionals, flags } = line
   const given = flags.get('endpoints')?.split(',') ?? endpoints
@@ -154,10 +158,17 @@ export function exitEtcdctl(
   task: Extract<Task, { kind: 'end' }>,
   system: System,
 ): void {
-  const { id } = state.options
+  const { id, tool } = state.options
   const output = decodeUtf8(`${joinOutput(state.printed)}${task.out ?? ''}${task.errors ?? ''}`)
   const result = task.result === undefined ? {} : { result: task.result }
-  emitEtcdctlEvent(system, { kind: 'etcdctl.exited', id, code: task.code, output, ...result })
+  emitEtcdctlEvent(system, {
+    kind: 'etcdctl.exited',
+    id,
+    ...(tool && { tool }),
+    code: task.code,
+    output,
+    ...result,
+  })
   system.exit(task.code)
 }
 
@@ -228,7 +239,7 @@ export function chooseEndpoint(state: EtcdctlState, system: ToolSystem): Endpoin
  * from the scenario, and uses the TLS mode that the member requires.
  */
 export function resolveEndpoint(options: EtcdctlOptions, url: string): Endpoint {
-  const flags = flagsOf(options)
+  const { flags } = readCommand(options)
   const tls = readTlsFlags((flag) => flags.get(flag) ?? '')
   const endpoint = parseGrpcEndpoint(url, tls)
   const isFromScenario = tls === 'none' && !flags.has('endpoints')
@@ -237,12 +248,7 @@ export function resolveEndpoint(options: EtcdctlOptions, url: string): Endpoint 
 
 /** Returns the URLs in `--endpoints`, or else those from the scenario. */
 export const endpointsOf = (options: EtcdctlOptions): readonly string[] =>
-  flagsOf(options).get('endpoints')?.split(',') ?? options.endpoints
-
-function flagsOf({ args }: EtcdctlOptions): ReadonlyMap<string, string> {
-  const line = parseEtcdctlArgs(args)
-  return 'kind' in line ? new Map() : line.flags
-}
+  readCommand(options).flags.get('endpoints')?.split(',') ?? options.endpoints
 
 /**
  * Runs the subprocess of `etcdctl lock`. Only `etcdctl`, `echo` and `sleep` are simulated.
@@ -268,7 +274,7 @@ function runSubprocess([program = '', ...args]: readonly string[], invocation: I
             ? `unknown command "${line.name}" for "etcdctl"`
             : `unknown flag: ${line.name}`,
         )
-      : (rejectUnavailable(line, invocation.etcdVersion) ??
+      : (rejectUsage(line, invocation.etcdVersion) ??
         line.command.run({ ...invocation, args: line.positionals, flags: line.flags }))
   return chainTask(task, (ended) => {
     const errors = `${ended.errors ?? ''}Error: exit status ${ended.code}\n`

@@ -14,7 +14,7 @@ import type { Program, ProgramInput, Signal } from '../../sim/host/program.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
 import type { RpcStatus } from '../api/errors.ts'
 import { profileOf } from '../server/profile.ts'
-import { parseEtcdctlArgs } from './command-line.ts'
+import { readCommand } from './command-line.ts'
 import { EXIT, exitWithError, type RpcOutcome, type Task } from './command-step.ts'
 import type { StreamOpened } from './event.ts'
 import {
@@ -108,6 +108,9 @@ export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
   clone: (state) => ({ ...state, printed: state.printed.clone() }),
 }
 
+/** Runs one `etcdutl` command. `EtcdctlOptions.tool` selects its commands. */
+export const etcdutl: typeof etcdctl = { ...etcdctl, name: 'etcdutl' }
+
 /** Starts the current task. */
 function advance(state: EtcdctlState, system: ToolSystem): void {
   const next = currentTask(state)
@@ -133,8 +136,7 @@ function advance(state: EtcdctlState, system: ToolSystem): void {
 
 function commandTimeoutUs({ options }: EtcdctlState): Micros {
   if (options.limitUs !== null) return options.limitUs
-  const line = parseEtcdctlArgs(options.args)
-  const flag = 'kind' in line ? undefined : line.flags.get('command-timeout')
+  const flag = readCommand(options).flags.get('command-timeout')
   return parseGoDuration(flag ?? '') ?? DEFAULT_COMMAND_TIMEOUT_US
 }
 

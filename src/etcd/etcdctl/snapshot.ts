@@ -143,7 +143,7 @@ const offline = (
 })
 
 const RESTORE_FLAGS: FlagTable = {
-  'bump-revision': 'text',
+  'bump-revision': 'integer',
   'data-dir': 'text',
   'initial-advertise-peer-urls': 'text',
   'initial-cluster': 'text',

@@ -66,17 +66,27 @@ function splitCuttingQuotes(line: string): readonly string[] | Task {
   return { kind: 'end', code: 2, errors }
 }
 
+function parseRequestWords([name, ...args]: readonly string[]) {
+  if (name !== 'get' && name !== 'put' && name !== 'del') return undefined
+  const parsed = parseEtcdctlFlags(args, KEY_COMMANDS[name])
+  return 'reason' in parsed ? undefined : ({ ...parsed, name } as const)
+}
+
+/** Returns the valid requests in the input of a transaction: those on success, and on failure. */
+export const listTxnBranches = (input: string) =>
+  splitSections(input)
+    .slice(1)
+    .map((lines) => lines.flatMap((line) => parseRequestWords(shellSplit(line) ?? []) ?? []))
+
 /** Source: txn_command.go, parseRequestUnion. */
 function parseRequestLine(line: string, txn: Invocation): RequestLine | Task {
   const isCut = etcdctlProfileOf(txn).cutsSingleQuotes && line.includes("'")
   const words = isCut ? splitCuttingQuotes(line) : (shellSplit(line) ?? [])
   if ('kind' in words) return words
-  const [name = '', ...args] = words
+  const request = parseRequestWords(words)
   const invalid = exitWithBadInput(`invalid txn request: ${line}`)
-  if (name !== 'get' && name !== 'put' && name !== 'del') return invalid
-  const parsed = parseEtcdctlFlags(args, KEY_COMMANDS[name].flags)
-  if ('reason' in parsed) return invalid
-  const { positionals, flags } = parsed
+  if (request === undefined || request.valueError !== undefined) return invalid
+  const { name, positionals, flags } = request
   if ([...flags.keys()].some((flag) => !isAvailable(`${name} --${flag}`, txn.etcdVersion)))
     return invalid
   return { name, invocation: { ...txn, args: positionals, flags, input: '' } }
@@ -98,12 +108,14 @@ function toRequestOp(line: RequestLine | Task): MessageInit<'RequestOp'> | Task 
   return 'exit' in parsed ? parsed.exit : { requestDeleteRange: parsed.request }
 }
 
-/** Splits the lines at the next empty one. Returns undefined if the input ends first. */
-function nextSection(lines: readonly string[]): readonly [string[], string[]] | undefined {
-  const end = lines.findIndex((line) => line.trim() === '')
-  return end < 0 || end === lines.length - 1
-    ? undefined
-    : [lines.slice(0, end), lines.slice(end + 1)]
+/** Returns the lines of the first three sections, as far as an empty line terminates them. */
+function splitSections(input: string): readonly (readonly string[])[] {
+  const sections: string[][] = [[]]
+  for (const line of input.split('\n').slice(0, -1)) {
+    if (line.trim() === '') sections.push([])
+    else sections.at(-1)?.push(line)
+  }
+  return sections.slice(0, -1).slice(0, PROMPTS.length)
 }
 
 const PROMPTS = [
@@ -114,17 +126,10 @@ const PROMPTS = [
 
 /** Reads a transaction from stdin as three sections, each terminated by an empty line. */
 function runTxn(invocation: Invocation): Task {
-  const prompts = isFlagSet(invocation, 'interactive') ? PROMPTS : ['', '', '']
-  const parts: string[][] = []
-  let rest = invocation.input.split('\n')
-  let out = ''
-  for (const prompt of prompts) {
-    out += prompt
-    const part = nextSection(rest)
-    if (part === undefined) return exitWithError('EOF', EXIT.badInput, out)
-    parts.push(part[0])
-    rest = part[1]
-  }
+  const parts = splitSections(invocation.input)
+  const prompts = isFlagSet(invocation, 'interactive') ? PROMPTS : []
+  const out = prompts.slice(0, parts.length + 1).join('')
+  if (parts.length < PROMPTS.length) return exitWithError('EOF', EXIT.badInput, out)
   const [comparisons = [], ...branches] = parts
   const compare: MessageInit<'Compare'>[] = []
   for (const line of comparisons) {
@@ -145,5 +150,5 @@ function runTxn(invocation: Invocation): Task {
 }
 
 export const TXN_COMMANDS = {
-  txn: { flags: { interactive: 'switch' }, run: runTxn },
+  txn: { flags: { interactive: 'switch' }, shortFlags: { i: 'interactive' }, run: runTxn },
 } as const satisfies Readonly<Record<string, Command>>

@@ -30,9 +30,9 @@ const commandWithName = (
 const argumentError = (what: string) => `${what} as its argument`
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/user_command.go. */
-const USERS: Readonly<Record<string, Command>> = {
+const USERS = {
   'user add': {
-    flags: { interactive: 'switch', 'new-user-password': 'text', 'no-password': 'switch' },
+    flags: { interactive: 'switch-on', 'new-user-password': 'text', 'no-password': 'switch' },
     run(invocation) {
       const names = requireArgs(invocation, 1, argumentError('user add command requires user name'))
       if (isTask(names)) return names
@@ -81,7 +81,7 @@ const USERS: Readonly<Record<string, Command>> = {
       ),
   },
   'user passwd': {
-    flags: { interactive: 'switch' },
+    flags: { interactive: 'switch-on' },
     run(invocation) {
       const names = requireArgs(
         invocation,
@@ -125,7 +125,7 @@ const USERS: Readonly<Record<string, Command>> = {
       return unaryRpc('etcdserverpb.Auth/UserRevokeRole', { name, role }, { andThen })
     },
   },
-}
+} as const satisfies Readonly<Record<string, Command>>
 
 function printRoles(invocation: Invocation, [role, ...rest]: readonly string[], out: string): Task {
   if (role === undefined) return exitOk(out)
@@ -138,7 +138,7 @@ const RANGE_FLAGS = { 'from-key': 'switch', prefix: 'switch' } as const
 const PERMISSION_TYPES = ['read', 'write', 'readwrite']
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/role_command.go. */
-const ROLES: Readonly<Record<string, Command>> = {
+const ROLES = {
   'role add': commandWithName(argumentError('role add command requires role name'), (name) =>
     unaryRpc(
       'etcdserverpb.Auth/RoleAdd',
@@ -208,7 +208,7 @@ const ROLES: Readonly<Record<string, Command>> = {
       )
     },
   },
-}
+} as const satisfies Readonly<Record<string, Command>>
 
 function formatPermissionRange({
   key,
@@ -274,7 +274,7 @@ function enable(): Task {
 }
 
 /** The `auth`, `user` and `role` commands. */
-export const USER_COMMANDS: Readonly<Record<string, Command>> = {
+export const USER_COMMANDS = {
   'auth enable': { flags: {}, run: enable },
   'auth disable': {
     flags: {},
@@ -299,4 +299,4 @@ export const USER_COMMANDS: Readonly<Record<string, Command>> = {
   },
   ...USERS,
   ...ROLES,
-}
+} as const satisfies Readonly<Record<string, Command>>

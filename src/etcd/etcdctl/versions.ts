@@ -53,6 +53,8 @@ interface EtcdctlProfile {
   readonly closedConnectionError: string
   /** Whether `txn` cuts an argument in single quotes short (etcd PR 21403). */
   readonly cutsSingleQuotes: boolean
+  /** Whether a peer URL may be the path of a Unix socket. */
+  readonly acceptsSocketPaths: boolean
   readonly restoresIntoEmptyDirectory: boolean
   /** Whether `etcdutl snapshot restore` needs `--data-dir`. */
   readonly requiresRestoreDirectory: boolean
@@ -75,6 +77,7 @@ const V3_4: EtcdctlProfile = {
   lostLockError: 'lock lost on init',
   closedConnectionError: 'transport is closing',
   cutsSingleQuotes: true,
+  acceptsSocketPaths: false,
   restoresIntoEmptyDirectory: false,
   requiresRestoreDirectory: false,
   deprecatesOfflineCommands: false,
@@ -91,6 +94,7 @@ const V3_5: EtcdctlProfile = {
   lostLockError: 'mutex: session is expired',
   closedConnectionError: 'error reading from server: EOF',
   cutsSingleQuotes: false,
+  acceptsSocketPaths: true,
   restoresIntoEmptyDirectory: true,
   requiresRestoreDirectory: true,
   deprecatesOfflineCommands: true,

@@ -114,7 +114,7 @@ function formatCommandEvent(event: TraceRecord['event'], printed: string): strin
     case 'etcdctl.exited':
       return event.output.slice(printed.length) || (event.code === 0 ? '' : `exit ${event.code}`)
     case 'etcdctl.started':
-      return `$ etcdctl ${event.args.map(shellQuote).join(' ')}`
+      return `$ ${event.tool ?? 'etcdctl'} ${event.args.map(shellQuote).join(' ')}`
     default:
       return ''
   }

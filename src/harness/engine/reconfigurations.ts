@@ -2,27 +2,64 @@
 
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../base/time.ts'
+import { type CommandName, readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { listForcedStarts, recordsOf } from './run-view.ts'
 import type { Simulation } from './simulation.ts'
 
-/** The etcdctl commands and HTTP paths that change a cluster's members or its data directories. */
-const RECONFIGURATION =
-  /^(member (add|remove|update|promote)|snapshot|downgrade)|\/(members?|admin)\b/
+/** A request that changes a cluster's members or its data directories. */
+interface Reconfiguration {
+  /** The values in the request that can name a member, such as its ID and its peer URLs. */
+  readonly request: string
+  /** Whether it takes a member off the list, or away from its listed address. */
+  readonly isRemoval: boolean
+  readonly isLearner: boolean
+}
 
-/** Returns the text of a request that changes the members or their data, and whether it has succeeded. */
+const RECONFIGURING_COMMANDS: readonly (CommandName | undefined)[] = [
+  'member add',
+  'member remove',
+  'member update',
+  'member promote',
+  'snapshot save',
+  'snapshot status',
+  'snapshot restore',
+  'downgrade validate',
+  'downgrade enable',
+  'downgrade cancel',
+]
+
+const MEMBER_FLAGS = ['peer-urls', 'name', 'initial-cluster', 'initial-advertise-peer-urls']
+
+function readCommandChange(action: Action & { kind: 'etcdctl' }): Reconfiguration | undefined {
+  const { name, positionals, flags } = readCommand(action)
+  if (!RECONFIGURING_COMMANDS.includes(name)) return undefined
+  const members = name?.startsWith('member') ? positionals : []
+  return {
+    request: [name, ...members, ...MEMBER_FLAGS.flatMap((flag) => flags.get(flag) ?? [])].join(' '),
+    isRemoval: name === 'member remove' || name === 'member update',
+    isLearner: flags.get('learner') === 'true',
+  }
+}
+
+function readHttpChange({ method, url, body }: Action & { kind: 'request' }) {
+  if (!/\/(members?|admin)\b/.test(url)) return undefined
+  const request = `${method} ${url.replace(/^\w+:\/\/[^/]*/, '')} ${body}`
+  return {
+    request,
+    isRemoval: /remove|update|^DELETE/.test(request),
+    isLearner: /learner/i.test(request),
+  }
+}
+
+/** Describes a request that changes the members or their data, and whether it has succeeded. */
 export function readReconfiguration(simulation: Simulation, action: Action) {
   if (action.kind !== 'etcdctl' && action.kind !== 'request') return undefined
-  const target = action.kind === 'etcdctl' ? action.args.join(' ') : action.url
-  const outcome = RECONFIGURATION.test(target) && simulation.stepMonitor.outcomeOf(action.id)
-  if (!outcome) return undefined
-  const request =
-    action.kind === 'etcdctl'
-      ? target
-      : `${action.method} ${target.replace(/^\w+:\/\/[^/]*/, '')} ${action.body}`
-  return { request, isDone: hasSucceeded(outcome) }
+  const change = action.kind === 'etcdctl' ? readCommandChange(action) : readHttpChange(action)
+  const outcome = change && simulation.stepMonitor.outcomeOf(action.id)
+  return change && outcome ? { ...change, isDone: hasSucceeded(outcome) } : undefined
 }
 
 /** Lists those requests up to a time, and steps such as `join`, which repeat theirs until they succeed. */
@@ -30,7 +67,12 @@ export const listReconfigurations = (simulation: Simulation, at = simulation.now
   recordsOf(simulation, 'action.applied').flatMap((record) => {
     const { action } = record.event
     const change = isMemberChange(action)
-      ? { request: `${action.kind} ${action.machine}`, isDone: true }
+      ? {
+          request: `${action.kind} ${action.machine}`,
+          isRemoval: action.kind === 'remove-member',
+          isLearner: false,
+          isDone: true,
+        }
       : readReconfiguration(simulation, action)
     return change && record.t <= at && !/^GET/.test(change.request) ? { ...record, ...change } : []
   })

@@ -8,6 +8,7 @@ import { summarizeJsonLogLine } from '../../base/text/log-line.ts'
 import { REDACTED } from '../../base/text/redact.ts'
 import { truncate, truncateError } from '../../base/text/truncate.ts'
 import { ms } from '../../base/time.ts'
+import { spellCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { RequestAction } from '../../world/actions/action-properties.ts'
 import type { RunView } from '../engine/run-view.ts'
 import type { Row } from './rows.ts'
@@ -73,13 +74,13 @@ export function formatRequest(run: RunView, action: RequestAction): string {
   if (action.kind === 'raw-request') return `${action.method} ${action.path}${from}`
   if (action.kind === 'request')
     return `${action.method} ${action.url} ${toLine(action.body, MAX_OUTPUT_LENGTH)}`.trim() + from
-  const { tool = 'etcdctl', args, input, endpoints } = action
-  const words = args.map((arg) => toLine(arg, MAX_ARGUMENT_LENGTH) || '""')
+  const { input, endpoints } = action
+  const words = spellCommand(action).map((arg) => toLine(arg, MAX_ARGUMENT_LENGTH) || '""')
   const [endpoint, other] = endpoints
   const target = run.machines().find(({ ip }) => ip === hostOf(endpoint ?? ''))?.name
   const isAddressed = endpoint !== undefined && other === undefined && target !== action.from
   return [
-    `${tool} ${words.join(' ')}`,
+    words.join(' '),
     input === '' ? '' : ` <<< ${toLine(input.replace(LONG_WORD, '$1…'), MAX_OUTPUT_LENGTH)}`,
     from,
     isAddressed ? ` through ${target ?? endpoint}` : '',

@@ -1,6 +1,7 @@
 // What a failure is about, which decides the events that a report adds to those of the cluster.
 
 import type { SimTime } from '../../base/time.ts'
+import { listRequests } from '../../etcd/etcdctl/command-line.ts'
 import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { fieldOf } from '../../world/pattern.ts'
@@ -117,8 +118,12 @@ const hasKey = (event: TraceEvent, keys: readonly string[]): boolean =>
     keys.some((key) => own.startsWith(key)),
   )
 
+const KEY_COMMANDS = ['put', 'get', 'del', 'watch', 'lock', 'elect']
+
 function listPossibleKeys(action: RequestAction): readonly string[] {
   if (action.kind === 'etcdctl')
-    return action.args.filter((arg) => !arg.startsWith('-')).slice(1, 2)
+    return listRequests(action).flatMap(({ name = '', positionals }) =>
+      KEY_COMMANDS.includes(name) ? positionals.slice(0, 1) : [],
+    )
   return action.kind === 'request' ? (/\/v2\/keys([^?]*)/.exec(action.url)?.slice(1) ?? []) : []
 }

@@ -14,7 +14,7 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { METHODS } from '../../etcd/api/methods.ts'
 import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { isKeyRange, readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isAudit, type RequestAction } from '../../world/actions/action-properties.ts'
@@ -141,12 +141,10 @@ function listCommandChanges(action: Extract<RequestAction, { kind: 'etcdctl' }>)
   const { operation, key, recursive } = action.keyRequest ?? {}
   if (operation === 'get' || operation === 'watch') return []
   if (operation !== undefined) return [recursive ? ANY : `v3 ${operation} ${key}`]
-  const line = parseEtcdctlArgs(action.args)
-  if ('kind' in line) return []
-  const { name, positionals, flags } = line
+  const line = readCommand(action)
+  const { name = '', positionals } = line
   if (name === 'put') return [`v3 put ${positionals[0]}`]
-  const isOneKey = positionals.length === 1 && !flags.has('prefix') && !flags.has('from-key')
-  if (name === 'del' && isOneKey) return [`v3 delete ${positionals[0]}`]
+  if (name === 'del' && !isKeyRange(line)) return [`v3 delete ${positionals[0]}`]
   return ['del', 'txn', 'lease revoke'].includes(name) ? [ANY] : []
 }
 

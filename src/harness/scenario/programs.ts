@@ -13,7 +13,7 @@ export interface StartablePrograms {
 }
 
 /** Programs that steps run. They are available on every machine. */
-const STEP_PROGRAMS = ['curl', 'etcd', 'etcdctl', 'relay']
+const STEP_PROGRAMS = ['curl', 'etcd', 'etcdctl', 'etcdutl', 'relay']
 /**
  * Programs run by the CoreOS and Flatcar units in `systemd/shipped-units.ts` that are worth
  * asserting on.

@@ -1,6 +1,6 @@
 import { throwIssue } from '../../base/errors.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { readCommand, withCommandFirst } from '../../etcd/etcdctl/command-line.ts'
 import { findShellOperator, shellSplit } from '../../etcd/etcdctl/shell-split.ts'
 import { createIssue } from './errors/issues.ts'
 import type { Step } from './schema.ts'
@@ -38,7 +38,8 @@ function throwUnknownCommand(args: readonly string[], etcdVersion: EtcdVersion):
   const [program = ''] = args
   const isEtcd04 = !hasV3Api(etcdVersion)
   // A line such as `put color blue` is a valid etcdctl command without the program name.
-  const isSubcommand = !isEtcd04 && !('kind' in parseEtcdctlArgs(args))
+  const isSubcommand =
+    !isEtcd04 && readCommand({ args: withCommandFirst(args, etcdVersion) }).name !== undefined
   const example = isEtcd04
     ? 'curl -L 127.0.0.1:4001/v2/keys/color -XPUT -d value=blue'
     : `etcdctl ${isSubcommand ? args.join(' ') : 'put color blue'}`

@@ -72,8 +72,11 @@ function findMissingStart(run: Simulation, machine: string): TraceRecord | undef
 }
 
 /** Returns the request or the `--initial-cluster` that has put a member on the list. */
-const findListing = (run: Simulation, namesMember: (text: string) => boolean) =>
-  listReconfigurations(run).findLast(({ request }) => namesMember(request)) ??
+const findListing = (
+  run: Simulation,
+  namesMember: (text: string, isLearner?: boolean) => boolean,
+) =>
+  listReconfigurations(run).findLast(({ request, isLearner }) => namesMember(request, isLearner)) ??
   recordsOf(run, 'etcd.configured').find(
     ({ event }) => event.bootstrapMode === 'new' && namesMember(event.cluster),
   ) ??
@@ -110,9 +113,9 @@ export function findRemoval(
   if (!isStandby && membership.at(at)?.members.includes(machine)) return undefined
   const addedAt = membership.addedAt(machine, at)
   const wasMember = membership.at(addedAt)?.members.includes(machine)
-  const requests = listReconfigurations(run, at).filter(({ request, isDone }) =>
+  const requests = listReconfigurations(run, at).filter(({ request, isRemoval, isDone }) =>
     namesMachine(run, request, machine)
-      ? /remove|update|^DELETE/.test(request) || !isDone
+      ? isRemoval || !isDone
       : wasMember && request.includes('activeSize'),
   )
   return [...(wasMember ? listDisasterRecoveries(run) : []), ...requests].findLast(
@@ -173,7 +176,7 @@ function listAbsentVoters(run: Simulation): readonly Waiver[] {
   const served = recordsOf(run, 'etcd.configured').flatMap(({ event }) => event.peerUrls)
   return (voterIds.length > voters.length ? voterIds : []).flatMap((id) => {
     const [url = ''] = peerUrls[id] ?? []
-    const step = findListing(run, (text) => text.includes(url) && !/learner/i.test(text))
+    const step = findListing(run, (text, isLearner) => text.includes(url) && !isLearner)
     if (step === undefined || served.includes(url)) return []
     return { kind: 'waiver', machine: url, state: 'off', cause: toCause(step) }
   })

@@ -4,6 +4,7 @@
 // links need nothing here: hosts.ts and network.ts read them from the simulation.
 
 import { formatAction, formatHealedFault } from '../../analysis/render/format-action.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { MIN_IDLE_US } from '../../sim/network/connection-faults.ts'
 import type { Action, Fault } from '../../world/actions/action.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
@@ -44,7 +45,8 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
 }
 
 function isShownInTimeline(action: Action): boolean {
-  if (action.kind === 'etcdctl') return /^(compaction|member remove)/.test(action.args.join(' '))
+  if (action.kind === 'etcdctl')
+    return ['compaction', 'member remove'].includes(readCommand(action).name ?? '')
   return (
     action.kind !== 'boot' && !hasProperty(action, 'traffic') && !hasProperty(action, 'reactive')
   )

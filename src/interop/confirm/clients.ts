@@ -6,7 +6,7 @@ import { hostOf } from '../../base/address.ts'
 import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import {
   deriveLeaseId,
   expandIdVariables,
@@ -149,12 +149,15 @@ export class Clients {
         ),
       )
     const args = action.args.map(expand)
+    const { name: command, flags, positionals } = readCommand({ ...action, args })
+    const login = ['user', 'password'].flatMap((flag) =>
+      flags.has(flag) ? `--${flag}=${flags.get(flag)}` : [],
+    )
     // Resolve `$machine` to a member ID with `member list`.
     const lookup = request.voterUrl ? { ...action, endpoints: [request.voterUrl] } : action
     for (const [index, arg] of args.entries()) {
       const reference = parseMemberReference(arg)
       if (reference === undefined) continue
-      const login = args.filter((one) => /^--(user|password)=/.test(one))
       // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on. 3.6 can do without.
       const local = isAvailable('member list --consistency', request.version)
         ? ['--consistency=s']
@@ -169,13 +172,11 @@ export class Clients {
         ) ?? rows.find(([, , name]) => name === reference.machine)
       args[index] = found?.[0] ?? `$${reference.machine}`
     }
-    const line = parseEtcdctlArgs(args, action.tool)
-    const file =
-      'flags' in line && line.name.startsWith('snapshot') ? line.positionals[0] : undefined
+    const file = command?.startsWith('snapshot') ? positionals[0] : undefined
     const { sandbox } = this.context
     if (file !== undefined) await this.prepareSnapshot(request.host, file)
     const response = await this.etcdctl(request, action, args, expand(action.input))
-    if (file !== undefined && args[1] === 'save' && response.status === 0)
+    if (file !== undefined && command === 'snapshot save' && response.status === 0)
       await sandbox.copy(request.host, file, this.storage, file)
     return response
   }
@@ -205,7 +206,7 @@ export class Clients {
     const args = action.args.map((arg) => this.withRealIds(arg))
     if (operation === 'watch') return this.watchOnce(request, action)
     const response = await this.etcdctl(request, action, args, this.withRealIds(action.input))
-    if (args[0] !== 'txn' || response.status !== 0) return response
+    if (readCommand(action).name !== 'txn' || response.status !== 0) return response
     if (response.text.startsWith('FAILURE')) return { status: 1, text: 'Error: compare failed\n' }
     return { status: 0, text: response.text.replace('SUCCESS\n\n', '') }
   }
@@ -250,8 +251,7 @@ export class Clients {
     const { tool = 'etcdctl', endpoints, limitUs } = action
     const program = `${request.version}/${tool}`
     if (tool === 'etcdutl') return { program, args }
-    const line = parseEtcdctlArgs(args)
-    const flags = 'flags' in line ? line.flags : new Map<string, string>()
+    const { flags } = readCommand({ args })
     const givenUs = parseGoDuration(flags.get('command-timeout') ?? '')
     const timeoutUs = this.timeoutOf(request, limitUs ?? givenUs ?? DEFAULT_TIMEOUT_US)
     const defaults = [

@@ -4,6 +4,7 @@
 import { unescape as decodeQuery } from 'node:querystring'
 import { readOutput } from '../../analysis/requests/outcome.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { lacksVersionTimeout } from '../../etcd/server/profile.ts'
 import type { Response } from './clients.ts'
 import { findExitReason } from './exit-reason.ts'
@@ -219,7 +220,7 @@ function createMask({ subjects }: Plan, { ids }: RealRun): Mask {
 const UNORDERED = /^(member (list|add)|endpoint|lease list|alarm)/
 
 function normalize({ action }: PlannedRequest, text: string): string {
-  const command = action.kind === 'etcdctl' ? action.args.join(' ') : ''
+  const command = action.kind === 'etcdctl' ? (readCommand(action).name ?? '') : ''
   let result = text
   // The checks of a health endpoint and the keys of a lease are listed in Go's random map order.
   if (action.kind === 'request' && /\/(readyz|livez)\b/.test(action.url))
@@ -229,14 +230,14 @@ function normalize({ action }: PlannedRequest, text: string): string {
     keys.split(' ').sort().join(' '),
   )
   // The keys of a lock or an election are ordered by the IDs of their leases.
-  if (command.startsWith('get'))
+  if (command === 'get')
     result = result.replace(/(?:^.* ID\n.*\n)+/gm, (pairs) =>
       (pairs.match(/.*\n.*\n/g) ?? []).sort().join(''),
     )
   // How many renewals fit into a run depends on timing finer than a real run keeps.
-  if (command.startsWith('lease keep-alive')) result = result.replace(/^(.*\n)\1+/gm, '$1')
+  if (command === 'lease keep-alive') result = result.replace(/^(.*\n)\1+/gm, '$1')
   // Keep only the endpoint and the roles of a status. Sizes, terms and indexes vary between runs.
-  if (command.startsWith('endpoint status'))
+  if (command === 'endpoint status')
     result = result.replace(/^(\S+), .*?B, (\w+, \w+), .*/gm, '$1, $2')
   if (/^(snapshot status|endpoint hashkv)/.test(command))
     result = result.replace(/\b[0-9a-f]{6,10}\b|\d+, [\d.]+ \w?B$/gm, 'N')

@@ -4,7 +4,7 @@
 import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import { withCommandFirst } from '../../etcd/etcdctl/command-line.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Response } from './clients.ts'
 import { differs, type Row } from './compare.ts'
 import type { Plan, PlannedProcess } from './plan.ts'
@@ -22,10 +22,10 @@ interface Departure {
   readonly affects?: (row: Row) => boolean
 }
 
-/** Returns the first word of a row's etcdctl command. */
+/** Returns the name of a row's etcdctl command. */
 const commandOf = ({ subject }: Row): string | undefined =>
   subject?.kind === 'request' && subject.action.kind === 'etcdctl'
-    ? withCommandFirst(subject.action.args, subject.version)[0]
+    ? readCommand(subject.action).name
     : undefined
 
 /** Returns the simulated and the real response of a row, or none if it compares durations. */
@@ -86,7 +86,7 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
     // A write that only one side has accepted changes the keys and every later revision.
     // Each member checks the size of its own database, so the number of alarms varies too.
     affects: (row) =>
-      commandOf(row) === 'alarm'
+      commandOf(row)?.startsWith('alarm')
         ? responsesOf(row).every(({ text }) => text.includes('NOSPACE'))
         : ['get', 'del', 'compaction'].includes(commandOf(row) ?? ''),
   },

@@ -4,7 +4,7 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Action } from '../../world/actions/action.ts'
 
@@ -46,8 +46,8 @@ export function findActionLimit(action: Action): string | undefined {
     case 'kill':
       return action.program === 'etcd' ? undefined : 'only etcd is run'
     case 'etcdctl': {
-      const line = parseEtcdctlArgs(action.args)
-      const runsProgram = 'flags' in line && line.name === 'lock' && line.positionals.length > 1
+      const line = readCommand(action)
+      const runsProgram = line.name === 'lock' && line.positionals.length > 1
       return runsProgram ? 'only etcd is run, and this command starts another program' : undefined
     }
     case 'crash':

@@ -44,7 +44,7 @@ export function startProgram(
 }
 
 /** The simulated programs of these names take a step's request, and cannot read a unit's command. */
-const STEP_CLIENTS: ReadonlySet<string> = new Set(['curl', 'etcdctl'])
+const STEP_CLIENTS: ReadonlySet<string> = new Set(['curl', 'etcdctl', 'etcdutl'])
 
 /**
  * Returns the environment of a command. etcd-wrapper passes its whole environment to the container,

@@ -6,6 +6,7 @@ import type { SimTime } from '../../base/time.ts'
 import { METHODS, type MethodName, type RequestOf } from '../../etcd/api/methods.ts'
 import type { Message } from '../../etcd/api/schema.ts'
 import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { findEndpointMachine } from '../../harness/scenario/steps/request-target.ts'
@@ -151,7 +152,8 @@ function readStep({ scenario }: Simulation, sent: ReturnType<typeof listStepRequ
   const { at, name, action } = sent
   const client = 'from' in action ? action.from : 'operator'
   const { args = [], endpoints = [] } = action.kind === 'etcdctl' ? action : {}
-  const word = args.find((arg) => name.endsWith(` ${arg}`)) ?? args[0]
+  const { name: command, flags, positionals } = readCommand({ args })
+  const word = command?.split(' ').at(-1)
   const machines = scenario.machines.map((one) => one.name)
   const machine = machines.includes(client) ? machines : client
   const step: EventPattern = word
@@ -163,8 +165,8 @@ function readStep({ scenario }: Simulation, sent: ReturnType<typeof listStepRequ
   const needs =
     'machine' in action
       ? { link: false, response: false }
-      : { replication: READ.test(name), revision: / --rev\b/.test(args.join(' ')) }
-  const ttlMs = 1000 * Number(/^lease grant (\d+)/.exec(args.join(' '))?.[1] ?? 0)
+      : { replication: READ.test(name), revision: (flags.get('rev') ?? '0') !== '0' }
+  const ttlMs = command === 'lease grant' ? 1000 * (Number(positionals[0]) || 0) : 0
   return { at, name, client, server, path: '', step, needs, ttlMs }
 }
 

@@ -3,7 +3,7 @@
 
 import { pathOf } from '../../base/address.ts'
 import { rpcOf } from '../../etcd/client/read-call.ts'
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import type { MemberChange } from '../../world/actions/action.ts'
@@ -27,8 +27,7 @@ export function nameAction(action: RequestAction | MemberChange): string {
   if (action.kind === 'raw-request') return nameCall(action)
   if (action.kind === 'request') return nameCall({ ...action, path: pathOf(action.url) })
   if (action.kind !== 'etcdctl') return action.kind
-  const line = parseEtcdctlArgs(action.args)
-  return action.keyRequest?.operation ?? ('kind' in line ? 'etcdctl' : `etcdctl ${line.name}`)
+  return action.keyRequest?.operation ?? `etcdctl ${readCommand(action).name ?? ''}`.trim()
 }
 
 /** Returns the requests and the changes of members that the user's own steps have started. */

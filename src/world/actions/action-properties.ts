@@ -1,7 +1,7 @@
 // The properties of each kind of action. Code that treats a group of actions alike tests a property
 // from this table instead of listing kinds, so that a new action has to be classified only once.
 
-import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Action, Fault } from './action.ts'
 
 export type ActionProperty =
@@ -159,9 +159,7 @@ export const isHarmful = (action: Action): boolean =>
  */
 export function getLifetime(action: RequestAction): 'finite' | 'holding' | 'listening' {
   if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) return 'finite'
-  const line = parseEtcdctlArgs(action.args)
-  if ('kind' in line) return 'finite'
-  const { name, flags, positionals } = line
+  const { name, flags, positionals } = readCommand(action)
   if (name === 'watch' || flags.get('listen') === 'true') return 'listening'
   const isHolding =
     name === 'elect' ||

@@ -98,9 +98,9 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const args = action.args.map(expand)
   const input = expand(action.input)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
-  const unexpanded = { args: action.args, input: action.input }
+  const unexpanded = { ...(tool && { tool }), args: action.args, input: action.input }
   const { etcdVersion } = core.machineByName(from)
-  runClient(core, action, etcdctl.name, {
+  runClient(core, action, tool ?? etcdctl.name, {
     id,
     tool,
     etcdVersion,

@@ -1,4 +1,5 @@
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
+import { readCommand, spellCommand } from '../../etcd/etcdctl/command-line.ts'
 import { renameIdVariables } from '../../etcd/etcdctl/id-variables.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
 import { addressOf } from '../config.ts'
@@ -157,17 +158,25 @@ export function renameHosts(action: Action, lookup: HostLookup): Action {
     case 'etcdctl': {
       const endpoints = renamed.endpoints.map((url) => renameInUrl(url, lookup))
       if (renamed.keyRequest !== undefined) return { ...renamed, endpoints }
-      const args = renamed.args.map((arg) =>
-        arg.startsWith('--peer-urls=') ? renameInUrl(arg, lookup) : renameIdVariables(arg, rename),
-      )
-      return { ...renamed, endpoints, args }
+      const args = renamed.args.map((arg) => renameIdVariables(arg, rename))
+      return { ...renamed, endpoints, args: renamePeerUrls(args, lookup) }
     }
     default:
       return renamed
   }
 }
 
-const URL_HOST = /^((?:--peer-urls=)?https?:\/\/)([^/:]+)/
+function renamePeerUrls(args: readonly string[], lookup: HostLookup): readonly string[] {
+  const given = readCommand({ args }).flags.get('peer-urls') ?? ''
+  const urls = given.split(',').map((url) => renameInUrl(url, lookup))
+  if (urls.join() === given) return args
+  const [, ...words] = spellCommand({ args })
+  return words.map((word) =>
+    word === `--peer-urls=${given}` ? `--peer-urls=${urls.join()}` : word,
+  )
+}
+
+const URL_HOST = /^(https?:\/\/)([^/:]+)/
 
 const renameInUrl = (url: string, lookup: HostLookup): string =>
   url.replace(URL_HOST, (match, scheme: string, host: string) => {

@@ -275,7 +275,8 @@ export class ProcessHost implements InitSystem, ToolSystem {
   }
 
   backupStorage(): Disk {
-    return new ProcessDisk(this.core, this.core.machine(OPERATOR), this.self)
+    const owner = { id: this.process, program: 'etcdctl' }
+    return new ProcessDisk(this.core, this.core.machine(OPERATOR), owner)
   }
 
   isServing(target: Endpoint): boolean {

@@ -5,7 +5,7 @@ import { rawRequestProgram } from '../../etcd/client/raw-request.ts'
 import { curl } from '../../etcd/client/request.ts'
 import { discoveryService2014 } from '../../etcd/discovery/service/2014/program.ts'
 import { discoveryService2019 } from '../../etcd/discovery/service/2019/program.ts'
-import { etcdctl } from '../../etcd/etcdctl/program.ts'
+import { etcdctl, etcdutl } from '../../etcd/etcdctl/program.ts'
 import { createEtcdServer } from '../../etcd/server/program.ts'
 import { createEtcd04 } from '../../etcd/v04/program.ts'
 import { INIT_PROGRAM } from '../../machine/init/boot.ts'
@@ -44,6 +44,7 @@ export function createProgramTable(hooks: WorldHooks, extra: readonly AnyProgram
     eraseProgramTypes(curl),
     eraseProgramTypes(rawRequestProgram),
     eraseProgramTypes(etcdctl),
+    eraseProgramTypes(etcdutl),
     ...extra,
   ]
   const entries = new Map(

@@ -14,11 +14,12 @@ import type { TraceEvent } from '../trace-record.ts'
 /**
  * The type of an event field in a trace file. A trailing `?` also allows null. `record` has
  * arbitrary keys and `object` is a nested value with a `kind`; the contents of these two are not
- * validated. An `optional object` may be absent, and needs no `kind`.
+ * validated. An `optional` value may be absent, and such an object needs no `kind`.
  */
 export type FieldType =
   | 'text'
   | 'text?'
+  | 'optional text'
   | 'number'
   | 'number?'
   | 'texts'
@@ -48,7 +49,9 @@ type FieldTypeOf<V> = [V] extends [string]
               : string extends keyof V
                 ? 'record'
                 : undefined extends V
-                  ? 'optional object'
+                  ? [V] extends [string | undefined]
+                    ? 'optional text'
+                    : 'optional object'
                   : 'object'
 
 /**
@@ -542,11 +545,18 @@ const TABLE: FieldTable = {
     grpcPreview: 'optional object',
   },
   'client.failed': { needs: [], id: STEP, failure: ['text', CONNECTION_FAILURES] },
-  'etcdctl.started': { needs: [], id: STEP, args: 'texts', input: 'text' },
+  'etcdctl.started': {
+    needs: [],
+    id: STEP,
+    tool: ['optional text', ['etcdutl']],
+    args: 'texts',
+    input: 'text',
+  },
   'etcdctl.output': { needs: [], id: STEP, text: 'text' },
   'etcdctl.exited': {
     needs: [],
     id: STEP,
+    tool: ['optional text', ['etcdutl']],
     code: 'number',
     output: 'text',
     result: 'optional object',

@@ -225,6 +225,8 @@ function hasType(type: FieldType, field: string, value: unknown): boolean {
       return Array.isArray(value) && value.every(isHeader)
     case 'record':
       return isRecord(value)
+    case 'optional text':
+      return value === undefined || typeof value === 'string'
     case 'optional object':
       return value === undefined || isRecord(value)
     case 'object':

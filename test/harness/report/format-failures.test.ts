@@ -60,7 +60,7 @@ duration: 10s
 `)
 
   expect(text).toMatch(
-    /^m1 has no \/a\..*put --lease=(\w+) \/a x.*lease \1 expires.*key \/a: delete/s,
+    /^m1 has no \/a\..*put \/a x --lease=(\w+).*lease \1 expires.*key \/a: delete/s,
   )
   expect(text).not.toContain('key /other: ')
 })

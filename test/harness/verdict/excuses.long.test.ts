@@ -66,6 +66,12 @@ describe('recovery is waived', () => {
       '[{ at: 6s, etcdctl: "member add m2 --peer-urls=http://10.10.10.2:2380" }]',
       'off',
     ],
+    ...['m2 --learner=false', 'learner'].map((rest) => [
+      `of a voter at an address that no machine has, after \`member add ${rest}\``,
+      'cluster: 1\nduration: 10s',
+      `[{ at: 6s, etcdctl: "member add ${rest} --peer-urls http://10.9.9.9:2380" }]`,
+      'off',
+    ]),
     [
       'silently of a member that a permanent fault keeps off',
       THREE,

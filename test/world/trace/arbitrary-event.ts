@@ -53,6 +53,8 @@ function fieldArbitrary(field: string, type: FieldType): fc.Arbitrary<unknown> {
       return fc.array(fc.tuple(text, text), { maxLength: 3 })
     case 'record':
       return fc.record({ key: text, suggestion: fc.option(text) }, { noNullPrototype: true })
+    case 'optional text':
+      return fc.constant('etcdutl')
     case 'optional object':
       return fc.constant({ kind: 'grpc', messages: [{ count: 1 }] })
     case 'object':

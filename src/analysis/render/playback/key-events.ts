@@ -313,7 +313,7 @@ function describeMemberEvent(
       }
       return (
         describeLateResult(state, event.id, call, result) ??
-        `A client ${result.startsWith('etcdctl') ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
+        `A client ${call.isQuoted ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
       )
     }
     default:
@@ -452,8 +452,8 @@ function describeAction(action: AppliedAction): string {
     }
     case 'etcdctl': {
       const change = describeMemberRequest(action)
-      const { description, value } = describeEtcdctlCall(action)
-      const call = `${description}${value && `: ${value}`}`.replace(/^etcdctl/, 'runs $&')
+      const { description, value, isQuoted } = describeEtcdctlCall(action)
+      const call = `${isQuoted ? 'runs ' : ''}${description}${value && `: ${value}`}`
       return `A client ${change === undefined ? call : `sends ${change}`}, and waits.`
     }
     default: {

@@ -134,7 +134,7 @@ export class MessageTracker {
   private command(machine: string, event: EtcdctlEvent): MessageFields | undefined {
     const call = this.commands.get(event.id)
     if (call === undefined) return undefined
-    const request: Label = [call.description, call.name]
+    const request: Label = [call.description, call.name.split(' ')[0] ?? '']
     if (event.kind !== 'etcdctl.exited') return createMessage(CLIENT, machine, request)
     const result = extractResult(call, formatEtcdctlExit(call, event))
     const label: Label = [result, event.code === 0 ? 'OK' : 'failed']

@@ -1,4 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
+import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
@@ -146,7 +147,9 @@ export class SceneBuilder {
   /** Updates a client's status as its `etcdctl lock` or `etcdctl elect` progresses. */
   private updateLockStatus(current: Participant, event: EtcdctlEvent): Participant {
     const begun =
-      event.kind === 'etcdctl.started' ? LOCK_STATUSES.get(event.args[0] ?? '') : undefined
+      event.kind === 'etcdctl.started'
+        ? LOCK_STATUSES.get(readCommand(event).name ?? '')
+        : undefined
     if (begun !== undefined) this.lockStatuses.set(event.id, begun)
     const statuses = this.lockStatuses.get(event.id)
     if (statuses === undefined || current.state !== 'running') return current

@@ -396,7 +396,7 @@ function commandRow(
   if (event.kind === 'etcdctl.output') {
     // Show only the first lease renewal.
     if (renewing.has(event.id)) return undefined
-    if (command.name === 'lease') renewing.add(event.id)
+    if (command.name === 'lease keep-alive') renewing.add(event.id)
     return clientMarker(recorded, {
       text: formatEtcdctlOutput(command, event.text),
       isFault: false,

@@ -1,5 +1,6 @@
 // Decides whether a run tried to write a key, so that asserting its absence means something.
 
+import { listRequests } from '../../../etcd/etcdctl/command-line.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isAudit } from '../../../world/actions/action-properties.ts'
 import { type RunView, recordsOf } from '../run-view.ts'
@@ -20,10 +21,12 @@ const isOpaqueTraffic = (action: Action): boolean =>
 
 function listWrittenTexts(action: Action): readonly string[] {
   if (action.kind === 'etcdctl') {
-    const { keyRequest, args, input } = action
-    const operation = keyRequest?.operation ?? args[0] ?? ''
-    const createsNothing = ['get', 'watch', 'delete', 'del'].includes(operation)
-    return createsNothing ? [] : [keyRequest?.key ?? '', ...args, ...(input ?? '').split(/[\s"]+/)]
+    if (action.keyRequest?.operation === 'put') return [action.keyRequest.key]
+    return listRequests(action).flatMap(({ name, positionals }) => {
+      // The arguments of a lock include those of the program that it runs.
+      if (name === 'lock') return positionals
+      return name === 'put' || name === 'elect' ? positionals.slice(0, 1) : []
+    })
   }
   if (action.kind !== 'request' || ['GET', 'DELETE'].includes(action.method)) return []
   return action.url

@@ -6,8 +6,8 @@ import {
   parseEtcdctlArgs,
   withCommandFirst,
 } from '../../../etcd/etcdctl/command-line.ts'
-import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import { findShellOperator, shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
+import { listHosts } from '../../../world/actions/role-aliases.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../errors/issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
@@ -107,22 +107,21 @@ function resolveEtcdctl(
   const args = withCommandFirst(words, context.etcdVersion, tool)
   const line = parseEtcdctlArgs(args, tool)
   if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
-  // `isRoleOrAlias` is called for its side effect: it records each use of `$leader` or `$follower`,
-  // so that the role is selected before the step runs.
-  for (const variable of args.flatMap(findIdVariables)) isRoleOrAlias(context, variable)
   const route = resolveEtcdctlRoute(step, { from, to })
-  return [
-    {
-      kind: 'etcdctl',
-      ...(tool === undefined ? {} : { tool }),
-      id: name,
-      from: route.from,
-      args,
-      input,
-      endpoints: route.endpoints,
-      limitUs: resolveTimeout(step, timeout) ?? null,
-    },
-  ]
+  const action: ActionOfKind<'etcdctl'> = {
+    kind: 'etcdctl',
+    ...(tool === undefined ? {} : { tool }),
+    id: name,
+    from: route.from,
+    args,
+    input,
+    endpoints: route.endpoints,
+    limitUs: resolveTimeout(step, timeout) ?? null,
+  }
+  // `isRoleOrAlias` is called for its side effect: it records each use of a role, as in `$leader` or
+  // in a peer URL, so that the role is selected before the step runs.
+  for (const host of listHosts(action)) isRoleOrAlias(context, host)
+  return [action]
 }
 
 /** Returns the host that runs etcdctl and the client URLs that it tries. */

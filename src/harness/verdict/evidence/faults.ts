@@ -1,4 +1,5 @@
 import { hasSucceeded } from '../../../analysis/requests/outcome.ts'
+import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../../world/actions/effects.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
@@ -85,7 +86,7 @@ function countGeneratedRemovals(run: RunWithEffects): FaultCounts {
   const outcomes = run.steps
     .flatMap(({ actions, isGenerated }) => (isGenerated ? actions.map(withoutTrigger) : []))
     .flatMap((action) =>
-      action.kind === 'etcdctl' && action.args.join(' ').includes('member remove')
+      action.kind === 'etcdctl' && readCommand(action).name === 'member remove'
         ? (run.stepMonitor.outcomeOf(action.id) ?? [])
         : [],
     )
