@@ -87,12 +87,12 @@ export type Feature = 'etcd-0.4' | 'etcd-3' | 'v2-api'
 
 type StringsOf<V> = V extends readonly (infer E)[] ? Extract<E, string> : Extract<V, string>
 
-/** A field of type `V`: its `FieldType`, paired with a `Domain` unless it can hold any string. */
+/** A field of type `V`: its `FieldType`, paired with a `Domain` unless it can hold any string, or with `signed` if it can be negative. */
 type FieldSpec<V> =
   string extends StringsOf<V>
     ? FieldTypeOf<V> | readonly [FieldTypeOf<V>, Domain]
     : [StringsOf<V>] extends [never]
-      ? FieldTypeOf<V>
+      ? FieldTypeOf<V> | readonly [FieldTypeOf<V>, 'signed']
       : readonly [FieldTypeOf<V>, readonly StringsOf<V>[]]
 
 type FieldTable = {
@@ -109,6 +109,8 @@ const allOf =
 
 type Values<K extends TraceEvent['kind'], F extends keyof EventOf<K>> = StringsOf<EventOf<K>[F]>
 
+/** An offset or a 32-bit hash. */
+const SIGNED = ['number', 'signed'] as const
 const HOST = ['text', 'host'] as const
 const NAME = ['text', 'member-name'] as const
 const ID = ['text', 'id'] as const
@@ -222,7 +224,7 @@ const TABLE: FieldTable = {
   'machine.wiped': { needs: [] },
   'disk.wiped': { needs: ['etcd-3'], file: ['text', MEMBER_FILES], dataDir: SETTING },
   'disk.step': { needs: ['etcd-3'], step: ['text', DISK_STEPS], program: PROGRAM },
-  'clock.skewed': { needs: [], byUs: 'number', driftPpm: 'number' },
+  'clock.skewed': { needs: [], byUs: SIGNED, driftPpm: SIGNED },
   'config.applied': {
     needs: [],
     format: ['text', ['cloud-config', 'ignition', 'script', 'none']],
@@ -425,7 +427,7 @@ const TABLE: FieldTable = {
     ...MEMBER,
     clusterId: ID,
     index: 'number',
-    membersDigest: 'number',
+    membersDigest: SIGNED,
   },
   'membership.queued': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
   'backend.blocked': {
@@ -469,7 +471,7 @@ const TABLE: FieldTable = {
     index: 'number',
     term: 'number',
     command: COMMAND,
-    digest: 'number',
+    digest: SIGNED,
   },
   'raft.truncated': { needs: [], ...MEMBER, clusterId: ID, index: 'number' },
   'raft.applied': {
@@ -478,8 +480,8 @@ const TABLE: FieldTable = {
     clusterId: ID,
     index: 'number',
     term: 'number',
-    digest: 'number',
-    store: 'number?',
+    digest: SIGNED,
+    store: ['number?', 'signed'],
   },
   'raft.snapshot-taken': { needs: [], ...MEMBER, index: 'number' },
   'raft.snapshot-awaited': { needs: ['etcd-0.4'], ...MEMBER },
@@ -592,17 +594,20 @@ const TABLE: FieldTable = {
   'fault.healed': { needs: [], action: 'object' },
 }
 
-type Spec = FieldType | readonly [FieldType, Domain]
+type Spec = FieldType | readonly [FieldType, Domain | 'signed']
 
 const ROWS = new Map(
   Object.entries(TABLE).map(([kind, { needs, ...fields }]) => {
     const types = new Map<string, FieldType>()
     const domains = new Map<string, Domain>()
+    const signed = new Set<string>()
     for (const [field, spec] of Object.entries<Spec>(fields)) {
       types.set(field, typeof spec === 'string' ? spec : spec[0])
-      if (typeof spec !== 'string') domains.set(field, spec[1])
+      if (typeof spec === 'string') continue
+      if (spec[1] === 'signed') signed.add(field)
+      else domains.set(field, spec[1])
     }
-    return [kind, { needs, types, domains }]
+    return [kind, { needs, types, domains, signed }]
   }),
 )
 
@@ -624,6 +629,10 @@ export function eventFieldsOf(kind: string): ReadonlyMap<string, FieldType> | un
 /** Returns the domain of each field of an event kind that cannot hold just any string. */
 export const eventDomainsOf = (kind: string): ReadonlyMap<string, Domain> =>
   ROWS.get(kind)?.domains ?? new Map()
+
+/** Returns true if a number field of an event kind can be negative. */
+export const isSignedField = (kind: string, field: string): boolean =>
+  ROWS.get(kind)?.signed.has(field) === true
 
 /** Returns the features that a scenario needs for an event of this kind to occur. */
 export const eventNeedsOf = (kind: string): readonly Feature[] => ROWS.get(kind)?.needs ?? []

@@ -1,7 +1,12 @@
 // Resolves the event patterns of expectations, triggers and narration.
 
 import type { EventPattern, PatternValue } from '../../../world/pattern.ts'
-import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../../world/trace/event-schema.ts'
+import {
+  EVENT_KINDS,
+  eventFieldsOf,
+  type FieldType,
+  isSignedField,
+} from '../../../world/trace/event-schema.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { PatternShape } from '../schema.ts'
 import type { Vocabulary } from '../vocabulary.ts'
@@ -14,9 +19,6 @@ const MACHINELESS_KINDS: ReadonlyMap<string, string> = new Map([
   ['link.dropping', 'from'],
   ['link.delivering', 'from'],
 ])
-
-/** The number fields that can be negative. */
-const SIGNED_FIELDS = ['byUs', 'driftPpm']
 
 /** Reports values of the wrong type, with which a pattern would match no event. */
 function validateEventValues(
@@ -40,7 +42,7 @@ function validateEventValues(
     if (needed !== undefined) report(key, needed)
     else if (typeof value !== 'number' || type === undefined) continue
     else if (key === 'status' && (value < 100 || value > 599)) report(key, 'from 100 to 599')
-    else if (value < 0 && !SIGNED_FIELDS.includes(key)) report(key, 'not negative')
+    else if (value < 0 && !isSignedField(kind, key)) report(key, 'not negative')
   }
   const program = kind === 'etcdctl.exited' ? 'etcdctl' : fields.program
   validateExitCode(context, [...path, 'code'], program, fields.code)
