@@ -26,7 +26,7 @@ export function toSettingsText(
 }
 
 /** Returns the values of a setting, given as an option, a flag or an environment variable. */
-function findValues(text: string, setting: string): readonly string[] {
+export function findValues(text: string, setting: string): readonly string[] {
   const name = setting.replaceAll('-', '[-_]')
   const pattern = new RegExp(`(?<![a-z])${name}(?:: *|[= ])\\\\?["']?([^\\s"'\\\\,]+)`, 'gi')
   const withoutComments = text.replace(/(^|[ =])#.*/gm, '')

@@ -11,6 +11,7 @@ import type { DiscoveryConfig, DiscoveryService } from '../../../world/config.ts
 import {
   type DiscoveryAddress,
   findDiscoveryAddress,
+  findValues,
   toSettingsText,
 } from '../discovery-address.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
@@ -77,7 +78,7 @@ function validateBootstrap(
   userData: string,
 ): void {
   const address = findDiscoveryAddress(userData)
-  const isSrv = /discovery[-_]srv/i.test(userData)
+  const isSrv = findValues(userData, 'discovery-srv').length > 0
   const isUsed: Record<Bootstrap, boolean> = {
     static: address === undefined && !isSrv,
     discovery: address !== undefined,

@@ -18,6 +18,7 @@ import {
   type EtcdVersion,
   parseEtcdVersion,
 } from '../../../base/version.ts'
+import { parseCloudConfig } from '../../../machine/cloudinit/cloud-config.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
 import type { MachineConfig } from '../../../world/config.ts'
@@ -260,10 +261,16 @@ function resolveEtcdVersion(
 ): EtcdVersion {
   const userData = typeof shape.cluster === 'object' ? shape.cluster['user-data'] : undefined
   const text = userData === undefined ? '' : readUserData(userData)
+  const parsed = parseCloudConfig(text)
+  // A document that does not parse still shows for which version it was written.
+  const hasSection = (name: 'etcd' | 'etcd2'): boolean =>
+    parsed.kind === 'parsed'
+      ? parsed.config[name].fields.size > 0
+      : new RegExp(`^coreos:[^]*^ +${name}:`, 'm').test(text)
   // The `coreos.etcd` section of a cloud-config has the options of etcd 0.4.
-  const implied = /^coreos:[\s\S]*^ +etcd:/m.test(text)
+  const implied = hasSection('etcd')
     ? '0.4'
-    : /^coreos:[\s\S]*^ +etcd2:/m.test(text)
+    : hasSection('etcd2')
       ? ETCD2_VERSION
       : DEFAULT_ETCD_VERSION
   return parseEtcdVersion(String(shape['etcd-version'])) ?? implied
