@@ -1,3 +1,4 @@
+import { formatCount } from '../../base/text/format-count.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
@@ -102,12 +103,10 @@ export function summarizeRpcResponse(
   if (error !== undefined) {
     return { isFailure: true, text: error.text.replace(/(etcdserver|mvcc): /g, '') }
   }
-  const { kvs = [], count, deleted, succeeded } = result
-  if (rpc === 'Range' && kvs.length > 0) {
-    return {
-      isFailure: false,
-      text: kvs.length > 1 ? `${count} keys` : decodeValue(kvs[0]?.value),
-    }
+  const { kvs = [], count = 0, deleted, succeeded } = result
+  if (rpc === 'Range' && (kvs.length > 0 || count > 0)) {
+    const text = kvs.length === 1 ? decodeValue(kvs[0]?.value) : formatCount(count, 'key')
+    return { isFailure: false, text }
   }
   const isMissing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
   if (isMissing) return { isFailure: false, text: 'key not found' }
