@@ -93,6 +93,8 @@ module.exports = {
           '^src/sim/host/disk(-steps)?\\.ts$',
           // The parsers of etcdctl's arguments and input, which the trace records as they were written.
           '^src/etcd/etcdctl/(command-line|id-variables|txn)\\.ts$',
+          // The parser of HTTP requests, for the same reason.
+          '^src/etcd/api/route\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],
       },

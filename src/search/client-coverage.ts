@@ -3,6 +3,7 @@
 // never tested.
 
 import { formatCount } from '../base/text/format-count.ts'
+import { type Route, routeOf } from '../etcd/api/route.ts'
 import type { Simulation } from '../harness/engine/simulation.ts'
 import { getHeader } from '../sim/network/http.ts'
 import { isEffective } from '../world/actions/effects.ts'
@@ -65,8 +66,11 @@ export function formatCoverage({ coverage, runs }: SearchTally): string {
 }
 
 const READ_KINDS = new Set(['kv.changed', 'client.requested', 'client.chunk', 'client.responded'])
-const V3_READ = /\bkv\/(range|txn)$/i
-const V2_KEYS = /\/v2\/keys(?!.*[?&]wait=true)/
+
+const showsRevision = (route: Route): boolean =>
+  route.kind === 'keys'
+    ? route.operation !== 'watch'
+    : route.kind === 'rpc' && ['etcdserverpb.KV/Range', 'etcdserverpb.KV/Txn'].includes(route.rpc)
 
 /**
  * Returns true if a response has a lower revision, or a lower v2 index, than the cluster had reached
@@ -78,7 +82,7 @@ function hasStaleRead(simulation: Simulation): boolean {
   for (const { event } of simulation.eventsOfKind(READ_KINDS)) {
     if (event.kind === 'kv.changed') latest.revision = Math.max(latest.revision, event.revision)
     else if (event.kind === 'client.requested') {
-      if (V3_READ.test(event.url) || V2_KEYS.test(event.url)) reads.set(event.id, { ...latest })
+      if (showsRevision(routeOf(event))) reads.set(event.id, { ...latest })
     } else if (event.kind === 'client.chunk') {
       const read = reads.get(event.id)
       if (read !== undefined && revisionOf(event) < read.revision) return true

@@ -63,7 +63,7 @@ const step = fc.record({
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
 const parse = (operation: ClientOperation) =>
-  assertDefined(parseV2Operation(operation, false), 'the request is about keys').request
+  assertDefined(parseV2Operation(operation, {}), 'the request is about keys').request
 
 function toOperation(position: number, [method = '', key, ...form]: readonly string[]) {
   const url = `/v2/keys${key}?${form.join('&').replace('#', `v${position}`)}`

@@ -111,7 +111,7 @@ function prepareSearch(history: ClientHistory): SearchInput {
   let completed: CompletedRequest[] = []
   const writes: Pick<CompletedRequest, 'operation' | 'parsed'>[] = []
   for (const operation of operations) {
-    const parsed = parseV2Operation(operation, isV04)
+    const parsed = parseV2Operation(operation, history)
     if (parsed === undefined) continue
     const { outcome } = operation
     const isRead = parsed.request.method === 'GET'
@@ -224,7 +224,7 @@ function findRealTimeViolation({
 /** Finds a watch event that differs from the response to the write that caused it. */
 function findWrongWatchEvent(
   operations: readonly ClientOperation[],
-  { completed }: SearchInput,
+  { completed, isV04 }: SearchInput,
 ): LinearizabilityResult | undefined {
   const writes = new Map(
     completed
@@ -232,7 +232,7 @@ function findWrongWatchEvent(
       .map((write) => [write.index, write]),
   )
   for (const watch of operations) {
-    for (const [index, event] of parseWatchEvents(watch)) {
+    for (const [index, event] of parseWatchEvents(watch, isV04)) {
       const write = writes.get(index)
       if (write === undefined) continue
       const [actual, expected] = [formatV2Response(event), formatV2Response(write.response)]

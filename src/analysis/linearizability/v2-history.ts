@@ -1,6 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import type { ClientResponded } from '../../etcd/client/event.ts'
-import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
+import { type ConnectionFailure, getHeader, type Headers } from '../../sim/network/http.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -25,6 +25,8 @@ export interface ClientOperation {
   readonly method: string
   /** The request URL, including the query. */
   readonly url: string
+  /** The request headers. Default: those of a form. */
+  readonly headers?: Headers
   /** The request body; empty for none. */
   readonly body: string
   /** The time at which the client sent the request. */
@@ -56,6 +58,8 @@ export interface ClientHistory {
   readonly changes: ReadonlyMap<number, KnownChange>
   /** True for etcd 0.4, whose API differs in a few details. Default: false. */
   readonly isV04?: boolean
+  /** If false, every read is held to the rules of a quorum read. Default: true. */
+  readonly allowsStaleReads?: boolean
   /**
    * The times of leader elections and faults, in microseconds. If set, TTLs are checked: a key must
    * not expire early, and must be gone 1.5 s after its TTL unless an election or fault intervened.
@@ -85,6 +89,7 @@ export const V2_HISTORY_KINDS: ReadonlySet<string> = new Set([
 export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
   const operations = new Map<string, ClientOperation>()
   const changes = new Map<number, KnownChange>()
+  const sent = new Map<string, { readonly headers: Headers }>()
   const disturbances: SimTime[] = []
   let isV04 = false
   let hasClockSkew = false
@@ -95,7 +100,8 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       case 'client.requested': {
         const { id, method, url, body } = event
         const outcome = { kind: 'unknown' } as const
-        operations.set(id, { id, method, url, body, calledAt: t, endedAt: Infinity, outcome })
+        const request = { id, method, url, body, ...sent.get(id) }
+        operations.set(id, { ...request, calledAt: t, endedAt: Infinity, outcome })
         break
       }
       case 'client.responded':
@@ -117,6 +123,7 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
         break
       case 'action.applied':
       case 'fault.healed':
+        if ('headers' in event.action) sent.set(event.action.id, { headers: event.action.headers })
         hasClockSkew ||= event.action.kind === 'clock-skew'
         if (!hasProperty(event.action, 'traffic') && !hasProperty(event.action, 'reactive'))
           disturbances.push(t)

@@ -1,11 +1,12 @@
 // Translates between the HTTP messages of the v2 API and the model in `analysis/models/v2.ts`.
 
-import { cleanPath } from '../../base/go/path.ts'
+import { formValue } from '../../base/go/form.ts'
 import { isSameJson } from '../../base/json.ts'
 import { seconds } from '../../base/time.ts'
+import { routeOf } from '../../etcd/api/route.ts'
 import type { V2Node, V2Request, V2Response } from '../models/v2.ts'
 import type { Observation } from './observed-values.ts'
-import type { ClientOperation } from './v2-history.ts'
+import type { ClientHistory, ClientOperation } from './v2-history.ts'
 
 /** A v2 request parsed for the model. */
 export interface V2ModelRequest {
@@ -19,54 +20,37 @@ export interface V2ModelRequest {
 /** HEAD is omitted because it has no body to compare. */
 const METHODS = ['GET', 'PUT', 'POST', 'DELETE'] as const
 
-const KEYS_URL = /^(?:\w+:\/\/[^/]*)?\/v2\/keys(\/[^?]*)?(?:\?(.*))?$/s
-
-const unescapeBytes = (text: string): string =>
-  text.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number(`0x${hex}`)))
-
-/** Parses a URL-encoded form, keeping the first value of each parameter. */
-function parseForm(text: string): ReadonlyMap<string, string> {
-  const pairs = text.split('&').map((pair): [string, string] => {
-    const [name = '', ...value] = pair.replaceAll('+', ' ').split('=')
-    return [unescapeBytes(name), unescapeBytes(value.join('='))]
-  })
-  return new Map(pairs.reverse())
-}
-
 /**
  * Parses a client request. Returns undefined if it does not read or write keys.
- * @param isV04 True for etcd 0.4, which has fewer parameters, and keeps its own data among the
- *   clients' keys.
+ * On etcd 0.4, it also omits reads of the data that etcd keeps among the clients' keys.
  */
 export function parseV2Operation(
-  { method: given, url, body, calledAt, endedAt }: ClientOperation,
-  isV04: boolean,
+  operation: ClientOperation,
+  { isV04 = false, allowsStaleReads = true }: Partial<ClientHistory>,
 ): V2ModelRequest | undefined {
-  const [isMatch, path = '', query = ''] = KEYS_URL.exec(url) ?? []
-  const method = METHODS.find((known) => known === given)
-  if (isMatch === undefined || method === undefined) return undefined
-  const key = cleanPath(`/${unescapeBytes(path)}`)
-  if (isV04 && method === 'GET' && key.startsWith('/_etcd')) return undefined
-  const form = parseForm(method === 'PUT' || method === 'POST' ? `${body}&${query}` : query)
-  const isSet = (name: string) => (isV04 ? /^true$/ : /^(1|t|true)$/i).test(form.get(name) ?? '')
-  if (isSet('wait') && !isSet('quorum')) return undefined
-  const ttlUs = seconds(1) * Number(form.get('ttl') || Number.NaN)
+  const { calledAt, endedAt } = operation
+  const route = routeOf(operation, isV04)
+  const method = METHODS.find((known) => known === operation.method)
+  if (route.kind !== 'keys' || route.operation === 'watch' || method === undefined) return undefined
+  const { key, form, isSet } = route
+  if (isV04 && method === 'GET' && `${key}/`.startsWith('/_etcd/')) return undefined
+  const ttlUs = seconds(1) * Number(formValue(form, 'ttl') || Number.NaN)
   const request: V2Request = {
     method,
     key,
-    value: form.get('value') ?? '',
+    value: formValue(form, 'value'),
     ttl: Number.isNaN(ttlUs)
       ? undefined
       : { earliestAt: calledAt + ttlUs, latestAt: endedAt + ttlUs },
     dir: isSet('dir'),
     recursive: isSet('recursive'),
     refresh: !isV04 && isSet('refresh'),
-    prevValue: form.get('prevValue') ?? '',
-    prevIndex: Number(form.get('prevIndex') ?? 0),
+    prevValue: formValue(form, 'prevValue'),
+    prevIndex: Number(formValue(form, 'prevIndex')),
     prevExist: form.has('prevExist') ? isSet('prevExist') : undefined,
   }
   const isSilent = !isV04 && isSet('noValueOnSuccess')
-  return { request, isLocal: method === 'GET' && !isSet('quorum'), isSilent }
+  return { request, isLocal: allowsStaleReads && route.operation === 'read', isSilent }
 }
 
 /** A node as it appears in a response body. */
@@ -85,12 +69,13 @@ export function parseV2Response(body: string): V2Response {
  * Returns the events that a watch request received, each with its index. Returns none for other
  * requests.
  */
-export function parseWatchEvents({
-  url,
-  outcome,
-}: ClientOperation): readonly (readonly [index: number, event: V2Response])[] {
-  const [, , query = ''] = KEYS_URL.exec(url) ?? []
-  if (outcome.kind === 'unknown' || parseForm(query).get('wait') !== 'true') return []
+export function parseWatchEvents(
+  operation: ClientOperation,
+  isV04: boolean,
+): readonly (readonly [index: number, event: V2Response])[] {
+  const { outcome } = operation
+  const route = routeOf(operation, isV04)
+  if (outcome.kind === 'unknown' || route.kind !== 'keys' || route.operation !== 'watch') return []
   // etcd 0.4 writes no separator between the events of a stream, so split at the start of each JSON
   // object.
   return outcome.body

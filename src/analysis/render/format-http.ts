@@ -1,11 +1,16 @@
-import { hostOf, pathOf } from '../../base/address.ts'
+import { hostOf } from '../../base/address.ts'
+import { formValue, parseForm } from '../../base/go/form.ts'
 import { tryParseJson } from '../../base/json.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { truncate } from '../../base/text/truncate.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { seconds } from '../../base/time.ts'
+import { type KeysRoute, type RoutableRequest, routeOf } from '../../etcd/api/route.ts'
 import type { HttpRequested, HttpResponded } from '../../sim/network/event.ts'
 import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { describeRpc, summarizeRpcResponse } from './format-rpc.ts'
 import type { Label } from './label.ts'
 
@@ -26,9 +31,12 @@ export type ExchangeTopic =
   | 'peer-query'
   | 'other'
 
-export function classifyExchange({ method, path, body }: HttpRequested): ExchangeTopic {
-  const route = routeOf(path)
-  if (route.endsWith('/join')) return 'join'
+export function classifyExchange(request: HttpRequested): ExchangeTopic {
+  const { method, path, body, to } = request
+  const { kind, path: route } = routeOf(request)
+  const isOfRegistry = isDiscoveryHost(to) || route.startsWith('/v2/keys/_etcd/registry/')
+  if (kind === 'keys' && !isOfRegistry) return 'other'
+  if (route === '/join') return 'join'
   if (/^\/(version|name|etcdURL|members)/.test(route) || route.startsWith('/v2/admin/')) {
     return 'peer-query'
   }
@@ -44,11 +52,11 @@ export function classifyExchange({ method, path, body }: HttpRequested): Exchang
 /** Matches a v2 discovery watch, either for the member's own registration or for the next one. */
 const V2_DISCOVERY_WATCH = /\/[0-9a-f]{32}(\/[0-9a-f]{1,16})?\/?\?recursive=(true|false)&wait=true/
 
-export function createRequestLabel(request: HttpRequested): Label {
+export function createRequestLabel(request: HttpRequested, isV04: boolean): Label {
   const { method } = request
   switch (classifyExchange(request)) {
     case 'register': {
-      const host = hostOf(formField(request.body, 'value').replace(/^[^=]*=/, ''))
+      const host = hostOf(formValue(parseForm(request.body), 'value').replace(/^[^=]*=/, ''))
       return [`PUT ${host}`, `PUT ${abbreviateHost(host)}`]
     }
     case 'create-state':
@@ -62,9 +70,10 @@ export function createRequestLabel(request: HttpRequested): Label {
     case 'join':
       return ['join']
     default: {
-      const route = shortRoute(request.path)
-      const verb = isKey(request.path) ? verbOf(request) : method
-      return [`${verb} ${route}`, route]
+      const route = routeOf(request, isV04)
+      if (route.kind !== 'keys') return [`${method} ${route.path}`, route.path]
+      const key = decodeUtf8(route.key)
+      return [`${VERBS[route.operation]} ${key}`, key]
     }
   }
 }
@@ -96,7 +105,8 @@ export function createResponseLabel(request: HttpRequested, response: HttpRespon
       const { method, path } = request
       if (path === '/members') return ['member list', 'members']
       const rpc = path.endsWith('.KV/Txn') ? 'Txn' : ''
-      if (!isKey(path)) return [summarizeRpcResponse(rpc, response).text || 'OK']
+      if (routeOf(request).kind !== 'keys')
+        return [summarizeRpcResponse(rpc, response).text || 'OK']
       return method === 'GET' ? [extractValue(body) || 'OK', 'OK'] : ['stored']
     }
   }
@@ -151,17 +161,15 @@ export interface ClientCall {
   readonly rpc?: string
 }
 
+/** @param isV04 See `routeOf`. */
 export function describeClientCall(
-  request: {
-    readonly method: string
-    readonly url: string
-    readonly body: string
-  } & GrpcPreview,
+  request: RoutableRequest & { readonly url: string } & GrpcPreview,
+  isV04: boolean,
 ): ClientCall {
-  const path = pathOf(request.url)
-  const rpc = describeRpc(path, request)
+  const route = routeOf(request, isV04)
+  const rpc = describeRpc(route.path, request)
   if (rpc !== undefined) return rpc
-  if (!isKey(path)) {
+  if (route.kind !== 'keys') {
     const location = request.url
       .replace(/^[a-z]+:\/\//, '')
       .replace(/\/version$/, '')
@@ -171,10 +179,11 @@ export function describeClientCall(
       value: '',
     }
   }
-  const isQuorum = /[?&]quorum=true/.test(path)
-  const description = `${verbOf({ ...request, path })} ${shortRoute(path)}${isQuorum ? ' (quorum)' : ''}`
-  const ttl = Number.parseInt(formField(request.body, 'ttl'), 10)
-  const value = formField(request.body, 'value')
+  const { operation, key, form } = route
+  const description = `${VERBS[operation]} ${decodeUtf8(key)}${operation === 'quorum-read' ? ' (quorum)' : ''}`
+  if (operation !== 'write') return { description, value: '' }
+  const ttl = Number.parseInt(formValue(form, 'ttl'), 10)
+  const value = decodeUtf8(formValue(form, 'value'))
   return { description, value: Number.isNaN(ttl) ? value : `${value}, ${formatTtl(ttl)}` }
 }
 
@@ -288,29 +297,19 @@ function formatTtl(ttl: number): string {
   return ttl < 0 ? `TTL expired ${duration} ago` : `TTL ${duration}`
 }
 
-const isKey = (path: string): boolean => /^\/v2\/keys(\/|$)/.test(routeOf(path))
-
-function verbOf({ method, path }: { readonly method: string; readonly path: string }): string {
-  if (method === 'GET') return /[?&]wait=true/.test(path) ? 'watches' : 'reads'
-  return method === 'DELETE' ? 'deletes' : 'writes'
+const VERBS: Readonly<Record<KeysRoute['operation'], string>> = {
+  read: 'reads',
+  'quorum-read': 'reads',
+  watch: 'watches',
+  write: 'writes',
+  delete: 'deletes',
 }
+
+/** Returns true for the event at which etcd 0.4 bootstraps the cluster under test. */
+export const revealsEtcd04 = ({ machine, event }: TraceRecord): boolean =>
+  event.kind === 'cluster.created' && !isDiscoveryHost(machine)
 
 function getField(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return undefined
   return Reflect.get(value, name)
-}
-
-/** Strips the query and collapses repeated slashes. */
-const routeOf = (path: string): string => path.replace(/\?.*$/s, '').replace(/\/{2,}/g, '/')
-
-/** Strips the query and the `/v2/keys` prefix. */
-const shortRoute = (path: string): string => routeOf(path).replace(/^\/v2\/keys\//, '/')
-
-function formField(body: string, name: 'value' | 'ttl'): string {
-  const raw = new RegExp(`(?:^|&)${name}=([^&]*)`).exec(body)?.[1] ?? ''
-  try {
-    return decodeURIComponent(raw)
-  } catch {
-    return raw
-  }
 }

@@ -7,6 +7,7 @@
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
+import { type KeysRoute, routeOf } from '../../etcd/api/route.ts'
 import type { KeyResult } from '../../etcd/client/key-request.ts'
 import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
 import {
@@ -76,15 +77,15 @@ export const REQUEST_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
 /** Matches the limit on the text in `client.responded` and `etcdctl.exited` events. */
 const MAX_TEXT_LENGTH = 1_048_576
 
-/** Returns true if an action is an HTTP request to the v2 keys API. */
-const isV2KeyRequest = (
-  action: RequestAction,
-): action is Extract<RequestAction, { kind: 'request' }> =>
-  action.kind === 'request' && action.url.includes('/v2/keys/')
+/** Returns the route of an HTTP request to the v2 keys API, and undefined for any other action. */
+export function keysRouteOf(action: RequestAction): KeysRoute | undefined {
+  const route = action.kind === 'etcdctl' ? undefined : routeOf(action)
+  return route?.kind === 'keys' ? route : undefined
+}
 
 /** Returns true if the outcome of an action can have a `result`. */
 export const isKeyRequest = (action: RequestAction): boolean =>
-  action.kind === 'etcdctl' ? action.keyRequest !== undefined : isV2KeyRequest(action)
+  (action.kind === 'etcdctl' ? action.keyRequest : keysRouteOf(action)) !== undefined
 
 /** Returns the ID of the request that an event is about, if any. */
 export function requestIdOf({ event }: TraceRecord): string | undefined {
@@ -127,9 +128,7 @@ export function advanceOutcome(
         status: event.status,
         headers: event.headers,
         text: event.body,
-        result: isV2KeyRequest(outcome.action)
-          ? parseV2Result(outcome.action.method, decodeUtf8(event.body))
-          : null,
+        result: parseV2Result(keysRouteOf(outcome.action), decodeUtf8(event.body)),
       }
     case 'client.failed':
       return { ...outcome, endedAt: t, failure: event.failure }
@@ -198,18 +197,16 @@ export const isSuccessStatus = (status: number): boolean => status >= 200 && sta
 
 /** Returns true if a v2 watch has ended without an event. Its status of 200 was sent beforehand. */
 export const isEmptyWatch = ({ action, endedAt, status, text }: RequestOutcome): boolean =>
-  endedAt !== null && status === 200 && text === '' && isV2Watch(action)
-
-const isV2Watch = (action: RequestAction): boolean =>
-  isV2KeyRequest(action) && /[?&]wait=true/.test(action.url)
+  endedAt !== null && status === 200 && text === '' && keysRouteOf(action)?.operation === 'watch'
 
 /**
  * Returns true after a connection failure, a status other than 2xx, a non-zero exit code, or a v2
- * watch that timed out.
+ * watch that timed out. A read of a missing key has not failed, although the v2 API responds with 404.
  */
 export function hasFailed(outcome: RequestOutcome): boolean {
-  const { failure, status, exitCode } = outcome
+  const { failure, status, exitCode, result } = outcome
   if (failure !== null || (exitCode ?? 0) !== 0) return true
+  if (result?.values !== undefined) return false
   return (status !== null && !isSuccessStatus(status)) || isEmptyWatch(outcome)
 }
 

@@ -5,6 +5,7 @@ import {
   parseJsonObject,
   stringField,
 } from '../../base/json.ts'
+import type { KeysRoute } from '../../etcd/api/route.ts'
 import type { KeyResult } from '../../etcd/client/key-request.ts'
 
 const KEY_NOT_FOUND = 100
@@ -13,11 +14,13 @@ const KEY_NOT_FOUND = 100
  * Decodes a response of the v2 keys API. Returns null for any other text, and for an error other
  * than "Key not found".
  */
-export function parseV2Result(method: string, body: string): KeyResult | null {
+export function parseV2Result(route: KeysRoute | undefined, body: string): KeyResult | null {
+  if (route === undefined) return null
   const response = parseJsonObject(body)
   if (numberField(response, 'errorCode') === KEY_NOT_FOUND) {
     const missing = { key: stringField(response, 'cause'), value: null, index: 0 }
-    return method === 'GET' ? { ...missing, values: {} } : missing
+    const isRead = route.operation === 'read' || route.operation === 'quorum-read'
+    return isRead ? { ...missing, values: {} } : missing
   }
   const node = response?.node
   if (!isJsonObject(node)) return null

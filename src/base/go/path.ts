@@ -13,3 +13,13 @@ export function cleanPath(path: string): string {
   const joined = parts.join('/')
   return isRooted ? `/${joined}` : joined || '.'
 }
+
+/**
+ * Returns the canonical path to which an HTTP router redirects. A trailing slash is kept.
+ * Source: Go 1.19, net/http/server.go, cleanPath; gorilla/mux as vendored in etcd v0.4.9, mux.go.
+ */
+export function cleanRoute(path: string): string {
+  if (path.startsWith('/') && !path.includes('//') && !path.includes('/.')) return path
+  const clean = cleanPath(`/${path}`)
+  return path.endsWith('/') && clean !== '/' ? `${clean}/` : clean
+}

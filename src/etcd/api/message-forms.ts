@@ -28,6 +28,21 @@ export function compactMessage(name: MessageName, message: object): GrpcMessage 
   return compact
 }
 
+/** Returns a message for display, in which an enum that is not 0 has its name instead of its number. */
+export function nameEnums(name: MessageName, message: object): GrpcMessage {
+  const named: Record<string, unknown> = { ...message }
+  for (const { property, values, message: inner } of fieldsOf(name)) {
+    const convert = (item: unknown) => {
+      if (typeof item === 'number' && item > 0) return values?.names[item] ?? item
+      return inner !== undefined && isJsonObject(item) ? nameEnums(inner, item) : item
+    }
+    const value = named[property]
+    if (value !== undefined)
+      named[property] = Array.isArray(value) ? value.map(convert) : convert(value)
+  }
+  return named
+}
+
 /**
  * Returns the complete form of a message, or undefined if a field has the wrong type, as it may in
  * a scenario file.

@@ -1,3 +1,4 @@
+import { formatLeaseId } from '../../base/text/hex-id.ts'
 import { NEVER } from '../../base/time.ts'
 import { type ListedMember, type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
 import { indexAfterRevision } from '../mvcc/compaction.ts'
@@ -109,6 +110,7 @@ function inspectServer(server: Server): MemberView {
     maxMessageBytes: maxMessageBytes(config.v3),
     canExpire: (target) => canExpire(backend, target),
     getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
+    leaseOf: (key) => formatLeaseId(keyAt(backend.keys, key, backend.keys.revision)?.lease ?? '0'),
     storedState: () => ({
       revision: backend.keys.revision,
       compactedRevision: backend.keys.compacted,

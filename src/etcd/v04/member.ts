@@ -1,6 +1,6 @@
+import { formValue, parseForm } from '../../base/go/form.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import { encodeForm, parseRequestTarget } from '../../sim/network/request-url.ts'
-import { formValue, parseForm } from '../shared/form.ts'
 
 /** The directory that holds the member registry. Source: etcd v0.4.9, server/registry.go. */
 export const MACHINES_KEY = '/_etcd/machines'

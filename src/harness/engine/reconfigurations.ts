@@ -3,7 +3,11 @@
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../base/time.ts'
 import { type CommandName, readCommand } from '../../etcd/etcdctl/command-line.ts'
+import { METHODS } from '../../etcd/api/methods.ts'
+import { routeOf } from '../../etcd/api/route.ts'
+import { parseBody } from '../../etcd/client/read-call.ts'
 import type { Action } from '../../world/actions/action.ts'
+import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { listForcedStarts, recordsOf } from './run-view.ts'
@@ -44,19 +48,28 @@ function readCommandChange(action: Action & { kind: 'etcdctl' }): Reconfiguratio
   }
 }
 
-function readHttpChange({ method, url, body }: Action & { kind: 'request' }) {
-  if (!/\/(members?|admin)\b/.test(url)) return undefined
-  const request = `${method} ${url.replace(/^\w+:\/\/[^/]*/, '')} ${body}`
-  return {
-    request,
-    isRemoval: /remove|update|^DELETE/.test(request),
-    isLearner: /learner/i.test(request),
+const MEMBER_RPC = /^etcdserverpb\.Cluster\/Member(Add|Remove|Update|Promote)$/
+
+function readHttpChange(action: Exclude<RequestAction, { kind: 'etcdctl' }>) {
+  const { method, body } = action
+  const route = routeOf(action)
+  if (method === 'POST' && route.kind === 'rpc' && MEMBER_RPC.test(route.rpc)) {
+    const message = parseBody(METHODS[route.rpc][0], body) ?? {}
+    return {
+      request: `${route.rpc} ${JSON.stringify(message)}`,
+      isRemoval: route.rpc.endsWith('Remove') || route.rpc.endsWith('Update'),
+      isLearner: 'isLearner' in message && message.isLearner === true,
+    }
   }
+  const isWrite = method === 'POST' || method === 'PUT' || method === 'DELETE'
+  if (!isWrite || (route.kind !== 'members' && route.kind !== 'cluster-config')) return undefined
+  const isRemoval = route.kind === 'members' && method !== 'POST'
+  return { request: `${method} ${route.path} ${body}`, isRemoval, isLearner: false }
 }
 
 /** Describes a request that changes the members or their data, and whether it has succeeded. */
 export function readReconfiguration(simulation: Simulation, action: Action) {
-  if (action.kind !== 'etcdctl' && action.kind !== 'request') return undefined
+  if (!isRequestAction(action)) return undefined
   const change = action.kind === 'etcdctl' ? readCommandChange(action) : readHttpChange(action)
   const outcome = change && simulation.stepMonitor.outcomeOf(action.id)
   return change && outcome ? { ...change, isDone: hasSucceeded(outcome) } : undefined
@@ -74,7 +87,7 @@ export const listReconfigurations = (simulation: Simulation, at = simulation.now
           isDone: true,
         }
       : readReconfiguration(simulation, action)
-    return change && record.t <= at && !/^GET/.test(change.request) ? { ...record, ...change } : []
+    return change && record.t <= at ? { ...record, ...change } : []
   })
 
 /** Returns true if a request has a machine's name or address, or the name or ID of a member on it. */

@@ -166,7 +166,7 @@ export class StepMonitor implements WorldSink {
         if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome, this.view))
           return []
         if (expectations.some((result) => coversFailure(result, outcome))) return []
-        if (failed.has(step) || isMissingKey(step, outcome)) return []
+        if (failed.has(step)) return []
         failed.add(step)
         return [describeRequestFailure(step, outcome, this.view, this.view.now)]
       })
@@ -222,10 +222,6 @@ const listRequests = ({ steps }: Scenario): readonly [string, MonitoredRequest][
   steps.flatMap((step) =>
     listRequestIds(step).map((id): [string, MonitoredRequest] => [id, { step, outcome: null }]),
   )
-
-/** Returns true if a test's `get` has found no key. That is a result, although the v2 API responds with 404. */
-export const isMissingKey = ({ written }: ScenarioStep, { result }: RequestOutcome): boolean =>
-  written?.step.get !== undefined && result?.value === null
 
 function isFailedOrStuck(outcome: RequestOutcome, view: RunView): boolean {
   if (outcome.isDisconnected || hasSucceeded(outcome)) return false

@@ -101,7 +101,8 @@ export function readOutcome(simulation: Simulation): RunOutcome {
 }
 
 export function listRequests(simulation: Simulation): readonly RequestSummary[] {
-  const events = [...simulation.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated')]
+  const kinds = new Set([...REQUEST_EVENT_KINDS, 'cluster.created'])
+  const events = [...simulation.eventsOfKind(kinds, 'unrepeated')]
   const outcomes = collectOutcomes(events)
   const changes = listKeyChanges(simulation)
   const machines = simulation.scenario.machines.map((one) => ({

@@ -13,6 +13,9 @@ import { REMOVED_ERROR, summarizeLogLine } from '../../base/text/log-line.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncateError } from '../../base/text/truncate.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
+import { nameEnums } from '../../etcd/api/message-forms.ts'
+import { METHODS } from '../../etcd/api/methods.ts'
+import { routeOf } from '../../etcd/api/route.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty, isHarmful } from '../../world/actions/action-properties.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -265,7 +268,10 @@ export function toPlainRow({ seq, t, machine, event }: TraceRecord): Row {
   if (event.kind === 'journal.line')
     return { ...row, text: 'logs', quote: summarizeLogLine(event.text) }
   if ('body' in event) {
-    const messages = 'grpcPreview' in event ? event.grpcPreview?.messages : undefined
+    const route = 'method' in event ? routeOf(event) : undefined
+    const messages = ('grpcPreview' in event ? event.grpcPreview?.messages : undefined)?.map(
+      (one) => (route?.kind === 'rpc' ? nameEnums(METHODS[route.rpc][0], one) : one),
+    )
     const quote = truncateError(
       messages ? JSON.stringify(messages) : event.body.trim(),
       MAX_BODY_LENGTH,

@@ -1,5 +1,7 @@
 // What a failure is about, which decides the events that a report adds to those of the cluster.
 
+import { keysRouteOf } from '../../analysis/requests/outcome.ts'
+import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { listRequests } from '../../etcd/etcdctl/command-line.ts'
 import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
@@ -68,6 +70,11 @@ export function findSubject(run: RunView, failure: FailureFacts | undefined): Su
       const isOfKind = (kinds as readonly string[]).includes(record.event.kind)
       return value !== undefined && isOfKind && fieldOf(record, field) === value
     })
+  const leases = assertions.flatMap((one) =>
+    one.kind === 'store'
+      ? run.members().map(({ view }) => view.leaseOf?.(encodeUtf8(one.key)))
+      : [],
+  )
   return {
     cites: (record) =>
       // An `eventually` property is decided on a continuation of the run, which has other events.
@@ -79,6 +86,7 @@ export function findSubject(run: RunView, failure: FailureFacts | undefined): Su
     concerns: (record) =>
       changes(record) ||
       hasNamedValue(record) ||
+      (record.event.kind === 'lease.granted' && leases.includes(record.event.lease)) ||
       (KEY_KINDS.includes(record.event.kind) && hasKey(record.event, data.keys ?? [])),
   }
 }
@@ -125,5 +133,6 @@ function listPossibleKeys(action: RequestAction): readonly string[] {
     return listRequests(action).flatMap(({ name = '', positionals }) =>
       KEY_COMMANDS.includes(name) ? positionals.slice(0, 1) : [],
     )
-  return action.kind === 'request' ? (/\/v2\/keys([^?]*)/.exec(action.url)?.slice(1) ?? []) : []
+  const route = keysRouteOf(action)
+  return route === undefined ? [] : [decodeUtf8(route.key)]
 }

@@ -13,7 +13,8 @@ import {
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { METHODS } from '../../etcd/api/methods.ts'
-import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
+import { routeOf } from '../../etcd/api/route.ts'
+import { parseBody } from '../../etcd/client/read-call.ts'
 import { isKeyRange, readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
 import type { Action } from '../../world/actions/action.ts'
@@ -126,14 +127,15 @@ const writesWithoutRequest = (action: Action): boolean =>
 /** Returns the changes that a request asks for, such as `v3 put a`. */
 function listChanges(action: RequestAction): readonly string[] {
   if (action.kind === 'etcdctl') return listCommandChanges(action)
-  if (action.method === 'GET') return []
-  const path = action.kind === 'request' ? action.url.replace(/^\w+:\/\/[^/]*/, '') : action.path
-  const [, key] = /\/v2\/keys(\/[^?]*)/.exec(path) ?? []
-  if (key !== undefined) return [`v2 ${action.method === 'DELETE' ? 'delete' : 'put'} ${key}`]
-  const rpc = rpcOf({ path })
-  const [, name] = /\.KV\/(Put|DeleteRange|Txn)$/.exec(rpc ?? '') ?? []
-  if (rpc === undefined || name === undefined)
-    return /revoke|lock|election/i.test(path) ? [ANY] : []
+  const route = routeOf(action)
+  if (route.kind === 'keys') {
+    if (route.operation === 'write') return [`v2 put ${decodeUtf8(route.key)}`]
+    return route.operation === 'delete' ? [`v2 delete ${decodeUtf8(route.key)}`] : []
+  }
+  if (route.kind !== 'rpc') return []
+  const { rpc } = route
+  const [, name] = /\.KV\/(Put|DeleteRange|Txn)$/.exec(rpc) ?? []
+  if (name === undefined) return /LeaseRevoke|\.(Lock|Election)\//.test(rpc) ? [ANY] : []
   return listOperationChanges({ [`request${name}`]: parseBody(METHODS[rpc][0], action.body) })
 }
 

@@ -11,7 +11,6 @@ import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { type FailureFacts, type RunWarning, withTypeScriptHint } from '../engine/failure.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { isMissingKey } from '../engine/step-monitor.ts'
 import { formatFailures } from '../report/format-failures.ts'
 import { formatReport } from '../report/format-report.ts'
 import { createFailureReport } from '../report/report.ts'
@@ -99,10 +98,7 @@ export class StepRunner {
         (id) => simulation.stepMonitor.outcomeOf(id) ?? [],
       )
       const failure = outcomes.find(
-        (one) =>
-          !hasSucceeded(one) &&
-          !isMissingKey(last, one) &&
-          !simulation.stepMonitor.isListening(one.action.id),
+        (one) => !hasSucceeded(one) && !simulation.stepMonitor.isListening(one.action.id),
       )
       const ok = outcomes.length > 0 && failure === undefined
       return { ...toRequestResult(failure ?? outcomes.at(-1) ?? null), ok }

@@ -3,6 +3,7 @@
 
 import { portOf } from '../../base/address.ts'
 import type { SimTime } from '../../base/time.ts'
+import { type Route, routeOf } from '../../etcd/api/route.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { compareLogs } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
@@ -81,8 +82,13 @@ const findListing = (
     ({ event }) => event.bootstrapMode === 'new' && namesMember(event.cluster),
   ) ??
   [...run.eventsOfKind(new Set(['app.requested']))].findLast(
-    ({ event }) => 'path' in event && /member\/?add/i.test(event.path),
+    ({ event }) => event.kind === 'app.requested' && addsMember(routeOf(event), event.method),
   )
+
+const addsMember = (route: Route, method: string): boolean =>
+  route.kind === 'rpc'
+    ? route.rpc === 'etcdserverpb.Cluster/MemberAdd'
+    : route.kind === 'members' && method === 'POST'
 
 function findLastingFault(run: Simulation, machine: string): TraceRecord | undefined {
   const { leader } = clusterStatus(listActiveMembers(run))

@@ -1,11 +1,13 @@
 // Derives a profile of the clients from a run without faults. The profile determines when generated
 // faults start and how long they last.
 
+import { formValue } from '../../base/go/form.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { METHODS, type MethodName, type RequestOf } from '../../etcd/api/methods.ts'
+import { routeOf } from '../../etcd/api/route.ts'
 import type { Message } from '../../etcd/api/schema.ts'
-import { parseBody, rpcOf } from '../../etcd/client/read-call.ts'
+import { parseBody } from '../../etcd/client/read-call.ts'
 import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
@@ -175,13 +177,15 @@ function requestOf<M extends MethodName>(
   call: ClientCall,
   rpc: M,
 ): Message<RequestOf<M>> | undefined {
-  return rpcOf(call) === rpc ? parseBody<RequestOf<M>>(METHODS[rpc][0], call.body) : undefined
+  const route = routeOf(call)
+  const isCall = route.kind === 'rpc' && route.rpc === rpc
+  return isCall ? parseBody<RequestOf<M>>(METHODS[rpc][0], call.body) : undefined
 }
 
 /** Returns true for a serializable v3 read, and for a v2 read without `quorum`. */
 function isLocalRead(call: ClientCall): boolean {
-  const { method, path } = call
-  if (path.startsWith('/v2/keys')) return method === 'GET' && !/[?&](quorum|wait)=true/.test(path)
+  const route = routeOf(call)
+  if (route.kind === 'keys') return route.operation === 'read'
   return listRanges(call).every((range) => range?.serializable === true)
 }
 
@@ -194,8 +198,8 @@ function listRanges(call: ClientCall) {
 
 /** Returns 0 if the call requests no TTL. */
 function ttlSecondsOf(call: ClientCall): number {
-  const { path, body } = call
-  if (path.startsWith('/v2/keys')) return Number(/[?&]ttl=(\d+)/.exec(`${path}&${body}`)?.[1] ?? 0)
+  const route = routeOf(call)
+  if (route.kind === 'keys') return Number(formValue(route.form, 'ttl')) || 0
   return requestOf(call, 'etcdserverpb.Lease/LeaseGrant')?.ttl ?? 0
 }
 

@@ -1,8 +1,7 @@
 // Names the kinds of request of a test. A search gives each kind its turn, and reports those that no
 // fault has disturbed.
 
-import { pathOf } from '../../base/address.ts'
-import { rpcOf } from '../../etcd/client/read-call.ts'
+import { type RoutableRequest, routeOf } from '../../etcd/api/route.ts'
 import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
@@ -17,15 +16,16 @@ export const withoutQuery = (path: string): string => path.replace(/\?.*/, '').r
 export const withoutIds = (text: string): string => text.replace(/(?<!\/v)[\da-f]*\d[\da-f]*/g, '#')
 
 /** Returns an RPC, with its name in client libraries if that differs, or an HTTP method and a route. */
-export function nameCall(call: { readonly method: string; readonly path: string }): string {
-  const rpc = rpcOf(call)?.replace(/^\w+\./, '')
-  if (rpc?.endsWith('Range')) return `${rpc === 'KV/Range' ? 'get' : 'delete'} (${rpc})`
-  return rpc ?? `${call.method} ${withoutIds(withoutQuery(call.path).split('/', 3).join('/'))}`
+export function nameCall(call: RoutableRequest): string {
+  const route = routeOf(call)
+  if (route.kind !== 'rpc')
+    return `${call.method} ${withoutIds(route.path.split('/', 3).join('/'))}`
+  const rpc = route.rpc.replace(/^\w+\./, '')
+  return rpc.endsWith('Range') ? `${rpc === 'KV/Range' ? 'get' : 'delete'} (${rpc})` : rpc
 }
 
 export function nameAction(action: RequestAction | MemberChange): string {
-  if (action.kind === 'raw-request') return nameCall(action)
-  if (action.kind === 'request') return nameCall({ ...action, path: pathOf(action.url) })
+  if (action.kind === 'raw-request' || action.kind === 'request') return nameCall(action)
   if (action.kind !== 'etcdctl') return action.kind
   return action.keyRequest?.operation ?? `etcdctl ${readCommand(action).name ?? ''}`.trim()
 }

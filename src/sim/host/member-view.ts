@@ -193,6 +193,8 @@ export interface MemberView {
    * character per byte. Absent if the member has no v3 API.
    */
   readonly getV3?: (key: string) => string | undefined
+  /** Returns the ID of the lease of a v3 key, as events have it. It is 0 if the key has none. */
+  readonly leaseOf?: (key: string) => string
   /**
    * Returns all v3 changes since the last compaction, oldest first. Absent if the member has no v3
    * API.

@@ -17,6 +17,8 @@ test.each([
   ['KV/Range', A, { kvs: [kv] }, 'reads "a": 1'],
   ['KV/Range', A, { kvs: Array(9).fill(kv), count: 9 }, 'reads "a": 9 keys'],
   ['KV/Range', A, {}, 'reads "a": key not found'],
+  ['KV/Range', { ...A, countOnly: true }, { count: 3 }, 'reads "a": 3 keys'],
+  ['KV/Range', { ...A, countOnly: true }, { count: 1 }, 'reads "a": 1 key'],
   ['KV/DeleteRange', A, { deleted: 1 }, 'deletes "a"'],
   ['KV/DeleteRange', A, {}, 'deletes "a": key not found'],
   [
@@ -28,7 +30,7 @@ test.each([
   ['Cluster/MemberList', {}, {}, 'lists members'],
 ])('formats %s with request %j and response %j', (method, message, response, expected) => {
   const url = `http://10.10.10.1:2379/etcdserverpb.${method}`
-  const call = describeClientCall({ method: 'POST', url, ...carrying(message) })
+  const call = describeClientCall({ method: 'POST', url, ...carrying(message) }, false)
 
   expect(formatCompletedCall(call, { status: 200, headers: [], ...carrying(response) })).toBe(
     expected,
@@ -37,7 +39,7 @@ test.each([
 
 test('treats a gRPC error as a failure although the HTTP status is 200', () => {
   const url = 'http://10.10.10.1:2379/etcdserverpb.KV/Put'
-  const call = describeClientCall({ method: 'POST', url, ...carrying(kv) })
+  const call = describeClientCall({ method: 'POST', url, ...carrying(kv) }, false)
   const error = { code: 5, text: 'etcdserver: requested lease not found' }
   const response = withGrpcPreview(
     { status: 200, headers: [], body: '' },

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatGoDuration } from '../../../src/base/go/duration.ts'
-import { parseForm } from '../../../src/etcd/shared/form.ts'
+import { parseForm } from '../../../src/base/go/form.ts'
 import {
   parseDeleteRequest,
   parsePostRequest,

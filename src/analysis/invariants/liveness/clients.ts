@@ -2,6 +2,7 @@
 
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { seconds } from '../../../base/time.ts'
+import { type Route, routeOf } from '../../../etcd/api/route.ts'
 import { monotonicAt, wallClockAt } from '../../../sim/kernel/clock.ts'
 import { memberKey } from '../running-members.ts'
 import { type Call, requestOf } from '../v3/state.ts'
@@ -57,17 +58,21 @@ export const ttlExpires: LivenessInvariant = {
     }),
 }
 
-/** Matches the calls that neither stream nor wait for another client. */
-const PROMPT_CALL =
-  /^\/(v2\/(keys|members|admin)(?!.*wait=true)|etcdserverpb\.(KV|Auth|Cluster|Lease)\/(?!LeaseKeepAlive))/
+/** Returns true for the calls that neither stream nor wait for another client. */
+function isPrompt(route: Route): boolean {
+  if (route.kind === 'keys') return route.operation !== 'watch'
+  if (route.kind !== 'rpc') return route.kind !== 'other'
+  return /^etcdserverpb\.(KV|Auth|Cluster|Lease)\/(?!LeaseKeepAlive)/.test(route.rpc)
+}
 
 const listPromptCalls = ({ world }: Sample) =>
   [...world.network.exchanges.all()].filter(
     ({ serving, connection, request }) =>
-      serving === 'seen' && connection.serverOpen && PROMPT_CALL.test(request.path),
+      serving === 'seen' && connection.serverOpen && isPrompt(routeOf(request)),
   )
 
-const MEMBERS_CALL = /^\/(v2\/members|etcdserverpb\.Cluster)/
+const isMembersCall = (route: Route): boolean =>
+  route.kind === 'rpc' ? route.rpc.startsWith('etcdserverpb.Cluster/') : route.kind === 'members'
 
 function isLinearizableRead(call: Call): boolean {
   const txn = requestOf(call, 'etcdserverpb.KV/Txn')
@@ -102,7 +107,7 @@ export const callsAnswered: LivenessInvariant = {
       // A write on etcd 0.4 and a change of members have no timeout, and wait for a majority.
       const hasTimeout =
         member.view.id !== undefined &&
-        !MEMBERS_CALL.test(request.path) &&
+        !isMembersCall(routeOf(request)) &&
         !awaitsReadIndex(sample, member, id)
       if (!hasTimeout && !sample.hasWorkingLeader(member)) return []
       const due = `answer ${request.method} ${request.path}`

@@ -19,6 +19,7 @@ import {
   describeClientCall,
   formatCompletedCall,
   isErrorResponse,
+  revealsEtcd04,
 } from '../format-http.ts'
 import { extractResult, type PlaybackMachine } from './messages.ts'
 
@@ -53,6 +54,7 @@ export function findClientOperations(
 ): readonly ClientOperation[] {
   const outcomes = new Map<string, RequestOutcome>()
   const operations = new Map<RequestAction, ClientOperation & { states: OperationState[] }>()
+  const isV04 = events.some(revealsEtcd04)
   const isFolded = createRepetitionFilter(collectOutcomes(events))
   for (const recorded of events) {
     if (isFolded(recorded)) continue
@@ -62,7 +64,9 @@ export function findClientOperations(
     const { action } = outcome
     if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
       const { description, value } =
-        event.kind === 'client.requested' ? describeClientCall(event) : describeEtcdctlCall(event)
+        event.kind === 'client.requested'
+          ? describeClientCall(event, isV04)
+          : describeEtcdctlCall(event)
       operations.set(action, {
         id: action.id,
         request: value === '' ? description : `${description}: ${value}`,
@@ -70,7 +74,7 @@ export function findClientOperations(
         states: [{ seq, kind: 'pending', text: 'waiting' }],
       })
     }
-    const state = toOperationState(outcome, event)
+    const state = toOperationState(outcome, event, isV04)
     if (state !== undefined) operations.get(action)?.states.push({ seq, ...state })
   }
   return [...operations.values()]
@@ -108,12 +112,13 @@ function findContactedMachine(
 function toOperationState(
   { action, http }: RequestOutcome,
   event: TraceEvent,
+  isV04: boolean,
 ): Omit<OperationState, 'seq'> | undefined {
   if (event.kind === 'client.failed') {
     return { kind: 'failed', text: formatConnectionFailure(event.failure) }
   }
   if (event.kind === 'client.responded' && http !== null) {
-    const call = describeClientCall(http.event)
+    const call = describeClientCall(http.event, isV04)
     return toResult(call, formatCompletedCall(call, event), isErrorResponse(call, event))
   }
   if (action.kind !== 'etcdctl') return undefined

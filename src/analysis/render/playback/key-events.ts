@@ -27,6 +27,7 @@ import {
   describeClientCall,
   formatCompletedCall,
   formatFailedCall,
+  revealsEtcd04,
 } from '../format-http.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
@@ -68,6 +69,7 @@ interface ScanState {
   faults: readonly Fault[]
   /** Whether a machine is powered on. A machine that has never booted has no entry. */
   readonly isOn: Map<string, boolean>
+  isV04: boolean
 }
 
 /**
@@ -93,6 +95,7 @@ export function findKeyEvents(
     sent: new Map(),
     faults: [],
     isOn: new Map(),
+    isV04: false,
   }
   const tracker = new RegistryTracker()
   let registry: Readonly<Record<string, RegistryRow>> = {}
@@ -100,6 +103,7 @@ export function findKeyEvents(
   for (const recorded of events) {
     if (isFolded(recorded)) continue
     const { seq, t, machine, event } = recorded
+    state.isV04 ||= revealsEtcd04(recorded)
     const own = { seq, endSeq: seq, t, machine }
     const before = registry
     registry = tracker.next(before, recorded)
@@ -291,7 +295,7 @@ function describeMemberEvent(
     case 'client.failed': {
       const request = state.outcomes.get(event.id)?.http?.event
       if (request === undefined) return undefined
-      const call = describeClientCall(request)
+      const call = describeClientCall(request, state.isV04)
       const result =
         event.kind === 'client.responded'
           ? formatCompletedCall(call, event)

@@ -12,6 +12,7 @@ import {
   createResponseLabel,
   describeClientCall,
   formatCompletedCall,
+  revealsEtcd04,
 } from '../format-http.ts'
 import { describeRpc } from '../format-rpc.ts'
 import type { Label } from '../label.ts'
@@ -57,6 +58,7 @@ export class MessageTracker {
   private readonly leaders = new Map<string, string>()
 
   private readonly v3Discovery = new V3DiscoveryMessages()
+  private isV04 = false
 
   constructor(machines: readonly PlaybackMachine[]) {
     this.names = new Map(machines.map(({ name, ip }) => [ip, name]))
@@ -64,6 +66,7 @@ export class MessageTracker {
 
   /** Returns the message that an event represents, if any. */
   next(recorded: TraceRecord, isFollower: boolean): PlaybackMessage | undefined {
+    this.isV04 ||= revealsEtcd04(recorded)
     const v3 = this.v3Discovery.next(recorded)
     const message = v3
       ? createMessage(v3.from, v3.to, v3.label)
@@ -86,12 +89,12 @@ export class MessageTracker {
       case 'http.requested':
         this.requests.set(event.exchange, event)
         if (classifyExchange(event) === 'peer-query') return undefined
-        return createMessage(machine, event.to, labelRequest(event))
+        return createMessage(machine, event.to, labelRequest(event, this.isV04))
       case 'http.responded': {
         const request = this.requests.get(event.exchange)
         if (request === undefined || classifyExchange(request) === 'peer-query') return undefined
         return createMessage(event.from, machine, createResponseLabel(request, event), {
-          request: labelRequest(request),
+          request: labelRequest(request, this.isV04),
         })
       }
       case 'http.failed':
@@ -150,7 +153,7 @@ export class MessageTracker {
   private client(machine: string, event: ClientEvent): MessageFields | undefined {
     if (event.kind === 'client.requested') {
       if (this.names.get(hostOf(event.url)) !== machine) return undefined
-      const call = describeClientCall(event)
+      const call = describeClientCall(event, this.isV04)
       this.calls.set(event.id, call)
       return createMessage(CLIENT, machine, [call.description])
     }
@@ -168,9 +171,9 @@ export class MessageTracker {
   }
 }
 
-function labelRequest(request: HttpRequested): Label {
+function labelRequest(request: HttpRequested, isV04: boolean): Label {
   const call = describeRpc(request.path, request)
-  return call === undefined ? createRequestLabel(request) : [call.description, call.short]
+  return call === undefined ? createRequestLabel(request, isV04) : [call.description, call.short]
 }
 
 type MessageFields = Omit<PlaybackMessage, 'seq'>

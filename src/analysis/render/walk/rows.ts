@@ -33,6 +33,7 @@ import {
   formatFailedCall,
   formatPendingCall,
   isErrorResponse,
+  revealsEtcd04,
 } from '../format-http.ts'
 import type { Label } from '../label.ts'
 import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
@@ -76,6 +77,7 @@ interface RowState {
   readonly hasNarration: boolean
   /** True if a marker gets a row even if it repeats the previous one, as a further campaign does. */
   readonly showsRepeats: boolean
+  readonly isV04: boolean
   readonly nameIds: (text: string) => string
   readonly learners: Learners
   readonly v3Discovery: V3DiscoveryMessages
@@ -125,6 +127,7 @@ export function buildWalkRows(
     ),
     hasNarration: steps.length > 0,
     showsRepeats,
+    isV04: events.some(revealsEtcd04),
     nameIds: createIdNamer(events),
     learners: new Learners(),
     v3Discovery: new V3DiscoveryMessages(),
@@ -330,7 +333,7 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
       const isRegistration = classifyExchange(event) === 'register'
       if (rpcLabel !== undefined) return { ...arrow(route, [rpcLabel]), isClient: true }
       // A request has one spelling, however much room its arrow has. Only an address is shortened.
-      const label = createRequestLabel(event)
+      const label = createRequestLabel(event, state.isV04)
       return { ...arrow(route, isRegistration ? label : [label[0]]), isRegistration }
     }
     case 'http.responded': {
@@ -434,7 +437,7 @@ function describeHttpRequest(state: RowState, id: string): ClientCall {
   const request = outcome?.http?.event
   // A diagram of a time range can include a response without its request.
   if (request === undefined) return { description: 'client', value: '' }
-  return describeClientCall({ ...request, url: withNames(state, request.url) })
+  return describeClientCall({ ...request, url: withNames(state, request.url) }, state.isV04)
 }
 
 function clientMarker(

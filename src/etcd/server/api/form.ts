@@ -1,8 +1,8 @@
+import { type FormValues, formValue, INVALID_ESCAPE, parseForm } from '../../../base/go/form.ts'
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
 import { getHeader, type HttpRequest } from '../../../sim/network/http.ts'
-import { type FormValues, formValue, unescapeBytes } from '../../shared/form.ts'
 
 /** The parsed form values of a request, or Go's error message. */
 export type ParsedForm =
@@ -45,45 +45,14 @@ function parseBody(
  * precedence over the first invalid escape. Source: net/url, parseQuery.
  */
 function parsePairs(text: string, into: Map<string, string[]>): string | undefined {
-  if (text === '') return undefined
-  let error: string | undefined
-  for (let from = 0, to = 0; to < text.length; from = to + 1) {
-    to = endOfPair(text, from)
-    const pair = text.slice(from, to)
-    if (pair === '') continue
-    if (pair.includes(';')) {
-      error = 'invalid semicolon separator in query'
-      continue
-    }
-    const equals = pair.indexOf('=')
-    const key = equals === -1 ? pair : pair.slice(0, equals)
-    const content = equals === -1 ? '' : pair.slice(equals + 1)
-    const name = unescapeBytes(key, 'form')
-    const value = unescapeBytes(content, 'form')
-    if (name === undefined || value === undefined) error ??= formatEscapeError([key, content])
-    else addTo(into, name, value)
-  }
-  return error
-}
-
-function endOfPair(text: string, from: number): number {
-  const end = text.indexOf('&', from)
-  return end === -1 ? text.length : end
-}
-
-function addTo(form: Map<string, string[]>, name: string, value: string): void {
-  const values = form.get(name)
-  if (values === undefined) form.set(name, [value])
-  else values.push(value)
-}
-
-/** Formats Go's error for the first invalid percent escape, quoting at most three bytes of it. */
-function formatEscapeError(parts: readonly string[]): string {
-  for (const part of parts) {
-    const index = part.search(/%(?![0-9A-Fa-f]{2})/)
-    if (index !== -1) return `invalid URL escape ${goQuote(part.slice(index, index + 3))}`
-  }
-  return 'invalid URL escape ""'
+  if (text.includes(';')) return 'invalid semicolon separator in query'
+  parseForm(text, into)
+  const pair = text.includes('%') && text.split('&').find((one) => INVALID_ESCAPE.test(one))
+  if (!pair) return undefined
+  // Go quotes at most three bytes of the escape, and none beyond the name or the value.
+  const part = pair.split(/=(.*)/s).find((one) => INVALID_ESCAPE.test(one)) ?? ''
+  const index = part.search(INVALID_ESCAPE)
+  return `invalid URL escape ${goQuote(part.slice(index, index + 3))}`
 }
 
 /**

@@ -2,11 +2,11 @@
 //
 // Source: etcd v3.4.23, etcdserver/api/etcdhttp/metrics.go; v3.5.30, etcdhttp/health.go.
 
+import { parseForm } from '../../../base/go/form.ts'
 import { seconds } from '../../../base/time.ts'
 import { type System, timerKeyOf } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import { ENUMS } from '../../api/schema.ts'
-import { parseForm } from '../../shared/form.ts'
 import { createV2LogRequest } from '../apply/v2.ts'
 import { formatAlarm } from '../apply/v3/alarms.ts'
 import { ALARM_TYPE } from '../apply/v3/backend.ts'

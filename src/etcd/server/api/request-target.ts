@@ -1,6 +1,7 @@
+import { unescapeBytes } from '../../../base/go/form.ts'
+import { cleanRoute } from '../../../base/go/path.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
 import type { Method } from '../../../sim/network/http.ts'
-import { unescapeBytes } from '../../shared/form.ts'
 
 /** An HTTP request target, parsed as Go's server parses it. */
 export type RequestTarget =
@@ -28,7 +29,7 @@ function parseTarget(target: string, isConnect: boolean): RequestTarget {
   const path = unescapeBytes(queryStart === -1 ? target : target.slice(0, queryStart), 'path')
   if (path === undefined) return { kind: 'malformed' }
   const query = queryStart === -1 ? '' : target.slice(queryStart + 1)
-  const clean = cleanPath(path)
+  const clean = cleanRoute(path)
   // CONNECT requests are not canonicalized.
   if (clean === path || isConnect) return { kind: 'target', path, query }
   return { kind: 'moved', location: escapePath(clean) + (query === '' ? '' : `?${query}`) }
@@ -39,17 +40,6 @@ function parseTarget(target: string, isConnect: boolean): RequestTarget {
  * stringContainsCTLByte.
  */
 const CONTROL = /[^ -~\x80-\uffff]/
-
-function cleanPath(path: string): string {
-  if (path.startsWith('/') && !path.includes('//') && !path.includes('/.')) return path
-  const segments: string[] = []
-  for (const segment of path.split('/')) {
-    if (segment === '..') segments.pop()
-    else if (segment !== '' && segment !== '.') segments.push(segment)
-  }
-  const slash = segments.length > 0 && path.endsWith('/') ? '/' : ''
-  return `/${segments.join('/')}${slash}`
-}
 
 /**
  * Matches the bytes that must be escaped in a path. Source: Go 1.19, net/url/url.go, shouldEscape,

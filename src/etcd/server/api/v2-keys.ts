@@ -1,7 +1,7 @@
+import { type FormValues, formValue } from '../../../base/go/form.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import { internalErrorMessage } from '../../api/errors.ts'
-import { type FormValues, formValue } from '../../shared/form.ts'
 import { startV2Watch } from '../../shared/v2-watch.ts'
 import { createStoreError, type StoreError, type StoreErrorCode } from '../../v2store/error.ts'
 import { isCreation, type StoreEvent, type StoreResult } from '../../v2store/event.ts'

@@ -6,9 +6,11 @@
 // The leader proposes a write and `pending-requests.ts` responds once it is applied; a follower
 // redirects to the leader. `responses.ts` and `statistics.ts` build the responses.
 
+import { unescapeBytes } from '../../../base/go/form.ts'
+import { cleanRoute } from '../../../base/go/path.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
-import { unescapeBytes } from '../../shared/form.ts'
+import { readForm } from '../../api/route.ts'
 import { createStoreError } from '../../v2store/error.ts'
 import { baseName } from '../../v2store/path.ts'
 import { getKey } from '../../v2store/read.ts'
@@ -18,7 +20,7 @@ import { MACHINES_KEY } from '../member.ts'
 import { ETCD04_VERSION } from '../options/config.ts'
 import { findMember } from '../registry.ts'
 import type { Server } from '../state.ts'
-import { handleKeysRequest, parseRequestForm } from './keys-api.ts'
+import { handleKeysRequest } from './keys-api.ts'
 import {
   type ApiResponse,
   clientErrorResponse,
@@ -65,11 +67,7 @@ export function handleClientRequest(
   }
   if (path.startsWith(KEYS) && KEYS_METHODS.has(request.method)) {
     const key = `/${path.slice(KEYS.length)}`
-    handleKeysRequest(
-      server,
-      { exchange, request, key, form: parseRequestForm(request, query) },
-      system,
-    )
+    handleKeysRequest(server, { exchange, request, key, form: readForm(request, query) }, system)
     return
   }
   const isRead = request.method === 'GET' || (isHead && path !== '/version')
@@ -85,23 +83,6 @@ export function splitRequestTarget(target: string): { path: string | undefined; 
   const queryStart = target.indexOf('?')
   const path = unescapeBytes(queryStart === -1 ? target : target.slice(0, queryStart), 'path')
   return { path, query: queryStart === -1 ? '' : target.slice(queryStart + 1) }
-}
-
-/**
- * Returns the canonical path that the router redirects to: no empty, `.` or `..` segments. A
- * trailing slash is kept.
- *
- * Source: gorilla/mux as vendored in etcd v0.4.9, mux.go, cleanPath.
- */
-function cleanRoute(path: string): string {
-  if (!/\/\/|\/\.{1,2}(?:\/|$)/.test(path)) return path
-  const components: string[] = []
-  for (const component of path.split('/')) {
-    if (component === '..') components.pop()
-    else if (component !== '' && component !== '.') components.push(component)
-  }
-  const clean = `/${components.join('/')}`
-  return path.endsWith('/') && clean !== '/' ? `${clean}/` : clean
 }
 
 function handleGet(server: Server, path: string, system: System): ApiResponse {

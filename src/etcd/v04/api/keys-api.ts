@@ -1,11 +1,6 @@
+import { type FormValues, formValue } from '../../../base/go/form.ts'
 import type { System } from '../../../sim/host/system.ts'
-import {
-  type Body,
-  type ExchangeId,
-  getHeader,
-  type HttpRequest,
-} from '../../../sim/network/http.ts'
-import { type FormValues, formValue, parseForm } from '../../shared/form.ts'
+import type { Body, ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import { startV2Watch } from '../../shared/v2-watch.ts'
 import { createStoreError, type StoreErrorCode } from '../../v2store/error.ts'
 import { getKey } from '../../v2store/read.ts'
@@ -78,17 +73,6 @@ export function handleKeysRequest(server: Server, keysRequest: KeysRequest, syst
         system,
       )
   }
-}
-
-/** Collects a request's parameters: the form body of a PUT or POST first, then the query. */
-export function parseRequestForm(request: HttpRequest, query: string): FormValues {
-  const form = new Map<string, string[]>()
-  const isForm = /^application\/x-www-form-urlencoded\b/.test(
-    getHeader(request.headers, 'Content-Type') ?? '',
-  )
-  const readsBody = request.method === 'PUT' || request.method === 'POST'
-  if (readsBody && isForm) parseForm(bodyText(request.body), form)
-  return parseForm(query, form)
 }
 
 /** Returns the body as a byte string, or '' for a Raft message. */

@@ -1,4 +1,4 @@
-import { type FormValues, formValue } from '../../shared/form.ts'
+import { type FormValues, formValue } from '../../../base/go/form.ts'
 import type { StoreErrorCode } from '../../v2store/error.ts'
 import {
   type CompareAndDeleteCommand,

@@ -95,7 +95,7 @@ function matchesRequest(
   offset: number,
 ): boolean {
   if (!matchesValue(assertion, request)) return false
-  // A v2 request for a missing key fails with 404, which is the outcome that `value: null` asserts.
+  // A v2 `delete` of a missing key fails with 404, which is the outcome that `value: null` asserts.
   const isExpected = assertion.value !== undefined || hasSucceeded(request)
   const text = readOutput(request, offset)
   if (assertion.kind === 'command') {

@@ -1,8 +1,11 @@
 // Decides whether a run tried to write a key, so that asserting its absence means something.
 
 import { listRequests } from '../../../etcd/etcdctl/command-line.ts'
+import { keysRouteOf } from '../../../analysis/requests/outcome.ts'
+import { decodeUtf8 } from '../../../base/text/utf8.ts'
+import { routeOf } from '../../../etcd/api/route.ts'
 import type { Action } from '../../../world/actions/action.ts'
-import { isAudit } from '../../../world/actions/action-properties.ts'
+import { isAudit, isRequestAction } from '../../../world/actions/action-properties.ts'
 import { type RunView, recordsOf } from '../run-view.ts'
 
 /** Returns true if a request, even one that failed, may have written the key or a key below it. */
@@ -16,8 +19,7 @@ export const mayHaveBeenWritten = (key: string, view: RunView): boolean =>
 /** Returns true if the requests of an action are random, or have encoded keys and values. */
 const isOpaqueTraffic = (action: Action): boolean =>
   (action.kind === 'workload' && !isAudit(action)) ||
-  action.kind === 'raw-request' ||
-  (action.kind === 'request' && action.url.includes('/v3'))
+  ((action.kind === 'request' || action.kind === 'raw-request') && routeOf(action).kind === 'rpc')
 
 function listWrittenTexts(action: Action): readonly string[] {
   if (action.kind === 'etcdctl') {
@@ -28,18 +30,6 @@ function listWrittenTexts(action: Action): readonly string[] {
       return name === 'put' || name === 'elect' ? positionals.slice(0, 1) : []
     })
   }
-  if (action.kind !== 'request' || ['GET', 'DELETE'].includes(action.method)) return []
-  return action.url
-    .replace(/^.*?\/v2\/keys/, '')
-    .concat('&', action.body)
-    .split(/[?&=]/)
-    .map(decodeForm)
-}
-
-function decodeForm(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '))
-  } catch {
-    return text
-  }
+  const route = isRequestAction(action) ? keysRouteOf(action) : undefined
+  return route?.operation === 'write' ? [decodeUtf8(route.key)] : []
 }

@@ -64,15 +64,8 @@ function listV2Records(view: RunView): readonly TraceRecord[] {
   )
 }
 
-function checkV2Records(records: readonly TraceRecord[], allowsStaleReads = true) {
-  const history = clientHistory(records)
-  const operations = history.operations.map((operation) => {
-    const { method, url } = operation
-    if (allowsStaleReads || method !== 'GET' || /[?&](quorum|wait)=/.test(url)) return operation
-    return { ...operation, url: `${url}${url.includes('?') ? '&' : '?'}quorum=true` }
-  })
-  return checkV2Linearizability({ ...history, operations })
-}
+const checkV2Records = (records: readonly TraceRecord[], allowsStaleReads = true) =>
+  checkV2Linearizability({ ...clientHistory(records), allowsStaleReads })
 
 export function formatLinearizability(result: LinearizabilityResult): string {
   switch (result.kind) {

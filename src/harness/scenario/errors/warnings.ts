@@ -8,6 +8,7 @@ import {
   OTHER_RELEASE_HINT,
   parseEtcdVersion,
 } from '../../../base/version.ts'
+import { routeOf } from '../../../etcd/api/route.ts'
 import { describeFlagVersions } from '../../../etcd/server/options/flag-table.ts'
 import { findEtcdImageTags } from '../../../machine/init/container.ts'
 import type { Action } from '../../../world/actions/action.ts'
@@ -225,7 +226,7 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
 
 /** Returns the URL of a v2 API request, or '' for any other action. */
 function getV2Url(action: Action): string {
-  return action.kind === 'request' && /:\d+\/v2\//.test(action.url) ? action.url : ''
+  return action.kind === 'request' && routeOf(action).path.startsWith('/v2/') ? action.url : ''
 }
 
 const enablesV2 = ({ env, args }: Pick<StartAction, 'env' | 'args'>): boolean =>

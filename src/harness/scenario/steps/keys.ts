@@ -103,7 +103,7 @@ const get = z
       .describe('v2 only: makes the read linearizable by sending it through Raft.'),
   })
   .describe(
-    'Reads a key. Assert the result with `response` and `value`. A missing key is an error with v2, but not with v3.',
+    'Reads a key. Assert the result with `response` and `value`, which is null for a missing key.',
   )
 
 const remove = z

@@ -5,6 +5,7 @@ import { formatAction } from '../../../analysis/render/format-action.ts'
 import { REMOVED_TERM } from '../../../base/term.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import { routeOf } from '../../../etcd/api/route.ts'
 import { v3MembersPrefix } from '../../../etcd/discovery/v3/registry.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
@@ -388,7 +389,7 @@ function findUsersOfSpentToken(run: RunView): readonly Victim[] {
   const lost = users.flatMap((machine) => listLostRequests(run, machine))
   const cause = created
     ? findKill(run, created)
-    : lost.find(({ seq, event }) => seq < found.seq && event.path.includes('/_state'))
+    : lost.find(({ seq, event }) => seq < found.seq && routeOf(event).path.endsWith('/_state'))
   return cause ? users.map((machine) => toVictim(cause, machine)) : []
 }
 
@@ -410,7 +411,9 @@ function findMembersThatNeverJoined(run: RunView): readonly Victim[] {
     if (start?.event.storedMemberId !== '' || joins.some(between(start.seq))) return []
     const lastJoin = joins.toSorted((a, b) => a.seq - b.seq).at(-1)
     if (lastJoin && recordsOf(run, 'raft.applied', machine).some(between(lastJoin.seq))) return []
-    const lost = listLostRequests(run, machine).filter(({ event }) => event.path.endsWith('/join'))
+    const lost = listLostRequests(run, machine).filter(
+      ({ event }) => routeOf(event).path === '/join',
+    )
     const cause = lastJoin ? findKill(run, lastJoin) : lost.findLast(between(0, addedSeq))
     return cause ? toVictim(cause) : []
   })

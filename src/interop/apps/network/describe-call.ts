@@ -1,5 +1,6 @@
+import { nameEnums } from '../../../etcd/api/message-forms.ts'
 import { METHODS } from '../../../etcd/api/methods.ts'
-import { grpcMethodOf } from '../../../etcd/client/read-call.ts'
+import { grpcMethodOf } from '../../../etcd/api/route.ts'
 import { parseV3Response } from '../../../etcd/client/v3-call.ts'
 import type { GrpcBody } from '../../../sim/network/http.ts'
 import type { Call } from './calls.ts'
@@ -26,7 +27,9 @@ export function describeCall(call: Call, body: string | GrpcBody): string {
   const rpc = grpcMethodOf(call)
   if (rpc === undefined || typeof body === 'string')
     return `${call.callee} ${call.method} ${call.path} ${clip(shorten(body), MAX_REQUEST_LENGTH)}`.trimEnd()
-  const messages = body.messages.map((message) => clip(formatFields(message), MAX_REQUEST_LENGTH))
+  const messages = body.messages.map((message) =>
+    clip(formatFields(nameEnums(METHODS[rpc][0], message)), MAX_REQUEST_LENGTH),
+  )
   return [call.callee, describePath(call.path), ...messages].join(' ')
 }
 
@@ -58,7 +61,10 @@ export function describeResponse(
   const isFailure = messages.some(
     (message) => 'compactRevision' in message && message.compactRevision !== 0,
   )
-  return { text: messages.map(formatFields).join(' '), isFailure }
+  return {
+    text: messages.map((message) => formatFields(nameEnums(METHODS[rpc][1], message))).join(' '),
+    isFailure,
+  }
 }
 
 /** The body of a v2 response that is a result, not a failure: no such key, or a failed comparison. */

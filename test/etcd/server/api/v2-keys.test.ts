@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { parseForm } from '../../../../src/base/go/form.ts'
 import { parseKeysRequest } from '../../../../src/etcd/server/api/v2-keys.ts'
-import { parseForm } from '../../../../src/etcd/shared/form.ts'
 
 const NOW_US = 1_700_000_000_000_000
 

@@ -24,6 +24,8 @@ export function formValue(form: FormValues, name: string): string {
   return form.get(name)?.[0] ?? ''
 }
 
+export const INVALID_ESCAPE = /%(?![0-9A-Fa-f]{2})/
+
 /**
  * Decodes `%XX` escapes to bytes and, in a form, `+` to a space. Returns undefined if an escape is
  * invalid.
@@ -31,7 +33,7 @@ export function formValue(form: FormValues, name: string): string {
 export function unescapeBytes(text: string, mode: 'path' | 'form'): string | undefined {
   const spaced = mode === 'form' && text.includes('+') ? text.replaceAll('+', ' ') : text
   if (!spaced.includes('%')) return spaced
-  if (/%(?![0-9A-Fa-f]{2})/.test(spaced)) return undefined
+  if (INVALID_ESCAPE.test(spaced)) return undefined
   return spaced.replace(/%(..)/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 16)),
   )
