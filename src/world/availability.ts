@@ -80,13 +80,11 @@ function findLack(
   { current }: Membership,
   members: readonly RunningMember[],
 ): Outage['lacks'] | undefined {
-  // A member of etcd 0.4 is a voter before it has received the log, which has the cluster ID.
-  const isInCluster = ({ view: { clusterId, role } }: RunningMember) =>
-    role !== 'standby' &&
-    (clusterId === null ? role !== 'discovering' : clusterId === current.clusterId)
   const voters = clusterVoters(current)
   const active = members
-    .filter((member) => voters.includes(member.view) && isInCluster(member))
+    .filter(
+      ({ view }) => voters.includes(view) && [null, current.clusterId].includes(view.clusterId),
+    )
     .filter(({ machine }) => !core.machineByName(machine).paused)
   const connectivity = new Connectivity(core)
   const hearsMajority = ({ machine }: RunningMember) =>

@@ -3,7 +3,9 @@ import type { Micros } from '../base/time.ts'
 import type { EtcdVersion } from '../base/version.ts'
 import type { InternalLimits } from '../etcd/shared/limits.ts'
 import type { FetchStatus } from '../machine/cloudinit/user-data-source.ts'
+import type { EtcdCommand } from '../machine/init/etcd-command.ts'
 import type { EtcdService } from '../machine/init/etcd-service.ts'
+import { readSetup } from '../machine/init/setup.ts'
 import type { SrvRecord } from '../sim/network/dns.ts'
 import type { FirewallRule } from '../sim/network/firewall.ts'
 import type { Action } from './actions/action.ts'
@@ -248,3 +250,18 @@ export const DEFAULT_NETWORK: NetworkConfig = {
 /** Whether systemd starts the machine's etcd, as opposed to `start` actions. */
 export const hasUnits = ({ etcd, userData, datasources }: MachineConfig): boolean =>
   etcd !== undefined || userData !== null || datasources !== undefined
+
+const listSetups = ({ userData, datasources = [] }: MachineConfig) =>
+  [{ userData }, ...datasources].flatMap(({ userData: text }) => (text ? readSetup(text) : []))
+
+/** Returns the commands with which the machine's units are set up to run etcd. */
+export function listEtcdCommands(machine: MachineConfig): readonly EtcdCommand[] {
+  if (machine.etcd === undefined) return listSetups(machine).flatMap(({ commands }) => commands)
+  const { args, env, files } = machine.etcd
+  const toMap = (record: typeof env) => new Map(Object.entries(record))
+  return [{ executable: 'etcd', args, env: toMap(env), files: toMap(files) }]
+}
+
+/** Also true if errors hide the purpose of its user-data, so that they cannot excuse the machine. */
+export const isSetUpForEtcd = (machine: MachineConfig): boolean =>
+  listEtcdCommands(machine).length > 0 || listSetups(machine).some(({ isUnclear }) => isUnclear)

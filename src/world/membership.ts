@@ -7,7 +7,7 @@ import { isSameJson } from '../base/json.ts'
 import type { SimTime } from '../base/time.ts'
 import { clusterStatus, findNewestMember, findNewestOfLeader } from '../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
-import type { MachineConfig } from './config.ts'
+import { isSetUpForEtcd, type MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
 import { isEtcd } from './processes/is-etcd.ts'
@@ -31,14 +31,19 @@ export interface Configuration {
   readonly removed: Readonly<Record<string, string | null>>
 }
 
-/** Matches the `etcd` or `etcd2` section of a cloud-config, or the name of an etcd unit. */
-const ETCD_IN_USER_DATA = /^\s*etcd2?:|name: *["']?etcd[\w-]*\.service/m
-
 /** Returns the machines that boot by themselves and then start etcd. */
 export const listInitialMachines = (machines: readonly MachineConfig[]): readonly string[] =>
-  machines.flatMap(({ name, bootAt, etcd, userData }) =>
-    bootAt !== null && (etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')) ? name : [],
-  )
+  machines.flatMap((one) => (one.bootAt !== null && isSetUpForEtcd(one) ? one.name : []))
+
+const toInitialConfiguration = (members: readonly string[]): Configuration => ({
+  since: 0,
+  clusterId: null,
+  members,
+  voters: members,
+  voterIds: members,
+  peerUrls: {},
+  removed: {},
+})
 
 /** The kinds of event after which the newest committed configuration may have changed. */
 const CHANGES: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
@@ -63,17 +68,8 @@ export class Membership {
   private readonly names: Map<string, string>
 
   constructor(machines: readonly MachineConfig[], from?: Membership) {
-    const members = listInitialMachines(machines)
     this.machines = machines
-    this.current = {
-      since: 0,
-      clusterId: null,
-      members,
-      voters: members,
-      voterIds: members,
-      peerUrls: {},
-      removed: {},
-    }
+    this.current = toInitialConfiguration(listInitialMachines(machines))
     this.history = [this.current]
     Object.assign(this, from)
     this.names = new Map(from?.names)
@@ -81,6 +77,10 @@ export class Membership {
 
   observe({ event, machine }: TraceRecord): void {
     const { kind } = event
+    if (kind === 'proxy.started' && this.current.clusterId === null) {
+      this.current = toInitialConfiguration(this.current.members.filter((one) => one !== machine))
+      this.history = [this.current]
+    }
     // The first member of etcd 0.4 reports no `member.added` for itself.
     const mayBeFirst = this.current.clusterId === null && kind === 'raft.applied'
     // After --force-new-cluster, the old leader's exit leaves a member with a newer configuration.

@@ -3,7 +3,7 @@ import { hashToHexId } from '../base/hash.ts'
 import type { Micros } from '../base/time.ts'
 import { hasV3Api } from '../base/version.ts'
 import { isBootstrapFlag } from '../etcd/shared/member-flags.ts'
-import { isButane, looksLikeIgnition } from '../machine/cloudinit/user-data.ts'
+import { isForIgnition } from '../machine/cloudinit/user-data.ts'
 import type { InitOptions } from '../machine/init/boot.ts'
 import type { DiskCrashMode, MachineEvent } from '../machine/init/event.ts'
 import { adjustClock, toMonotonicDelay, toTrueDelay } from '../sim/kernel/clock.ts'
@@ -66,10 +66,8 @@ function initOptions(core: Core, machine: Machine, config: MachineConfig): InitO
   const { etcd } = config
   const sources =
     etcd === undefined ? createUserDataSources(config, { clock: machine.clock, now: core.now }) : []
-  const isForIgnition = sources.some(
-    ({ userData }) => userData !== null && (isButane(userData) || looksLikeIgnition(userData)),
-  )
-  const setUpBy = hasV3Api(core.worldConfig.etcdVersion) && isForIgnition ? 'ignition' : 'cloudinit'
+  const needsIgnition = sources.some(({ userData }) => isForIgnition(userData ?? ''))
+  const setUpBy = hasV3Api(core.worldConfig.etcdVersion) && needsIgnition ? 'ignition' : 'cloudinit'
   const { machineId } = config
   const bootId = hashToHexId(`boot-id ${machineId} ${machine.boot}`)
   // Infer the CoreOS image from the etcd version, not from the simulated date (2014 by default).

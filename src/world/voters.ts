@@ -21,12 +21,21 @@ export interface Voters {
   readonly listMachines: () => readonly string[]
 }
 
+/**
+ * A proxy, a standby and a process that has yet to join have no vote, even under a voter's name. A
+ * member of etcd 0.4 votes before it has received the log, which has the cluster ID.
+ */
+function hasJoined({ role, clusterId }: MemberView): boolean {
+  if (role === 'proxy' || role === 'standby') return false
+  return clusterId !== null || (role !== 'discovering' && role !== 'joining')
+}
+
 export const clusterVoters = ({
   voters,
   voterIds,
 }: Pick<Configuration, 'voters' | 'voterIds'>): Voters => ({
   count: voterIds.length,
-  includes: ({ id, name }) => voterIds.includes(id ?? name),
+  includes: (member) => hasJoined(member) && voterIds.includes(member.id ?? member.name),
   listMachines: () => voters,
 })
 
@@ -44,7 +53,7 @@ export function raftVoters(view: MemberView, membership: Membership): Voters {
   }
   return {
     count,
-    includes: ({ id, name }) => has(id ?? name),
+    includes: (member) => hasJoined(member) && has(member.id ?? member.name),
     listMachines() {
       const voters = listed.filter((entry) => has(detailsOf?.(entry)?.id ?? entry.name))
       // After a bug, Raft can count a voter that only an earlier configuration lists.

@@ -6,6 +6,7 @@ import {
   summarizeJsonLogLine,
   summarizeLogLine,
 } from '../../base/text/log-line.ts'
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import type { TraceEvent } from '../../world/trace-record.ts'
 
 /** etcd logs most start-up errors as "discovery failed", even if it does not use discovery. */
@@ -21,7 +22,7 @@ export function findEtcdError(events: readonly TraceEvent[], code: number): stri
   for (const event of events) {
     if (event.kind === 'etcd.failed')
       return summarizeJsonLogLine(line)?.replace(START_FAILURE, '$1') ?? event.error
-    if (event.kind !== 'journal.line' || !event.source.startsWith('etcd')) continue
+    if (event.kind !== 'journal.line' || !isEtcdExecutable(event.source)) continue
     // etcd 0.4 prints its usage text after an empty line and before the error.
     if (event.text.startsWith('Usage') && previous !== '') break
     if (event.text.includes(REMOVED_ERROR)) return REMOVED_ERROR

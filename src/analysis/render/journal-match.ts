@@ -1,3 +1,4 @@
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import { type JournalUnits, unitOfSystemdLine } from './journal-units.ts'
 
 /** `journalctl` filters. A line must match at least one entry of every non-empty list. */
@@ -52,5 +53,6 @@ const fullName = (unit: string): string =>
 function isOfUnit(unit: string, { source, text, units }: JournalLineView): boolean {
   if (source === 'systemd') return units !== undefined && unitOfSystemdLine(units, text) === unit
   const programs = units?.programs.get(unit)
-  return programs === undefined ? unit === `${source}.service` : programs.has(source)
+  if (programs === undefined) return unit === `${source}.service`
+  return programs.has(isEtcdExecutable(source) ? 'etcd' : source)
 }

@@ -6,7 +6,7 @@ import {
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { addsMember } from '../../world/actions/member-changes.ts'
-import type { MachineConfig } from '../../world/config.ts'
+import { isSetUpForEtcd, type MachineConfig } from '../../world/config.ts'
 import { type Configuration, listInitialMachines } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
@@ -31,7 +31,8 @@ const PROGRESS_KIND =
  * intends one cluster.
  */
 export class IntendedMembers implements WorldSink {
-  private readonly machines: readonly MachineConfig[]
+  /** With the changes that boots have made. */
+  private machines: readonly MachineConfig[]
   private readonly progress: Map<string, Progress>
   /** True if the cluster has been healthy at some time. */
   wasHealthy: boolean
@@ -55,7 +56,11 @@ export class IntendedMembers implements WorldSink {
     if (machine === null) return
     switch (event.kind) {
       case 'config.applied':
-        if (!progress.has(machine) && event.units.some((unit) => unit.startsWith('etcd')))
+      case 'config.rejected':
+        if (
+          !progress.has(machine) &&
+          this.machines.some((one) => one.name === machine && isSetUpForEtcd(one))
+        )
           progress.set(machine, { kind: 'expected' })
         break
       case 'process.started':
@@ -101,6 +106,12 @@ export class IntendedMembers implements WorldSink {
   }
 
   private recordAction(action: Action): void {
+    if (action.kind === 'boot' || action.kind === 'reboot') {
+      const { machine, change } = action
+      this.machines = this.machines.map((one) =>
+        one.name === machine ? { ...one, ...change } : one,
+      )
+    }
     if (action.kind === 'start' && isEtcd(action.program) && !this.progress.has(action.machine))
       this.progress.set(action.machine, { kind: 'expected' })
   }

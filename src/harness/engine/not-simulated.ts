@@ -46,7 +46,7 @@ export class NotSimulatedSettings implements WorldSink {
   }
 
   emit({ event }: TraceRecord): void {
-    if (event.kind === 'process.started' && event.program === 'etcd2') this.others.add(ETCD2)
+    if (event.kind === 'journal.line' && event.source === 'etcd2') this.others.add(ETCD2)
   }
 
   repeat(): void {}

@@ -16,6 +16,7 @@ import { formatNameList } from '../../base/text/name-list.ts'
 import { redactText } from '../../base/text/redact.ts'
 import { truncateError } from '../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
 import { isByOperator } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -284,7 +285,7 @@ function describeTrace(run: Simulation, subject: Subject) {
 }
 
 const isWarning = (event: TraceEvent): boolean =>
-  event.kind === 'journal.line' && event.source.startsWith('etcd') && !isRoutineLogLine(event.text)
+  event.kind === 'journal.line' && isEtcdExecutable(event.source) && !isRoutineLogLine(event.text)
 
 function* listNextEvents(trace: Trace, { seq, t, machine }: TraceRecord): Generator<TraceEvent> {
   for (const next of trace.from(seq + 1)) {

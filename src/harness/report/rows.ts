@@ -16,6 +16,7 @@ import type { Micros, SimTime } from '../../base/time.ts'
 import { nameEnums } from '../../etcd/api/message-forms.ts'
 import { METHODS } from '../../etcd/api/methods.ts'
 import { routeOf } from '../../etcd/api/route.ts'
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty, isHarmful } from '../../world/actions/action-properties.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -187,10 +188,10 @@ export class RowWriter {
         log.output.push(event)
         return undefined
       case 'journal.line': {
-        if (event.source.startsWith('etcd')) log.output.push(event)
+        if (isEtcdExecutable(event.source)) log.output.push(event)
         const isEcho = () => log.failedAt === record.t || [...this.listNext(record)].some(isFailure)
         const description = describeLine(event, isEcho)
-        if (description && !event.source.startsWith('etcd')) log.failedAt = record.t
+        if (description && !isEtcdExecutable(event.source)) log.failedAt = record.t
         return description
       }
       case 'process.exited':
@@ -393,7 +394,7 @@ function describeLine(
   { source, text }: RecordOf<'journal.line'>['event'],
   isEcho: () => boolean,
 ): Description | undefined {
-  if (!source.startsWith('etcd')) {
+  if (!isEtcdExecutable(source)) {
     const isNew = INIT_FAILURE.test(text) && !isEcho()
     return isNew ? { topic: 'message', text: `${source} logs` } : undefined
   }

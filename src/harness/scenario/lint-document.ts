@@ -75,7 +75,7 @@ export const FLATCAR_ETCD_VERSION = '3.5'
  * Returns the version of etcd that a Butane or Ignition config runs on Flatcar, or undefined if its
  * image tag names no simulated version.
  */
-export function findFlatcarEtcdVersion(config: string): EtcdVersion | undefined {
+function findFlatcarEtcdVersion(config: string): EtcdVersion | undefined {
   const tag = /ETCD_IMAGE_TAG(?:=|%3D)"?([\w.-]*)/.exec(config)?.[1] ?? FLATCAR_ETCD_VERSION
   const version = parseEtcdVersion(tag)
   return version !== undefined && hasV3Api(version) ? version : undefined

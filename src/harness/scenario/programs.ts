@@ -1,6 +1,8 @@
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../world/app-call.ts'
 import type { MachineConfig } from '../../world/config.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { createIssue } from './errors/issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
 import type { StepShape } from './schema.ts'
@@ -18,7 +20,7 @@ const STEP_PROGRAMS = ['curl', 'etcd', 'etcdctl', 'etcdutl', 'relay']
  * Programs run by the CoreOS and Flatcar units in `systemd/shipped-units.ts` that are worth
  * asserting on.
  */
-const UNIT_PROGRAMS = ['coreos-cloudinit', 'coreos-metadata', 'etcd2', 'fleetd', 'locksmithd']
+const UNIT_PROGRAMS = ['coreos-cloudinit', 'coreos-metadata', 'fleetd', 'locksmithd']
 
 /**
  * Collects the programs of steps and units. Any name that occurs in user-data may be started by a
@@ -39,12 +41,11 @@ export function findStartablePrograms(
   ])
   return {
     known,
-    mayRun: (name) => known.includes(name) || documents.some((text) => text.includes(name)),
+    mayRun: (name) =>
+      known.includes(name) ||
+      (!isEtcdExecutable(name) && documents.some((text) => text.includes(name))),
   }
 }
-
-/** The built-in programs that take a command line. */
-const COMMAND_LINE_PROGRAMS = ['etcd', 'etcd2']
 
 /**
  * Warns about each `start` or `kill` step that names an unknown program. This is not an error,
@@ -63,9 +64,8 @@ export function warnOfUnknownPrograms(
     const issue = createIssue('SCENARIO_UNSTARTABLE_PROGRAM', path, { name, known })
     warnings.push({ ...issue, severity: 'warning' })
   }
-  const known = COMMAND_LINE_PROGRAMS
   for (const index of steps.keys()) {
-    check(index, 'start', { known, mayRun: (name) => known.includes(name) })
+    check(index, 'start', { known: ['etcd'], mayRun: isEtcd })
     check(index, 'kill', {
       ...programs,
       mayRun: (name) => name === APP_PROGRAM || programs.mayRun(name),

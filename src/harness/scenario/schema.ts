@@ -295,7 +295,7 @@ const assertionFields = {
     ),
   source: stringSchema
     .optional()
-    .describe('The journal source: etcd, or etcd-wrapper if a Flatcar unit runs it.'),
+    .describe('The journal source, such as systemd. etcd includes etcd2 and etcd-wrapper.'),
   journal: textMatcher
     .optional()
     .describe(

@@ -2,9 +2,10 @@
 // enumerations, and the names of hosts and members. A pattern with anything else is an input error.
 
 import { findClosestName } from '../../base/text/suggest.ts'
-import { hasV3Api } from '../../base/version.ts'
+import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { ACTION_KINDS, hasProperty } from '../../world/actions/action-properties.ts'
+import { ACTION_KINDS } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../world/host-roles.ts'
@@ -22,6 +23,7 @@ import {
   eventNeedsOf,
   type Feature,
 } from '../../world/trace/event-schema.ts'
+import { listLaunches, mayServeV2 } from './launches.ts'
 import type { Scenario } from './scenario.ts'
 
 /** Why something can never match, and what to write instead. */
@@ -118,6 +120,8 @@ export class Vocabulary {
       return requireAmong(domain, `the field never has the value ${text}`)
     // An empty string stands for a value that the member does not know.
     if (value === '') return undefined
+    if (domain === 'program' && value !== 'etcd' && isEtcdExecutable(String(value)))
+      return requireAmong(['etcd'], `the program that ${text} runs is called "etcd"`)
     if (domain === 'member-name')
       return requireAmong(this.memberNames, `${text} is not the name of a member in this scenario`)
     // An event has the dialled address instead of a name if no host has that address.
@@ -134,17 +138,11 @@ export class Vocabulary {
   /** The names that members can have. Undefined if user-data or a later step may choose others. */
   private get memberNames(): readonly string[] | undefined {
     const { machines } = this.configuration
-    const hasUserData = machines.some(({ bare, etcd }) => !bare && etcd === undefined)
-    const isReconfigured = this.actions.some(
-      (action) => 'change' in action && action.change !== undefined,
-    )
-    if (this.knowledge === 'open' || hasUserData || isReconfigured) return undefined
-    const launches = [
-      ...machines.flatMap(({ etcd }) => etcd ?? []),
-      ...this.actions.filter((action) => action.kind === 'start'),
-    ]
-    const settings = launches
-      .map(({ args, env }) => [...args, ...Object.entries(env).flat()].join(' '))
+    // User-data may take a name from the machine's ID, hostname or address.
+    const isNamedAtBoot = machines.some(({ bare, etcd }) => !bare && etcd === undefined)
+    if (this.knowledge === 'open' || isNamedAtBoot) return undefined
+    const settings = listLaunches(this.configuration)
+      .flatMap(({ args, env }) => [...args, ...[...env].flat()])
       .join(' ')
     if (/-config\b|ETCD_CONFIG/.test(settings)) return undefined
     const named = settings.match(MEMBER_NAME) ?? []
@@ -153,12 +151,16 @@ export class Vocabulary {
 
   private has(feature: Feature): boolean {
     const { etcdVersion, machines, discovery } = this.configuration
-    if (feature !== 'v2-api') return hasV3Api(etcdVersion) === (feature === 'etcd-3')
+    if (feature !== 'v2-api') {
+      const fits = (version: EtcdVersion) => hasV3Api(version) === (feature === 'etcd-3')
+      return (
+        fits(etcdVersion) || listLaunches(this.configuration).some((one) => fits(one.etcdVersion))
+      )
+    }
     if (!hasV3Api(etcdVersion) || (discovery !== null && !isV3Registry(discovery))) return true
     // A later step can start etcd with any settings on a bare machine.
     if (this.knowledge === 'open' && machines.some(({ bare }) => bare)) return true
-    const launches = this.actions.filter((action) => !hasProperty(action, 'traffic'))
-    return /enable.v2/i.test(JSON.stringify([machines, launches]))
+    return listLaunches(this.configuration).some(mayServeV2)
   }
 
   private get actions(): readonly Action[] {

@@ -20,6 +20,7 @@ import { Simulation } from '../../harness/engine/simulation.ts'
 import { formatRequest } from '../../harness/report/requests.ts'
 import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
+import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
 import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
 import type { MemberFile } from '../../sim/host/disk.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
@@ -458,11 +459,15 @@ class Planner {
     return this.simulation.world.network.hosts.findIndex((host) => host.name === name)
   }
 
-  private onStart({ id, program, etcdVersion }: Process, machine: string, options: unknown): void {
+  private onStart(
+    { id, program, source, etcdVersion }: Process,
+    machine: string,
+    options: unknown,
+  ): void {
     if (!isEtcd(program)) return
     const label = `etcd on ${machine}, started at ${formatTime(this.simulation.now)}`
-    if (program !== 'etcd')
-      this.cannotRunReason ??= `${machine} runs ${program}, which is not supported`
+    if (source === 'etcd2')
+      this.cannotRunReason ??= `${machine} runs ${source}, which is not supported`
     const host = this.hostNumberOf(machine)
     const start = { host, version: etcdVersion, options: options as StartOptions }
     const earlier = [...this.ended, ...this.running.values()]
@@ -516,7 +521,7 @@ class Planner {
         return
       case 'journal.line': {
         if (event.text.includes('became active')) this.healthyAt.push(t + HEALTH_INTERVAL_US)
-        const process = event.source.startsWith('etcd') ? this.findProcess(host) : undefined
+        const process = isEtcdExecutable(event.source) ? this.findProcess(host) : undefined
         if (process !== undefined) process.log += `${event.text}\n`
         return
       }

@@ -75,6 +75,8 @@ export function looksLikeIgnition(text: string): boolean {
   return /^\s*\{/.test(text) && /"ignition"\s*:/.test(text)
 }
 
+export const isForIgnition = (text: string): boolean => isButane(text) || looksLikeIgnition(text)
+
 function isIgnition(text: string): boolean {
   const value = tryParseJson(text)
   if (!isRecord(value)) return false

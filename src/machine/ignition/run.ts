@@ -122,7 +122,7 @@ function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): Agen
 }
 
 /** Returns the units that the preset enables, sorted by name. */
-function presetUnits(files: ReadonlyMap<string, string>): readonly string[] {
+export function presetUnits(files: ReadonlyMap<string, string>): readonly string[] {
   const presets = files.get('/etc/systemd/system-preset/20-ignition.preset') ?? ''
   const lines = [...presets.matchAll(/^enable ([^@\s]+@?)(\S*)(?: (\S+))?$/gm)]
   return lines.map(([, name = '', suffix = '', instance = '']) => name + instance + suffix).sort()
@@ -137,7 +137,7 @@ function stopBoot(system: InitSystem, reason: string): AgentStep {
 
 /** The result of loading user-data on a machine provisioned by Ignition. */
 type IgnitionConfig =
-  | { readonly kind: 'accepted'; readonly config: TypedStruct }
+  | { readonly kind: 'accepted'; readonly config: TypedStruct; readonly hasWarnings: boolean }
   | {
       readonly kind: 'rejected'
       /** The error lines from Ignition or Butane. Never empty. */
@@ -147,14 +147,15 @@ type IgnitionConfig =
     }
 
 /** Loads an Ignition config. A Butane config is also accepted and is translated first. */
-function loadIgnitionConfig(text: string): IgnitionConfig {
+export function loadIgnitionConfig(text: string): IgnitionConfig {
   return looksLikeIgnition(text) ? loadJsonConfig(text) : loadButaneConfig(text)
 }
 
 function loadJsonConfig(text: string): IgnitionConfig {
   const parsed = parseIgnition(text)
   const hasErrors = parsed.kind === 'failed' || parsed.entries.some(({ kind }) => kind === 'error')
-  if (!hasErrors) return { kind: 'accepted', config: parsed.config }
+  if (!hasErrors)
+    return { kind: 'accepted', config: parsed.config, hasWarnings: parsed.entries.length > 0 }
   const report = formatIgnitionReport(text, parsed).filter((line) => line.startsWith('error'))
   return { kind: 'rejected', report, line: parseLineNumber(report[0] ?? '') }
 }
@@ -164,7 +165,8 @@ function loadJsonConfig(text: string): IgnitionConfig {
  */
 const loadButaneConfig = memoizeLast((text: string): IgnitionConfig => {
   const { document, entries, result } = translateButane(text)
-  if (result.kind === 'translated') return { kind: 'accepted', config: result.config }
+  if (result.kind === 'translated')
+    return { kind: 'accepted', config: result.config, hasWarnings: entries.length > 0 }
   const errors = entries.filter(({ kind }) => kind === 'error')
   const report =
     document === undefined ? [] : errors.map((entry) => formatReportEntry(document, entry))

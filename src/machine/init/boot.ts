@@ -3,7 +3,7 @@
 // `INIT` runs from power-on to power-off and drives systemd (../systemd). coreos-cloudinit,
 // Ignition and the metadata agent (metadata.ts) modify the machine's files and units, so they run
 // inside init as "agents". Every other unit command becomes a simulated process (programs.ts):
-// etcd, possibly in a container (container.ts), or a stub.
+// etcd (etcd-command.ts), possibly in a container (container.ts), or a stub.
 //
 // disk.ts models the machine's disk, including the loss of unsynced writes in a crash. event.ts
 // defines the machine and process events.
@@ -146,8 +146,8 @@ function launch(
   command: Command,
   system: InitSystem,
 ): ProcessId {
-  const { sources } = options
-  const { name, type } = unit
+  const { sources, etcd } = options
+  const { name } = unit
   const existing = agents.findIndex(({ run }) => run.kind !== 'ignition' && run.unit === name)
   const position = existing === -1 ? agents.length : existing
   const unitSources = sources.filter((source) => source.unit === name)
@@ -159,7 +159,7 @@ function launch(
       run: createCloudinitRun(name, position, unitSources, files),
       waitingFor: null,
     }
-  } else return startProgram(command, { unit, type, files }, system)
+  } else return startProgram(command, { unit, files, hasAllFiles: etcd === undefined }, system)
   return -1 - position
 }
 

@@ -2,7 +2,7 @@ import { type Command, type CommandLine, expandCommand } from '../systemd/comman
 import { parseEnvironmentFile } from '../systemd/environment-file.ts'
 
 /** The unit settings that affect how a command runs. */
-export interface CommandContext {
+interface CommandContext {
   /** The `ExecStartPre` commands; empty if the command is itself one of them. */
   readonly preCommands: readonly CommandLine[]
   readonly environment: ReadonlyMap<string, string>
@@ -14,7 +14,7 @@ export interface CommandContext {
  */
 interface EtcdContainer {
   readonly command: Command
-  /** The image tag without a leading `v`, such as `3.5.16` or `latest`. Empty if there is none. */
+  /** The image tag without a leading `v`, such as `3.5.16`. `latest` if there is none. */
   readonly imageTag: string
 }
 
@@ -68,29 +68,7 @@ export function unwrapEtcdContainer(
     const inherited = command.environment.get(value)
     addVariable(environment, inherited === undefined ? value : `${value}=${inherited}`)
   }
-  return toEtcdCommand(
-    { path, image, words: rest.slice(1), environment },
-    createHostMapper(options),
-  )
-}
-
-/**
- * Returns the tag of each etcd 0.4 or 3.x image that a command in the user-data runs. An image
- * without a tag counts as `latest`. Variables in the commands are not expanded.
- */
-export function findEtcdImageTags(userData: string): readonly string[] {
-  const commands = userData.replaceAll('\\\n', ' ').match(/\b(?:docker|podman|rkt) .*/g) ?? []
-  return commands.flatMap((line) => {
-    const [program = '', ...args] = line.trim().split(/\s+/)
-    const environment = new Map<string, string>()
-    const unit = { preCommands: [], environment, environmentFiles: [] }
-    const container = unwrapEtcdContainer(
-      { path: program, program, args, environment },
-      unit,
-      new Map(),
-    )
-    return container?.command.program === 'etcd' ? [container.imageTag || 'latest'] : []
-  })
+  return toContainer({ path, image, words: rest.slice(1), environment }, createHostMapper(options))
 }
 
 function unwrapFollowedContainer(
@@ -119,7 +97,7 @@ function unwrapRkt({ args, path }: Command, files: Files): EtcdContainer | undef
   }
   const begin = args.indexOf('--')
   const words = begin < 0 ? [] : args.slice(begin + 1).filter((arg) => arg !== '---')
-  return toEtcdCommand({ path, image, words, environment }, (text) => text)
+  return toContainer({ path, image, words, environment }, (text) => text)
 }
 
 interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
@@ -128,11 +106,11 @@ interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
   readonly words: readonly string[]
 }
 
-function toEtcdCommand(
+function toContainer(
   { path, image, words, environment }: ContainerSpec,
   toHost: (text: string) => string,
 ): EtcdContainer {
-  const [, imageTag = ''] = image
+  const [, imageTag = 'latest'] = image
   const flags = words[0]?.startsWith('-') === false ? words.slice(1) : words
   const command: Command = {
     path,

@@ -8,8 +8,6 @@ export interface EtcdService {
   readonly files: Readonly<Record<string, string>>
 }
 
-export const ETCD_SERVICE_UNIT = '/etc/systemd/system/etcd.service'
-
 /**
  * Returns the files of a machine on which `service` is installed and enabled, by path. The restart
  * policy is the same as in the etcd unit that CoreOS and Flatcar ship.
@@ -26,7 +24,7 @@ export function installEtcdService({ args, env, files }: EtcdService): Map<strin
   ]
   return new Map([
     ...Object.entries(files),
-    [ETCD_SERVICE_UNIT, `${unit.join('\n')}\n`],
+    ['/etc/systemd/system/etcd.service', `${unit.join('\n')}\n`],
     ['/etc/systemd/system/multi-user.target.wants/etcd.service', ''],
   ])
 }

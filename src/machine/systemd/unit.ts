@@ -125,6 +125,12 @@ export function loadUnit(
   return toDefinition(builder, files, isService ? validateService(builder) : null)
 }
 
+/** Returns the names of the units that have a file, a drop-in or a link among these files. */
+export const listConfiguredUnits = (files: ReadonlyMap<string, string>): readonly string[] =>
+  [...files.keys()]
+    .filter((path) => FOLDERS.some((folder) => path.startsWith(`${folder}/`)))
+    .flatMap((path) => /([^/]+\.service)(?:\.d\/.*)?$/.exec(path)?.[1] ?? [])
+
 /** Returns drop-ins sorted by file name. Of equal names, the first on the search path is used. */
 function dropIns(
   names: readonly string[],

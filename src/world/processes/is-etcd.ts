@@ -1,3 +1,2 @@
-/** Returns true for etcd server programs such as `etcd` and `etcd2`, and false for its tools. */
-export const isEtcd = (program: string): boolean =>
-  program.startsWith('etcd') && program !== 'etcdctl' && program !== 'etcdutl'
+/** Returns true for the etcd server, whichever command has started it. See `toEtcdCommand`. */
+export const isEtcd = (program: string): boolean => program === 'etcd'

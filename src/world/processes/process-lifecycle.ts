@@ -1,5 +1,5 @@
 import { flagOfArgument, variableOf } from '../../base/text/flag-variable.ts'
-import { ETCD2_VERSION, type EtcdVersion } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { EtcdEvent } from '../../etcd/shared/event.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
@@ -32,8 +32,7 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
     machine: machine.number,
     parent: spawn.parent,
     program: spawn.program,
-    etcdVersion:
-      spawn.program === 'etcd2' ? ETCD2_VERSION : (spawn.etcdVersion ?? machine.etcdVersion),
+    etcdVersion: spawn.etcdVersion ?? machine.etcdVersion,
     source: spawn.source,
     pid: spawn.program === 'init' ? INIT_PID : machine.nextPid,
     options: isEtcdOfUnit(spawn)

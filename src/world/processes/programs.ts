@@ -1,6 +1,5 @@
 import { assert } from '../../base/assert.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import { ETCD2_VERSION } from '../../base/version.ts'
 import { rawRequestProgram } from '../../etcd/client/raw-request.ts'
 import { curl } from '../../etcd/client/request.ts'
 import { discoveryService2014 } from '../../etcd/discovery/service/2014/program.ts'
@@ -55,7 +54,6 @@ export function createProgramTable(hooks: WorldHooks, extra: readonly AnyProgram
       .map((entry) => [entry.key, entry] as const),
   )
   const find = (name: string, etcdVersion: EtcdVersion) => {
-    if (name === 'etcd2') return entries.get(`etcd-${ETCD2_VERSION}`)
     const entry = entries.get(`${name}-${etcdVersion}`) ?? entries.get(name)
     return entry?.program.name === name ? entry : undefined
   }

@@ -14,11 +14,11 @@
 import { hostOf } from '../../../base/address.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { isEtcdExecutable } from '../../../machine/init/etcd-command.ts'
 import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import { matchesJournalFilter } from '../journal-match.ts'
-import { collectJournalUnits } from '../journal-units.ts'
+import { collectJournalUnits, type JournalUnits, unitOfSystemdLine } from '../journal-units.ts'
 import type { Narration } from '../narration.ts'
 import { createCaptions } from './captions.ts'
 import { type ClientOperation, findClientOperations } from './client-operations.ts'
@@ -232,12 +232,14 @@ function findMemberMachines(
   return Object.fromEntries([...machines].map(([id, all]) => [id, [...all].join(', ')]))
 }
 
-function findEtcdUnit(events: readonly TraceRecord[]): string {
-  const units = events.flatMap(({ event }) => (event.kind === 'unit.started' ? [event.unit] : []))
-  return units.find((unit) => unit.startsWith('etcd'))?.replace(/\.service$/, '') ?? 'etcd'
-}
+/** Returns the units that have run etcd. */
+const listEtcdUnits = (units: JournalUnits | undefined): readonly string[] =>
+  [...(units?.programs ?? [])].flatMap(([unit, programs]) => (programs.has('etcd') ? unit : []))
 
-const ETCD = { units: ['etcd', 'etcd2', 'etcd-member'], identifiers: [], executables: [], pids: [] }
+function findEtcdUnit(events: readonly TraceRecord[]): string {
+  const [unit = 'etcd'] = [...collectJournalUnits(events).values()].flatMap(listEtcdUnits)
+  return unit.replace(/\.service$/, '')
+}
 
 function collectJournal(
   events: readonly TraceRecord[],
@@ -246,10 +248,12 @@ function collectJournal(
   const units = collectJournalUnits(events)
   return events.flatMap(({ seq, t, machine, event }) => {
     if (event.kind !== 'journal.line' || machine === null || !names.has(machine)) return []
-    const { source, pid, text } = event
+    const { source, text } = event
+    const own = units.get(machine)
+    const unit = source === 'systemd' && own ? unitOfSystemdLine(own, text) : undefined
     const isShownHere =
-      source.startsWith('etcd') ||
-      matchesJournalFilter(ETCD, { source, pid, text, units: units.get(machine) }) ||
+      isEtcdExecutable(source) ||
+      (unit !== undefined && listEtcdUnits(own).includes(unit)) ||
       ((source === 'coreos-cloudinit' || source === 'ignition') &&
         /line \d+|[Ff]ail|[Ee]rror/.test(text))
     return isShownHere ? [{ seq, t, machine, text: withoutPrefix(text) }] : []

@@ -2,7 +2,7 @@ import type { Issue } from '../../../base/errors.ts'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { minutes } from '../../../base/time.ts'
-import { ETCD2_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
@@ -11,15 +11,15 @@ import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
 import {
   detectDocumentKind,
   FLATCAR_ETCD_VERSION,
-  findFlatcarEtcdVersion,
   lintDocument,
 } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
-import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
+import { isForIgnition, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
+import { readSetup } from '../../../machine/init/setup.ts'
 import { renderIssue } from '../error-handler.ts'
 import { isTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -173,11 +173,9 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
 
 /** Returns the simulated version that is closest to the etcd that the user-data starts. */
 function findEtcdVersion(userData: string): EtcdVersion {
-  const image = parseEtcdVersion(/\/etcd:(v?[\d.]+)/.exec(userData)?.[1] ?? '')
-  if (image !== undefined) return image
-  if (isButane(userData) || looksLikeIgnition(userData) || userData.includes('etcd-member'))
-    return findFlatcarEtcdVersion(userData) ?? FLATCAR_ETCD_VERSION
-  return /\betcd2(:|\.service)/.test(userData) ? ETCD2_VERSION : '0.4'
+  const [command] = readSetup(userData).commands
+  const isFlatcar = isForIgnition(userData) || command?.executable === 'etcd-wrapper'
+  return command?.etcdVersion ?? (isFlatcar ? FLATCAR_ETCD_VERSION : '0.4')
 }
 
 /** Returns a scenario in which one machine boots with the user-data. */
@@ -201,7 +199,7 @@ const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll(
 
 /** User-data always may, because its files can be encoded. */
 const mayHaveNotSimulated = (text: string): boolean =>
-  /"userData":"|etcd2/.test(text) || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
+  text.includes('"userData":"') || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
 
 const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =>
   warnings.map((message) => ({

@@ -17,7 +17,7 @@ import type { HistoryAssertion } from '../../scenario/timing.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
 import { type Aliases, type RunView, recordsOf } from '../run-view.ts'
 import type { History } from './history.ts'
-import { matchesValue } from './history.ts'
+import { isFromSource, matchesValue } from './history.ts'
 import { matchesOutput, matchesText, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
@@ -216,7 +216,7 @@ export function describeEmptyJournal(
   if (available.length === 0) {
     return on === null ? 'all journals are empty' : `the journal of ${on} is empty`
   }
-  if (source === null || available.includes(source)) return undefined
+  if (available.some((one) => isFromSource(one, source))) return undefined
   return `no journal line has the source "${source}"; the sources are ${available.join(', ')}`
 }
 

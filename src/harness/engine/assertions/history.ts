@@ -7,6 +7,7 @@ import {
   requestIdOf,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { isEtcdExecutable } from '../../../machine/init/etcd-command.ts'
 import { getLifetime } from '../../../world/actions/action-properties.ts'
 import { isInternalToService, matchesPattern } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -74,9 +75,12 @@ export function matchesEvent(
     return event.kind === 'process.exited' && event.program === program && event.code === code
   }
   if (event.kind !== 'journal.line') return false
-  if (assertion.source !== null && event.source !== assertion.source) return false
-  return matchesText(assertion.matcher, event.text)
+  return isFromSource(event.source, assertion.source) && matchesText(assertion.matcher, event.text)
 }
+
+/** The source "etcd" stands for every executable that runs etcd, and null for any source. */
+export const isFromSource = (source: string, wanted: string | null) =>
+  wanted === null || wanted === source || (wanted === 'etcd' && isEtcdExecutable(source))
 
 /** Returns true if a request returned the expected value, or if the assertion expects none. */
 export function matchesValue(

@@ -11,6 +11,7 @@ import { deadlineOf } from '../../scenario/timing.ts'
 import type { RunView } from '../run-view.ts'
 import { formatTimeMs } from './actual.ts'
 import { bindAlias } from './bind-machines.ts'
+import { isFromSource } from './history.ts'
 import { matchesText } from './text.ts'
 
 const MAX_LINE_LENGTH = 160
@@ -82,7 +83,7 @@ function compare(assertion: Sought, record: TraceRecord): Resemblance | undefine
   const found = words.filter((word) => line.includes(word)).length
   const share = matchesText(matcher, event.text) ? 1 : found / (words.length + 1)
   if (share < 1 && (found === 0 || found < words.length / 2)) return undefined
-  const isInPlace = (on ?? machine) === machine && (source ?? event.source) === event.source
+  const isInPlace = (on ?? machine) === machine && isFromSource(event.source, source)
   const text = JSON.stringify(truncate(summarizeLogLine(event.text), MAX_LINE_LENGTH))
   return {
     score: isInPlace ? share : share - 0.01,

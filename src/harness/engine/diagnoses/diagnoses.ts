@@ -34,6 +34,7 @@ interface Process {
   waitingSince?: SimTime
   /** True if it has found `_state` under its token. */
   hasFoundState?: boolean
+  isProxy?: boolean
 }
 
 /** The state of a run before an event. */
@@ -91,10 +92,11 @@ const PREDICATES: {
   'dead-cluster': (event, _, past) =>
     fails(event, 'no-peer-listed') && clustersOf(event, past).length > 0,
   'duplicate-name': (event, machine, past) => {
-    if (event.kind !== 'etcd.configured') return false
-    const others = listRunning(past, ({ config }) => config.name === event.name).filter(
-      (other) => other !== machine,
-    )
+    if (event.kind !== 'etcd.configured' || event.bootstrapMode === 'proxy') return false
+    const others = listRunning(
+      past,
+      (one) => !one.isProxy && one.config.name === event.name,
+    ).filter((other) => other !== machine)
     return others.length > 0 && [...others, machine]
   },
   firewall: (event) => event.kind === 'dial.blocked' && event.reason === 'firewall',
@@ -151,6 +153,7 @@ const KINDS = new Set<TraceEvent['kind']>([
   'discovery.state-found',
   'discovery.waiting',
   'discovery.failed',
+  'proxy.started',
   'cluster.created',
   'cluster.bootstrapped',
   'cluster.id-learned',
@@ -253,6 +256,7 @@ function advance(past: Past, machine: string, { event, t }: TraceRecord): void {
   if (event.kind.startsWith('machine.') || ('program' in event && isEtcd(event.program)))
     running.delete(machine)
   if (event.kind === 'discovery.state-found' && process) process.hasFoundState = true
+  if (event.kind === 'proxy.started' && process) process.isProxy = true
   if (event.kind === 'discovery.waiting' && process) process.waitingSince ??= t
   if ('clusterId' in event && process)
     running.set(machine, { config: process.config, clusterId: event.clusterId })

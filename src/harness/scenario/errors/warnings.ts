@@ -10,15 +10,13 @@ import {
 } from '../../../base/version.ts'
 import { routeOf } from '../../../etcd/api/route.ts'
 import { describeFlagVersions } from '../../../etcd/server/options/flag-table.ts'
-import { findEtcdImageTags } from '../../../machine/init/container.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { MachineConfig } from '../../../world/config.ts'
 import { extraDiscoveryHosts } from '../../../world/hosts.ts'
 import { findDiscoveryUrls } from '../discovery-address.ts'
+import { listLaunches, mayServeV2 } from '../launches.ts'
 import type { Scenario } from '../scenario.ts'
-
-type StartAction = Extract<Action, { readonly kind: 'start' }>
 
 /**
  * Warns about user-data that refers to a discovery service that the scenario does not have, steps
@@ -30,27 +28,9 @@ export const findScenarioWarnings = (file: string, scenario: Scenario): readonly
   ...findSettingsOfOtherVersions(file, scenario),
 ]
 
-/** Checks the flags and variables of `start` steps and etcd services, not those in user-data. */
 function findSettingsOfOtherVersions(file: string, scenario: Scenario): readonly Issue[] {
-  const installed = new Map(
-    scenario.machines.map(({ name, etcdVersion = scenario.etcdVersion }) => [name, etcdVersion]),
-  )
-  const launches = scenario.machines
-    .flatMap(({ name, etcd }) =>
-      etcd === undefined ? [] : [{ ...etcd, version: installed.get(name) }],
-    )
-    .map(({ args, env, version }) => ({ args, env, version }))
-  for (const action of scenario.steps.flatMap(({ actions }) => actions)) {
-    if (action.kind === 'upgrade') installed.set(action.machine, action.etcdVersion)
-    if (action.kind !== 'start' || action.program !== 'etcd') continue
-    launches.push({
-      args: action.args,
-      env: action.env,
-      version: action.etcdVersion ?? installed.get(action.machine),
-    })
-  }
-  const messages = launches.flatMap(({ args, env, version = scenario.etcdVersion }) => {
-    const settings = [...args.map((arg) => arg.replace(/=.*/s, '')), ...Object.keys(env)]
+  const messages = listLaunches(scenario).flatMap(({ args, env, etcdVersion: version }) => {
+    const settings = [...args.map((arg) => arg.replace(/=.*/s, '')), ...env.keys()]
     return settings.flatMap((setting) => {
       const [, prefix, name = ''] = /^(--?|ETCD_)(.*)/.exec(setting) ?? []
       const versions =
@@ -96,51 +76,38 @@ const V2_LOG_ASSUMPTION = {
   hint: 'Before a real upgrade, stop all v2 clients, and let every member take a snapshot.',
 }
 
-/** Matches the version in `ETCD_IMAGE_TAG=v3.5.16` or `quay.io/coreos/etcd:v3.5.16`. */
-const IMAGE_TAG = /(?:ETCD_IMAGE_TAG\W+|\/etcd:)(v?[\d.]+)/g
-
 /** Returns the assumptions that a run of this scenario makes. They are not errors in the file. */
-export function findAssumptions(file: string, { machines, steps }: Scenario): readonly Issue[] {
-  const launches = steps
-    .flatMap(({ actions }) => actions.map(withoutTrigger))
-    .filter(({ kind }) => kind === 'start' || kind === 'boot' || kind === 'reboot')
-  const settings = JSON.stringify([machines, launches])
-  const tags = [...settings.matchAll(IMAGE_TAG)].map(([, tag = '']) => describeSubstitution(tag))
-  const releases = [...new Set(tags)].flatMap((message) =>
+export function findAssumptions(file: string, scenario: Scenario): readonly Issue[] {
+  const actions = scenario.steps.flatMap(({ actions }) => actions.map(withoutTrigger))
+  const starts = actions.filter(
+    ({ kind }) => kind === 'start' || kind === 'boot' || kind === 'reboot',
+  )
+  const settings = JSON.stringify([scenario.machines, starts])
+  const launches = listLaunches(scenario)
+  const tags = [...new Set(launches.flatMap(({ imageTag }) => imageTag ?? []))]
+  const releases = [...new Set(tags.map(describeSubstitution))].flatMap((message) =>
     message === undefined
       ? []
       : [{ code: 'SCENARIO_OTHER_RELEASE', message, hint: OTHER_RELEASE_HINT }],
   )
-  const changes = launches.map((action) =>
-    action.kind === 'boot' || action.kind === 'reboot' ? action.change : undefined,
+  const dropsV2Api = actions.some(
+    (action) =>
+      (action.kind === 'upgrade' || action.kind === 'start') &&
+      action.etcdVersion !== undefined &&
+      !capabilitiesOf(action.etcdVersion).hasV2Api,
   )
-  const images = findUnversionedImages(
-    [...machines, ...changes].map((source) => source?.userData ?? ''),
-  )
-  const dropsV2Api = steps
-    .flatMap(({ actions }) => actions.map(withoutTrigger))
-    .some(
-      (action) =>
-        (action.kind === 'upgrade' || action.kind === 'start') &&
-        action.etcdVersion !== undefined &&
-        !capabilitiesOf(action.etcdVersion).hasV2Api,
-    )
-  const v2Log = dropsV2Api && /enable.v2/i.test(settings) ? [V2_LOG_ASSUMPTION] : []
+  const v2Log = dropsV2Api && launches.some(mayServeV2) ? [V2_LOG_ASSUMPTION] : []
   return [
     ...ASSUMPTIONS.filter(({ setting }) => setting.test(settings)),
     ...v2Log,
     ...releases,
-    ...images,
+    ...findUnversionedImages(tags),
   ].map(({ code, message, hint }) => ({ severity: 'warning', code, file, message, hint }))
 }
 
 /** Reports the image tags, such as `latest`, that select none of the simulated versions. */
-function findUnversionedImages(userData: readonly string[]) {
-  const tags = userData.flatMap((text) => [
-    ...findEtcdImageTags(text),
-    ...(text.match(/(?<=\bETCD_IMAGE_TAG=["']?)\w[\w.-]*/g) ?? []),
-  ])
-  return [...new Set(tags)]
+function findUnversionedImages(tags: readonly string[]) {
+  return tags
     .filter((tag) => parseEtcdVersion(tag) === undefined)
     .map((tag) => ({
       code: 'SCENARIO_IMAGE_VERSION_ASSUMED',
@@ -182,35 +149,23 @@ function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly I
   }))
 }
 
-/** Does not check the etcd processes that user-data configures. */
 function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issue[] {
   const { etcdVersion, steps, machines } = scenario
   if (!hasV3Api(etcdVersion)) return []
   const all = steps.flatMap(({ actions }) => actions)
-  const starts = all.filter((action): action is StartAction => action.kind === 'start')
-  // A boot may name a role or an alias, so its settings count for every machine.
-  const bootSettings = all.flatMap((action) => {
-    const { etcd, flags = [] } = ('change' in action && action.change) || {}
-    return { env: etcd?.env ?? {}, args: [...(etcd?.args ?? []), ...flags] }
-  })
+  const launches = listLaunches(scenario)
   const hasV2Api = ({ etcdVersion: own = etcdVersion }: MachineConfig) =>
     capabilitiesOf(own).hasV2Api
-  const withoutV2 = machines.filter((config) => {
-    const { name, etcd } = config
-    const etcdStarts = starts.filter(
-      ({ machine, program }) => machine === name && program === 'etcd',
-    )
-    const launches = etcd === undefined ? etcdStarts : [etcd, ...etcdStarts]
-    if (!hasV2Api(config) && etcdStarts.every((start) => start.etcdVersion === undefined))
-      return launches.length > 0
-    return launches.length > 0 && ![...launches, ...bootSettings].some(enablesV2)
-  })
-  const targets = withoutV2.filter(({ name, privateIpv4, publicIpv4 }) =>
+  const lacksV2 = (name: string) => {
+    const own = launches.filter(({ machine }) => machine === name)
+    return own.length > 0 && !own.some(mayServeV2)
+  }
+  const targets = machines.filter(({ name, privateIpv4, publicIpv4 }) =>
     all.some((action) => {
       const url = getV2Url(action)
       const isLocal = 'from' in action && action.from === name && isLocalAddress(url)
       const isOwnAddress = [privateIpv4, publicIpv4].some((ip) => url.startsWith(`http://${ip}:`))
-      return isLocal || isOwnAddress
+      return (isLocal || isOwnAddress) && lacksV2(name)
     }),
   )
   return targets.map((machine) => ({
@@ -228,8 +183,3 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
 function getV2Url(action: Action): string {
   return action.kind === 'request' && routeOf(action).path.startsWith('/v2/') ? action.url : ''
 }
-
-const enablesV2 = ({ env, args }: Pick<StartAction, 'env' | 'args'>): boolean =>
-  env.ETCD_ENABLE_V2 === 'true' ||
-  /^(on|readonly)$/.test(env.ETCD_PROXY ?? '') ||
-  args.some((arg) => /^--?(enable-v2(=true)?|proxy(=on|=readonly)?)$/.test(arg))

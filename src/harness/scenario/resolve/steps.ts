@@ -9,6 +9,7 @@ import { EVENT_MACHINE, EVENT_PEER } from '../../../world/actions/triggers.ts'
 import { eventFieldsOf } from '../../../world/trace/event-schema.ts'
 import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
+import { listLaunches } from '../launches.ts'
 import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
 import { FOREVER } from '../schema-primitives.ts'
@@ -95,7 +96,7 @@ export function resolveSteps(
 
 /**
  * Reports each step that must succeed and uses the v2 API, if no etcd version in the scenario has
- * that API. Nothing is reported if a machine has user-data, whose image tag may select any version.
+ * that API.
  */
 function validateV2Steps(
   { etcdVersion, machines, errors }: ResolveContext,
@@ -103,9 +104,11 @@ function validateV2Steps(
   actions: readonly Action[],
 ): void {
   const configs = [...machines.values()]
-  if (configs.some(({ bare, etcd }) => !bare && etcd === undefined)) return
   const versions = [
     ...configs.map((config) => config.etcdVersion ?? etcdVersion),
+    ...listLaunches({ etcdVersion, machines: configs, steps: [{ actions }] }).map(
+      (one) => one.etcdVersion,
+    ),
     ...actions.flatMap((action) => ('etcdVersion' in action ? (action.etcdVersion ?? []) : [])),
   ]
   const [version] = versions

@@ -8,6 +8,7 @@ import {
 } from '../../../etcd/etcdctl/command-line.ts'
 import { findShellOperator, shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { listHosts } from '../../../world/actions/role-aliases.ts'
+import { listInitialMachines } from '../../../world/membership.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../errors/issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
@@ -154,7 +155,7 @@ function chooseRoute(
     return { from: from ?? (isMachineGroup(context, first) ? 'operator' : undefined), to: named }
   }
   const machines = [...context.machines.values()]
-  const hasServices = machines.some(({ etcd, bootAt }) => etcd !== undefined && bootAt !== null)
+  const hasServices = listInitialMachines(machines).length > 0
   return { from: from ?? (hasServices ? 'operator' : machines[0]?.name), to: [] }
 }
 

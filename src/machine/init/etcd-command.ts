@@ -1,0 +1,51 @@
+// The one definition of the commands that run etcd. Whichever it is, the program is called "etcd".
+
+import { ETCD2_VERSION, type EtcdVersion, parseEtcdVersion } from '../../base/version.ts'
+import type { StartOptions } from '../../sim/host/program.ts'
+import type { Command } from '../systemd/commands.ts'
+import type { UnitDefinition } from '../systemd/unit.ts'
+import { isDetached, unwrapEtcdContainer } from './container.ts'
+
+/** Returns true for an executable that runs etcd. Its name is also the source of etcd's journal lines. */
+export const isEtcdExecutable = (name: string): boolean =>
+  name === 'etcd' || name === 'etcd2' || name === 'etcd-wrapper'
+
+/** The settings that etcd receives from a command. */
+export interface EtcdCommand extends StartOptions {
+  readonly executable: string
+  /** Undefined if the command runs the machine's version. */
+  readonly etcdVersion?: EtcdVersion | undefined
+  /** The tag of the container image that the command selects. */
+  readonly imageTag?: string | undefined
+}
+
+/**
+ * Returns undefined if a unit's command runs no etcd.
+ *
+ * Departure: etcd 2 is simulated by etcd 3.4 with the v2 API enabled.
+ */
+export function toEtcdCommand(
+  command: Command,
+  unit: UnitDefinition,
+  files: ReadonlyMap<string, string>,
+): EtcdCommand | undefined {
+  // A oneshot command only starts a container; the unit's main command attaches to it.
+  const staysInBackground = unit.type === 'oneshot' && isDetached(command)
+  const container = staysInBackground ? undefined : unwrapEtcdContainer(command, unit, files)
+  const { program: executable, args, environment } = container?.command ?? command
+  if (!isEtcdExecutable(executable)) return undefined
+  const env = new Map(environment)
+  const etcd = { executable, args, env, files: new Map(files) }
+  if (executable === 'etcd2') {
+    env.set('ETCD_ENABLE_V2', 'true')
+    return { ...etcd, etcdVersion: ETCD2_VERSION }
+  }
+  const imageTag = executable === 'etcd-wrapper' ? env.get('ETCD_IMAGE_TAG') : container?.imageTag
+  if (executable === 'etcd-wrapper') {
+    // The wrapper unsets ETCD_NAME if a name flag is given, because etcd rejects having both, and
+    // mounts the data directory at /var/lib/etcd. Source: Flatcar, etcd-wrapper.
+    if (args.some((arg) => /^-?-name/.test(arg))) env.delete('ETCD_NAME')
+    env.set('ETCD_DATA_DIR', '/var/lib/etcd')
+  }
+  return { ...etcd, imageTag, etcdVersion: parseEtcdVersion(imageTag ?? '') }
+}

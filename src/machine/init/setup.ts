@@ -1,0 +1,71 @@
+// Finds out, without a boot, whether and how user-data sets a machine up to run etcd.
+
+import { memoize } from '../../base/memoize.ts'
+import { applyUserData } from '../cloudinit/apply-user-data.ts'
+import { isForIgnition } from '../cloudinit/user-data.ts'
+import { validateUserData } from '../cloudinit/validate.ts'
+import { ignitionFiles } from '../ignition/files.ts'
+import { loadIgnitionConfig, presetUnits } from '../ignition/run.ts'
+import { expandCommand } from '../systemd/commands.ts'
+import { listConfiguredUnits, loadUnit } from '../systemd/unit.ts'
+import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
+
+interface Setup {
+  readonly commands: readonly EtcdCommand[]
+  /** True if the user-data has errors and sets up no unit, so that its purpose is unknown. */
+  readonly isUnclear: boolean
+}
+
+/** Stand-ins for the values that differ between machines. */
+const SPECIFIERS = { machineId: 'machine', bootId: 'boot', hostname: 'host', kernel: 'kernel' }
+const ADDRESS = '192.0.2.1'
+
+/**
+ * Reads the units that user-data writes, amends, enables or starts, and those that they pull in.
+ * A unit counts even if it will fail to start, as it does without a required environment file.
+ */
+export const readSetup = memoize((userData: string): Setup => {
+  const { written, started, hasErrors } = provision(userData)
+  const files = new Map(written.map(({ path, content }) => [path, content]))
+  const names = new Set([...started, ...listConfiguredUnits(files)])
+  const commands: EtcdCommand[] = []
+  for (const name of names) {
+    const unit = loadUnit(name, files, SPECIFIERS)
+    if (unit === undefined) continue
+    for (const other of [...unit.requires, ...unit.wants]) names.add(other)
+    const environmentFiles = unit.environmentFiles.map((path) => path.replace(/^-?/, '-'))
+    const lenient = { ...unit, environmentFiles }
+    for (const line of unit.commands) {
+      const command = expandCommand(line, lenient, files)
+      const etcd = command && toEtcdCommand(command, lenient, files)
+      if (etcd !== undefined) commands.push(etcd)
+    }
+  }
+  return { commands, isUnclear: hasErrors && names.size === 0 }
+})
+
+function provision(userData: string) {
+  if (isForIgnition(userData)) {
+    const loaded = loadIgnitionConfig(userData)
+    const written = loaded.kind === 'accepted' ? ignitionFiles(loaded.config) : []
+    const started = presetUnits(new Map(written.map(({ path, content }) => [path, content])))
+    return { written, started, hasErrors: loaded.kind === 'rejected' || loaded.hasWarnings }
+  }
+  const { files, commands, enabled, exitCode } = applyUserData({
+    userData,
+    datasource: '',
+    privateIpv4: ADDRESS,
+    publicIpv4: ADDRESS,
+    environment: new Map(),
+    files: new Map(),
+    logTime: '',
+    validator: 'none',
+  })
+  const started = commands.flatMap(({ unit, command }) => (command === 'stop' ? [] : unit))
+  const report = validateUserData(userData)
+  return {
+    written: files,
+    started: [...started, ...enabled.map(({ name }) => name)],
+    hasErrors: exitCode !== 0 || report.kind === 'crashed' || report.lines.length > 0,
+  }
+}
