@@ -34,7 +34,7 @@ steps:
                   contents: |
                     [Service]
                     ExecStartPre=-/usr/bin/false
-  - { at: 16s, etcdctl: put orders 42 --endpoints=127.0.0.1:2379 }
+  - { at: 16s, etcdctl: { run: put orders 42 --endpoints=127.0.0.1:2379, from: m1 } }
 expect:
   - { at: 7s, event: { kind: process.started, program: etcd }, count: 0 }
   - { at: 18s, healthy: true, on: m1, store: { orders: "42" } }

@@ -44,7 +44,7 @@ steps:
                     EnvironmentFile=/run/metadata/flatcar
                     ExecStart=
                     ExecStart=/usr/lib/coreos/etcd-wrapper --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380
-  - { at: 16s, etcdctl: put orders 42 --endpoints=127.0.0.1:2379 }
+  - { at: 16s, etcdctl: { run: put orders 42 --endpoints=127.0.0.1:2379, from: m1 } }
 expect:
   - { by: 7s, on: m1, journal: "expected IP in URL for binding" }
   - { at: 18s, healthy: true, on: m1, store: { orders: "42" } }

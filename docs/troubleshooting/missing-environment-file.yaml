@@ -37,7 +37,7 @@ steps:
                     After=coreos-metadata.service
                     [Service]
                     EnvironmentFile=/run/metadata/flatcar
-  - { at: 16s, etcdctl: put orders 42 --endpoints=127.0.0.1:2379 }
+  - { at: 16s, etcdctl: { run: put orders 42 --endpoints=127.0.0.1:2379, from: m1 } }
 expect:
   - { by: 7s, on: m1, journal: "Failed to load environment files" }
   - { at: 18s, healthy: true, on: m1, store: { orders: "42" } }

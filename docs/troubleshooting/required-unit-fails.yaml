@@ -46,7 +46,7 @@ steps:
                 [Service]
                 Type=oneshot
                 ExecStart=/usr/bin/false
-  - { at: 16s, etcdctl: put orders 42 --endpoints=127.0.0.1:2379 }
+  - { at: 16s, etcdctl: { run: put orders 42 --endpoints=127.0.0.1:2379, from: m1 } }
 expect:
   - { by: 7s, on: m1, journal: "Dependency failed" }
   - { at: 18s, healthy: true, on: m1, store: { orders: "42" } }

@@ -8,7 +8,7 @@ import { listEtcdCommands, type MachineConfig } from '../../world/config.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { Scenario, ScenarioStep } from './scenario.ts'
 
-export interface Launch extends Omit<EtcdCommand, 'executable'> {
+export interface Launch extends EtcdCommand {
   readonly machine: string
   readonly etcdVersion: EtcdVersion
 }
@@ -39,7 +39,8 @@ export function listLaunches(
         configs.set(machine, { ...config, etcdVersion: action.etcdVersion })
       } else if (action.kind === 'start' && isEtcd(action.program)) {
         const { args, etcdVersion = config.etcdVersion ?? fallback } = action
-        launches.push({ machine, etcdVersion, args, env: new Map(Object.entries(action.env)) })
+        const env = new Map(Object.entries(action.env))
+        launches.push({ machine, executable: 'etcd', etcdVersion, args, env })
       } else if ('change' in action && action.change !== undefined) {
         const changed = { ...config, ...action.change }
         configs.set(machine, changed)

@@ -29,7 +29,9 @@ export const findScenarioWarnings = (file: string, scenario: Scenario): readonly
 ]
 
 function findSettingsOfOtherVersions(file: string, scenario: Scenario): readonly Issue[] {
-  const messages = listLaunches(scenario).flatMap(({ args, env, etcdVersion: version }) => {
+  // The linter reports those of Flatcar's wrapper, with their lines.
+  const launches = listLaunches(scenario).filter(({ executable }) => executable !== 'etcd-wrapper')
+  const messages = launches.flatMap(({ args, env, etcdVersion: version }) => {
     const settings = [...args.map((arg) => arg.replace(/=.*/s, '')), ...env.keys()]
     return settings.flatMap((setting) => {
       const [, prefix, name = ''] = /^(--?|ETCD_)(.*)/.exec(setting) ?? []

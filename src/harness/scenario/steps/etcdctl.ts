@@ -39,7 +39,7 @@ const longForm = z.strictObject({
   from: machineNameSchema
     .optional()
     .describe(
-      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, the operator if the scenario has a `cluster`, or else the first machine, or the first voter once that has been removed.',
+      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, the operator if a machine boots by itself and is set up to run etcd, or else the first machine, or the first voter once that has been removed.',
     ),
   to: machineNamesSchema
     .optional()
