@@ -358,7 +358,6 @@ describe('a patch release that runs as another', () => {
   test.each([
     'etcd-version: 3.5.21\ncluster: 1',
     'cluster: 1\nsteps: [{ at: 5s, upgrade: { machine: m1, to: v3.5.21 } }]',
-    'machines: [{ name: m1, private-ipv4: 10.0.0.1, boot-at: 0s, user-data: "#cloud-config\\n# ETCD_IMAGE_TAG=v3.5.21\\n" }]',
   ])('is reported for %s', (text) => {
     expect(noticesOf(text)).toEqual(['etcd 3.5.21 is simulated as 3.5.30.'])
   })
@@ -373,11 +372,19 @@ describe('a patch release that runs as another', () => {
     )
   }
 
+  const WRAPPER = 'ExecStart=/usr/lib/flatcar/etcd-wrapper'
+
+  test("is reported for the tag of Flatcar's wrapper", () => {
+    expect(noticesOfUnit(`Environment=ETCD_IMAGE_TAG=v3.5.21\n${WRAPPER}`)).toEqual([
+      'etcd 3.5.21 is simulated as 3.5.30.',
+    ])
+  })
+
   test.each([
     ['ExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd:latest etcd', 'latest'],
     ['ExecStart=/usr/bin/podman run -v data:/var/lib/etcd:Z \\\n  bitnami/etcd:3', '3'],
     ['ExecStart=/usr/bin/docker run quay.io/coreos/etcd', 'latest'],
-    ['Environment="ETCD_IMAGE_TAG=v3.3.27"', 'v3.3.27'],
+    [`Environment="ETCD_IMAGE_TAG=v3.3.27"\n${WRAPPER}`, 'v3.3.27'],
   ])('is reported for the image in %s', (line, tag) => {
     expect(noticesOfUnit(line)).toEqual([
       `The etcd image tag "${tag}" names no simulated version, so the machine's etcd version runs.`,
@@ -387,6 +394,7 @@ describe('a patch release that runs as another', () => {
   test.each([
     'ExecStart=/usr/bin/docker run -v /srv:/var/lib/etcd:ro quay.io/coreos/etcd:v3.6.14',
     'ExecStart=/usr/bin/docker run app:latest --endpoints http://etcd:2379',
+    '# ETCD_IMAGE_TAG=v3.5.21',
   ])('is not reported for the image in %s', (line) => {
     expect(noticesOfUnit(line)).toEqual([])
   })
