@@ -7,11 +7,11 @@ import { hasProperty } from './actions/action-properties.ts'
 import { Connectivity } from './connectivity.ts'
 import type { Core } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
-import type { Membership } from './membership.ts'
+import type { Configuration, Membership } from './membership.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceEvent } from './trace-record.ts'
 import { listMembersOf, listRunningMembers, type RunningMember } from './view.ts'
-import { clusterVoters, formMajority } from './voters.ts'
+import { clusterVoters, formMajority, type Voters } from './voters.ts'
 
 /** A period in which the cluster could not commit a write. */
 export interface Outage {
@@ -38,12 +38,16 @@ export class Availability {
   outages: readonly Outage[] = []
   private hasHadLeader = false
   private mayHaveChanged = false
+  private voterIds: readonly string[] = []
+  /** The voter that was added last, until a new process takes its name. */
+  private accepted: string | undefined
 
   constructor(from?: Availability) {
     Object.assign(this, from)
   }
 
   observe(event: TraceEvent, machine: string | null): void {
+    if (event.kind === 'etcd.configured' && event.name === this.accepted) this.accepted = undefined
     if (this.mayHaveChanged || isDiscoveryHost(machine)) return
     const { kind } = event
     if (kind === 'action.applied') this.mayHaveChanged = !hasProperty(event.action, 'traffic')
@@ -56,10 +60,15 @@ export class Availability {
   update(core: Core, membership: Membership): void {
     if (!this.mayHaveChanged || membership.current.clusterId === null) return
     this.mayHaveChanged = false
+    const { current } = membership
+    if (current.voterIds !== this.voterIds)
+      this.accepted = current.voterIds.find((id) => !this.voterIds.includes(id)) ?? this.accepted
+    this.voterIds = current.voterIds
+    const voters = clusterVoters(current, this.accepted)
     // The listed machines usually suffice, and there may be a thousand others.
     const lack =
-      findLack(core, membership, listMembersOf(core, membership.current.voters)) &&
-      findLack(core, membership, listRunningMembers(core))
+      findLack(core, current, voters, listMembersOf(core, current.voters)) &&
+      findLack(core, current, voters, listRunningMembers(core))
     const minUs = this.hasHadLeader ? 1 : MIN_BOOT_OUTAGE_US
     this.hasHadLeader ||= lack === undefined
     const lacks = lack === 'leader' && !this.hasHadLeader ? undefined : lack
@@ -77,10 +86,10 @@ export class Availability {
 
 function findLack(
   core: Core,
-  { current }: Membership,
+  current: Configuration,
+  voters: Voters,
   members: readonly RunningMember[],
 ): Outage['lacks'] | undefined {
-  const voters = clusterVoters(current)
   const active = members
     .filter(
       ({ view }) => voters.includes(view) && [null, current.clusterId].includes(view.clusterId),

@@ -30,12 +30,16 @@ function hasJoined({ role, clusterId }: MemberView): boolean {
   return clusterId !== null || (role !== 'discovering' && role !== 'joining')
 }
 
-export const clusterVoters = ({
-  voters,
-  voterIds,
-}: Pick<Configuration, 'voters' | 'voterIds'>): Voters => ({
+/** @param accepted The name of a process of etcd 0.4 that has joined, but may not have the response yet. */
+export const clusterVoters = (
+  { voters, voterIds }: Pick<Configuration, 'voters' | 'voterIds'>,
+  accepted?: string,
+): Voters => ({
   count: voterIds.length,
-  includes: (member) => hasJoined(member) && voterIds.includes(member.id ?? member.name),
+  includes(member) {
+    const isAccepted = member.role === 'joining' && member.name === accepted
+    return (isAccepted || hasJoined(member)) && voterIds.includes(member.id ?? member.name)
+  },
   listMachines: () => voters,
 })
 

@@ -111,7 +111,8 @@ test('refuses a pattern of the v2 API if a flag turns that off', () => {
 })
 
 test("does not assume the certificate files of user-data's own etcd.service", () => {
-  const flags = '--listen-peer-urls=https://0.0.0.0:2380 --peer-cert-file=/pki/a --peer-key-file=/pki/b'
+  const flags =
+    '--listen-peer-urls=https://0.0.0.0:2380 --peer-cert-file=/pki/a --peer-key-file=/pki/b'
   const exits = ['etcd.service', 'kv.service'].flatMap((name) =>
     holds({
       cluster: { size: 1, 'user-data': withService(name, `ExecStart=/usr/bin/etcd ${flags}`) },
@@ -153,7 +154,7 @@ test('an empty process of etcd 0.4 that tries to join is not the former voter', 
     duration: '60s',
   })
 
-  expect(simulation.world.availability.outages.filter(({ from }) => from >= 8e6)).toEqual([
+  expect(simulation.world.availability.outages).toEqual([
     { lacks: 'quorum', from: 8e6, until: null },
   ])
 })
