@@ -147,3 +147,7 @@ export function requireEtcdVersion(text: string): EtcdVersion {
 
 /** Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. */
 export const ETCD2_VERSION: EtcdVersion = '3.4'
+
+/** Returns true for an executable that runs etcd. Its name is also the source of etcd's journal lines. */
+export const isEtcdExecutable = (name: string): boolean =>
+  name === 'etcd' || name === 'etcd2' || name === 'etcd-wrapper'

@@ -6,7 +6,7 @@ import {
   summarizeJsonLogLine,
   summarizeLogLine,
 } from '../../base/text/log-line.ts'
-import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
+import { isEtcdExecutable } from '../../base/version.ts'
 import type { TraceEvent } from '../../world/trace-record.ts'
 
 /** etcd logs most start-up errors as "discovery failed", even if it does not use discovery. */

@@ -1,4 +1,4 @@
-import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
+import { isEtcdExecutable } from '../../base/version.ts'
 import { type JournalUnits, unitOfSystemdLine } from './journal-units.ts'
 
 /** `journalctl` filters. A line must match at least one entry of every non-empty list. */

@@ -1,4 +1,4 @@
-import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
+import { isEtcdExecutable } from '../../base/version.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../world/app-call.ts'
 import type { MachineConfig } from '../../world/config.ts'

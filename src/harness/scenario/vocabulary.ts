@@ -2,8 +2,7 @@
 // enumerations, and the names of hosts and members. A pattern with anything else is an input error.
 
 import { findClosestName } from '../../base/text/suggest.ts'
-import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
-import { isEtcdExecutable } from '../../machine/init/etcd-command.ts'
+import { type EtcdVersion, hasV3Api, isEtcdExecutable } from '../../base/version.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { ACTION_KINDS } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'

@@ -1,14 +1,15 @@
 // The one definition of the commands that run etcd. Whichever it is, the program is called "etcd".
 
-import { ETCD2_VERSION, type EtcdVersion, parseEtcdVersion } from '../../base/version.ts'
+import {
+  ETCD2_VERSION,
+  type EtcdVersion,
+  isEtcdExecutable,
+  parseEtcdVersion,
+} from '../../base/version.ts'
 import type { StartOptions } from '../../sim/host/program.ts'
 import type { Command } from '../systemd/commands.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { isDetached, unwrapEtcdContainer } from './container.ts'
-
-/** Returns true for an executable that runs etcd. Its name is also the source of etcd's journal lines. */
-export const isEtcdExecutable = (name: string): boolean =>
-  name === 'etcd' || name === 'etcd2' || name === 'etcd-wrapper'
 
 /** The settings that etcd receives from a command. */
 export interface EtcdCommand extends StartOptions {

@@ -14,7 +14,7 @@
 import { hostOf } from '../../../base/address.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { isEtcdExecutable } from '../../../machine/init/etcd-command.ts'
+import { isEtcdExecutable } from '../../../base/version.ts'
 import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'

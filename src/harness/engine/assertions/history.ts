@@ -7,7 +7,7 @@ import {
   requestIdOf,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { isEtcdExecutable } from '../../../machine/init/etcd-command.ts'
+import { isEtcdExecutable } from '../../../base/version.ts'
 import { getLifetime } from '../../../world/actions/action-properties.ts'
 import { isInternalToService, matchesPattern } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
