@@ -235,7 +235,7 @@ function eventsPage(): string {
     '## Disk steps',
     'A `crash` or a `kill` with SIGKILL that waits for a `disk.step` of its own machine, without `after`, stops the process exactly there: the earlier steps are done, and no later one runs. A [guide](../guide/crashes.md) has examples. `kill` hits the program that took the step. A killed `snapshot restore` exits with code 137.',
     'Any other action, such as `stop`, `reboot`, `pause` or `wipe`, follows a microsecond later, when the process has run on to its next wait.',
-    'The trace has only the steps that the `when` of a scenario step waits for. Expectations and listeners for `disk.step` see them all.',
+    'The trace has only the steps that the `when` of a scenario step waits for. Assertions, invariants and listeners that name `disk.step` see them all.',
     table(
       ['Procedure', 'Step', 'The program has'],
       Object.entries(DISK_PROCEDURES).flatMap(([procedure, steps]) =>

@@ -43,6 +43,10 @@ describe('a machine beside a working cluster', () => {
       'nothing starts the etcd that it configures',
       '#cloud-config\ncoreos: { etcd: { name: a } }\n',
     ],
+    [
+      'a shell starts etcd',
+      withService('kv.service', "ExecStart=/bin/sh -c 'A=1 exec /usr/bin/etcd'"),
+    ],
     ['its user-data is rejected', 'coreos:\n  units: []\n'],
     ['a misspelt key hides its units', '#cloud-config\ncore-os:\n  units: []\n'],
     [
@@ -62,6 +66,7 @@ describe('a machine beside a working cluster', () => {
   test.each([
     ['runs etcd-backup', withService('etcd-backup.service', 'ExecStart=/usr/bin/etcd-backup')],
     ['runs etcdutl', withService('etcd.service', 'ExecStart=/usr/bin/etcdutl defrag')],
+    ['archives its data', withService('a.service', "ExecStart=/bin/sh -c 'tar c /var/lib/etcd'")],
     ['masks etcd', withUnits({ name: 'etcd.service', mask: true })],
     ['has no unit', '#cloud-config\nhostname: etcd\n'],
   ])('leaves it healthy if it %s', (_, userData) => {

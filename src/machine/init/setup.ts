@@ -1,18 +1,22 @@
 // Finds out, without a boot, whether and how user-data sets a machine up to run etcd.
 
 import { memoize } from '../../base/memoize.ts'
+import { isEtcdExecutable } from '../../base/version.ts'
 import { applyUserData } from '../cloudinit/apply-user-data.ts'
 import { isForIgnition } from '../cloudinit/user-data.ts'
 import { validateUserData } from '../cloudinit/validate.ts'
 import { ignitionFiles } from '../ignition/files.ts'
 import { loadIgnitionConfig, presetUnits } from '../ignition/run.ts'
-import { expandCommand } from '../systemd/commands.ts'
+import { type Command, expandCommand } from '../systemd/commands.ts'
 import { listConfiguredUnits, loadUnit } from '../systemd/unit.ts'
 import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
 
 interface Setup {
   readonly commands: readonly EtcdCommand[]
-  /** True if the user-data has errors and sets up no unit, so that its purpose is unknown. */
+  /**
+   * True if the machine may be meant to run etcd although no command does: its user-data has errors
+   * and sets up no unit, or starts etcd through a shell, which is not simulated.
+   */
   readonly isUnclear: boolean
 }
 
@@ -29,6 +33,7 @@ export const readSetup = memoize((userData: string): Setup => {
   const files = new Map(written.map(({ path, content }) => [path, content]))
   const names = new Set([...started, ...listConfiguredUnits(files)])
   const commands: EtcdCommand[] = []
+  let hasShell = false
   for (const name of names) {
     const unit = loadUnit(name, files, SPECIFIERS)
     if (unit === undefined) continue
@@ -39,10 +44,22 @@ export const readSetup = memoize((userData: string): Setup => {
       const command = expandCommand(line, lenient, files)
       const etcd = command && toEtcdCommand(command, lenient, files)
       if (etcd !== undefined) commands.push(etcd)
+      hasShell ||= command !== undefined && startsEtcdIndirectly(command)
     }
   }
-  return { commands, isUnclear: hasErrors && names.size === 0 }
+  return { commands, isUnclear: hasShell || (hasErrors && names.size === 0) }
 })
+
+const SHELLS = ['sh', 'bash', 'env']
+
+/** Looks at the first word of each simple command, after options, assignments and `exec`. */
+function startsEtcdIndirectly({ program, args }: Command): boolean {
+  const scripts = SHELLS.includes(program) ? args.join(' ').split(/[;&|\n]/) : []
+  return scripts.some((script) => {
+    const path = script.split(' ').find((word) => !/^(-|\w+=|exec$|$)/.test(word))
+    return isEtcdExecutable(path?.split('/').at(-1) ?? '')
+  })
+}
 
 function provision(userData: string) {
   if (isForIgnition(userData)) {
