@@ -262,6 +262,6 @@ export function listEtcdCommands(machine: MachineConfig): readonly EtcdCommand[]
   return [{ executable: 'etcd', args, env: toMap(env), files: toMap(files) }]
 }
 
-/** Also true if errors or a shell hide the purpose of its user-data, so that they cannot excuse the machine. */
+/** Also true if errors or a wrapper hide the purpose of its user-data, so that they cannot excuse the machine. */
 export const isSetUpForEtcd = (machine: MachineConfig): boolean =>
   listEtcdCommands(machine).length > 0 || listSetups(machine).some(({ isUnclear }) => isUnclear)

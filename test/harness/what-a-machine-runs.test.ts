@@ -47,6 +47,7 @@ describe('a machine beside a working cluster', () => {
       'a shell starts etcd',
       withService('kv.service', "ExecStart=/bin/sh -c 'A=1 exec /usr/bin/etcd'"),
     ],
+    ['a wrapper starts etcd', withService('kv.service', 'ExecStart=/usr/bin/nice -n 5 etcd')],
     ['its user-data is rejected', 'coreos:\n  units: []\n'],
     ['a misspelt key hides its units', '#cloud-config\ncore-os:\n  units: []\n'],
     [

@@ -155,6 +155,8 @@ export class World {
   }[] = []
   private readonly warnings: RunWarning[] = []
   private decided: TestResult | undefined
+  /** When the steps of the latest call of `apply` run. */
+  private appliedAt: SimTime | undefined
 
   /** @internal */
   constructor(parts: WorldParts) {
@@ -275,6 +277,7 @@ export class World {
       for (const parsed of steps) this.applied.set(parsed, error)
       const extended = steps.map((parsed) => this.extendHealToGeneratedFaults(parsed))
       this.parts.faults.startFirst()
+      this.appliedAt = this.scheduler.now + 1
       return this.steps.apply(extended, error)
     })
   }
@@ -583,9 +586,13 @@ export class World {
   ): () => Results {
     const { simulation } = this
     const timing = toTiming(given.response === undefined ? simulation.now : 0)
+    // The body resumes in the microsecond of the event that it has awaited, which must not count
+    // again. The immediate events of its own step do count, as they do with `since` in a file.
+    const startsHere = timing.from === simulation.now && this.appliedAt !== simulation.now
+    const afterSeq = startsHere ? simulation.trace.length : 0
     const text = formatLiteral(given).slice(1, -1).trim()
     const getters = parseAssertions(given, simulation.stepScope, always).map((parsed) =>
-      simulation.addExpectation({ ...parsed, timing, text }),
+      simulation.addExpectation({ ...parsed, timing, text }, afterSeq),
     )
     return () => getters.map((getResult) => getResult())
   }

@@ -138,13 +138,14 @@ export class ExpectationMonitor implements WorldSink {
   /**
    * Adds an expectation whose window has begun, and evaluates it at once. It counts the recorded
    * events of its window, and from now on also those that exist only on demand.
+   * @param afterSeq The sequence number of the last event that does not count.
    */
-  add(expectation: Expectation, view: RunView): void {
+  add(expectation: Expectation, view: RunView, afterSeq: number): void {
     const tracked = track(expectation, true)
     const kinds = EVENT_KINDS.filter((kind) => countsKind(tracked, kind))
     if (kinds.length > 0)
       for (const record of view.eventsOfKind(new Set(kinds)))
-        advanceHistories(tracked, record, this.aliases)
+        if (record.seq > afterSeq) advanceHistories(tracked, record, this.aliases)
     const evaluation = createEvaluation(view, expectation, this.aliases)
     const isDeadline = deadlineOf(expectation.timing) <= view.now
     tracked.result = this.decide(tracked, evaluation, view.now, isDeadline)

@@ -549,11 +549,12 @@ export class Simulation {
   /**
    * Adds an expectation of a test's body, whose window has begun. Returns a function that returns its
    * result, or null while it is pending.
+   * @param afterSeq The sequence number of the last event that does not count.
    * @internal
    */
-  addExpectation(expectation: Expectation): () => ExpectationResult | null {
+  addExpectation(expectation: Expectation, afterSeq: number): () => ExpectationResult | null {
     const { monitor } = this.parts
-    monitor.add(expectation, this)
+    monitor.add(expectation, this, afterSeq)
     return () => monitor.resultOf(expectation)
   }
 

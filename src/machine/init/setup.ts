@@ -15,7 +15,7 @@ interface Setup {
   readonly commands: readonly EtcdCommand[]
   /**
    * True if the machine may be meant to run etcd although no command does: its user-data has errors
-   * and sets up no unit, or starts etcd through a shell, which is not simulated.
+   * and sets up no unit, or starts etcd through a shell or a wrapper, which is not simulated.
    */
   readonly isUnclear: boolean
 }
@@ -33,7 +33,7 @@ export const readSetup = memoize((userData: string): Setup => {
   const files = new Map(written.map(({ path, content }) => [path, content]))
   const names = new Set([...started, ...listConfiguredUnits(files)])
   const commands: EtcdCommand[] = []
-  let hasShell = false
+  let hasWrapper = false
   for (const name of names) {
     const unit = loadUnit(name, files, SPECIFIERS)
     if (unit === undefined) continue
@@ -44,19 +44,20 @@ export const readSetup = memoize((userData: string): Setup => {
       const command = expandCommand(line, lenient, files)
       const etcd = command && toEtcdCommand(command, lenient, files)
       if (etcd !== undefined) commands.push(etcd)
-      hasShell ||= command !== undefined && startsEtcdIndirectly(command)
+      hasWrapper ||= command !== undefined && startsEtcdIndirectly(command)
     }
   }
-  return { commands, isUnclear: hasShell || (hasErrors && names.size === 0) }
+  return { commands, isUnclear: hasWrapper || (hasErrors && names.size === 0) }
 })
 
-const SHELLS = ['sh', 'bash', 'env']
+/** The programs that run a command which their arguments give. */
+const WRAPPERS = ['sh', 'bash', 'env', 'nice', 'ionice', 'chrt', 'taskset', 'numactl', 'nohup']
 
-/** Looks at the first word of each simple command, after options, assignments and `exec`. */
+/** Looks at the first word of each simple command, after options, numbers, assignments and `exec`. */
 function startsEtcdIndirectly({ program, args }: Command): boolean {
-  const scripts = SHELLS.includes(program) ? args.join(' ').split(/[;&|\n]/) : []
+  const scripts = WRAPPERS.includes(program) ? args.join(' ').split(/[;&|\n]/) : []
   return scripts.some((script) => {
-    const path = script.split(' ').find((word) => !/^(-|\w+=|exec$|$)/.test(word))
+    const path = script.split(' ').find((word) => !/^([-\d]|\w+=|exec$|$)/.test(word))
     return isEtcdExecutable(path?.split('/').at(-1) ?? '')
   })
 }

@@ -73,6 +73,18 @@ describe('world.eventually', () => {
       await world.eventually({ healthy: true })
     }))
 
+  test('counts the events of a step that has just run, but not one that it has waited for', async () => {
+    const event = { kind: 'raft.became-leader' }
+    const run = simulate(1, {}, async (world) => {
+      await world.apply({ crash: 'm1', duration: '1s' })
+      await world.eventually({ event: { kind: 'machine.crashed' } }, { within: '1s' })
+      await world.eventually({ event })
+      world.always({ event, count: 0 })
+      await world.eventually({ event }, { within: '3s' })
+    })
+    await expect(run).rejects.toThrow('eventually() timed out after 3s')
+  })
+
   test('decides an exact count at its deadline', async () => {
     const run = simulate(1, {}, async (world) => {
       await world.apply({ at: '8s', put: { key: '/a', value: '1' } })
