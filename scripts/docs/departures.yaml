@@ -97,6 +97,13 @@ Membership and bootstrap:
     evidence: measured
 
 Upgrades and storage:
+  lone-leader-syncs:
+    direction: safer
+    releases: ["0.4"]
+    when: A leader without peers loses power after a write
+    etcd: Has committed the write without an fsync, and can lose it
+    simulator: Syncs every entry before it commits, and keeps the write
+    evidence: source
   storage-version-delay:
     releases: ["3.6", "3.7"]
     direction: neutral

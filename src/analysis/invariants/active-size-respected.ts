@@ -19,6 +19,7 @@ export const activeSizeRespected: BuiltInInvariant<null> = {
   description:
     'etcd 0.4 admits members up to its active size, and by itself removes only surplus or silent ones.',
   kinds: ['member.join-applied', 'member.removal-proposed'],
+  notOn: { '3.x': 'no active size' },
   unit: 'joins and removals',
   create: () => null,
   clone: () => null,

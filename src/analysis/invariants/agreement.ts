@@ -7,7 +7,12 @@ import {
   EPOCH_KINDS,
   trackEpochs,
 } from './bootstrap-epochs.ts'
-import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  type Inapplicability,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
 import { memberKey } from './running-members.ts'
 
 /** Number of recent log indexes compared per cluster. Must be a power of two. */
@@ -86,6 +91,7 @@ export interface AgreementOptions {
   readonly name: string
   readonly label: string
   readonly description: string
+  readonly notOn?: Inapplicability
   readonly unit: string
   readonly kind: TraceEvent['kind']
   /** Extracts the index and value from an event. Returns undefined to skip the event. */
@@ -115,6 +121,7 @@ export function createAgreementInvariant({
   name,
   label,
   description,
+  notOn,
   unit,
   kind,
   read,
@@ -154,6 +161,7 @@ export function createAgreementInvariant({
     name,
     label,
     description,
+    ...(notOn && { notOn }),
     kinds: [kind, ...EPOCH_KINDS],
     unit,
     countChecked: ({ checked }) => checked,

@@ -57,6 +57,7 @@ export const discoverySizeRespected: BuiltInInvariant<State> = {
     'process.exited',
     'machine.crashed',
   ],
+  notOn: { '0.4': 'a token has no size' },
   unit: 'bootstraps',
   countChecked: ({ checked }) => checked,
   create: () => ({ checked: 0, registries: new Map(), bootstraps: new Map(), reported: new Set() }),

@@ -144,7 +144,15 @@ export interface InvariantInfo {
   readonly unit: string
   /** Absent for a custom invariant. */
   readonly label?: ViolationLabel | undefined
+  /** The versions of etcd to which it does not apply, each with the reason. Default: none. */
+  readonly notOn?: Inapplicability | undefined
 }
+
+/** The two implementations of etcd. */
+export type EtcdGeneration = '0.4' | '3.x'
+
+/** Why an invariant does not apply, as a short phrase such as "no v3 API". */
+export type Inapplicability = Readonly<Partial<Record<EtcdGeneration, string>>>
 
 /** About five words that name a violation in a picture, such as "two logs diverge". */
 export type ViolationLabel = string | ((data: ViolationData) => string)
@@ -155,6 +163,7 @@ export interface BuiltInInvariant<S, H extends TraceRecord<DomainEvent> = Checke
   /** Called when the events from this `seq` on have been repeated without being checked. */
   onLoopSkipped?(state: S, since: number): void
   readonly label: ViolationLabel
+  readonly notOn?: Inapplicability
 }
 
 /** Invariants that share one state, because it is expensive to maintain. */
@@ -169,15 +178,23 @@ export interface InvariantGroup<S> extends Pick<Invariant<S>, 'kinds'> {
   onTimeSkipped?(state: S, lengthUs: Micros): void
 }
 
+/** Lists each invariant once, although several groups may check it, each on its own versions. */
+export function listInvariants(
+  groups: readonly InvariantGroup<unknown>[],
+): readonly InvariantInfo[] {
+  const all = groups.flatMap(({ invariants }) => invariants)
+  return [...new Map(all.map((info) => [info.name, info])).values()]
+}
+
 /** Wraps a single invariant in an `InvariantGroup`. */
 export function toGroup<S>(
   invariant: Invariant<S, TraceRecord<DomainEvent>> &
-    Pick<InvariantInfo, 'label'> &
+    Pick<InvariantInfo, 'label' | 'notOn'> &
     Pick<InvariantGroup<S>, 'onLoopSkipped'>,
 ): InvariantGroup<{ readonly inner: S; events: number }> {
-  const { name, label, description = name, unit = 'events', kinds } = invariant
+  const { name, label, notOn, description = name, unit = 'events', kinds } = invariant
   return {
-    invariants: [{ name, label, description, unit }],
+    invariants: [{ name, label, notOn, description, unit }],
     // The cast is needed because a custom invariant can also subscribe to the events of a custom
     // program.
     kinds: kinds as readonly CheckerEventKind[],

@@ -9,6 +9,7 @@ export const membershipAgrees = createAgreementInvariant({
   name: 'membership-agrees',
   label: 'member lists disagree',
   description: 'Members that have applied the same configuration change have the same member list.',
+  notOn: { '0.4': 'the members are keys, which `state-machine-safety` compares' },
   unit: 'member list comparisons',
   kind: 'membership.applied',
   read: (event) => {

@@ -55,6 +55,7 @@ export const oneChangeAtATime: BuiltInInvariant<State> = {
     'cluster.bootstrapped',
     ...STALL_KINDS,
   ],
+  notOn: { '0.4': 'goraft lets changes overlap' },
   unit: 'membership changes',
   countChecked: ({ checked }) => checked,
   create: () => ({ checked: 0, logs: new Map(), stalls: new Map() }),

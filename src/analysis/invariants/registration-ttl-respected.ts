@@ -59,6 +59,7 @@ export const registrationTtlRespected: BuiltInInvariant<State> = {
     'clock.skewed',
     'action.applied',
   ],
+  notOn: { '3.x': 'registrations have no TTL' },
   unit: 'refreshes and expirations',
   countChecked: ({ checked }) => checked,
   create: () => ({

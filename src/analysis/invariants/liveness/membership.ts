@@ -156,6 +156,7 @@ export const activeSizeRestored: LivenessInvariant = {
   label: 'the active size is not restored',
   description:
     'A leader of etcd 0.4 removes dead and excess members, and a standby takes a free place.',
+  notOn: { '3.x': 'no active size' },
   unit: 'waits',
   listObligations: (sample) =>
     sample.leaders.flatMap((member) => {

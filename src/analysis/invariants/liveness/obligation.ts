@@ -22,6 +22,7 @@ export interface Obligation {
 }
 
 /** Once a precondition has held without interruption for a bound, its outcome must have happened. */
-export interface LivenessInvariant extends Required<InvariantInfo> {
+export interface LivenessInvariant extends InvariantInfo {
+  readonly label: string
   listObligations(sample: Sample): readonly Obligation[]
 }

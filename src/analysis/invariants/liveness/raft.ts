@@ -62,6 +62,7 @@ export const leaderStepsDown: LivenessInvariant = {
   name: 'leader-steps-down',
   label: 'a leader without a majority stays',
   description: 'A leader of etcd 3.x that cannot reach a majority of the voters steps down.',
+  notOn: { '0.4': 'a leader never checks its quorum' },
   unit: 'waits',
   listObligations: (sample) =>
     sample.leaders.flatMap((member) => {
@@ -136,6 +137,7 @@ export const transferEnds: LivenessInvariant = {
   name: 'transfer-ends',
   label: 'a transfer never ends',
   description: 'A leader finishes or abandons a transfer of its leadership.',
+  notOn: { '0.4': 'no transfer of leadership' },
   unit: 'waits',
   listObligations: ({ leaders }) =>
     leaders

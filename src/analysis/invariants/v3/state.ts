@@ -14,10 +14,10 @@ import type { Cause } from '../cause.ts'
 import type { DiskStalls } from '../disk-stalls.ts'
 import type { Violation, ViolationData } from '../invariant.ts'
 import type { KnownBug } from '../known-bugs.ts'
+import type { RaftRuleName } from '../raft-rules.ts'
 
 export type V3InvariantName =
-  | 'raft-quorum'
-  | 'raft-promises-kept'
+  | RaftRuleName
   | 'voters-match-log'
   | 'kv-matches-model'
   | 'revisions-increase'

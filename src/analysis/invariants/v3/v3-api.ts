@@ -31,6 +31,7 @@ import {
   type InvariantInfo,
   type Violation,
 } from '../invariant.ts'
+import { RAFT_RULES } from '../raft-rules.ts'
 import { memberKey } from '../running-members.ts'
 import {
   checkAuthOutcome,
@@ -123,75 +124,80 @@ import {
   trackReading,
 } from './watch.ts'
 
-const INVARIANTS: Readonly<Record<V3InvariantName, Required<Omit<InvariantInfo, 'name'>>>> = {
-  'raft-quorum': {
-    label: 'a decision without a quorum',
-    description: 'A leader is elected, commits and reads only with a majority of the voters.',
-    unit: 'decisions',
-  },
-  'raft-promises-kept': {
-    label: 'a wrong vote or lost state',
-    description:
-      'A member votes once per term, for an up-to-date log, and remembers what it acknowledged and what its database committed.',
-    unit: 'votes and restarts',
-  },
+const NEEDS_V3_API = { '0.4': 'no v3 API' }
+
+const INVARIANTS: Readonly<
+  Record<V3InvariantName, Omit<InvariantInfo, 'name'> & { readonly label: string }>
+> = {
+  ...RAFT_RULES,
   'voters-match-log': {
     label: 'Raft has the wrong voters',
     description:
       "A member's Raft has exactly the voters that its applied log implies, and no learner that the log has removed.",
     unit: 'configurations',
+    notOn: { '0.4': 'needs the model of the v3 API' },
   },
   'kv-matches-model': {
     label: 'a wrong KV response',
     description: 'Every v3 KV response is that of a single sequential store.',
     unit: 'responses',
+    notOn: NEEDS_V3_API,
   },
   'revisions-increase': {
     label: 'a stale read',
     description:
       'A linearizable call never returns an older revision than a client knew before it.',
     unit: 'responses',
+    notOn: NEEDS_V3_API,
   },
   'watch-reliable': {
     label: 'a watch has the wrong events',
     description:
       'A v3 watcher promptly receives every matching change exactly once and in revision order.',
     unit: 'responses',
+    notOn: NEEDS_V3_API,
   },
   'lease-matches-model': {
     label: 'a wrong lease response',
     description: 'Leases are granted, renewed, listed and revoked as by a single sequential store.',
     unit: 'responses',
+    notOn: NEEDS_V3_API,
   },
   'lease-never-early': {
     label: 'a lease expires before its TTL',
     description: 'A lease never expires before its TTL has elapsed since its last renewal.',
     unit: 'expirations',
+    notOn: NEEDS_V3_API,
   },
   'lease-expires': {
     label: 'a lease outlives its TTL',
     description: 'A lease that is not renewed is revoked soon after its TTL.',
     unit: 'expirations',
+    notOn: NEEDS_V3_API,
   },
   'lock-exclusive': {
     label: 'a lock has the wrong holder',
     description: 'Only the oldest candidate holds a lock or leads an election.',
     unit: 'responses',
+    notOn: NEEDS_V3_API,
   },
   'lock-handed-over': {
     label: 'a free lock is not taken',
     description: 'The next candidate gets a free lock or leadership promptly.',
     unit: 'hand-overs',
+    notOn: NEEDS_V3_API,
   },
   'auth-enforced': {
     label: 'a wrong permission check',
     description: 'Users can do exactly what their roles permit.',
     unit: 'decisions',
+    notOn: NEEDS_V3_API,
   },
   'membership-matches-model': {
     label: 'a wrong member list',
     description: 'Member lists reflect exactly the valid membership changes.',
     unit: 'changes and responses',
+    notOn: NEEDS_V3_API,
   },
 }
 
