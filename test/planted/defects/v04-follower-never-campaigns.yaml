@@ -1,0 +1,6 @@
+title: The leader of three members fails
+etcd-version: "0.4"
+cluster: { size: 3, boot-at: [0s, 2s, 4s] }
+steps:
+  - { at: 8s, crash: m1 }
+duration: 60s
