@@ -5,7 +5,6 @@
 import { readFileSync } from 'node:fs'
 import { Command, type Option } from 'commander'
 import { parse } from 'yaml'
-import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
 import { capitalize } from '../../src/base/text/capitalize.ts'
 import { V3_VERSIONS } from '../../src/base/version.ts'
 import {
@@ -34,6 +33,7 @@ import {
 } from '../../src/world/trace/event-schema.ts'
 import { findErrorCodes } from './error-codes.ts'
 import { listHookSections } from './hooks.ts'
+import { invariantTable } from './invariant-table.ts'
 import { code, codeBlock, createSectionTables, escapeText, type Row, table } from './markdown.ts'
 import {
   describeField,
@@ -255,10 +255,8 @@ const invariantsPage = (): string =>
     'Invariants and injected bugs',
     '## Invariants',
     'Every run is checked against all of these, and a violation fails it. Those from `discovery-completes` on require [progress](verdict.md#liveness). [Guarantees](../internals/guarantees.md) relates them to what etcd documents. A test can [add its own](../tutorials/getting-started.md#check-properties-under-generated-faults).',
-    table(
-      ['Name', 'Property'],
-      INVARIANTS.map(({ name, description }) => [code(name), escapeText(description)]),
-    ),
+    'For each version of etcd, the table names a [planted defect](../CONTRIBUTING.md#planted-defects) or an [injected bug](#injected-bugs) that the invariant notices in a test. "Not shown" means that the invariant is checked, but that no such defect shows it failing there.',
+    invariantTable(),
     '## Injected bugs',
     'Deliberate defects of the simulated etcd, enabled with `--bug NAME` or the `bugs` key of a scenario. Each replaces a [hook](hooks.md), and acts only in the versions that have it.',
     table(

@@ -2,24 +2,14 @@
 // weaken and no exemption can widen unnoticed. See "Planted defects" in docs/CONTRIBUTING.md.
 
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { CACHE_DIR, createBundler, DEFECTS_DIR, toChanges } from '../../scripts/mutate/bundle.ts'
+import { listFiles, patchOf, read, readField } from '../../scripts/mutate/defects.ts'
 import { decideScenario } from './decide.ts'
 
 const HANG_MS = 120_000
-
-const listFiles = (extension: string) =>
-  readdirSync(DEFECTS_DIR).filter((file) => file.endsWith(extension))
-const read = (file: string) => readFileSync(join(DEFECTS_DIR, file), 'utf8')
-const patchOf = (scenario: string) => scenario.replace(/\..*/, '.patch')
-
-/** Reads a line `Field: a, b` from a comment of the scenario, or else from the header of its patch. */
-function readField(scenario: string, field: string): readonly string[] {
-  const text = `${read(scenario)}\n${read(patchOf(scenario))}`
-  return new RegExp(`^(?:# )?${field}: (.+)`, 'm').exec(text)?.[1]?.split(', ') ?? []
-}
 
 const outfile = join(CACHE_DIR, `planted-${process.pid}.mjs`)
 const { bundle, dispose } = await createBundler({
