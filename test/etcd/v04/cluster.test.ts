@@ -273,7 +273,7 @@ test('an idle cluster emits SYNC entries only as transient events', () => {
 
   const kinds = new Set(lab.recorder.transientEvents.slice(transientBefore).map(({ kind }) => kind))
   expect(lab.recorder.records.length).toBe(before)
-  expect(kinds).toEqual(new Set(['raft.appended', 'raft.applied']))
+  expect(kinds).toEqual(new Set(['raft.appended', 'raft.applied', 'raft.decided']))
 })
 
 test('a member takes periodic snapshots and restarts from the latest', () => {
