@@ -96,8 +96,8 @@ events:
   etcdctl.exited: An etcdctl command ended.
   snapshot.saved: "`etcdctl snapshot save` wrote a file."
   snapshot.restored: A data directory was created from a snapshot file.
-  app.requested: The request of a test's application reached its server. It exists [on demand](verdict.md#what-an-assertion-sees).
-  app.responded: The response to a test's application left the server. It exists [on demand](verdict.md#what-an-assertion-sees).
+  app.requested: The request of a test's application reached its server. It exists only for whatever names its kind.
+  app.responded: The response to a test's application left the server. It exists only for whatever names its kind.
   member-change.finished: A `join`, `promote`, `remove-member` or `replace-member` step has taken effect. A new member then serves clients.
   member-change.failed: A `join`, `promote`, `remove-member` or `replace-member` step gave up.
   workload.finished: An `audit` step, or the final audit of a workload, succeeded.

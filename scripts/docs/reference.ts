@@ -255,7 +255,7 @@ const invariantsPage = (): string =>
     'Invariants and injected bugs',
     '## Invariants',
     'Every run is checked against all of these, and a violation fails it. Those from `discovery-completes` on require [progress](verdict.md#liveness). [Guarantees](../internals/guarantees.md) relates them to what etcd documents. A test can [add its own](../tutorials/getting-started.md#check-properties-under-generated-faults).',
-    'For each version of etcd, the table names a [planted defect](../CONTRIBUTING.md#planted-defects) or an [injected bug](#injected-bugs) that the invariant notices in a test. "Not shown" means that the invariant is checked, but that no such defect shows it failing there.',
+    'For each version of etcd, the table names a planted defect from `test/planted` or an [injected bug](#injected-bugs) that the invariant notices in a test. "Not shown" means that the invariant is checked, but that no such defect shows it failing there.',
     invariantTable(),
     '## Injected bugs',
     'Deliberate defects of the simulated etcd, enabled with `--bug NAME` or the `bugs` key of a scenario. Each replaces a [hook](hooks.md), and acts only in the versions that have it.',

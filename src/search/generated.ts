@@ -13,7 +13,7 @@ import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../harness/scenario/schema.ts'
 import { type Baseline, listLastingChanges, observeBaseline } from '../harness/verdict/baseline.ts'
-import { listErrorExits } from '../harness/verdict/evidence/system.ts'
+import { listErrorExits } from '../harness/verdict/evidence/error-exits.ts'
 import { type ErrorExit, isRepetition } from '../harness/verdict/exits.ts'
 import { decideCase } from '../harness/verdict/search-verdict.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
@@ -68,8 +68,8 @@ export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOpti
 }
 
 /**
- * Runs a generated scenario. It ends early if it has used up its events, or at the first prediction
- * that fails: the later ones say nothing once the cluster has left its model.
+ * Runs a generated scenario. It ends early if it has used up its events, or at the first violation or
+ * wrong prediction: the later predictions say nothing once the cluster has left its model.
  * @param members Those that the model predicts for the end, if the scenario has a model.
  */
 export function runGeneratedBaseline(
@@ -78,15 +78,19 @@ export function runGeneratedBaseline(
   members?: readonly string[],
 ): BaselineRun {
   const simulation = Simulation.start(resolveDocument(document), extensions)
-  const listFailures = () =>
+  const listWrongPredictions = () =>
     simulation.expectations().flatMap(({ holds, at }) => (holds ? [] : (at ?? [])))
+  const listFailures = () => [
+    ...listWrongPredictions(),
+    ...simulation.violations().flatMap(({ at, isOfProperty }) => (isOfProperty ? [] : at)),
+  ]
   const lastStepAt = simulation.scenario.steps.at(-1)?.at ?? 0
   const end = members && findEarlyEnd(simulation, lastStepAt, MAX_GENERATED_EVENTS, listFailures)
   if (end !== undefined) {
     // A request that is sent at the very end would be reported as pending.
     const cut = edit(document, endAt(document.input, end, end - 1))
-    // The budget may run out in the middle of the last step.
-    const last = listFailures().length === 0 ? (cut.input.steps?.length ?? 0) - 1 : -1
+    // A violation, or the end of the budget, may come in the middle of the last step.
+    const last = listWrongPredictions().includes(end) ? -1 : (cut.input.steps?.length ?? 0) - 1
     const interrupted = last < 0 ? [] : [set(['steps', last, 'allow-failure'], true)]
     return runGeneratedBaseline(edit(cut, interrupted), extensions)
   }
@@ -109,9 +113,7 @@ function observeGenerated(simulation: Simulation, members?: readonly string[]): 
   const exits = observed.exits.filter(
     (exit) => asserted.some((one) => isRepetition(one, exit)) || hasLostBootRace(simulation, exit),
   )
-  // Only the author of a scenario can intend that it does not serve.
-  const waivers = observed.waivers.filter(({ state }) => state !== 'not-serving')
-  return { ...observed, exits, waivers, violated: [], isLinearizable: true, model }
+  return { ...observed, exits, violated: [], isLinearizable: true, model }
 }
 
 /**

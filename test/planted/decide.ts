@@ -1,13 +1,16 @@
 // Decides a written scenario as a search decides a generated run.
 
+import { readFileSync } from 'node:fs'
 import { formatCheckName, formatReason } from '../../src/harness/engine/failure.ts'
 import { Simulation } from '../../src/harness/engine/simulation.ts'
 import { loadScenario } from '../../src/harness/files/load-scenario.ts'
 import { type Baseline, observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { describeExemption, selectCounted } from '../../src/harness/verdict/exemption.ts'
 import { listDistinctExits } from '../../src/harness/verdict/exits.ts'
-import { decideCase } from '../../src/harness/verdict/search-verdict.ts'
+import { type CaseDecision, decideCase } from '../../src/harness/verdict/search-verdict.ts'
 import { MAX_ATTEMPT_EVENTS } from '../../src/search/attempt.ts'
+import { documentFromText } from '../../src/search/document.ts'
+import { createCases, runBaseline } from '../../src/search/scenario-cases.ts'
 
 /** The run without the defect is the baseline, so that no violation or outage counts as intended. */
 function toBaseline(correct: Simulation): Baseline {
@@ -29,9 +32,25 @@ export function decideScenario(path: string, given?: Baseline) {
   // stands for a user's baseline, whose exits are intended unless the verdict of `run` rejects them.
   const exits = simulation.scenario.allowsEtcdFailure ? [] : listDistinctExits(simulation)
   const baseline = { ...(given ?? toBaseline(simulation)), exits }
-  const { verdict, failures, exemptions } = decideCase(simulation, baseline, { end })
+  return { baseline, ...summarize(decideCase(simulation, baseline, { end })) }
+}
+
+/** Decides a scenario as a user's search does, which takes its baseline from the same build. */
+export function searchScenario(path: string) {
+  const document = documentFromText(readFileSync(path, 'utf8'), {
+    file: path,
+    read: () => undefined,
+  })
+  const { run, exemptions } = createCases(runBaseline(document, '1'), '1', {}).run(0, [])
+  return { baseline: undefined, ...summarize({ ...run, exemptions }) }
+}
+
+function summarize({
+  verdict,
+  failures,
+  exemptions,
+}: Pick<CaseDecision, 'verdict' | 'failures' | 'exemptions'>) {
   return {
-    baseline,
     verdict: verdict.kind,
     /** The checks whose failure no known bug explains. */
     failed: failures.filter(({ knownBug }) => knownBug === undefined).map(formatCheckName),

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { CACHE_DIR, createBundler, DEFECTS_DIR, toChanges } from '../../scripts/mutate/bundle.ts'
 import { listFiles, patchOf, read, readField } from '../../scripts/mutate/defects.ts'
-import { decideScenario } from './decide.ts'
+import { decideScenario, searchScenario } from './decide.ts'
 
 const HANG_MS = 120_000
 
@@ -25,7 +25,8 @@ test.each(listFiles('.yaml'))('%s fails with its defect, and only then', async (
   const [path, patch] = [join(DEFECTS_DIR, scenario), patchOf(scenario)]
   await bundle(toChanges(read(patch), patch))
 
-  const correct = decideScenario(path)
+  const isSearch = readField(scenario, 'Baseline').includes('with the defect')
+  const correct = isSearch ? searchScenario(path) : decideScenario(path)
   const without = `Without the defect:\n${correct.report}\n`
   const exempt = readField(scenario, 'Exempt without the defect')
   expect(correct.verdict, without).toBe(exempt.length === 0 ? 'passed' : 'expected-failure')

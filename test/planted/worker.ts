@@ -2,8 +2,10 @@
 
 import { readFileSync } from 'node:fs'
 import { reduceBackgroundWork } from '../../src/harness/files/v8-flags.ts'
-import { decideScenario } from './decide.ts'
+import { decideScenario, searchScenario } from './decide.ts'
 
 reduceBackgroundWork()
 const { path, baseline } = JSON.parse(readFileSync(0, 'utf8'))
-process.stdout.write(JSON.stringify(decideScenario(path, baseline)))
+process.stdout.write(
+  JSON.stringify(baseline ? decideScenario(path, baseline) : searchScenario(path)),
+)

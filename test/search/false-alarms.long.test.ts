@@ -24,7 +24,6 @@ function runCase(name: string, members?: readonly string[]): CaseResult {
 }
 
 test.each([
-  ['step-hangs-for-known-bug', 'removed-before-commit-spread'],
   ['moved-member-needs-snapshot', 'readdressed'],
   ['voter-without-machine', 'off'],
   ['overdue-key-in-history', 'snapshot-drops-pending-write'],
@@ -36,6 +35,11 @@ test.each([
 
   expect(result.run.verdict.kind).toBe('expected-failure')
   expect(nameExemptions(result)).toBe(exemptions)
+})
+
+// docs/track-record.md lists this false alarm. An excuse for it would also cover the defects that set off a known bug.
+test('a step that hangs for a known bug fails if a later step removes the cause', () => {
+  expect(runCase('step-hangs-for-known-bug').run.verdict.kind).toBe('failed')
 })
 
 test('the predicted members are not required after a permanent fault, even if it has ended', () => {

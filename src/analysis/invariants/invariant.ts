@@ -26,7 +26,7 @@ export interface ViolationData {
   readonly term?: number
   /** An index of the Raft log. */
   readonly index?: number
-  /** The IDs of the voters that a member's Raft wrongly has or lacks. */
+  /** The IDs of the voters that a member's Raft wrongly has or lacks, or of the member that it has wrongly changed. */
   readonly wrongIds?: readonly string[]
   /** The index of a request that a member has wrongly skipped. */
   readonly skippedIndex?: number

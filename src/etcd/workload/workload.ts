@@ -288,7 +288,10 @@ export function handleRequestEnded(
       workload.audited = [...workload.audited, workload.auditing]
       workload.obstacle = undefined
     }
-    if (isOk || next.length > 0) continueAudit(workload, env)
+    // A failed audit starts again in the operator's next round, also after the calls that were meant
+    // to repair it. Otherwise a store that stays full would be defragmented without a pause.
+    if (workload.auditing !== undefined || planOf(workload, client).length > 0)
+      continueAudit(workload, env)
   } else if (!call.isBackground) {
     const followUps = isOk ? (call.next ?? []) : []
     updateClient(workload, client, { plan: [...next, ...followUps, ...planOf(workload, client)] })

@@ -26,7 +26,7 @@ import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { listActiveMembers, type RunView } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { listErrorExits } from '../verdict/evidence/system.ts'
+import { listErrorExits } from '../verdict/evidence/error-exits.ts'
 import { isUncommittedWrite, listKeyChanges } from './writes.ts'
 
 /** What came of a run. Plain JSON data. */

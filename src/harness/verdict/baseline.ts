@@ -11,11 +11,13 @@ import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Step } from '../scenario/schema.ts'
 import { describeAudit } from './evidence/pending.ts'
+import { listAssertedOutages } from './evidence/system.ts'
 import type { Waiver } from './exemption.ts'
 import { type ErrorExit, listDistinctExits } from './exits.ts'
+import { listVictims } from './known-bugs/explain.ts'
 import { AUDIT_US, awaitRecovery, type RecoveryCheck, runAudit } from './recovery.ts'
 import { isStrictRun } from './verdict.ts'
-import { listUnhealthyWaivers, listWaivers } from './waivers.ts'
+import { canElect, listUnhealthyWaivers, listWaivers } from './waivers.ts'
 
 /** What the run without generated faults has shown. Plain JSON data. */
 export interface Baseline extends RecoveryCheck {
@@ -48,9 +50,12 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
   const problems = simulation.healthProblems() ?? []
   const members = simulation.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const { leader, following } = clusterStatus(members)
-  const serving = following
+  const healthy = following
     .map(({ machine }) => machine)
     .filter((name) => !problems.some(({ machine }) => machine === name))
+  const ofSteps = listUnhealthyWaivers(simulation)
+  // A voter that is down for no reason has to serve like the others, and so fails the search.
+  const serving = [...healthy, ...listUnexcusedVoters(simulation, ofSteps)]
   const mix = Object.assign(
     {},
     ...simulation.world.startedWorkloads.map(({ config }) => config.mix),
@@ -60,7 +65,9 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
     leader?.view.members.length === serving.length ||
     problems.every(
       ({ kind, machine }) =>
-        kind === 'learner' || (simulation.machine(machine)?.power ?? 'off') === 'off',
+        kind === 'learner' ||
+        serving.includes(machine) ||
+        (simulation.machine(machine)?.power ?? 'off') === 'off',
     )
   const hasFixedSize =
     listLastingChanges(simulation).length === 0 && !mix.membership && serving.length > 1
@@ -77,16 +84,20 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
     simulation.world.startedWorkloads.every(({ isFinished }) => isFinished)
   const isTrusted = isAudited || (trustsHealth && problems.length === 0)
   const auditOf = (to: readonly string[]): Step => ({ audit: { ...fields, to: [...to] } })
+  // Only the author of a scenario can intend that a healthy member fails its audit without a step.
+  const mayFail = intendsFailure(ended)
+    ? serving
+    : listWaivers(ended, serving).map(({ machine }) => machine)
   const failing =
-    isTrusted || serving.length === 0 || runAudit(simulation.fork(), step, AUDIT_US)
+    isTrusted || mayFail.length === 0 || runAudit(simulation.fork(), step, AUDIT_US)
       ? []
-      : serving.flatMap((machine) => {
+      : mayFail.flatMap((machine) => {
           const fork = simulation.fork()
           if (runAudit(fork, auditOf([machine]), AUDIT_US)) return []
           return waive(machine, ended, describeAudit(fork))
         })
   const passing = serving.filter((name) => !failing.some(({ machine }) => machine === name))
-  const waivers = [...listUnhealthyWaivers(simulation), ...failing]
+  const waivers = [...ofSteps, ...failing]
   if (passing.length === 0 && waivers.length === 0)
     waivers.push(waive('the cluster', ended, describeHealth(simulation)))
   const audit = failing.length === 0 ? step : auditOf(passing)
@@ -99,6 +110,32 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
     isStrict: isStrictRun(simulation),
     waivers,
   }
+}
+
+const intendsFailure = ({ scenario }: Simulation): boolean =>
+  scenario.expectedFailure !== null ||
+  (scenario.allowsEtcdFailure === true && scenario.fuzz === undefined)
+
+/** Lists the unhealthy voters for which neither a step, an exit, a known bug nor an assertion accounts. */
+function listUnexcusedVoters(run: Simulation, waivers: readonly Waiver[]): readonly string[] {
+  const problems = run.healthProblems() ?? []
+  if (problems.length === 0 || intendsFailure(run)) return []
+  if (listAssertedOutages({ expectations: run.expectations() }).length > 0) return []
+  // The verdict of the baseline has accepted each of its exits.
+  const excused = [...waivers, ...listDistinctExits(run), ...listVictims(run)]
+  const isExcused = (name: string) => excused.some(({ machine }) => machine === name)
+  const { voters } = run.world.membership.current
+  if (
+    !canElect(
+      run,
+      voters.filter((name) => !isExcused(name)),
+    ) &&
+    voters.some(isExcused)
+  )
+    return []
+  return voters.filter(
+    (name) => !isExcused(name) && problems.some(({ machine }) => machine === name),
+  )
 }
 
 /** The cause is the step that has disabled the machine, if one is known. */

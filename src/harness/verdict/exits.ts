@@ -1,4 +1,4 @@
-// Finds the cause of each error exit of etcd. An exit without one fails a search, even if a restart
+// Finds the cause of each error exit of etcd. An exit without one fails any run, even if a restart
 // repairs it. A fault is a cause only if it has touched the process, its disk, or a host that it
 // needed. docs/reference/exemptions.md shows the table.
 
@@ -18,7 +18,7 @@ import { findLastReconfiguration } from '../engine/reconfigurations.ts'
 import type { RecordOf } from '../engine/run-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { listErrorExits } from './evidence/system.ts'
+import { listErrorExits } from './evidence/error-exits.ts'
 import { type AllowedExit, toCause } from './exemption.ts'
 import { between } from './known-bugs/rule.ts'
 import { explainStuckSince } from './recovery.ts'
@@ -60,6 +60,9 @@ const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
 
 const lostData: Explanation = (history) =>
   listOwn(history).findLast(({ action }) => changesLog(action))?.cause
+
+const hadCorruptDisk: Explanation = (history) =>
+  listOwn(history).findLast(({ action }) => action.kind === 'corrupt-disk')?.cause
 
 /** Returns the step that has deleted a file, unless the member has served since. */
 function findLoss(history: History, file: MemberFile): Cause | undefined {
@@ -211,6 +214,7 @@ const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>>
 /** For the exits without a `discovery.failed` event, by the error that etcd reports. */
 const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/no space left on device/, hadFullDisk],
+  [/walpb: crc mismatch/, hadCorruptDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
   [/backend from snapshot/, lostDatabase],
@@ -251,7 +255,7 @@ export const listDistinctExits = (run: Simulation): readonly ErrorExit[] =>
 
 /**
  * Returns the first exit without a cause, and those that were allowed before it, without repetitions.
- * @param intended The exits of the baseline. Each allows its error on one machine, which a fault may change.
+ * @param intended The exits of the baseline, or those that the scenario asserts. Each allows its error on one machine, which a fault may change.
  */
 export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
   const exits = listErrorExits(run)

@@ -20,7 +20,6 @@ import {
   listExpectedViolations,
   type RunWarning,
 } from '../engine/failure.ts'
-import { rewind } from '../engine/rewind.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
@@ -72,12 +71,11 @@ export function decideCase(
   const decision = decideVerdict(simulation, {
     ...options,
     otherFailures: [...otherFailures, ...found],
+    hasBaseline: true,
     allowViolations: allowed,
     deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
   })
-  // A run with faults has no expectations.
-  const hasPredictions = model !== undefined && simulation.scenario.expect.length > 0
-  const { failures, verdict } = hasPredictions ? explainPredictions(simulation, decision) : decision
+  const { failures, verdict } = decision
 
   const isSetAside = ({ knownBug }: FailureFacts) =>
     knownBug !== undefined && !simulation.options.failOnKnownBugs
@@ -95,7 +93,6 @@ export function decideCase(
   const warnings = model ? [] : warnOfWaivers(unasked, baseline.waivers)
   const result = {
     ...decision,
-    failures,
     found,
     exemptions: [...counted, ...exits.allowed],
     droppedChecks: [...(history.isDropped ? ['linearizable'] : []), ...simulation.droppedChecks],
@@ -130,20 +127,6 @@ function setAside(simulation: Simulation, { name, cause }: KnownBug): Exemption 
       isOwn(effect),
   )
   return { kind: 'set-aside', bug: name, cause, ...(step && { step: formatAction(step.action) }) }
-}
-
-/** A generated scenario ends at its first wrong prediction, and its model knows no bugs of etcd. */
-function explainPredictions(simulation: Simulation, decision: Decision): Decision {
-  const { failures } = decision
-  if (failures.length === 0) return decision
-  // A step without a response fails only at the end, when later steps may have removed the cause.
-  const sentAt = Math.min(
-    ...failures.map(({ name, at }) => simulation.stepMonitor.outcomeOf(name)?.sentAt ?? at),
-  )
-  const knownBug = explainStuckCluster(rewind(simulation, sentAt))
-  const explained = failures.map((one) => (knownBug && !isUnsafe(one) ? { knownBug, ...one } : one))
-  const verdict = toVerdict(simulation.scenario, explained, simulation)
-  return { ...decision, failures: explained, verdict }
 }
 
 const isUnsafe = ({ kind, knownBug }: FailureFacts): boolean =>

@@ -84,6 +84,8 @@ export interface VerdictOptions {
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
+  /** True if the caller compares the exits with those of a baseline. Default: false. */
+  readonly hasBaseline?: boolean
   /** True for a run of a search, also one without faults. Default: false. */
   readonly isSearch?: boolean
   /** The failures that the caller has found, such as those of a test's applications. Default: none. */
@@ -108,7 +110,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const { scenario, now } = simulation
   const expectations = simulation.expectations()
   const input = { simulation, expectations, hasGeneratedFaults }
-  const system = examineSystem(input)
+  const system = examineSystem(input, options.hasBaseline !== true)
   const faults = examineFaults(input)
   const bugs = examineBugs(input)
   const pending = examinePending(input)

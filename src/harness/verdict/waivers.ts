@@ -40,15 +40,21 @@ const RULES = [
   ['off', findMissingStart],
 ] as const
 
+/** Returns the step that has left a machine unable to work by now, if there is one. */
+export function findDisablingStep(run: Simulation, machine: string) {
+  if (run.machine(machine) === undefined) return undefined
+  for (const [state, findStep] of RULES) {
+    const step = findStep(run, machine)
+    if (step) return { state, step }
+  }
+  return undefined
+}
+
 /** Lists the machines, among these, that a step has left unable to work by now. */
 export const listWaivers = (run: Simulation, machines: readonly string[]): Waiver[] =>
   [...new Set(machines)].flatMap((machine) => {
-    if (run.machine(machine) === undefined) return []
-    for (const [state, findStep] of RULES) {
-      const step = findStep(run, machine)
-      if (step) return { kind: 'waiver', machine, state, cause: toCause(step) }
-    }
-    return []
+    const found = findDisablingStep(run, machine)
+    return found ? { kind: 'waiver', machine, state: found.state, cause: toCause(found.step) } : []
   })
 
 const findStepOn = (run: Simulation, machine: string, test: (action: Action) => unknown) =>
@@ -244,7 +250,7 @@ export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly W
  * Returns true if Raft promises a leader to these machines. They need a majority of the cluster's
  * voters. Only a member with the newest log is sure of their votes, and it counts its own Raft voters.
  */
-function canElect(run: Simulation, machines: readonly string[]): boolean {
+export function canElect(run: Simulation, machines: readonly string[]): boolean {
   const { connectivity, membership } = run.world
   const group = connectivity.findLargestGroup(machines)
   if (!holdMajority(group, clusterVoters(membership.current))) return false

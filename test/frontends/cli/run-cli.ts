@@ -73,6 +73,7 @@ duration: 5s
 
 /** Two regions with two machines each, whose members register their public addresses. */
 export const TWO_REGIONS = `title: Two regions
+allow-etcd-failure: true
 etcd-version: "0.4"
 seed: "1"
 network:

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { listErrorExits } from '../../../src/harness/verdict/evidence/system.ts'
+import { listErrorExits } from '../../../src/harness/verdict/evidence/error-exits.ts'
 import { explainExits, listDistinctExits } from '../../../src/harness/verdict/exits.ts'
 import { Simulation } from '../../../src/index.ts'
 import { createSubject, parseText } from '../../search/subjects.ts'

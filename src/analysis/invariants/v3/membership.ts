@@ -35,7 +35,11 @@ export function applyMemberChange(
     !exceedsLimit && changeMembers(model, { kind, id, peerUrls, isLearner: member.isLearner })
   if (isValid !== (refusal === undefined)) {
     const verb = isValid ? 'a valid request was refused' : 'an invalid request was accepted'
-    context.report(NAME, `${verb}: ${kind} member ${member.id}`)
+    context.report(
+      NAME,
+      `${verb}: ${kind} member ${member.id}`,
+      isValid ? {} : { wrongIds: [member.id] },
+    )
   }
   const updated = kind === 'update' && isValid ? model.members.get(id) : undefined
   // After an upgrade, a replayed update has the result that it had before.

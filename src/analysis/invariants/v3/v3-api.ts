@@ -350,7 +350,8 @@ function onApiEvent(
   const call = 'exchange' in event ? shadow.calls.get(event.exchange) : undefined
   let violation: Violation | undefined
   const report: Context['report'] = (invariant, problem, data, knownBug) => {
-    const reportKey = `${invariant} ${machine} ${knownBug?.name}`
+    // A known bug may explain a wrong list of members, and not a wrong change, so each is reported.
+    const reportKey = `${invariant} ${machine} ${knownBug?.name} ${data?.wrongIds !== undefined}`
     // An event yields at most one violation: the first, except that an unexplained violation
     // replaces one that a known bug explains.
     const isTaken = violation !== undefined && (!violation.knownBug || knownBug !== undefined)

@@ -11,8 +11,8 @@ import { listRequestIds } from '../../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import { RECOVERY_AUDIT } from '../recovery.ts'
+import { listErrorExits } from './error-exits.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
-import { listErrorExits } from './system.ts'
 
 /** Evidence that nothing was pending at the end of a run. */
 export interface PendingEvidence {

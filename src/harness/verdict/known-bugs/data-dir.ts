@@ -292,7 +292,8 @@ function concernsInitialMembers(run: RunView, { name, data }: FailureFacts): boo
   const { wrongIds = [], machines = [] } = data ?? {}
   if (name === 'voters-match-log') return wrongIds.length > 0 && wrongIds.every(isInitial)
   if (name === 'raft-quorum') return starts.some(({ machine }) => machine === machines[0])
-  return name === 'membership-matches-model' || name === 'membership-agrees'
+  if (name === 'membership-matches-model') return wrongIds.every(isInitial)
+  return name === 'membership-agrees'
 }
 
 /** A leader reuses the indexes of the entries that added the initial members, so its log never adds them. */

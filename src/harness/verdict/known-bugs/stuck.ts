@@ -103,8 +103,8 @@ function listLostRequests(run: RunView, machine: string | null) {
 }
 
 /**
- * A process registers, and is killed or loses a response before it has applied an entry. Discovery
- * then rejects the machine, which has no WAL, as a duplicate. A machine beyond the cluster size is
+ * A process registers, and loses the response to that or to its confirmation, or is killed before it
+ * has applied an entry. Discovery then rejects the machine, which has no WAL, as a duplicate. A machine beyond the cluster size is
  * also rejected when it restarts, but the cluster does not wait for it.
  *
  * Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
@@ -125,7 +125,12 @@ function findRejectedMembers(run: RunView): readonly Victim[] {
     const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
     // A failed DNS lookup has no `http.requested`.
     const failed = gaveUp ? [...recordsOf(run, 'http.failed', machine), ...lost] : []
-    const cause = findKill(run, registration) ?? failed.find(between(registration.seq, endSeq))
+    // A member that waits for its peers repeats a request that fails.
+    const wait = recordsOf(run, 'discovery.waiting', machine).find(
+      between(registration.seq, endSeq),
+    )
+    const cause =
+      findKill(run, registration) ?? failed.find(between(registration.seq, wait?.seq ?? endSeq))
     return cause && endSeq < rejection.seq ? toVictim(cause) : []
   })
 }
@@ -355,7 +360,8 @@ function findMembersInRemovedTerm(run: RunView): readonly Victim[] {
 
 /**
  * A process registers for discovery, and later applies the removal of its member, or learns of that from
- * a vote reply. It hangs even if a later entry adds the member again.
+ * a vote reply. It hangs even if a later entry adds the member again. It ignores the removals that were
+ * committed before it joined.
  *
  * Source: etcd v0.4.9, server/peer_server.go, asyncRemove and Stop; recording active-size-changes.
  */
@@ -367,7 +373,13 @@ function findMembersHungAfterRemoval(run: RunView): readonly Victim[] {
     const removals = recordsOf(run, 'store.changed').filter(
       ({ event }) => event.operation === 'delete' && event.key === memberKey(view.name),
     )
-    const own = removals.findLast((one) => one.machine === machine && isSinceStart(one))
+    const hasJoined = recordsOf(run, 'cluster.join-accepted', machine).some(isSinceStart)
+    const precedesJoin = ({ event }: RecordOf<'store.changed'>) =>
+      hasJoined &&
+      removals.some((one) => one.event.storeIndex === event.storeIndex && !isSinceStart(one))
+    const own = removals.findLast(
+      (one) => one.machine === machine && isSinceStart(one) && !precedesJoin(one),
+    )
     const hasGoneOn = recordsOf(run, 'raft.applied', machine).some(({ t }) => t > (own?.t ?? 0))
     const cause = view.term === REMOVED_TERM ? removals.at(-1) : !hasGoneOn && own
     return cause ? toVictim(cause, machine) : []
