@@ -72,6 +72,13 @@ test('a member takes the members of the database in a snapshot, even if they are
   expect(run.failures).toEqual([])
 })
 
+test('a joiner may exit while its peers have yet to apply its addition again', () => {
+  const { run, exemptions } = runCase('joiner-after-power-loss')
+
+  expect(run.failures).toEqual([])
+  expect(exemptions).toMatchObject([{ kind: 'exit', machine: 'm3' }])
+})
+
 test('a member need not catch up while its leaders take turns', () => {
   const { run } = runCase('leaders-take-turns')
 

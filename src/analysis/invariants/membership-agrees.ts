@@ -13,7 +13,7 @@ export const membershipAgrees = createAgreementInvariant({
   unit: 'member list comparisons',
   kind: 'membership.applied',
   read: (event) => {
-    if (event.kind !== 'membership.applied') return undefined
+    if (event.kind !== 'membership.applied' || event.membersDigest === null) return undefined
     return { clusterId: event.clusterId, index: event.index, value: event.membersDigest }
   },
   formatMessage: (machines, index) =>

@@ -1,4 +1,5 @@
 import { minutes, type SimTime } from '../../base/time.ts'
+import type { ExchangeId } from '../../sim/network/http.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../world/host-roles.ts'
@@ -21,10 +22,17 @@ interface Registration {
   readonly seq: number
 }
 
+/** The last registration of a running process, or its last attempt at a refresh. */
+interface Attempt extends Registration {
+  readonly token: string
+  /** The request that awaits its response. etcd 0.4 waits without a timeout, and sends no other refresh meanwhile. */
+  readonly exchange?: ExchangeId
+}
+
 interface State {
   checked: number
-  /** By machine: the last registration of a running process that has not tried to refresh it yet. */
-  readonly running: Map<string, Registration>
+  /** By machine. */
+  readonly running: Map<string, Attempt>
   /** By key: the number of writes that the service has applied since the key was last registered. */
   readonly writes: Map<string, number>
   /** By key: the registrations that the service holds as a machine wrote them. */
@@ -36,8 +44,9 @@ interface State {
 }
 
 /**
- * A running etcd 0.4 refreshes its registration within 21 hours, and the discovery service keeps a
- * registration for 7 days. A missed deadline is noticed at the next event of one of the `kinds`.
+ * A running etcd 0.4 refreshes its registration within 21 hours of its last attempt, even if that has
+ * failed. The discovery service keeps a registration for 7 days. A missed deadline is noticed at the
+ * next event of one of the `kinds`.
  *
  * Source: CoreOS cluster discovery, "Existing Clusters"; etcd v0.4.9, discovery/discovery.go.
  */
@@ -49,6 +58,9 @@ export const registrationTtlRespected: BuiltInInvariant<State> = {
   kinds: [
     'discovery.registered',
     'discovery.heartbeat-sent',
+    'http.requested',
+    'http.responded',
+    'http.failed',
     'store.changed',
     'store.expired',
     'member.added',
@@ -86,6 +98,7 @@ export const registrationTtlRespected: BuiltInInvariant<State> = {
     if (event.kind === 'store.changed' && machine !== DISCOVERY_HOST) return undefined
     const violation = checkTimes(state, record)
     if (event.kind === 'action.applied') trackAction(state, event.action)
+    else if ('exchange' in event) trackRequest(state, record)
     else if (isDiscoveryHost(machine)) trackService(state, record)
     else if (machine !== null) trackMachine(state, machine, record)
     return violation
@@ -96,6 +109,7 @@ function checkTimes(state: State, record: CheckerEvent): Violation | undefined {
   const { running, stored } = state
   const { event, t: now } = record
   for (const [machine, registration] of running) {
+    if (registration.exchange !== undefined) continue
     if (now <= registration.at + REFRESH_INTERVAL_US + TOLERANCE_US) continue
     running.delete(machine)
     state.checked += 1
@@ -140,15 +154,28 @@ function trackService(state: State, { event, machine }: CheckerEvent): void {
   }
 }
 
+function trackRequest({ running }: State, { event, machine, t: at, seq }: CheckerEvent): void {
+  const attempt = running.get(machine ?? '')
+  if (attempt === undefined || machine === null || !('exchange' in event)) return
+  const { token, exchange } = attempt
+  if (event.exchange === exchange) running.set(machine, { machine, token, at, seq })
+  else if (event.kind === 'http.requested' && at <= attempt.at + TOLERANCE_US) {
+    const isRefresh = event.method === 'PUT' && event.path.includes(token)
+    if (isRefresh) running.set(machine, { ...attempt, exchange: event.exchange })
+  }
+}
+
 function trackMachine(state: State, machine: string, { event, t: at, seq }: CheckerEvent): void {
   const { running, drifting, writes, stored } = state
   if (event.kind === 'store.expired' || event.kind === 'member.added') return
   if (event.kind === 'process.exited' && !isEtcd(event.program)) return
   if (event.kind === 'clock.skewed' && event.driftPpm !== 0) drifting.add(machine)
   if (running.delete(machine) && event.kind === 'discovery.heartbeat-sent') state.checked += 1
+  if (event.kind !== 'discovery.registered' && event.kind !== 'discovery.heartbeat-sent') return
   // Only etcd 0.4 uses its name as its ID. Later versions register without a TTL.
-  if (event.kind !== 'discovery.registered' || event.memberId !== event.name) return
-  if (!drifting.has(machine)) running.set(machine, { machine, at, seq })
+  if (event.memberId !== event.name) return
+  if (!drifting.has(machine)) running.set(machine, { machine, token: event.token, at, seq })
+  if (event.kind !== 'discovery.registered') return
   for (const [key, count] of writes) {
     if (!key.endsWith(`/${event.token}/${event.name}`)) continue
     writes.delete(key)

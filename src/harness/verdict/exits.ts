@@ -20,6 +20,7 @@ import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listErrorExits } from './evidence/error-exits.ts'
 import { type AllowedExit, toCause } from './exemption.ts'
+import { findProfile } from './known-bugs/data-dir.ts'
 import { between } from './known-bugs/rule.ts'
 import { explainStuckSince } from './recovery.ts'
 import { findRemoval, hasOutdatedPeers } from './waivers.ts'
@@ -139,11 +140,27 @@ const foundNoLeader: Explanation = (history) => {
   return missedPeers(history) ?? (removal && toCause(removal))
 }
 
-/** Returns the peer that has sent its member list to a joining machine. */
-const findAskedPeer = ({ run, machine, start, at }: History): string | undefined =>
+/** Returns the response in which a peer has sent its member list to a joining machine. */
+const findMemberList = ({ run, machine, start, at }: History) =>
   recordsOf(run, 'http.responded', machine).find(
     ({ seq, t, event }) => seq > start.seq && t <= at && event.body.includes('peerURLs'),
-  )?.event.from
+  )
+
+/** Returns the index up to which a peer's process had loaded or applied the log when it was asked for its members. */
+function findIndexOfPeer(history: History): number {
+  const { run, machine } = history
+  const { from: peer = '', exchange } = findMemberList(history)?.event ?? {}
+  const request = recordsOf(run, 'http.requested', machine).find(
+    ({ event }) => event.exchange === exchange,
+  )
+  const start = recordsOf(run, 'etcd.configured', peer).findLast(between(0, request?.seq))
+  const isKnown = between(start?.seq ?? 0, request?.seq)
+  const read = recordsOf(run, 'data-dir.read', peer).findLast(isKnown)
+  const applied = recordsOf(run, 'raft.applied', peer).findLast(isKnown)
+  const hasStoredMembers = read && findProfile(run, peer, read.seq).readsMembersFromDatabase
+  const loaded = hasStoredMembers ? read.event.databaseIndex : read?.event.snapshotIndex
+  return Math.max(loaded ?? 0, applied?.event.index ?? 0)
+}
 
 const lastReconfiguration: Explanation = ({ run, at }) => {
   const step = findLastReconfiguration(run, at)
@@ -166,11 +183,10 @@ const lostAllPeers: Explanation = (history) => {
 /** `--initial-cluster` differs from the committed member list, or the peer has not applied that list. */
 const joinedChangedCluster: Explanation = (history) => {
   const { run, start, at } = history
-  const peer = findAskedPeer(history) ?? ''
+  const peer = findMemberList(history)?.event.from ?? ''
   const { members = [], since = 0 } = run.world.membership.at(at) ?? {}
   const change = recordsOf(run, 'membership.applied').findLast(({ t }) => t <= since)
-  const applied = recordsOf(run, 'raft.applied', peer).findLast(({ t }) => t < start.t)
-  const isBehind = (applied?.event.index ?? 0) < (change?.event.index ?? 0)
+  const isBehind = findIndexOfPeer(history) < (change?.event.index ?? 0)
   if (!isBehind && members.includes(peer) && !hasOutdatedPeers(run, start, at)) return undefined
   return lastReconfiguration(history) ?? missedPeers(history)
 }
@@ -222,7 +238,7 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   // A proxy gives up reading the registry.
   [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
   [/fail joining the cluster/, foundNoLeader],
-  [/cannot fetch cluster info/, (past) => (findAskedPeer(past) ? undefined : lostAllPeers(past))],
+  [/cannot fetch cluster info/, (past) => (findMemberList(past) ? undefined : lostAllPeers(past))],
   [DNS_ERROR, hadDnsFault],
   [/error validating peerURLs/, joinedChangedCluster],
   [/incompatible with current running cluster/, joinedOtherVersion],

@@ -74,6 +74,9 @@ export function decideCase(
     hasBaseline: true,
     allowViolations: allowed,
     deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
+    hasCause: (error) =>
+      exits.unexplained === undefined &&
+      !baseline.exits.some(({ reason }) => toExitKey(reason) === toExitKey(error)),
   })
   const { failures, verdict } = decision
 

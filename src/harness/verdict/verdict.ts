@@ -92,6 +92,8 @@ export interface VerdictOptions {
   readonly otherFailures?: readonly FailureFacts[]
   /** The kinds of property that the caller decides later. Default: none. */
   readonly deferred?: readonly ('eventually' | 'sometimes')[]
+  /** See `EvidenceInput.hasCause`. */
+  readonly hasCause?: EvidenceInput['hasCause']
   /** The invariants that a test allows to be violated. Default: none. */
   readonly allowViolations?: readonly string[] | undefined
 }
@@ -109,7 +111,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const { end, hasGeneratedFaults = false, allowViolations = [] } = options
   const { scenario, now } = simulation
   const expectations = simulation.expectations()
-  const input = { simulation, expectations, hasGeneratedFaults }
+  const input = { simulation, expectations, hasGeneratedFaults, hasCause: options.hasCause }
   const system = examineSystem(input, options.hasBaseline !== true)
   const faults = examineFaults(input)
   const bugs = examineBugs(input)

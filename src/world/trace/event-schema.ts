@@ -427,7 +427,7 @@ const TABLE: FieldTable = {
     ...MEMBER,
     clusterId: ID,
     index: 'number',
-    membersDigest: SIGNED,
+    membersDigest: ['number?', 'signed'],
   },
   'membership.queued': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
   'backend.blocked': {

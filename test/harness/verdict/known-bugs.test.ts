@@ -79,6 +79,24 @@ longTest.each<[string, Edit, string]>([
   expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
 })
 
+longTest.each<[string, readonly Edit[]]>([
+  ['nothing else happens', []],
+  ['it restarts twice', [['expect:\n', '  - { at: 30s, reboot: m3 }\nexpect:\n']]],
+  [
+    'its members change after the index of the snapshot',
+    [
+      addStep(
+        '{ at: 25.2s, etcdctl: { run: "member add m4 --learner --peer-urls=http://10.10.10.4:2380", to: m3 } }',
+      ),
+      ['{ at: 40s, healthy: true }', '{ at: 40s, leader: m3 }'],
+    ],
+  ],
+])('abandoned-snapshot-returns: 3.7 serves with the members of its database if %s', (_, more) => {
+  const run = runEdited('abandoned-snapshot-returns', [NOT_EXPECTED, onVersion('3.7'), ...more])
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
 longTest('token-state-without-cluster: machines that never boot do not count', () => {
   const { verdict } = runEdited('token-state-without-cluster', [['size: 2', 'size: 2, spares: 5']])
 

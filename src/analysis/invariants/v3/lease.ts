@@ -2,9 +2,10 @@
 // and the changes of leader. Only an entry in the leader's log meets a deadline.
 
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
-import { type Micros, NEVER, type SimTime, seconds } from '../../../base/time.ts'
+import { type Micros, ms, NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
-import { attachedKeys, type V3Request } from '../../models/v3.ts'
+import type { InternalRaftRequest } from '../../../etcd/server/apply/v3/internal-raft-request.ts'
+import { attachedKeys } from '../../models/v3.ts'
 import { findStall } from '../disk-stalls.ts'
 import { findDifference } from './compare.ts'
 import { findStalledLeader, slotsOf } from './lease-revocation.ts'
@@ -19,6 +20,7 @@ import {
   requestOf,
   requestTimeoutOf,
   responseOf,
+  type Shadow,
   type V3State,
 } from './state.ts'
 
@@ -31,6 +33,8 @@ const MAX_APPLY_BACKLOG = 5000
  */
 const SCAN_DEADLINE_US = seconds(1)
 const RETRY_US = seconds(3)
+/** The longest time from applying a revocation to appending the next one of its scan. */
+const BATCH_GAP_US = ms(250)
 /**
  * Deadlines are checked only up to this number of leases. With more, etcd spreads out their
  * expirations.
@@ -48,6 +52,7 @@ export function trackLeadership({ shadow, source }: Context): void {
   if (shadow.timerTerm === 0 || shadow.timerTerm === source.leaderTerm) return
   shadow.timerTerm = 0
   shadow.timers.clear()
+  shadow.revocations = []
 }
 
 /**
@@ -230,7 +235,9 @@ export function trackDroppedRevocations(context: Context, ids: readonly string[]
   const { shadow, source } = context
   if (!dropsProposals(context)) return
   for (const id of ids) updateTimer(context, id, { attemptedUs: source.clockUs })
-  if (ids.length > 0 && hasBacklog(context)) shadow.backlogUs = source.clockUs + RETRY_US
+  if (ids.length === 0 || !hasBacklog(context)) return
+  shadow.backlogUs = source.clockUs + RETRY_US
+  shadow.nextBatchUs = shadow.backlogUs + SCAN_DEADLINE_US
 }
 
 /** Expects the entry of a revocation that the leader proposes for an expired lease. */
@@ -261,7 +268,8 @@ export function checkLeaseEntries(context: Context, { commands }: ApiEventOf<'ra
         if (remainingTtl > 0) updateTimer(context, id, { checkpointUs: undefined })
     if (operation.kind !== 'lease-revoke') continue
     const { id } = operation.request
-    updateTimer(context, id, { attemptedUs: source.clockUs, isRevoking: true })
+    updateTimer(context, id, { attemptedUs: source.clockUs })
+    if (state.expiries.has(request)) shadow.revocations = [...shadow.revocations, request]
     if (state.expiries.has(request) || source.clockUs >= (shadow.timers.get(id)?.earliestUs ?? 0))
       continue
     const asked = updateRequests(context, id, ({ revocations }) => ({
@@ -275,12 +283,17 @@ export function checkLeaseEntries(context: Context, { commands }: ApiEventOf<'ra
       { lease },
     )
   }
+  trackBacklog(context)
 }
+
+/** Returns how many revocations a leader has in progress while more leases wait. */
+const batchSizeOf = (shadow: Shadow): number =>
+  Math.min(slotsOf(shadow), shadow.settings.limits.revokesPerScan ?? MAX_TIMED_LEASES)
 
 /** Returns true if more leases have expired than the leader revokes at once. */
 function hasBacklog({ shadow, source }: Context): boolean {
-  const { timers, settings } = shadow
-  const limit = Math.min(slotsOf(shadow), settings.limits.revokesPerScan ?? MAX_TIMED_LEASES)
+  const { timers } = shadow
+  const limit = batchSizeOf(shadow)
   if (timers.size <= limit) return false
   return (
     timers.size > MAX_TIMED_LEASES ||
@@ -288,12 +301,20 @@ function hasBacklog({ shadow, source }: Context): boolean {
   )
 }
 
-/** Postpones the revocations of a backlog, for as long as one of them is in the log. */
+/**
+ * Postpones the revocations of a backlog, for as long as one of them is in the log. Each that ends
+ * starts the next, so the leader falls short of a full batch only briefly, or until its next scan.
+ */
 function trackBacklog(context: Context): void {
-  const { shadow, source } = context
-  if (shadow.backlogUs >= source.clockUs || !hasBacklog(context)) return
-  if ([...shadow.timers.values()].some(({ isRevoking }) => isRevoking))
-    shadow.backlogUs = source.clockUs
+  const { state, shadow, source, now } = context
+  const { machine, revocations, timers, settings } = shadow
+  if (revocations.length === 0 || !hasBacklog(context)) return
+  shadow.backlogUs = Math.max(shadow.backlogUs, source.clockUs)
+  const isApplyHeld = findStall(state.stalls, machine, 'backend', now) !== undefined
+  if (revocations.length < batchSizeOf(shadow) && !isApplyHeld) return
+  const needsScan = timers.size > (settings.limits.revokesPerScan ?? MAX_TIMED_LEASES)
+  const gapUs = needsScan || isApplyHeld ? SCAN_DEADLINE_US : BATCH_GAP_US
+  shadow.nextBatchUs = Math.max(shadow.nextBatchUs, source.clockUs + gapUs)
 }
 
 /**
@@ -313,13 +334,17 @@ export function checkLeaseDeadlines(context: Context): void {
   const resumedAt = Math.max(shadow.resumedAt, Math.min(shadow.unlockedAt, endOfStall('backend')))
   if (knownAt - resumedAt < SCAN_DEADLINE_US) return
   const clockUs = isLoopHeld ? raft.readyUs : source.clockUs
+  // The proposals that have waited for a disk are appended only in the first `Ready` after its stall.
+  const isBatchHeld = raft.readyAt <= Math.max(endOfStall('log'), endOfStall('backend'))
+  const lacksBatch = (isBatchHeld ? raft.readyUs : clockUs) > shadow.nextBatchUs
+  const backlogUs = lacksBatch && hasBacklog(context) ? 0 : shadow.backlogUs
   for (const [id, { earliestUs, latestUs, attemptedUs = -NEVER, checkpointUs = NEVER }] of timers) {
     // No checkpoint is required for a lease that has already expired, as it may have while the
     // leader was paused.
     if (clockUs - checkpointUs > SCAN_DEADLINE_US && source.clockUs < earliestUs) {
       context.report('lease-expires', `the checkpoint of lease ${formatLeaseId(id)} is overdue`)
     }
-    const lateUs = clockUs - Math.max(latestUs, attemptedUs + RETRY_US, shadow.backlogUs)
+    const lateUs = clockUs - Math.max(latestUs, attemptedUs + RETRY_US, backlogUs)
     if (lateUs <= SCAN_DEADLINE_US) continue
     context.report(
       'lease-expires',
@@ -345,13 +370,14 @@ function expectEntry(
  */
 export function settleOwedEntries(
   context: Context,
-  operation: V3Request,
+  { id: request, operation }: InternalRaftRequest,
   refusal: string | undefined,
 ): void {
-  const { timers } = context.shadow
+  const { shadow } = context
+  const { timers } = shadow
   if (operation.kind === 'lease-revoke') {
     trackBacklog(context)
-    updateTimer(context, operation.request.id, { isRevoking: false })
+    shadow.revocations = shadow.revocations.filter((one) => one !== request)
   }
   const settle = (id: string, isSettled: (owed: OwedEntry) => boolean) => {
     const timer = timers.get(id)

@@ -1,5 +1,6 @@
 // Keeps the model of each state that a member can load later: its database, a snapshot on its disk or
 // from its leader, or a restored backup. The members come from the snapshot, and the rest from the database.
+// On 3.7 the members of the database replace those of the snapshot.
 // A digest only identifies a state. The content always comes from the checker's own model.
 
 import type { SimTime } from '../../../base/time.ts'
@@ -84,7 +85,31 @@ export function saveDatabase(context: Context, event: ApiEventOf<'api.database-s
   const { reason, database } = event
   const { history, base, executed, lastRequest } = context.shadow
   if (reason === 'backup') context.state.savedIds.add(formatId('database', database))
-  if (history !== undefined) retain(context, reason, { database, base, executed, lastRequest })
+  if (history === undefined) return
+  const members = copyDatabaseMembers(context)
+  retain(context, reason, { database, base, executed, lastRequest, members })
+}
+
+function copyDatabaseMembers({ shadow, history, profile }: Context): SavedState['members'] {
+  if (!profile.readsVotersFromDatabase) return undefined
+  const { applied, storedMembers } = shadow.raft
+  const isReplaying = applied < (storedMembers?.index ?? 0)
+  return isReplaying ? shadow.databaseMembers : new Map(history.model.members)
+}
+
+/**
+ * Gives the model the members of the loaded database, once the member has reached their last change.
+ * They differ from those of the snapshot and the log if a forced start has abandoned that snapshot.
+ */
+export function adoptDatabaseMembers(
+  { shadow, history }: Pick<Context, 'shadow' | 'history'>,
+  index: number,
+): void {
+  const { databaseMembers, raft } = shadow
+  if (databaseMembers === undefined || index < (raft.storedMembers?.index ?? 0)) return
+  shadow.databaseMembers = undefined
+  history.model.members.clear()
+  for (const [id, member] of databaseMembers) history.model.members.set(id, member)
 }
 
 /** Checks that a member skips only requests that its database has. etcd compares nothing but the index. */
@@ -221,6 +246,9 @@ export function loadHistory(
   shadow.base = database.base
   shadow.executed = database.executed
   shadow.lastRequest = database.lastRequest
+  const isPastSnapshot = loaded.index > 0 && loaded.database.index > loaded.index
+  shadow.databaseMembers =
+    isPastSnapshot && loaded.profile.readsVotersFromDatabase ? database.members : undefined
   const history = replay(database)
   checkContent(context, history, loaded)
   return { ...history, model: { ...history.model, members: new Map(snapshot.base.model.members) } }

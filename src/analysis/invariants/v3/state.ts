@@ -149,8 +149,6 @@ export interface LeaseTimer {
   readonly latestUs: Micros
   /** When the leader last appended a revocation of the lease, or could append none. */
   readonly attemptedUs?: Micros
-  /** True while the leader has a revocation in its log that it has not applied. */
-  readonly isRevoking?: boolean
   /** When the lease's next checkpoint is due. Undefined if no checkpoint is required. */
   readonly checkpointUs?: Micros | undefined
   /**
@@ -233,6 +231,8 @@ export interface SavedState extends DatabaseModel {
   readonly database: ContentId
   /** The members of that snapshot are those of `base`. */
   readonly snapshot?: ContentId
+  /** The members in a committed database. Absent before 3.7, which is the first to give them to Raft. Never modified. */
+  readonly members?: History['model']['members'] | undefined
 }
 
 /** The life of a cluster from one bootstrap, restore or forced start. See eras.ts. */
@@ -380,6 +380,12 @@ export interface Shadow {
   readonly timers: Map<string, LeaseTimer>
   /** The last time at which the leader was working through more expired leases than it revokes at once. */
   backlogUs: Micros
+  /** The time after which a leader with such a backlog must again have a full batch of revocations in its log. */
+  nextBatchUs: Micros
+  /** The request IDs of the revocations that the leader has in its log, and has not applied. */
+  revocations: readonly string[]
+  /** The members of the database that 3.7 has started from, until the model of its log has reached them. */
+  databaseMembers: History['model']['members'] | undefined
   /** By lease ID: the expiries whose revocation the member has yet to propose. They outlast the leadership. */
   readonly expired: Map<string, readonly FoundExpiry[]>
   /** When the apply loop last released the lessor's lock, as the member reports it. Infinite while it is held. */

@@ -89,6 +89,7 @@ import {
   trackReadRequest,
 } from './read-index.ts'
 import {
+  adoptDatabaseMembers,
   checkSkipped,
   createHistory,
   EMPTY_DATABASE_MODEL,
@@ -476,9 +477,11 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
     expired: new Map(),
     pausedAt: 0,
     unlockedAt: 0,
+    nextBatchUs: 0,
+    revocations: [],
   }
   const times = { timerTerm: 0, backlogUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
-  const model = { history: undefined, ...EMPTY_DATABASE_MODEL }
+  const model = { history: undefined, databaseMembers: undefined, ...EMPTY_DATABASE_MODEL }
   const era = enterEra(state, machine, settings)
   return { machine, settings, era, ...model, raft, isPaused: false, ...open, ...times }
 }
@@ -500,6 +503,7 @@ function restore(
   shadow.raft.storedMembers = loaded.raftMembers
   if (history === undefined) return
   trackLogins({ ...context, history })
+  adoptDatabaseMembers({ shadow, history }, loaded.index)
   trackVoters({ shadow, history }, loaded.index)
   if (loaded.index > 0) checkVoters({ ...context, history }, loaded)
 }
@@ -555,6 +559,7 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
   let expected: CallEntry['expected']
   if (command.api === 'members') {
     expected = applyMemberChange(context, command.memberChange, refusal)
+    adoptDatabaseMembers(context, index)
     trackVoters(context, index)
     if (command.memberChange.kind === 'add') trackAddition(context, command.memberChange.member.id)
   } else if (command.api === 'v3') {
@@ -565,7 +570,7 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
     }
     checkPermission(context, user, command.logged.operation, refusal)
     checkAlarms(context, command.logged.operation, refusal)
-    settleOwedEntries(context, command.logged.operation, refusal)
+    settleOwedEntries(context, command.logged, refusal)
     checkRevocation(context, command.logged, refusal)
     if (refusal === undefined) expected = applyRequest(context, command.logged.operation, index)
     else expected = { error: 'permission-denied' }

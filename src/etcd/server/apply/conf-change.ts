@@ -22,7 +22,12 @@ import {
   validateMemberChange,
 } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
-import { findMembersToValidate, isInDatabase, storeMember } from './stored-members.ts'
+import {
+  findMembersToValidate,
+  isInDatabase,
+  lacksRemovals,
+  storeMember,
+} from './stored-members.ts'
 
 /** etcd's payload in the `context` field of a Raft conf change. */
 export interface ConfChangeContext {
@@ -111,7 +116,7 @@ export function applyMemberChange(
     memberId: replica.id,
     clusterId,
     index,
-    membersDigest: hash,
+    membersDigest: lacksRemovals(replica) ? null : hash,
   })
   return { kind: 'done' }
 }

@@ -145,6 +145,7 @@ export function countLearners(members: Iterable<Member>): number {
 }
 
 const memberPath = (id: HexId): string => `/0/members/${id}`
+export const removedMemberPath = (id: HexId): string => `/0/removed_members/${id}`
 
 /** Returns the v2 store key that holds a member's name and client URLs. */
 export const memberAttributesPath = (id: HexId): string => `${memberPath(id)}/attributes`
@@ -180,7 +181,7 @@ export function addMember(membership: Membership, store: Store, member: Member):
  */
 export function removeMember(membership: Membership, store: Store, id: HexId): void {
   removeKey(store, memberPath(id), { isDirectory: true, isRecursive: true, nowUs: 0 })
-  createKey(store, `/0/removed_members/${id}`, permanent(''))
+  createKey(store, removedMemberPath(id), permanent(''))
   membership.members.delete(id)
   membership.removed.add(id)
 }

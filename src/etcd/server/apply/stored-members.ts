@@ -9,6 +9,7 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { ConfState } from '../../raft/conf-change.ts'
 import { NO_MEMBERS } from '../../raft/tracker.ts'
+import { peekNode } from '../../v2store/read.ts'
 import { saveStore } from '../../v2store/snapshot.ts'
 import type { HexId } from '../ids.ts'
 import { toRaftId } from '../ids.ts'
@@ -19,6 +20,7 @@ import {
   type Membership,
   recoverMembers,
   recoverMembership,
+  removedMemberPath,
   type SavedKey,
   type StoredMembers,
 } from './membership.ts'
@@ -30,6 +32,14 @@ export const isInDatabase = ({ applied, skipIndex }: Replica): boolean => applie
 /** Returns true if the member list has a change that the member has not reached in its log. */
 export const hasMembersAhead = ({ membership, applied, config }: Replica): boolean =>
   membership.stored.index > applied.index && profileOf(config).readsMembersFromDatabase
+
+/**
+ * Returns true if the v2 store, which real 3.7 does not have, lacks a removal that is in the database.
+ * That ends with the replay of the log, unless the store is from a snapshot that a forced start has abandoned.
+ */
+export const lacksRemovals = ({ membership, store, config }: Replica): boolean =>
+  profileOf(config).readsVotersFromDatabase &&
+  membership.stored.removed.some((id) => !peekNode(store, removedMemberPath(id)))
 
 /** Loads the membership from the v2 store of a snapshot, and from the database. */
 export function loadMembership(

@@ -10,7 +10,7 @@ import { applyCommand } from '../apply/apply.ts'
 import { decodeEntry, type EntryCommand } from '../apply/entry.ts'
 import { toMemberId } from '../apply/membership.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
-import { hasMembersAhead, isInDatabase } from '../apply/stored-members.ts'
+import { hasMembersAhead, isInDatabase, lacksRemovals } from '../apply/stored-members.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
 import { promoteLeases } from '../apply/v3/leases.ts'
 import { skipNeedlessReads } from '../apply/v3/skipped-reads.ts'
@@ -53,7 +53,7 @@ export function applyEntry(
     index,
     term,
     digest,
-    store: index < skipIndex ? null : digestState(server),
+    store: index < skipIndex || lacksRemovals(server) ? null : digestState(server),
   })
   return isSkipped && command.api === 'cluster' ? undefined : result
 }

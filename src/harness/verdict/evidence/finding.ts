@@ -10,6 +10,8 @@ export interface EvidenceInput {
   readonly expectations: readonly ExpectationResult[]
   /** True if a search has added faults, which may keep the scenario's own steps from running. */
   readonly hasGeneratedFaults: boolean
+  /** Returns true if a search has traced each exit with this error to a fault. Without it, every panic fails. */
+  readonly hasCause?: ((error: string) => boolean) | undefined
 }
 
 /** One kind of evidence. */

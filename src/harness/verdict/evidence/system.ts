@@ -84,7 +84,7 @@ export function examineSystem(input: EvidenceInput, explainsExits: boolean): Sys
   const panicking = new Set<string>()
   const repeatsOrIsPanic = (exit: EtcdExit): boolean => {
     if (!executed.has(exit.seq)) return exit.code === PANIC_CODE && panicking.has(exit.machine)
-    if (isPanic(exit)) panicking.add(exit.machine)
+    if (isPanic(exit) && !input.hasCause?.(findReason(exit))) panicking.add(exit.machine)
     else panicking.delete(exit.machine)
     return panicking.has(exit.machine)
   }

@@ -381,7 +381,7 @@ function listReturnedVoters(run: RunView, { machine, seq }: Read) {
 }
 
 /** Returns the profile of the release that ran on a machine at an event. */
-function findProfile(run: RunView, machine: string | null, seq: number): ServerProfile {
+export function findProfile(run: RunView, machine: string | null, seq: number): ServerProfile {
   const start = recordsOf(run, 'etcd.started', machine).findLast(between(0, seq))
   return profileOf({
     etcdVersion: parseEtcdVersion(start?.event.etcdVersion ?? '') ?? run.scenario.etcdVersion,

@@ -1,0 +1,6 @@
+title: Forty leases of five seconds expire together
+etcd-version: "3.6"
+cluster: 3
+steps:
+  - { at: 6s, etcdctl: lease grant 5, repeat: 40, every: 1ms }
+duration: 16s
