@@ -1,6 +1,6 @@
 // Fixes that docs/etcd-bugs/ proposes, as replaced hooks. This file uses only the public API.
 
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { check } from '../src/frontends/testing/testing.ts'
@@ -198,4 +198,45 @@ describe('discarding every empty WAL locks out a member that etcd would restart'
       'member count is unequal',
     )
   })
+})
+
+describe('on a release without its bug, a scenario violates no invariant', () => {
+  const rows = readFileSync('docs/reference/known-bugs.md', 'utf8').split('\n')
+  /** These bugs need a protocol of discovery that the other releases lack. */
+  const withoutCounterpart = ['discovery-watch-compacted', 'proxy-cannot-restart']
+
+  /** Returns the releases that the reference does not list for a bug. */
+  function listCorrectReleases(bug: string): readonly EtcdVersion[] {
+    const cell = rows.find((row) => row.startsWith(`| [\`${bug}\`]`))?.split('|')[2] ?? ''
+    const [listed = ''] = cell.split(', also')
+    const releases = listed.match(/3\.\d/g) ?? []
+    // The bug is in all of 3.x, or in 0.4, whose scenarios suit no other release.
+    if (releases.length === 0) return []
+    const [first = '', last = first] = releases
+    return ALL.filter((one) =>
+      listed.includes(' to ') ? one < first || one > last : !releases.some((had) => had === one),
+    )
+  }
+
+  const cases = readdirSync('scenarios/upstream')
+    .map((file) => file.replace('.yaml', ''))
+    .filter((bug) => !withoutCounterpart.includes(bug))
+    .flatMap((bug) => listCorrectReleases(bug).map((version) => [bug, version] as const))
+
+  test('the reference names such releases', () => {
+    expect(cases).toContainEqual(['forced-start-undone', '3.7'])
+    expect(cases).toContainEqual(['lock-without-lease', '3.5'])
+  })
+
+  test.each([...cases, ['abandoned-snapshot-returns', '3.7'] as const])(
+    '%s on %s',
+    (bug, version) => {
+      const text = readFileSync(`scenarios/upstream/${bug}.yaml`, 'utf8')
+      const { 'expected-failure': _, narration: __, ...input } = parse(text)
+      const run = runScenario(scenario({ ...input, 'etcd-version': version }))
+
+      expect(run.violations).toEqual([])
+      expect(run.verdict.knownBugs).toBeUndefined()
+    },
+  )
 })
