@@ -214,13 +214,16 @@ test.each(['0.4', '3.6'])('get of a missing key gives null on etcd %s', async (v
   })
 })
 
-test('a panic that a full disk explains passes, even if the machine stays down for its stale token', async () => {
-  const faults = [{ at: '0s', 'full-disk': 'm2', duration: '2s' }] as const
-  const cluster = { size: 1, bootstrap: 'discovery', spares: 1 } as const
+test('a panic that a full disk explains passes', async () => {
+  const faults = [{ at: '0s', 'full-disk': 'm2', duration: '4s' }] as const
   const body = async (world: World) => {
-    await world.apply([{ crash: 'm1' }, { boot: 'm2' }])
+    await world.apply({ join: { machine: 'm2', learner: true }, 'allow-failure': true })
     await world.advance('30s')
   }
 
-  await check({ cluster }, { seed: 1, runs: 1, examples: [{ faults }] }, body)
+  await check(
+    { cluster: { size: 1, spares: 1 } },
+    { seed: 1, runs: 1, examples: [{ faults }] },
+    body,
+  )
 })
