@@ -30,9 +30,10 @@ export function decideScenario(path: string, given?: Baseline) {
   const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
   // `allow-etcd-failure` marks a run with generated faults, which has to explain every exit. Any other
   // stands for a user's baseline, whose exits are intended unless the verdict of `run` rejects them.
-  const exits = simulation.scenario.allowsEtcdFailure ? [] : listDistinctExits(simulation)
+  const hasBaseline = simulation.scenario.allowsEtcdFailure === true
+  const exits = hasBaseline ? [] : listDistinctExits(simulation)
   const baseline = { ...(given ?? toBaseline(simulation)), exits }
-  return { baseline, ...summarize(decideCase(simulation, baseline, { end })) }
+  return { baseline, ...summarize(decideCase(simulation, baseline, { end, hasBaseline })) }
 }
 
 /** Decides a scenario as a user's search does, which takes its baseline from the same build. */

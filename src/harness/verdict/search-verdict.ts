@@ -71,7 +71,7 @@ export function decideCase(
   const decision = decideVerdict(simulation, {
     ...options,
     otherFailures: [...otherFailures, ...found],
-    hasBaseline: true,
+    hasBaseline: options.hasBaseline ?? true,
     allowViolations: allowed,
     deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
     hasCause: (error) =>

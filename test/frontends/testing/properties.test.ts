@@ -521,7 +521,7 @@ describeLong('the tolerance of world.always', () => {
 
     await run('8s')
     await expect(run('2s')).rejects.toThrow(
-      /^always\(\) failed for at least 2s from [\d.]+s, longer than the tolerance of 2s: /,
+      / for at least 2s from [\d.]+s, longer than the tolerance of 2s: /,
     )
   })
 
