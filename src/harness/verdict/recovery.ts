@@ -38,7 +38,7 @@ export const RECOVERY_AUDIT = 'recovery-audit'
 export const AUDIT_US = seconds(10)
 
 /** Advances a simulation until the faults that have a duration have ended. */
-export function outlastFaults(simulation: Simulation): void {
+function outlastFaults(simulation: Simulation): void {
   const ends = simulation.world.activeFaults.map(
     ({ since, action }) => since + (action.durationUs ?? 0),
   )

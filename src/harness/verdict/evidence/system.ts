@@ -13,9 +13,8 @@ import { describeHealth, isHealthy } from '../../engine/assertions/state.ts'
 import { formatEtcdErrors } from '../../engine/etcd-errors.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../../engine/failure.ts'
 import type { Simulation } from '../../engine/simulation.ts'
-import { explainExits } from '../exits.ts'
 import { explainStuckCluster, listKnownExits } from '../known-bugs/explain.ts'
-import { listUncausedProblems } from '../never-up.ts'
+import { findUncausedExit, listUncausedProblems } from '../outages.ts'
 import {
   type EtcdExit,
   findReason,
@@ -88,10 +87,10 @@ export function examineSystem(input: EvidenceInput, explainsExits: boolean): Sys
     else panicking.delete(exit.machine)
     return panicking.has(exit.machine)
   }
-  const { unexplained } =
+  const unexplained =
     explainsExits && firstFault !== undefined && unintended.length > 0
-      ? explainExits(simulation, listAcceptedExits(simulation, unintended))
-      : {}
+      ? findUncausedExit(simulation, listAcceptedExits(simulation, unintended))
+      : undefined
   const broken = unintended.filter(
     (exit) =>
       firstFault === undefined ||

@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest'
 import { check } from '../../../src/frontends/testing/testing.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
 import { countEvents } from '../../support/event-count.ts'
-import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
 
 const listFailures = (input: ScenarioInput) =>
   runScenario(scenario(input)).failures.map(({ name }) => name)
@@ -44,7 +43,7 @@ coreos:
 }
 
 describe('an exit for invalid settings', () => {
-  test.each(sampleCases(UNRELATED))('fails in spite of %j', (step) => {
+  test.each(UNRELATED)('fails in spite of %j', (step) => {
     expect(listFailures(lateThird(BAD_FLAGS, step))).toEqual(['exit'])
   })
 
@@ -54,7 +53,29 @@ describe('an exit for invalid settings', () => {
   })
 })
 
-describeLong('a cluster that is never healthy', () => {
+test.each<Step>([
+  { at: '6s', delay: { from: 'm1', to: 'm2', by: '1ms' } },
+  { at: '6s', 'clock-skew': { machine: 'm2', by: '1ms' } },
+])('an exit of a machine that cannot join fails in spite of a lasting %j', (step) => {
+  const input: ScenarioInput = {
+    'etcd-version': '0.4',
+    cluster: { size: 2, spares: 1 },
+    steps: [step, { at: '7s', boot: { machine: 'm3', flags: ['-peers=10.10.10.9:7001'] } }],
+    duration: '30s',
+  }
+  expect(listFailures(input)).toEqual(['exit'])
+})
+
+describe('a cluster that is never healthy', () => {
+  test.each<Step>([
+    { at: '1s', delay: { from: '*', to: '*', by: '1ms' } },
+    { at: '12s', crash: 'm3' },
+    { at: '12s', isolate: 'm1' },
+  ])('fails if a member has another token, in spite of %j', (step) => {
+    const m3 = { etcd: { flags: ['--initial-cluster-token=other'] } }
+    expect(listFailures(lateThird(m3, step))).toEqual(['no-cluster'])
+  })
+
   test.each(UNRELATED)('fails if a member never starts, in spite of %j', (step) => {
     expect(listFailures(lateThird(NEVER_STARTS, step))).toEqual(['no-cluster'])
   })
@@ -84,7 +105,7 @@ describeLong('a cluster that is never healthy', () => {
   })
 })
 
-longTest('a search fails soon if no member can serve a write', async () => {
+test('a search fails soon if no member can serve a write', async () => {
   const before = countEvents()
   const full = { cluster: { size: 3, flags: ['--quota-backend-bytes=8'] }, duration: '20s' }
   await expect(check(full, { runs: 2, shrinkTime: '0s' })).rejects.toThrow('did not recover')
