@@ -192,24 +192,24 @@ longTest('a life fails if it ends with other members than the model predicts', (
   expect(run(['m1', 'm2', 'm3']).failures).toMatchObject([{ signature: 'expectation members' }])
 })
 
-longTest('a known bug explains a wrong prediction, but no other failure of a life', () => {
-  const file = 'scenarios/upstream/removed-before-commit-spread.yaml'
-  const stuck = documentFromText(readFileSync(file, 'utf8'), { file, read: () => undefined })
-  const decide = (...edits: readonly Edit[]) => {
-    const document = edit(stuck, [remove(['expected-failure']), remove(['expect']), ...edits])
-    return runGeneratedBaseline(document, {}).decision
-  }
-  const at = stuck.input.duration
+longTest(
+  'a known bug that leaves a life stuck explains neither a wrong prediction nor a failed step',
+  () => {
+    const file = 'scenarios/upstream/removed-before-commit-spread.yaml'
+    const stuck = documentFromText(readFileSync(file, 'utf8'), { file, read: () => undefined })
+    const decide = (...edits: readonly Edit[]) => {
+      const document = edit(stuck, [remove(['expected-failure']), remove(['expect']), ...edits])
+      return runGeneratedBaseline(document, {}).decision
+    }
+    const at = stuck.input.duration
 
-  const predicted = decide(set(['expect'], [{ at, store: { '/a': 'absent' }, on: 'm1' }]))
-  const other = decide(append('steps', [{ at: '1s', heal: true }]))
+    const predicted = decide(set(['expect'], [{ at, store: { '/a': 'absent' }, on: 'm1' }]))
+    const other = decide(append('steps', [{ at: '1s', heal: true }]))
 
-  expect(predicted.verdict).toMatchObject({
-    kind: 'expected-failure',
-    knownBugs: ['removed-before-commit-spread'],
-  })
-  expect(other.verdict.kind).toBe('failed')
-})
+    expect(predicted.verdict.kind).toBe('failed')
+    expect(other.verdict.kind).toBe('failed')
+  },
+)
 
 /** Returns the steps and predictions of each command in many lives, with the members before and after it. */
 function listCommands(etcdVersion: EtcdVersion) {

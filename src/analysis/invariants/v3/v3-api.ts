@@ -558,6 +558,8 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
   const before = key === undefined ? undefined : getKey(kv, key)
   let expected: CallEntry['expected']
   if (command.api === 'members') {
+    // The database's members may be those of an earlier index, and this change then comes on top.
+    adoptDatabaseMembers(context, index - 1)
     expected = applyMemberChange(context, command.memberChange, refusal)
     adoptDatabaseMembers(context, index)
     trackVoters(context, index)
