@@ -101,6 +101,8 @@ export interface Workload {
   audited: readonly string[]
   /** The machine that is being audited. Reset to undefined when an audit call fails. */
   auditing: string | undefined
+  /** The number of times that the audit of a member has failed. */
+  failedAudits: number
   /** What last held up the audit. Undefined again once a member has passed. */
   obstacle: AuditObstacle | undefined
   /** The revision at which the audit compares the members' histories. */
@@ -137,6 +139,9 @@ const MAX_BACKGROUND_CALLS = 8
 /** How often `runOperator` inspects the machines. */
 export const OPERATOR_INTERVAL_US = ms(200)
 
+/** More failures than it takes to log in or to clear an alarm. */
+const MAX_IMMEDIATE_AUDITS = 20
+
 const auditorOf = ({ clients }: WorkloadConfig): number => clients + (clients % 2)
 
 export function startWorkload(config: WorkloadConfig, env: WorkloadEnv): Workload {
@@ -151,6 +156,7 @@ export function startWorkload(config: WorkloadConfig, env: WorkloadEnv): Workloa
     serial: 0,
     audited: [],
     auditing: undefined,
+    failedAudits: 0,
     obstacle: undefined,
     auditRevision: 0,
     isFinished: false,
@@ -283,15 +289,18 @@ export function handleRequestEnded(
       const operation = /put$/i.test(call.method) ? 'write' : 'read'
       workload.obstacle = { text: `a ${operation} through ${workload.auditing} failed` }
       workload.auditing = undefined
+      workload.failedAudits += 1
     }
     if (workload.auditing !== undefined && planOf(workload, client).length === 0) {
       workload.audited = [...workload.audited, workload.auditing]
       workload.obstacle = undefined
     }
-    // A failed audit starts again in the operator's next round, also after the calls that were meant
-    // to repair it. Otherwise a store that stays full would be defragmented without a pause.
-    if (workload.auditing !== undefined || planOf(workload, client).length > 0)
-      continueAudit(workload, env)
+    // An audit that keeps failing waits for the operator's next round once its repairs are done.
+    // Otherwise a store that stays full would be defragmented without a pause.
+    const isBetweenAttempts =
+      workload.auditing === undefined && planOf(workload, client).length === 0
+    const waits = isBetweenAttempts && workload.failedAudits > MAX_IMMEDIATE_AUDITS
+    if ((isOk || next.length > 0) && !waits) continueAudit(workload, env)
   } else if (!call.isBackground) {
     const followUps = isOk ? (call.next ?? []) : []
     updateClient(workload, client, { plan: [...next, ...followUps, ...planOf(workload, client)] })
