@@ -39,7 +39,7 @@ describe('election timeout', () => {
     expect(effects).toEqual([
       { kind: 'state-changed', from: 'follower', to: 'candidate' },
       { kind: 'leader-changed', from: 'm3', to: '' },
-      { kind: 'campaigned', term: 1 },
+      { kind: 'campaigned', term: 1, lastIndex: 3, lastTerm: 0 },
       { kind: 'send-vote', peer: 'm2', message },
       { kind: 'send-vote', peer: 'm3', message },
       ARM,
@@ -63,7 +63,7 @@ describe('election timeout', () => {
 
     expect(effects).toEqual([
       { kind: 'state-changed', from: 'follower', to: 'candidate' },
-      { kind: 'campaigned', term: 1 },
+      { kind: 'campaigned', term: 1, lastIndex: 1, lastTerm: 0 },
       { kind: 'state-changed', from: 'candidate', to: 'leader' },
       { kind: 'disarm-election' },
       { kind: 'leader-changed', from: '', to: 'm1' },
@@ -165,7 +165,7 @@ describe('vote requests', () => {
     expect(feed(raft, voteRequest('m2', 1))).toEqual([
       { kind: 'term-started', term: 1 },
       { kind: 'leader-changed', from: 'm3', to: '' },
-      { kind: 'voted', term: 1, candidate: 'm2' },
+      { kind: 'voted', term: 1, candidate: 'm2', lastIndex: 3, lastTerm: 0 },
       ARM,
       response(1, true),
     ])

@@ -116,10 +116,6 @@ duration: 15s
       'its unfinished workload is allowed to fail',
       `${ONE}${STUCK.replace('2s }', '2s }, allow-failure: true')}expect: [${DOWN}]`,
     ],
-    [
-      'etcd rejects a flag after a fault, with the exit code of a panic',
-      `${ONE}steps: [{ at: 5s, reboot: { machine: m1, flags: [--no-such-flag] } }]\nexpect: [${DOWN}]`,
-    ],
   ])('if %s', (_, text) => {
     expect(listFindings(finish(text))).toEqual([])
   })
@@ -164,12 +160,12 @@ test('a cluster that a fault keeps from forming only gets a warning', () => {
   })
 })
 
-test('etcd may exit while a fault is active that has touched nothing so far', () => {
+test('a fault that is active but has touched nothing excuses no exit', () => {
   const text = `cluster: { size: 1, flags: ["--listen-client-urls=http://192.0.2.1:2379"] }
 steps: [{ at: 0s, drop-response: { from: m1 } }]
 duration: 5s`
 
-  expect(decideVerdict(finish(text)).failures).toEqual([])
+  expect(decideVerdict(finish(text)).failures).toMatchObject([{ name: 'exit' }])
 })
 
 test('a removed member may exit with code 1 before it is ready', () => {
