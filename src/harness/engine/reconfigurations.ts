@@ -2,10 +2,10 @@
 
 import { hasSucceeded } from '../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../base/time.ts'
-import { type CommandName, readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { METHODS } from '../../etcd/api/methods.ts'
 import { routeOf } from '../../etcd/api/route.ts'
 import { parseBody } from '../../etcd/client/read-call.ts'
+import { type CommandName, readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'

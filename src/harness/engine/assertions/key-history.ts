@@ -1,9 +1,9 @@
 // Decides whether a run tried to write a key, so that asserting its absence means something.
 
-import { listRequests } from '../../../etcd/etcdctl/command-line.ts'
 import { keysRouteOf } from '../../../analysis/requests/outcome.ts'
 import { decodeUtf8 } from '../../../base/text/utf8.ts'
 import { routeOf } from '../../../etcd/api/route.ts'
+import { listRequests } from '../../../etcd/etcdctl/command-line.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isAudit, isRequestAction } from '../../../world/actions/action-properties.ts'
 import { type RunView, recordsOf } from '../run-view.ts'
