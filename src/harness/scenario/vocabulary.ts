@@ -90,6 +90,9 @@ export class Vocabulary {
     if (field === 'action.kind') return this.checkActionKind(value)
     if (field === 'machine' && listMachines({ machine: value }).length > 0) return undefined
     if (field === 'machine' || field === 'action.machine') return this.checkString('host', value)
+    // The source of a journal line, unlike a program, has the name of its executable.
+    if (field === 'program' && value !== 'etcd' && isEtcdExecutable(String(value)))
+      return { reason: `the program that "${value}" runs is called "etcd"`, hint: 'Use "etcd".' }
     const domain = eventDomainsOf(kind).get(field)
     if (domain === undefined) return undefined
     if (eventFieldsOf(kind)?.get(field) !== 'texts') return this.checkString(domain, value)
@@ -119,8 +122,6 @@ export class Vocabulary {
       return requireAmong(domain, `the field never has the value ${text}`)
     // An empty string stands for a value that the member does not know.
     if (value === '') return undefined
-    if (domain === 'program' && value !== 'etcd' && isEtcdExecutable(String(value)))
-      return requireAmong(['etcd'], `the program that ${text} runs is called "etcd"`)
     if (domain === 'member-name')
       return requireAmong(this.memberNames, `${text} is not the name of a member in this scenario`)
     // An event has the dialled address instead of a name if no host has that address.
