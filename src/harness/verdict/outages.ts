@@ -29,7 +29,8 @@ function findLastingOutage(ended: Simulation): Simulation | undefined {
  */
 export function findUncausedExit(run: Simulation, accepted: readonly ErrorExit[]) {
   const { unexplained } = explainExits(run, accepted)
-  const healed = unexplained === undefined ? findLastingOutage(run) : undefined
+  const hasLastingFault = run.world.activeFaults.length > 0
+  const healed = unexplained === undefined && hasLastingFault ? findLastingOutage(run) : undefined
   const recurring = healed && explainExits(healed, accepted).unexplained
   return (
     unexplained ?? (recurring && listDistinctExits(run).find((one) => isRepetition(one, recurring)))
