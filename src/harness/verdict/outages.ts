@@ -5,7 +5,7 @@
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { isHarmful } from '../../world/actions/action-properties.ts'
 import { isHealthy } from '../engine/assertions/state.ts'
-import { findDisturbance } from '../engine/disturbances.ts'
+import { findDisturbance, listDisturbances } from '../engine/disturbances.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
@@ -29,7 +29,10 @@ function findLastingOutage(ended: Simulation): Simulation | undefined {
  */
 export function findUncausedExit(run: Simulation, accepted: readonly ErrorExit[]) {
   const { unexplained } = explainExits(run, accepted)
-  const hasLastingFault = run.world.activeFaults.length > 0
+  // A permanent step of the clock is no active fault, but its disturbance has no end.
+  const hasLastingFault =
+    run.world.activeFaults.length > 0 ||
+    listDisturbances(run).some(({ until }) => until === Infinity)
   const healed = unexplained === undefined && hasLastingFault ? findLastingOutage(run) : undefined
   const recurring = healed && explainExits(healed, accepted).unexplained
   return (
