@@ -87,7 +87,8 @@ describe.each(CASES)('$name', ({ input: example }) => {
 
   test('a body forbids each of them', async () => {
     const untried = listSeen().filter((kind) => !triedInBody.has(kind))
-    for (const kind of sampleCases(untried, untried.slice(-1))) {
+    const onDemand = untried.filter((kind) => kind === 'disk.step')
+    for (const kind of sampleCases(untried, onDemand)) {
       triedInBody.add(kind)
       const before = (world: World) => world.always(forbid(kind))
       await expect(runExample(input, { before }), kind).rejects.toThrow('Expected { event')
