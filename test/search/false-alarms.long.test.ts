@@ -37,7 +37,7 @@ test.each([
   expect(nameExemptions(result)).toBe(exemptions)
 })
 
-// docs/track-record.md lists this false alarm. An excuse for it would also cover the defects that set off a known bug.
+// docs/track-record.md lists this kind of false alarm. An excuse for it would also cover the defects that set off a known bug.
 test('a step that hangs for a known bug fails if a later step removes the cause', () => {
   expect(runCase('step-hangs-for-known-bug').run.verdict.kind).toBe('failed')
 })
