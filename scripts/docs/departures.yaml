@@ -9,6 +9,13 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
+  keep-alive-of-0-4:
+    direction: safer
+    releases: ["0.4"]
+    when: The discovery service loses power during a request
+    etcd: Waits for ever if it was built before Go 1.13, which enables TCP keep-alive by default
+    simulator: Notices by TCP keep-alive, like the build with Go 1.19 that was recorded
+    evidence: source
   exit-with-pending-post:
     direction: safer
     releases: ["3.4"]

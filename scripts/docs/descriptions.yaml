@@ -140,6 +140,7 @@ event-fields:
   format: The format of the user-data.
   from: The host that sent the response or the packets.
   grpc: The gRPC messages.
+  purpose: The step of discovery for which a member sent the request.
   grpcPreview: The beginning of the gRPC messages.
   headers: The HTTP headers.
   heartbeatUs: The heartbeat interval.

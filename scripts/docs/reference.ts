@@ -126,7 +126,7 @@ function stepsPage(): string {
       fieldsOf(step).filter(({ name }) => !Object.hasOwn(STEP_TYPES, name)),
       ['when'],
     ),
-    'Where a step takes a machine, it also takes a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower), and a fault takes a list of them. A host is a machine, `discovery` or `operator`.',
+    'Where a step takes a machine, it also takes a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower), and a fault takes a list of them. A host is a machine, `operator`, or a host of the discovery service: `discovery`, and with three members `discovery-2` and `discovery-3`. Those hosts also take the [steps of power, processes, disks and clocks](../guide/scenarios.md#break-the-discovery-service).',
     `**Faults** last until their \`duration\` has elapsed or they are healed: ${linkList(faults.toSorted())}.`,
     `**Other steps** take effect once: ${linkList(names.filter((name) => !faults.includes(name)))}.`,
     ...names.flatMap((name) => section(fieldOf(step, name))),

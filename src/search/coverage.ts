@@ -1,5 +1,6 @@
 import { capabilitiesOf } from '../base/version.ts'
 import { listDiskSteps } from '../etcd/server/profile.ts'
+import { DISCOVERY_REQUESTS } from '../etcd/shared/discovery-event.ts'
 import type { Run } from '../harness/run/run.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import { getStepType, STEP_TYPES, type StepType } from '../harness/scenario/steps/registry.ts'
@@ -7,6 +8,7 @@ import { isDiscoveryHost } from '../world/host-roles.ts'
 import { EVENT_KINDS, eventNeedsOf } from '../world/trace/event-schema.ts'
 import { RECOVERIES } from './clusters/crash-recovery.ts'
 import { FAULT_SPECS, isDefaultFor } from './faults/catalogue.ts'
+import { DISCOVERY_REQUEST_KINDS, listDiscoveryRequests } from './faults/discovery-requests.ts'
 
 /** The faults that a scenario gets by default. A shorthand, such as `isolate`, counts as its action. */
 const listFaultPoints = (hasV3Api: boolean): readonly string[] => [
@@ -23,8 +25,21 @@ const PROTOCOL =
 
 const EVENT_POINTS = [...RESPONSES, ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind))]
 
+/** Each kind of request to the discovery service fails, and each write commits without a response. */
+const DISCOVERY_POINTS = Object.entries(DISCOVERY_REQUESTS).flatMap(
+  ([name, { protocol, operation }]) =>
+    ['failed', ...(operation === 'write' ? ['unacknowledged'] : [])].map((outcome) => ({
+      point: `${name} ${outcome}`,
+      protocol,
+    })),
+)
+
 /** All coverage points of fuzzing, in report order. */
-export const COVERAGE_POINTS: readonly string[] = [...listFaultPoints(true), ...EVENT_POINTS]
+export const COVERAGE_POINTS: readonly string[] = [
+  ...listFaultPoints(true),
+  ...EVENT_POINTS,
+  ...DISCOVERY_POINTS.map(({ point }) => point),
+]
 
 const COVERED_KINDS = new Set([
   ...COVERAGE_POINTS,
@@ -53,13 +68,15 @@ function listRecoveries(trace: Run['trace']): readonly string[] {
 
 /** Returns the coverage points without those that need an API or a server that a version lacks. */
 export function listCoveragePoints(options: FuzzOptions): readonly string[] {
-  const { hasV2Api, hasV3Api, hasV3Discovery } = capabilitiesOf(options.etcdVersion)
+  const { hasV2Api, hasV3Api, hasV2Discovery, hasV3Discovery } = capabilitiesOf(options.etcdVersion)
+  const speaks = { '0.4': !hasV3Api, v2: hasV2Discovery, v3: hasV3Discovery }
   const lacking = [hasV3Api ? 'etcd-0.4' : 'etcd-3', ...(hasV2Api ? [] : ['v2-api'])]
   const needsOf = (name: string) =>
     /^(response \d|proxy\.)/.test(name) ? ['v2-api', ...eventNeedsOf(name)] : eventNeedsOf(name)
   return [
     ...listFaultPoints(hasV3Api),
     ...EVENT_POINTS.filter((name) => !needsOf(name).some((need) => lacking.includes(need))),
+    ...DISCOVERY_POINTS.flatMap(({ point, protocol }) => (speaks[protocol] ? point : [])),
     ...listCrashPoints(options),
   ].filter((name) => hasV3Discovery || name !== 'discovery.watch-canceled')
 }
@@ -68,6 +85,11 @@ export function listCoveragePoints(options: FuzzOptions): readonly string[] {
 export function collectCoverage({ scenario, trace }: Run): readonly string[] {
   if (scenario.fuzz === undefined) return []
   const reached = new Set(listRecoveries(trace))
+  const records = scenario.discovery === null ? [] : trace.unrepeated(DISCOVERY_REQUEST_KINDS)
+  for (const { name, hasFailed, isCommitted, isAnswered } of listDiscoveryRequests(records)) {
+    if (hasFailed) reached.add(`${name} failed`)
+    if (isCommitted && !isAnswered) reached.add(`${name} unacknowledged`)
+  }
   for (const { machine, event } of trace.of(COVERED_KINDS)) {
     if (event.kind === 'action.applied') {
       if (event.action.kind !== 'trigger') reached.add(`fault ${getStepType(event.action)}`)

@@ -5,7 +5,6 @@ import type { Violation } from '../analysis/invariants/invariant.ts'
 import { isStateProperty } from '../analysis/invariants/property.ts'
 import { unlessInvalid } from '../base/errors.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
-import { seconds } from '../base/time.ts'
 import { isHealthy } from '../harness/engine/assertions/state.ts'
 import { recordsOf } from '../harness/engine/run-view.ts'
 import { Simulation } from '../harness/engine/simulation.ts'
@@ -19,6 +18,7 @@ import { decideCase } from '../harness/verdict/search-verdict.ts'
 import { isDiscoveryHost } from '../world/host-roles.ts'
 import type { TraceRecord } from '../world/trace-record.ts'
 import type { Extensions } from './attempt.ts'
+import { SERVICE_FORMS_US } from './clusters/bootstrap.ts'
 import { generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
 import { edit, endAt, resolveDocument, type ScenarioDocument, set } from './document.ts'
@@ -32,8 +32,6 @@ import {
   MAX_GENERATED_EVENTS,
   onlyBaseline,
 } from './scenario-cases.ts'
-
-const SERVICE_FORMS_US = seconds(5)
 
 /** Generates the scenario of a seed, and runs its baseline. @throws {SimError} FUZZ_KIND_UNAVAILABLE. */
 export function generateCases(fuzz: FuzzOptions, seed: string, options: CaseOptions = {}): Cases {

@@ -28,7 +28,7 @@ import {
   type SearchFailure,
 } from '../harness/verdict/search-verdict.ts'
 import type { Decision } from '../harness/verdict/verdict.ts'
-import { isAudit, isFinalHeal } from '../world/actions/action-properties.ts'
+import { isAudit, isFinalHeal, isRequestAction } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
 import type { Extensions } from './attempt.ts'
 import {
@@ -52,6 +52,7 @@ import {
   startSteps,
   toMicros,
 } from './faults/space.ts'
+import { drawDiscoveryFaults } from './strategies/discovery.ts'
 import {
   type FaultAtStep,
   listEveryStep,
@@ -233,8 +234,12 @@ export class FaultCases implements Cases {
     // Under a workload, there is something for a fault to disturb at any time.
     const isBusy = workloads.some(({ config }) => !isAudit(config))
     const permanent = drawPermanentFaults(space, random)
-    const lag = permanent.length > 0 ? [] : drawLag(space, new Random(`lag ${this.seed}`))
-    const placed = [...permanent, ...lag]
+    const hasRequests = scenario.steps.some(({ actions }) => actions.some(isRequestAction))
+    const subject = isBusy || hasRequests ? 'other' : 'bootstrap'
+    const aimed = drawDiscoveryFaults(space, new Random(`discovery ${this.seed}`), subject)
+    const first = [...permanent, ...aimed].slice(0, space.options.max)
+    const lag = first.length > 0 ? [] : drawLag(space, new Random(`lag ${this.seed}`))
+    const placed = [...first, ...lag]
     const hasSequences = random.chance(isBusy ? 60 : 15) && placed.length === 0
     const sequences = hasSequences ? drawSequences(space, random) : []
     if (sequences.length > 0 && (space.options.max || random.chance(60))) return sequences

@@ -1,7 +1,6 @@
 import { assert } from '../base/assert.ts'
 import { encodeUtf8 } from '../base/text/utf8.ts'
 import { hasV3Api } from '../base/version.ts'
-import { PUBLIC_URL_VARIABLE } from '../etcd/discovery/service/response.ts'
 import { v3SizeKey } from '../etcd/discovery/v3/registry.ts'
 import { NO_ID } from '../etcd/mvcc/event.ts'
 import { beginWriteTxn, endWriteTxn, putKey } from '../etcd/mvcc/write.ts'
@@ -18,6 +17,12 @@ import type { Action } from './actions/action.ts'
 import { type DiscoveryConfig, isV3Registry } from './config.ts'
 import type { Core } from './core.ts'
 import {
+  openBackendDisk,
+  startBackend,
+  startFrontEnd,
+  startServicePrograms,
+} from './discovery-processes.ts'
+import {
   type DiscoveryBackend,
   discoveryServiceOf,
   getTokenLocation,
@@ -25,8 +30,8 @@ import {
 } from './discovery-storage.ts'
 import { DISCOVERY } from './hosts.ts'
 import { connectMachine } from './power.ts'
-import { ProcessDisk } from './processes/process-disk.ts'
-import { signalProcess, spawnProcess } from './processes/process-lifecycle.ts'
+import { isEtcd } from './processes/is-etcd.ts'
+import { listProcesses, signalProcess } from './processes/process-lifecycle.ts'
 
 /** The service predates the run, so its backing etcd opens as early as possible. */
 const STORAGE_OPENS_US = 1_000
@@ -41,9 +46,9 @@ export function startDiscovery(core: Core): void {
   core.prng.stub('opening-time discovery', [STORAGE_OPENS_US])
   for (const storage of storages) {
     storeTokens(core, storage)
-    startStorage(core, storage)
+    startBackend(core, storage)
   }
-  startFrontEnd(core)
+  startFrontEnd(core, 0)
 }
 
 /**
@@ -54,7 +59,7 @@ function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
   const { discovery } = core.worldConfig
   if (discovery === null || discovery.tokens.length === 0) return
   const { etcdVersion } = core.machine(number)
-  const disk = new ProcessDisk(core, core.machine(number), { id: 0, program: 'etcd' })
+  const disk = openBackendDisk(core, number)
   const get = (variable: string): string => env.get(`ETCD_${variable}`) ?? ''
   const store = createStore(hasV3Api(etcdVersion) ? '3.4' : '0.4')
   const backend = createBackend()
@@ -106,28 +111,6 @@ function createV2Token(store: Store, discovery: DiscoveryConfig, token: string):
   setKey(store, key, { isDirectory, value: `${size ?? ''}`, expirationUs: null, nowUs: 0 })
 }
 
-function startStorage(core: Core, { number, env, delayUs }: DiscoveryBackend): void {
-  const options = { env, args: [] }
-  const spawned = { program: 'etcd', source: 'etcd', options, parent: 0, delayUs }
-  spawnProcess(core, core.machine(number), spawned)
-}
-
-function startFrontEnd(core: Core): void {
-  const { discovery } = core.worldConfig
-  const { kind } = discoveryServiceOf(discovery)
-  if (kind === 'registry') return
-  const url = discovery?.publicUrl
-  const env = new Map(url === undefined ? [] : [[PUBLIC_URL_VARIABLE, url]])
-  const program = kind === 'public-2014' ? 'discovery-front' : 'discovery-front-2019'
-  spawnProcess(core, core.machine(DISCOVERY), {
-    program,
-    source: program,
-    options: { env, args: [] },
-    parent: 0,
-    delayUs: 0,
-  })
-}
-
 /**
  * Switches the service's DNS records and backing etcd to a state. The caller sets how the host
  * treats packets.
@@ -142,12 +125,10 @@ export function setDiscoveryState(
     if (state === 'unknown-host') core.network.names.delete(name)
     else core.network.names.set(name, DISCOVERY)
   }
-  for (const storage of listDiscoveryBackends(core.worldConfig)) {
-    const etcd = [...core.processes.values()].find(
-      (process) => process.machine === storage.number && process.program === 'etcd',
-    )
-    const isRunning = etcd !== undefined && etcd.status !== 'ended'
-    if (state === 'storage-down' && isRunning) signalProcess(core, etcd, 'SIGKILL')
-    if (state !== 'storage-down' && !isRunning) startStorage(core, { ...storage, delayUs: 0 })
+  for (const { number } of listDiscoveryBackends(core.worldConfig)) {
+    const host = core.machine(number)
+    const etcd = listProcesses(core, host).find(({ program }) => isEtcd(program))
+    if (state !== 'storage-down') startServicePrograms(core, host, 0)
+    else if (etcd !== undefined) signalProcess(core, etcd, 'SIGKILL')
   }
 }

@@ -35,6 +35,13 @@ export function discoveryServiceOf(discovery: DiscoveryConfig | null): Discovery
   return discovery?.service ?? PUBLIC_2014
 }
 
+/** Returns the program in front of the service's etcd, or undefined if clients use that etcd directly. */
+export function frontEndOf(discovery: DiscoveryConfig | null): string | undefined {
+  const { kind } = discoveryServiceOf(discovery)
+  if (kind === 'registry') return undefined
+  return kind === 'public-2014' ? 'discovery-front' : 'discovery-front-2019'
+}
+
 export function getTokenLocation(service: DiscoveryService): TokenLocation {
   switch (service.kind) {
     case 'public-2014':
@@ -50,7 +57,9 @@ export function getTokenLocation(service: DiscoveryService): TokenLocation {
  * Returns the members of the backing etcd cluster, in host order. A single member behind a front
  * end uses the loopback address.
  */
-export function listDiscoveryBackends(worldConfig: WorldConfig): readonly DiscoveryBackend[] {
+export function listDiscoveryBackends(
+  worldConfig: Pick<WorldConfig, 'discovery' | 'machines'>,
+): readonly DiscoveryBackend[] {
   const service = discoveryServiceOf(worldConfig.discovery)
   const hosts = [
     { name: DISCOVERY_HOST, ip: addressOf(worldConfig, service), number: DISCOVERY },
@@ -63,7 +72,7 @@ export function listDiscoveryBackends(worldConfig: WorldConfig): readonly Discov
     : hosts.map((host) => createBackend34(host, hosts, service))
 }
 
-function addressOf(worldConfig: WorldConfig, service: DiscoveryService): string {
+function addressOf(worldConfig: Pick<WorldConfig, 'discovery'>, service: DiscoveryService): string {
   const isAlone = extraDiscoveryHosts(worldConfig).length === 0 && service.kind !== 'registry'
   return isAlone ? '127.0.0.1' : (worldConfig.discovery?.ip ?? '')
 }

@@ -1,6 +1,7 @@
 import type { ClientEvent } from '../etcd/client/event.ts'
 import type { DomainEvent } from '../sim/host/event.ts'
 import { withGrpcPreview } from '../sim/network/grpc-preview.ts'
+import type { RequestLabel } from '../sim/network/http.ts'
 
 type Chunk = Extract<ClientEvent, { readonly kind: 'client.chunk' }>
 
@@ -9,7 +10,13 @@ const isChunk = (event: DomainEvent): event is Chunk => event.kind === 'client.c
 /**
  * Returns the part of an event that the fingerprint covers. A gRPC response can be megabytes long,
  * so only its preview is covered. The rest of the response is determined by the requests, which are
- * covered in full.
+ * covered in full. The purpose of a request is only a label.
  */
-export const fingerprintedPartOf = (event: DomainEvent): object =>
-  isChunk(event) && event.grpc !== undefined ? withGrpcPreview({ id: event.id }, event.grpc) : event
+export function fingerprintedPartOf(event: DomainEvent & RequestLabel): object {
+  if (event.purpose !== undefined) {
+    const { purpose: _, ...unlabelled } = event
+    return unlabelled
+  }
+  const isGrpc = isChunk(event) && event.grpc !== undefined
+  return isGrpc ? withGrpcPreview({ id: event.id }, event.grpc) : event
+}

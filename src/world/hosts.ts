@@ -35,7 +35,10 @@ export function buildMachines(worldConfig: WorldConfig): Machine[] {
  * Returns the etcd version of the discovery service's backend: the world's version for v3
  * discovery, 0.4 for the public service of 2014, and 3.4 for the other services.
  */
-function backendVersionOf({ discovery, etcdVersion }: WorldConfig): EtcdVersion {
+export function backendVersionOf({
+  discovery,
+  etcdVersion,
+}: Pick<WorldConfig, 'discovery' | 'etcdVersion'>): EtcdVersion {
   if (isV3Registry(discovery)) return etcdVersion
   const { kind } = discovery?.service ?? { kind: 'public-2014' }
   return kind === 'public-2014' ? '0.4' : '3.4'

@@ -6,6 +6,7 @@ import { isBootstrapFlag } from '../etcd/shared/member-flags.ts'
 import { isForIgnition } from '../machine/cloudinit/user-data.ts'
 import type { InitOptions } from '../machine/init/boot.ts'
 import type { DiskCrashMode, MachineEvent } from '../machine/init/event.ts'
+import type { ProcessId } from '../sim/host/program.ts'
 import { adjustClock, toMonotonicDelay, toTrueDelay } from '../sim/kernel/clock.ts'
 import { eventClassOf, eventRank, TIMER_EVENT } from '../sim/kernel/event-priority.ts'
 import { handlePacketArrival } from '../sim/network/deliver.ts'
@@ -14,10 +15,18 @@ import { dropHostConnections } from '../sim/network/teardown.ts'
 import { deactivateFaults, keepsPaused, keepsPoweredOff } from './actions/active-faults.ts'
 import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
+import { startServicePrograms } from './discovery-processes.ts'
 import type { WorldEvent } from './event.ts'
+import { isDiscoveryHost } from './host-roles.ts'
 import { toHostAddresses } from './hosts.ts'
+import { machineIdOf } from './machine-id.ts'
 import { CLOUD_INIT_PID, getOrCreateDisk, type Machine } from './machines.ts'
-import { releaseProcess, signalProcess, spawnProcess } from './processes/process-lifecycle.ts'
+import {
+  listProcesses,
+  releaseProcess,
+  signalProcess,
+  spawnProcess,
+} from './processes/process-lifecycle.ts'
 import type { Process } from './processes/processes.ts'
 import { createUserDataSources } from './user-data-sources.ts'
 
@@ -26,20 +35,34 @@ import { createUserDataSources } from './user-data-sources.ts'
  * machine is off.
  */
 export function powerOn(core: Core, machine: Machine): void {
-  if (machine.power !== 'off' || machine.config === null) return
+  if (machine.power !== 'off') return
   deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
+  machine.boot += 1
+  if (machine.config === null) bootServiceHost(core, machine)
+  else bootInit(core, machine, machine.config)
+}
+
+function bootServiceHost(core: Core, host: Machine): void {
+  connectMachine(core, host)
+  const machineId = machineIdOf(host.name)
+  const event: MachineEvent = { kind: 'machine.powered-on', boot: host.boot, machineId }
+  core.record(host.number, event)
+  startServicePrograms(core, host)
+}
+
+/** Applies the pending change of a machine's configuration, and starts its init. */
+function bootInit(core: Core, machine: Machine, previous: MachineConfig): void {
   const { flags, ...settings } = machine.change ?? {}
   machine.flags = flags ?? (settings.etcd === undefined ? machine.flags : [])
   const hasNewSettings =
     settings.etcd !== undefined || settings.userData !== undefined || flags?.some(isBootstrapFlag)
   if (hasNewSettings && machine.join !== 'held') machine.join = null
-  const config = { ...machine.config, ...settings }
+  const config = { ...previous, ...settings }
   if (machine.change !== null) {
     machine.config = config
     machine.change = null
   }
   assignAddresses(core.network, machine.number, toHostAddresses(config))
-  machine.boot += 1
   const options = initOptions(core, machine, config)
   machine.nextPid = CLOUD_INIT_PID + new Set(options.sources.map(({ unit }) => unit)).size
   if (config.bare) connectMachine(core, machine)
@@ -99,11 +122,15 @@ export function connectMachine(core: Core, machine: Machine): void {
  * shutting down, only what follows changes.
  */
 export function shutDown(core: Core, machine: Machine): void {
-  const init = core.processes.get(machine.init)
   if (machine.power === 'off') return
   machine.shutdown = 'power-off'
-  if (init?.status === 'running') signalProcess(core, init, 'SIGTERM')
-  else powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
+  // A host of the discovery service has no init, so its programs get the signal directly.
+  const targets = listProcesses(core, machine).filter(
+    ({ id, status }) =>
+      status === 'running' && (id === machine.init || isDiscoveryHost(machine.name)),
+  )
+  for (const process of targets) signalProcess(core, process, 'SIGTERM')
+  if (targets.length === 0) powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
 }
 
 /** Powers a machine on: now if it is off, or after its shutdown. Has no effect on any other machine. */
@@ -112,8 +139,16 @@ export function powerOnWhenOff(core: Core, machine: Machine): void {
   else machine.shutdown = 'reboot'
 }
 
-/** Powers a machine off after init exits, and on again if it is rebooting. */
-export function handleInitExit(core: Core, machine: Machine): void {
+/** Ends a shutdown when the last process has exited, or restarts a program of the discovery service. */
+export function handleExit(core: Core, machine: Machine, process: ProcessId): void {
+  if (machine.init === process) finishShutdown(core, machine)
+  else if (!isDiscoveryHost(machine.name)) return
+  else if (machine.shutdown === null) startServicePrograms(core, machine)
+  else if (listProcesses(core, machine).length === 0) finishShutdown(core, machine)
+}
+
+/** Powers a machine off, and on again if it is rebooting. */
+function finishShutdown(core: Core, machine: Machine): void {
   const isRebooting = machine.shutdown === 'reboot'
   powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
   if (isRebooting) powerOn(core, machine)

@@ -8,7 +8,9 @@ import { findLink, type HostMode } from '../sim/network/state.ts'
 import type { ListenerTls } from '../sim/network/tls.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
+import { isDiscoveryHost } from './host-roles.ts'
 import { type Machine, type ProcessExit, recentExits } from './machines.ts'
+import { isEtcd } from './processes/is-etcd.ts'
 import type { Process } from './processes/processes.ts'
 
 /** A read-only snapshot of one machine. */
@@ -158,6 +160,23 @@ function toMachineView(core: Core, machine: Machine): MachineView | undefined {
     clockOffsetUs: wallClockAt(machine.clock, core.now, 0) - core.now,
     partitionedFrom: listPartitionedHosts(core, machine.number),
   }
+}
+
+/** A host of the discovery service that cannot serve. */
+export interface ServiceOutage {
+  readonly host: string
+  readonly state: 'powered off' | 'paused' | 'etcd is not running'
+}
+
+export function listServiceOutages(core: Core): readonly ServiceOutage[] {
+  if (core.worldConfig.discovery === null) return []
+  return core.machines.flatMap(({ name: host, number, power, paused }): ServiceOutage[] => {
+    if (!isDiscoveryHost(host)) return []
+    if (power === 'off') return [{ host, state: 'powered off' }]
+    if (paused) return [{ host, state: 'paused' }]
+    const isRunning = runningOn(core, number).some(({ program }) => isEtcd(program))
+    return isRunning ? [] : [{ host, state: 'etcd is not running' }]
+  })
 }
 
 function listPartitionedHosts({ network }: Core, host: number): readonly string[] {

@@ -252,6 +252,50 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
   })
 })
 
+describe
+  .runIf(ETCD_35)
+  .concurrent(`a fault of the discovery service, with etcd ${ETCD_35?.release}`, () => {
+    async function confirm(fields: object): Promise<string> {
+      const file = writeScenario({ 'etcd-version': '3.5', ...fields })
+      const { out, err } = await startCli('confirm', file, `--etcd=${ETCD_35?.directory}`).ended
+      expect(out, err).toContain('own: confirmed on')
+      return out
+    }
+
+    test('an old backup lets two more machines form a second cluster', async () => {
+      const out = await confirm({
+        cluster: { size: 5, bootstrap: 'discovery', 'boot-at': ['0s', '3s', '3s', '10s', '10s'] },
+        discovery: { size: 3 },
+        steps: [
+          { at: '3s', 'backup-disk': 'discovery' },
+          { at: '8s', 'restore-disk': 'discovery' },
+          { at: '8s', reboot: 'discovery' },
+          { at: '16s', etcdctl: { run: 'put owner old', to: 'm2' } },
+          { at: '17s', etcdctl: { run: 'put owner new', to: 'm4' } },
+        ],
+        duration: '18s',
+      })
+
+      expect(out).toMatch(/same +keys on m2: owner old/)
+      expect(out).toMatch(/same +keys on m4: owner new/)
+    })
+
+    // After SIGTERM, the real etcd 3.5 of the service waits 7 s for its clients, unlike the simulated 0.4.
+    test.for(['SIGKILL', 'SIGTERM'])(
+      'two members that wait for the third outlast a %s',
+      async (signal) => {
+        const out = await confirm({
+          cluster: { size: 3, bootstrap: 'discovery', 'boot-at': ['0s', '0s', '7s'] },
+          steps: [{ at: '4s', kill: { machine: 'discovery', signal } }],
+          duration: '12s',
+        })
+
+        expect(out).toContain(`same     etcd on discovery, started at 0.0s: ended by ${signal}`)
+        expect(out.match(/same +quorum on m\d: no output/g)).toHaveLength(3)
+      },
+    )
+  })
+
 // The read must arrive in the second for which a removed member keeps running. A busy host can miss
 // that, so the test asks for one confirmed run out of several.
 test.concurrent.for(RELEASES)(

@@ -17,8 +17,8 @@ const VERSIONS: readonly EtcdVersion[] = ['0.4', '3.5', '3.6']
 const MAX_SEED = 300
 
 test('the default search reaches every protocol event, except the listed ones', () => {
-  // catalogue.test.ts covers the faults.
-  const missing = new Set(COVERAGE_POINTS.filter((point) => !point.startsWith('fault ')))
+  // catalogue.test.ts covers the faults, and discovery.long.test.ts the requests of discovery.
+  const missing = new Set(COVERAGE_POINTS.filter((point) => !/^(fault |v\d+-)/.test(point)))
   for (const point of RARE) missing.delete(point)
   const isAwaited = (point: string) => missing.has(point) && !(point in NEVER_REACHED)
   for (let seed = 1; seed <= MAX_SEED; seed += 1) {

@@ -85,6 +85,8 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
       causes: [...getDiscoveryHistory(state.histories, machine), recorded.seq],
     })
   }
+  // A restarted member creates a lost `_state` again, but keeps its cluster.
+  if (event.kind === 'discovery.state-created') return undefined
   const isFirst =
     clusterId === null
       ? first.machine === machine && first.name === name

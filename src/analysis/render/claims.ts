@@ -404,12 +404,12 @@ const TOPICS = {
     coreos: [
       'Running Your Own Discovery Service',
       'yes',
-      'The service holds no election. Only one request to create "_state" succeeds.',
+      'The service holds no election. Only one request to create "_state" succeeds, unless the service loses its data.',
     ],
     flatcar: [
       'Running your own discovery service',
       'yes',
-      'The service holds no election. It only orders the registrations, and Raft elects the leader.',
+      'The service holds no election. It only orders the registrations, and Raft elects the leader. Restored from an old backup, it can fill a token twice.',
     ],
   },
   'own-service': {

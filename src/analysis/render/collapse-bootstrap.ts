@@ -62,7 +62,9 @@ function createCollapsedRow(first: CollapsibleRow, rows: readonly CollapsibleRow
     [...last].flatMap(([name, role]) => (roles.includes(role) ? [name] : []))
   const registered = [...new Set(rows.filter(isRegistration).map(({ actor }) => actor))]
   const parts = [
-    last.size > 0 ? '' : `${formatNameList(registered)} register at the discovery URL`,
+    last.size > 0
+      ? ''
+      : `${formatNameList(registered)} ${registered.length === 1 ? 'registers' : 'register'} at the discovery URL`,
     formatMembers(withRole('leader', 'follower'), withRole('leader').at(-1)),
     formatNonMembers(withRole('standby'), 'a standby', 'standbys'),
     formatNonMembers(withRole('proxy'), 'a proxy', 'proxies'),

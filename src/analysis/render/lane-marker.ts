@@ -95,7 +95,12 @@ function toMachineMarker(event: TraceEvent): LaneMarker | undefined {
     case 'machine.powered-off':
       return { ...inactive('power off'), lane: 'end' }
     case 'machine.crashed':
-      return { ...fault('power lost'), lane: 'end' }
+      return {
+        ...(event.disk === 'wiped'
+          ? fault('power and disk lost', 'disk lost')
+          : fault('power lost')),
+        lane: 'end',
+      }
     case 'machine.paused':
       return inactive('paused')
     case 'machine.resumed':

@@ -1,5 +1,24 @@
 import type { MemberIdentity } from './event.ts'
 
+/** The requests of the three discovery clients, by the `purpose` that their `http` events have. */
+export const DISCOVERY_REQUESTS = {
+  'v04-register': { protocol: '0.4', operation: 'write' },
+  'v04-create-state': { protocol: '0.4', operation: 'write' },
+  'v04-list': { protocol: '0.4', operation: 'read' },
+  'v04-refresh': { protocol: '0.4', operation: 'write' },
+  'v2-size': { protocol: 'v2', operation: 'read' },
+  'v2-list': { protocol: 'v2', operation: 'read' },
+  'v2-register': { protocol: 'v2', operation: 'write' },
+  'v2-watch-self': { protocol: 'v2', operation: 'watch' },
+  'v2-watch-peers': { protocol: 'v2', operation: 'watch' },
+  'v3-size': { protocol: 'v3', operation: 'read' },
+  'v3-list': { protocol: 'v3', operation: 'read' },
+  'v3-register': { protocol: 'v3', operation: 'write' },
+  'v3-watch': { protocol: 'v3', operation: 'watch' },
+} as const
+
+export type DiscoveryPurpose = keyof typeof DISCOVERY_REQUESTS
+
 /** Trace events emitted by the discovery clients. */
 export type DiscoveryEvent = MemberIdentity & DiscoveryEventDetails
 

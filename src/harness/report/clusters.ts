@@ -13,7 +13,7 @@ import { applyDnsFaults, findHost } from '../../sim/network/dns.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
-import type { MachineView, RunningMember } from '../../world/view.ts'
+import type { MachineView, RunningMember, ServiceOutage } from '../../world/view.ts'
 import { raftVoters } from '../../world/voters.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
@@ -110,9 +110,10 @@ export function describeClusters(run: Simulation): ClusterState {
       ...cluster,
       members: entries.map(({ member }) => member),
     })),
-    otherMachines: groupByText(
-      others.map(({ name }) => ({ machine: name, text: describeMachine(run, name, running) })),
-    ),
+    otherMachines: groupByText([
+      ...others.map(({ name }) => ({ machine: name, text: describeMachine(run, name, running) })),
+      ...run.world.serviceOutages().map((outage) => describeServiceOutage(run, outage)),
+    ]),
     dataDirs: listDataDirs(run, running),
     registries: listRegistries(run),
     apart: run.machines().flatMap((machine) => (standsApart(machine) ? machine.name : [])),
@@ -316,6 +317,13 @@ function describeMachine(run: Simulation, name: string, running: readonly Runnin
     return `runs member ${shortId(id ?? memberName)} of cluster ${shortId(clusterId)}: ${describeRole(run, member)}`
   }
   return own.map(describe).join('; ')
+}
+
+/** Describes a host of the discovery service that is down, with the error of its etcd's last start. */
+function describeServiceOutage(run: Simulation, { host, state }: ServiceOutage) {
+  const start = recordsOf(run, 'etcd.started', host).at(-1)
+  const failure = recordsOf(run, 'etcd.failed', host).find(({ seq }) => seq > (start?.seq ?? 0))
+  return { machine: host, text: failure ? `etcd has exited: ${failure.event.error}` : state }
 }
 
 const START_KINDS = new Set(['etcd.configured'])

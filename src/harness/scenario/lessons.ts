@@ -27,6 +27,7 @@ const COURSE_PARTS: readonly Lesson[] = [
       TWO_WORLDS.name,
       'ttl-expiry',
       'dead-cluster',
+      'service-loses-data',
     ],
   },
   {
@@ -122,6 +123,7 @@ export const LESSONS: readonly Lesson[] = [
       'wrong-url-spelling',
       'reboot-without-discovery',
       'stale-token-v3-discovery',
+      'service-old-backup',
     ],
   },
   {

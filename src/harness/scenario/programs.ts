@@ -2,6 +2,7 @@ import { isEtcdExecutable } from '../../base/version.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../world/app-call.ts'
 import type { MachineConfig } from '../../world/config.ts'
+import { frontEndOf } from '../../world/discovery-storage.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { createIssue } from './errors/issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
@@ -52,7 +53,7 @@ export function findStartablePrograms(
  * because a test may still pass the program to the simulation.
  */
 export function warnOfUnknownPrograms(
-  { warnings }: ResolveContext,
+  { warnings, discovery }: ResolveContext,
   steps: readonly StepShape[],
   programs: StartablePrograms,
 ): void {
@@ -64,11 +65,12 @@ export function warnOfUnknownPrograms(
     const issue = createIssue('SCENARIO_UNSTARTABLE_PROGRAM', path, { name, known })
     warnings.push({ ...issue, severity: 'warning' })
   }
+  const frontEnd = discovery === null ? [] : [frontEndOf(discovery) ?? []].flat()
   for (const index of steps.keys()) {
     check(index, 'start', { known: ['etcd'], mayRun: isEtcd })
     check(index, 'kill', {
-      ...programs,
-      mayRun: (name) => name === APP_PROGRAM || programs.mayRun(name),
+      known: [...programs.known, ...frontEnd],
+      mayRun: (name) => [APP_PROGRAM, ...frontEnd].includes(name) || programs.mayRun(name),
     })
   }
 }

@@ -71,10 +71,16 @@ export const firewallRuleFields = {
     .describe('What happens to matching connection attempts, as in iptables. Default: drop.'),
 }
 
+/** Numbers and booleans are converted to strings, so that `ETCD_ENABLE_V2: true` needs no quotes. */
+export const envSchema = z
+  .record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))
+  .optional()
+  .describe('Environment variables.')
+
 /** The configuration of an etcd service; see `EtcdService`. */
 export const etcdServiceSchema = z.strictObject({
   flags: z.array(stringSchema).optional().describe('Command-line flags, such as --name=m4.'),
-  env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
+  env: envSchema,
   files: z
     .record(z.string(), z.string())
     .optional()

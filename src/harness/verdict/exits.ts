@@ -13,7 +13,13 @@ import { changesLog } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
-import { type Disturbance, findRecovery, listDisturbances } from '../engine/disturbances.ts'
+import {
+  type Disturbance,
+  findRecovery,
+  listDisturbances,
+  listServiceRequests,
+  SETTLE_US,
+} from '../engine/disturbances.ts'
 import { findLastReconfiguration } from '../engine/reconfigurations.ts'
 import type { RecordOf } from '../engine/run-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
@@ -104,26 +110,45 @@ function listOnWayToDiscovery({ machine, earlier }: History): readonly Disturban
   )
 }
 
-const lostDiscoveryRequest: Explanation = (history) =>
-  listOnWayToDiscovery(history).findLast(({ until }) => until >= history.start.t)?.cause
+const isOfService = ({ action }: Disturbance): boolean => listHosts(action).every(isDiscoveryHost)
 
-/** The registry shows an earlier attempt of this machine, or others have taken its place. */
+/** A host of the service that a step has stopped fails requests until it serves again. */
+const lostDiscoveryRequest: Explanation = (history) =>
+  listOnWayToDiscovery(history).findLast(
+    (one) => (isOfService(one) ? one.recoveredAt : one.until) >= history.start.t,
+  )?.cause
+
+/** The registry shows an earlier attempt of this machine: that of another process, or a failed request. */
 const repeatedDiscovery: Explanation = (history) => {
-  const { run, machine, at } = history
+  const { run, machine, start, at } = history
   const hasServed = recordsOf(run, 'server.listening', machine).some(({ t }) => t <= at)
-  const [first = history.start] = recordsOf(run, 'etcd.configured', machine)
-  const delay = listOnWayToDiscovery(history).find(({ recoveredAt }) => recoveredAt >= first.t)
-  return lostData(history) ?? (hasServed ? undefined : delay?.cause)
+  const [first = start] = recordsOf(run, 'etcd.configured', machine)
+  const isRepeated =
+    first !== start ||
+    listServiceRequests(run).some(
+      (one) => one.machine === machine && one.hasFailed && one.endedAt <= at,
+    )
+  const fault = listOnWayToDiscovery(history).find(({ recoveredAt }) => recoveredAt >= first.t)
+  return lostData(history) ?? (isRepeated && !hasServed ? fault?.cause : undefined)
 }
 
 /** The discovery service of 2019 accepts a restarted peer's second registration, which a waiting machine counts twice. */
 const sawPeerRestart: Explanation = ({ earlier, start, explainFailedPeer }) =>
-  earlier.findLast(({ until, recoveredAt }) => recoveredAt > Math.max(until, start.t))?.cause ??
-  explainFailedPeer()
+  earlier.findLast((one) => !isOfService(one) && one.recoveredAt > Math.max(one.until, start.t))
+    ?.cause ?? explainFailedPeer()
 
-/** A joining machine may ask any member. */
-const missedPeers: Explanation = ({ earlier, start, explainFailedPeer }) =>
-  earlier.findLast(({ recoveredAt }) => recoveredAt >= start.t)?.cause ?? explainFailedPeer()
+/** A joining machine may ask any member. A fault of the service affects only a member that waits for it. */
+const missedPeers: Explanation = (history) => {
+  const { run, machine, earlier, start, explainFailedPeer } = history
+  const waits = listServiceRequests(run).filter(
+    (request) => request.machine !== machine && request.endedAt + SETTLE_US >= start.t,
+  )
+  const hasAffectedPeer = (one: Disturbance) =>
+    isOfService(one)
+      ? waits.some(({ sentAt, endedAt }) => sentAt <= one.recoveredAt && endedAt >= one.from)
+      : one.recoveredAt >= start.t
+  return earlier.findLast(hasAffectedPeer)?.cause ?? explainFailedPeer()
+}
 
 /** A join of etcd 0.4 needs a leader, and the members may still count one that a step has removed. */
 const foundNoLeader: Explanation = (history) => {
@@ -236,7 +261,10 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/backend from snapshot/, lostDatabase],
   [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostSnapshot],
   // A proxy gives up reading the registry.
-  [/^context deadline exceeded|^discovery: /, lostDiscoveryRequest],
+  [
+    /^context deadline exceeded|^discovery: |^client: response is invalid json/,
+    lostDiscoveryRequest,
+  ],
   [/fail joining the cluster/, foundNoLeader],
   [/cannot fetch cluster info/, (past) => (findMemberList(past) ? undefined : lostAllPeers(past))],
   [DNS_ERROR, hadDnsFault],

@@ -176,6 +176,8 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
     /(rpc error: code = \w+ desc = )?(context deadline exceeded|etcdserver: request timed out[^"\n]*)/g,
     'timed out',
   ],
+  // The key and the index in an error of the discovery service depend on the release of its etcd.
+  [/(?<=discovery cluster \(\d+: [\w ]+) \(\S*\) \[\d+\]/g, ''],
   // The kernel resets a connection instead of closing it if the server had not read everything.
   [/(?<=error reading from server: ).*connection reset by peer/g, 'EOF'],
   // IDs of members, clusters and leases, which can depend on the time.

@@ -82,7 +82,7 @@ export type Confirmation = {
 
 export const isUnaccepted = (row: Row): boolean => differs(row) && !isListedRace(row)
 
-/** @throws {SimError} CONFIRM_NO_SANDBOX. */
+/** @throws {SimError} CONFIRM_NO_SANDBOX, CONFIRM_NO_ETCD. */
 export async function confirm(
   { plan, installations }: Prepared,
   { repeat, hasExactTimeouts, onProgress, onRun }: ConfirmOptions = {},

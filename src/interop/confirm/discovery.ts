@@ -3,9 +3,14 @@
 
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3SizeKey } from '../../etcd/discovery/v3/registry.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
 import { type DiscoveryConfig, isV3Registry } from '../../world/config.ts'
-import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
+import {
+  discoveryServiceOf,
+  getTokenLocation,
+  listDiscoveryBackends,
+} from '../../world/discovery-storage.ts'
 import type { Command } from './sandbox.ts'
 
 /** Returns the settings of an etcd with the URLs of the public service replaced. */
@@ -30,15 +35,19 @@ export function redirectDiscovery(
 }
 
 /**
- * Returns the settings of a backend of the discovery service. The public service of 2014 ran etcd
- * 0.4, whose settings are replaced with those of a 3.x server with the v2 API.
+ * Returns the settings of the real backends, by host number. The public service of 2014 ran etcd 0.4,
+ * whose settings are replaced with those of a 3.x registry that keeps the tokens in the same place.
  */
-export function toBackendOptions(options: StartOptions, discovery: DiscoveryConfig): StartOptions {
-  const service = discoveryServiceOf(discovery)
-  if (service.kind !== 'public-2014') return options
-  const url = `http://0.0.0.0:${getTokenLocation(service).port}`
-  const args = ['--enable-v2', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
-  return { args, env: new Map() }
+export function listBackendOptions(scenario: Scenario): ReadonlyMap<number, StartOptions> {
+  if (scenario.discovery === null) return new Map()
+  const own = discoveryServiceOf(scenario.discovery)
+  const service =
+    own.kind === 'public-2014' ? ({ kind: 'registry', ...getTokenLocation(own) } as const) : own
+  const backends = listDiscoveryBackends({
+    ...scenario,
+    discovery: { ...scenario.discovery, service },
+  })
+  return new Map(backends.map(({ number, env }) => [number, { args: [], env }]))
 }
 
 /** Returns the commands, for the service's own host, that create the tokens that exist from the start. */

@@ -7,6 +7,9 @@ import { hasV3Api } from '../../base/version.ts'
 import { readCommand } from '../../etcd/etcdctl/command-line.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Action } from '../../world/actions/action.ts'
+import { changesDisk } from '../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { backendVersionOf } from '../../world/hosts.ts'
 
 const MAX_DURATION_US = seconds(3600)
 const MAX_MACHINES = 12
@@ -35,13 +38,25 @@ export function findScenarioLimit(scenario: Scenario): string | undefined {
   return undefined
 }
 
-export function findActionLimit(action: Action): string | undefined {
+/** A real etcd 3 replaces the etcd 0.4 of the public service of 2014, and uses its disk differently. */
+function findServiceLimit(action: Action, scenario: Scenario): string | undefined {
+  const isOnService = 'machine' in action && isDiscoveryHost(action.machine)
+  if (!isOnService || hasV3Api(backendVersionOf(scenario))) return undefined
+  // A member of 0.4 that has lost its data rejoins its cluster, whereas a member of 3.x exits.
+  return action.kind === 'slow-disk' || (changesDisk(action) && scenario.discovery?.members === 3)
+    ? 'the real etcd 3 that replaces the etcd 0.4 of this discovery service would react differently. Set "discovery.service" to public-2019'
+    : undefined
+}
+
+export function findActionLimit(action: Action, scenario: Scenario): string | undefined {
   if (JSON.stringify(action).includes('\\u0000')) return 'a command line cannot contain a NUL byte'
+  const serviceLimit = findServiceLimit(action, scenario)
+  if (serviceLimit !== undefined) return serviceLimit
   switch (action.kind) {
     case 'trigger':
       return action.when.some(({ kind }) => kind === 'disk.step')
         ? 'a real process cannot be stopped at a disk.step'
-        : findActionLimit(action.action)
+        : findActionLimit(action.action, scenario)
     case 'start':
     case 'kill':
       return action.program === 'etcd' ? undefined : 'only etcd is run'

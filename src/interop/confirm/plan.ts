@@ -9,6 +9,7 @@ import { formatAction } from '../../analysis/render/format-action.ts'
 import { hasFailed, type RequestOutcome, updateOutcomes } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
+import { isMajority } from '../../base/majority.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
@@ -196,10 +197,10 @@ function pinPhases(simulation: Simulation, random: Random): void {
   }
 }
 
-function findStepLimit({ steps }: Scenario): string | undefined {
-  for (const [index, { at, actions }] of steps.entries()) {
+function findStepLimit(scenario: Scenario): string | undefined {
+  for (const [index, { at, actions }] of scenario.steps.entries()) {
     for (const action of actions) {
-      const limit = findActionLimit(action)
+      const limit = findActionLimit(action, scenario)
       if (limit === undefined) continue
       return `step ${index + 1} at ${formatDuration(at)} (${formatAction(action)}): ${limit}`
     }
@@ -580,7 +581,17 @@ class Planner {
     const subject = this.findProcess(this.hostNumberOf(machine))
     if (subject === undefined || subject.readyAt !== undefined) return
     subject.readyAt = this.simulation.now
-    this.pending.push({ kind: 'await-ready', subject })
+    if (!isDiscoveryHost(machine) || this.runsServiceMajority())
+      this.pending.push({ kind: 'await-ready', subject })
+  }
+
+  /** A simulated backend of etcd 0.4 serves without a quorum, but the etcd 3 that replaces it does not. */
+  private runsServiceMajority(): boolean {
+    const { scenario, world } = this.simulation
+    const running = world.network.hosts.filter(
+      ({ name }, host) => isDiscoveryHost(name) && this.findProcess(host) !== undefined,
+    )
+    return isMajority(running.length, scenario.discovery?.members ?? 1)
   }
 
   private findProcess(host: number): PlannedProcess | undefined {

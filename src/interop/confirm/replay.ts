@@ -11,14 +11,16 @@ import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { assertDefined } from '../../base/assert.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { StartOptions } from '../../sim/host/process.ts'
 import { MEMBER_PATHS } from '../../world/actions/wipe.ts'
-import type { DiscoveryConfig } from '../../world/config.ts'
-import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { DISCOVERY } from '../../world/hosts.ts'
 import { Clients, type Response } from './clients.ts'
-import { listTokenCommands, redirectDiscovery, toBackendOptions } from './discovery.ts'
+import { listBackendOptions, listTokenCommands, redirectDiscovery } from './discovery.ts'
+import { findExitReason } from './exit-reason.ts'
 import type { Installation } from './installations.ts'
 import {
   isEarlyAttempt,
@@ -77,7 +79,7 @@ export interface RealRun {
   readonly ids: ReadonlyMap<string, string>
 }
 
-/** @throws {SimError} CONFIRM_NO_SANDBOX. */
+/** @throws {SimError} CONFIRM_NO_SANDBOX, CONFIRM_NO_ETCD. */
 export async function replay(plan: Plan, options: ReplayOptions): Promise<RealRun> {
   const programs = new Map<string, string>()
   for (const [version, { directory }] of options.installations) {
@@ -145,6 +147,7 @@ class Replay {
   private readonly sandbox: Sandbox
   private readonly options: ReplayOptions
   private readonly clients: Clients
+  private readonly backendOptions: ReadonlyMap<number, StartOptions>
   /** The latest process of each subject. A request can take several commands. */
   private readonly processes = new Map<Subject, SandboxProcess>()
   private readonly results = new Map<Subject, Response>()
@@ -171,6 +174,7 @@ class Replay {
     this.plan = plan
     this.sandbox = sandbox
     this.options = options
+    this.backendOptions = listBackendOptions(plan.scenario)
     const start = (request: PlannedRequest, command: Command) => this.start(request, command)
     const hasExactTimeouts = options.hasExactTimeouts === true
     this.clients = new Clients(
@@ -180,6 +184,7 @@ class Replay {
   }
 
   async run(): Promise<RealRun> {
+    await this.storeTokens()
     // The wall-clock time that corresponds to virtual time 0. It moves forward whenever the real
     // run falls behind.
     let originMs = performance.now()
@@ -199,7 +204,8 @@ class Replay {
         this.timesMs.start.get(subject) ?? 0,
         this.timesMs.end.get(subject),
       )
-      responses.set(subject, { ...response, caveat: response.caveat ?? stall })
+      const caveat = response.caveat ?? stall ?? this.describeSubstitute(subject)
+      responses.set(subject, { ...response, caveat })
       // The replay has not waited for a member that became ready only in the real run.
       if (
         subject.kind === 'process' &&
@@ -224,13 +230,25 @@ class Replay {
     const hasHappened = times.has(subject)
     // An end that is missing or unexpected shows in the outcome of the subject.
     if (!hasHappened && (kind === 'end' || end.has(subject))) return
+    const substitute = this.describeSubstitute(subject)
+    // Only some releases wait for their clients before they exit.
+    if (kind === 'end' && substitute !== undefined) return
     const startMs = start.get(subject) ?? dueMs
     const doneMs = times.get(subject) ?? performance.now()
     const waitedUs = 1000 * Math.max(0, doneMs - dueMs)
     const tookUs = Math.min(1000 * (doneMs - startMs), at - subject.startedAt + waitedUs)
     const caveat =
-      this.stalls.describe(startMs, doneMs) ?? (hasHappened ? undefined : this.describeQuietLog())
+      this.stalls.describe(startMs, doneMs) ??
+      substitute ??
+      (hasHappened ? undefined : this.describeQuietLog())
     this.measurements.push({ kind, subject, at, tookUs, hasHappened, caveat })
+  }
+
+  /** Returns a caveat for a backend of the discovery service that runs another version than the simulated one. */
+  private describeSubstitute({ kind, version }: Subject): string | undefined {
+    const real = this.options.installations.get(version)?.version
+    if (kind !== 'process' || real === version) return undefined
+    return `the discovery service runs etcd ${real} instead of ${version}`
   }
 
   /** Returns a caveat if the replay cannot see starts and elections, which it reads from the logs. */
@@ -298,7 +316,7 @@ class Replay {
       case 'await-ready':
         return this.measure('ready', operation.subject, operation.at)
       case 'await-output':
-        return this.awaitOutput(operation.subject, '\n')
+        return this.awaitOutput(operation.subject)
       case 'await-end':
         return this.awaitEnd(operation.subject, operation.at)
       case 'await-leader':
@@ -334,15 +352,12 @@ class Replay {
 
   private async startEtcd(subject: PlannedProcess): Promise<void> {
     const { host, version } = subject
-    const { discovery } = this.plan.scenario
-    const isBackend = discovery !== null && this.isBackend(subject)
     const {
       args,
       env,
       files = [],
-    } = isBackend
-      ? toBackendOptions(subject.options, discovery)
-      : redirectDiscovery(subject.options, discovery)
+    } = this.backendOptions.get(host) ??
+    redirectDiscovery(subject.options, this.plan.scenario.discovery)
     for (const [path, text] of files)
       await this.sandbox.writeFile(host, path, text).catch(ignoreFileError)
     await this.writeHostsFile(host)
@@ -363,21 +378,34 @@ class Replay {
     if (subject.dataDir !== undefined) await disk?.attach(process, subject.dataDir)
     if (isHeld) process.release()
     void process.ended.then(() => end.set(subject, performance.now()))
-    if (isBackend) await this.createTokens(discovery)
   }
 
-  private isBackend({ kind, host }: Subject): boolean {
-    return kind === 'process' && isDiscoveryHost(this.plan.hosts[host]?.name ?? null)
-  }
-
-  /** Creates the initial discovery tokens, once all backends of the service have been started. */
-  private async createTokens(discovery: DiscoveryConfig): Promise<void> {
-    const backends = this.plan.subjects.filter((subject) => this.isBackend(subject))
-    const [first] = backends.toSorted((a, b) => a.host - b.host)
-    if (first === undefined || !backends.every((backend) => this.processes.has(backend))) return
-    await this.awaitOutput(first, READY_MESSAGE)
-    for (const command of listTokenCommands(discovery, first.version))
-      await this.sandbox.start(first.host, command).ended
+  /**
+   * Runs the backends of the discovery service before the plan, to create the initial tokens. As in
+   * the simulator, the tokens are then on disk from the start, and no later start creates them again.
+   *
+   * @throws {SimError} CONFIRM_NO_ETCD.
+   */
+  private async storeTokens(): Promise<void> {
+    const { scenario, subjects } = this.plan
+    const { version } =
+      subjects.find(({ kind, host }) => kind === 'process' && this.backendOptions.has(host)) ?? {}
+    if (scenario.discovery === null || version === undefined) return
+    const backends = [...this.backendOptions].map(([host, options]) =>
+      this.sandbox.start(host, { program: `${version}/etcd`, ...options }),
+    )
+    const findUnready = () => backends.find(({ output }) => !output.includes(READY_MESSAGE))
+    if (!(await waitFor(() => findUnready() === undefined))) {
+      throwIssue({
+        code: 'CONFIRM_NO_ETCD',
+        message: `The real etcd of the discovery service did not start: ${findExitReason(findUnready()?.output ?? '')}`,
+        hint: 'If this host is busy, try again later.',
+      })
+    }
+    for (const command of listTokenCommands(scenario.discovery, version))
+      await this.sandbox.start(DISCOVERY, command).ended
+    await Promise.all(backends.map((backend) => backend.signal('SIGKILL')))
+    await Promise.all(backends.map(({ ended }) => ended))
   }
 
   private writeHostsFile(host: number): Promise<void> {
@@ -418,10 +446,10 @@ class Replay {
       if (subject.host === host) await process.signal(signal)
   }
 
-  private awaitOutput(subject: Subject, text: string): Promise<boolean> {
+  private awaitOutput(subject: Subject): Promise<boolean> {
     return waitFor(() => {
       const process = this.processes.get(subject)
-      return process?.exit !== undefined || process?.output.includes(text) === true
+      return process?.exit !== undefined || process?.output.includes('\n') === true
     })
   }
 

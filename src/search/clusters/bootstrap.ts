@@ -1,12 +1,12 @@
 // Scenarios that end as soon as their cluster has formed. Machines boot together or far apart, there
-// may be more of them than the cluster needs, and those that wait may lose contact with the service.
+// may be more of them than the cluster needs, and one may stop while it waits for the others.
 
 import type { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import { nameMachines } from '../../harness/scenario/resolve/cluster.ts'
-import type { ScenarioInput, Step } from '../../harness/scenario/schema.ts'
+import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 import type { EvenChoices } from './even-choices.ts'
 import { drawBootstrap } from './lifecycle/setup.ts'
@@ -14,32 +14,18 @@ import { drawBootstrap } from './lifecycle/setup.ts'
 /** Allows for TCP's keep-alive probe and the backoff of discovery. */
 const AUDIT_US = seconds(120)
 
-/** The timing of a step that is applied only if a machine of etcd 3.x has to wait for the others. */
-const whileWaiting = (machine: string, spreadUs: Micros) => ({
-  at: '0s',
+/** The time that a discovery service of three members takes to form. Faults start only then. */
+export const SERVICE_FORMS_US = seconds(5)
+
+/** Stops a machine of etcd 3.x for good if it has to wait for the others, who must form the cluster without it. */
+const stopWhileWaiting = (random: Random, machine: string, fromUs: Micros, spreadUs: Micros) => ({
+  at: formatDuration(fromUs),
   when: { kind: 'discovery.waiting', machine },
   within: formatDuration(spreadUs + seconds(5)),
+  after: formatDuration(ms(random.between(100, 100 + spreadUs / 2000))),
+  stop: machine,
   'allow-failure': true,
 })
-
-/** Disturbs the watch with which a machine waits for the others. */
-function disturbWatch(random: Random, machine: string, spreadUs: Micros) {
-  const duration = formatDuration(Math.min(spreadUs, seconds(6)) + seconds(1))
-  const disturbance = random.pick<Step>([
-    { hold: { from: machine, to: DISCOVERY_HOST }, duration },
-    { isolate: machine, duration, after: '100ms' },
-    { pause: machine, duration },
-    { 'half-open': machine, after: '100ms' },
-    { 'reset-connections': machine, after: '100ms' },
-  ])
-  return { ...disturbance, ...whileWaiting(machine, spreadUs) }
-}
-
-/** Stops a machine for good while it waits for the others, who must form the cluster without it. */
-function stopWhileWaiting(random: Random, machine: string, spreadUs: Micros) {
-  const after = formatDuration(ms(random.between(100, 100 + spreadUs / 2000)))
-  return { stop: machine, after, ...whileWaiting(machine, spreadUs) }
-}
 
 export function generateBootstrap(
   random: Random,
@@ -53,18 +39,18 @@ export function generateBootstrap(
   const hasSurplus = (hasSize || hasStandbys) && choices.pick([false, true])
   const count = size + (hasSurplus ? random.between(1, 3) : 0)
   const spreadUs = choices.pick([ms(1), seconds(4), ms(500), seconds(20)])
+  const fromUs = discovery.members === 3 ? SERVICE_FORMS_US : 0
+  const bootedUs = fromUs + spreadUs
   // Delaying packets to the discovery service makes the requests of different machines interleave.
   const distance = {
-    at: '0s',
+    at: formatDuration(fromUs),
     delay: { from: '*', to: DISCOVERY_HOST, by: `${random.between(1, 4) * 100}ms` },
     duration: '5s',
   }
-  const disturbances =
-    hasSize && size >= 3 && spreadUs > seconds(1) && random.chance(35)
-      ? [stopWhileWaiting(random, random.pick(nameMachines(count)), spreadUs)]
-      : nameMachines(hasSize ? count : 0).flatMap((machine) =>
-          random.chance(70) ? disturbWatch(random, machine, spreadUs) : [],
-        )
+  const losesMachine = hasSize && size >= 3 && spreadUs > seconds(1) && random.chance(35)
+  const stops = losesMachine
+    ? [stopWhileWaiting(random, random.pick(nameMachines(count)), fromUs, spreadUs)]
+    : []
   // Registrations are found by name, so each name here is a prefix of another.
   const names = random.shuffle(nameMachines(count)).map((name, index) => ({
     name,
@@ -78,16 +64,16 @@ export function generateBootstrap(
     cluster: {
       size: count,
       bootstrap,
-      'boot-at': `0s..${formatDuration(spreadUs)}`,
+      'boot-at': `${formatDuration(fromUs)}..${formatDuration(bootedUs)}`,
       ...(hasStandbys && { flags: [`-cluster-active-size=${size}`] }),
     },
     ...(hasToken && random.chance(40) && { machines: names }),
     steps: [
       ...(hasToken && random.chance(40) ? [distance] : []),
-      ...disturbances,
-      { at: formatDuration(spreadUs + seconds(2)), audit: { 'min-members': size } },
+      ...stops,
+      { at: formatDuration(bootedUs + seconds(2)), audit: { 'min-members': size } },
     ],
-    duration: formatDuration(spreadUs + AUDIT_US),
+    duration: formatDuration(bootedUs + AUDIT_US),
     'end-with-workload': true,
   }
   return { input, faultsFrom: 0 }

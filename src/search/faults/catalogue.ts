@@ -287,22 +287,6 @@ const CATALOGUE = defineFaults([
     ],
   },
   {
-    kind: 'delay-response',
-    on: 'registrant',
-    weight: 0.25,
-    keepsQuorum: true,
-    create: ({ host, strength, duration }) => [
-      { 'delay-response': { from: host, by: toDelay(strength) }, duration },
-    ],
-  },
-  {
-    kind: 'drop-response',
-    on: 'registrant',
-    weight: 0.25,
-    keepsQuorum: true,
-    create: ({ host, duration }) => [{ 'drop-response': { from: host }, duration }],
-  },
-  {
     kind: 'discovery',
     on: 'discovery',
     weight: 0.25,

@@ -15,6 +15,11 @@ import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Configuration } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import {
+  DISCOVERY_REQUEST_KINDS,
+  type DiscoveryRequest,
+  listDiscoveryRequests,
+} from './discovery-requests.ts'
 import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** An event of the baseline, after which a fault can be injected. */
@@ -64,6 +69,8 @@ export interface ClusterProfile {
   readonly stoppedMachines: readonly string[]
   /** The user's steps that send a request or change the members, each with the host of its client. */
   readonly requests: readonly InjectionPoint[]
+  /** The members' requests to the discovery service, with the time origin of `points`. */
+  readonly discoveryRequests: readonly DiscoveryRequest[]
   readonly hasDiscovery: boolean
   readonly hasV3Discovery: boolean
   readonly hasHostNames: boolean
@@ -125,6 +132,9 @@ export function profileCluster(
         recordsOf(simulation, 'process.exited', name).some(({ event }) => isEtcd(event.program)),
     ),
     requests,
+    discoveryRequests: listDiscoveryRequests(
+      discovery === null ? [] : simulation.eventsOfKind(DISCOVERY_REQUEST_KINDS, 'unrepeated'),
+    ).map((request) => ({ ...request, at: request.at - origin })),
     hasDiscovery: discovery !== null,
     hasV3Discovery: isV3Registry(discovery),
     hasHostNames: used.some((machine) => (machine.names ?? []).length > 0),

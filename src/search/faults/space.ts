@@ -27,7 +27,7 @@ import {
 } from '../../base/version.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { FOREVER } from '../../harness/scenario/schema-primitives.ts'
-import { DISCOVERY_HOST } from '../../world/host-roles.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/host-roles.ts'
 import {
   type Choice,
   FAULT_KINDS,
@@ -97,8 +97,8 @@ export interface FaultSpace extends Clients {
 }
 
 const ROLES: readonly string[] = ['leader', 'follower']
-/** Hosts that are not machines, and so get only network faults. */
-export const NON_MACHINE_HOSTS: readonly string[] = [DISCOVERY_HOST, 'operator']
+/** Hosts that are not machines of the cluster under test. */
+export const NON_MACHINE_HOSTS: readonly string[] = [...DISCOVERY_HOSTS, 'operator']
 
 /** Returns the options that are times, in microseconds. Those without a limit are infinite. */
 export function readTimes({ after = '0s', within, maxDuration }: FaultOptions) {
@@ -307,5 +307,6 @@ export function selectPeriod({ cluster, options }: FaultSpace, earliest = 0, lat
   const until = Math.max(from, Math.min(withinUs, whole.lengthUs, latest))
   const isWithin = ({ at }: Start) => at >= from && at <= until
   const [points, diskSteps] = [whole.points.filter(isWithin), whole.diskSteps.filter(isWithin)]
-  return { ...whole, points, diskSteps, from, until, maxDurationUs }
+  const discoveryRequests = whole.discoveryRequests.filter(isWithin)
+  return { ...whole, points, diskSteps, discoveryRequests, from, until, maxDurationUs }
 }

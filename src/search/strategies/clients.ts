@@ -30,6 +30,7 @@ import {
   TIMEOUT_SCALE_MS,
   type Timing,
 } from './dependencies.ts'
+import { drawDiscoveryFaults } from './discovery.ts'
 import { type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
 import { drawClusterFaults, drawPermanentFaults } from './random.ts'
 
@@ -51,11 +52,13 @@ export function drawFaults(space: FaultSpace, random: Random, turn?: string): Fa
     [cluster === undefined ? 0 : listCalls(profile).length > 0 ? 1 : clusterWeight, 'cluster'],
   ] as const)
   const permanent = cluster === undefined ? [] : drawPermanentFaults(space, random)
-  if (permanent.length === 0 && place !== 'cluster')
-    return drawClientFaults(limitProfile(space), random, place === 'aimed' ? turns : undefined)
-  if (!isRealTime) return drawClusterFaults(space, random, permanent)
   const { maxDuration = `${REAL_TIME_SCALE_MS}ms` } = options
-  return drawClusterFaults({ ...space, options: { ...options, maxDuration } }, random, permanent)
+  const limited = isRealTime ? { ...space, options: { ...options, maxDuration } } : space
+  const mayAim = cluster !== undefined && permanent.length === 0
+  const placed = mayAim ? drawDiscoveryFaults(limited, random, 'other') : permanent
+  return placed.length === 0 && place !== 'cluster'
+    ? drawClientFaults(limitProfile(space), random, place === 'aimed' ? turns : undefined)
+    : drawClusterFaults(limited, random, placed)
 }
 
 function drawClientFaults(space: FaultSpace, random: Random, turns?: EvenChoices | Random) {

@@ -28,32 +28,58 @@ export interface PlacedFault extends Choice, Timing {
 /** `later` is any time after the request, and `last-write` precedes the latest write before it. */
 type Moment = 'last-write' | 'before' | 'request' | 'response' | 'later'
 
-type Rule = readonly [
-  weight: number,
-  side: 'client' | 'server',
-  kinds: readonly FaultKind[],
-  moments: readonly Moment[],
-]
+/** How a dependency is broken. A kind or a moment that is listed twice is drawn twice as often. */
+export interface Rule<When = Moment> {
+  readonly weight: number
+  /** The end of the request at which the fault is injected. */
+  readonly side: 'client' | 'server'
+  readonly kinds: readonly FaultKind[]
+  readonly moments: readonly When[]
+}
 
-/** How each dependency is broken. An entry that is listed twice is drawn twice as often. */
 const RULES: Readonly<Record<Dependency, Rule>> = {
-  link: [
-    4,
-    'client',
-    ['isolate', 'isolate', 'pause', 'half-open'],
-    ['before', 'before', 'request'],
-  ],
-  response: [3, 'client', ['drop-response', 'drop-response', 'reset-connections'], ['request']],
-  process: [3, 'client', ['kill'], ['request', 'response']],
-  member: [3, 'server', ['partition', 'crash', 'pause'], ['before', 'request', 'request']],
-  files: [2, 'server', ['slow-disk'], ['request']],
-  replication: [3, 'server', ['partition'], ['last-write']],
-  lease: [4, 'client', ['pause', 'pause', 'isolate', 'expire lease-of'], ['response']],
-  renewal: [4, 'client', ['pause', 'isolate', 'partition-oneway', 'expire lease-of'], ['later']],
-  revision: [3, 'client', ['expire history'], ['before']],
-  history: [2, 'client', ['expire history'], ['later']],
-  stream: [3, 'client', ['reset-connections', 'reset-connections', 'half-open'], ['later']],
-  token: [2, 'client', ['expire auth-tokens'], ['later']],
+  link: {
+    weight: 4,
+    side: 'client',
+    kinds: ['isolate', 'isolate', 'pause', 'half-open'],
+    moments: ['before', 'before', 'request'],
+  },
+  response: {
+    weight: 3,
+    side: 'client',
+    kinds: ['drop-response', 'drop-response', 'reset-connections'],
+    moments: ['request'],
+  },
+  process: { weight: 3, side: 'client', kinds: ['kill'], moments: ['request', 'response'] },
+  member: {
+    weight: 3,
+    side: 'server',
+    kinds: ['partition', 'crash', 'pause'],
+    moments: ['before', 'request', 'request'],
+  },
+  files: { weight: 2, side: 'server', kinds: ['slow-disk'], moments: ['request'] },
+  replication: { weight: 3, side: 'server', kinds: ['partition'], moments: ['last-write'] },
+  lease: {
+    weight: 4,
+    side: 'client',
+    kinds: ['pause', 'pause', 'isolate', 'expire lease-of'],
+    moments: ['response'],
+  },
+  renewal: {
+    weight: 4,
+    side: 'client',
+    kinds: ['pause', 'isolate', 'partition-oneway', 'expire lease-of'],
+    moments: ['later'],
+  },
+  revision: { weight: 3, side: 'client', kinds: ['expire history'], moments: ['before'] },
+  history: { weight: 2, side: 'client', kinds: ['expire history'], moments: ['later'] },
+  stream: {
+    weight: 3,
+    side: 'client',
+    kinds: ['reset-connections', 'reset-connections', 'half-open'],
+    moments: ['later'],
+  },
+  token: { weight: 2, side: 'client', kinds: ['expire auth-tokens'], moments: ['later'] },
 }
 
 /** Long enough for an election, etcd's request timeout of 7 s and the usual deadlines of clients. */
@@ -66,6 +92,11 @@ const MAX_OUTLASTED_TTL_MS = 300_000
 export const EXPIRY_MARGIN_MS = 3000
 /** How long before a request a fault starts. The time of the request varies with the seed. */
 const LEAD_MS = 200
+/** The percentage of the faults that leave the next attempt alone, and that of those on a stream. */
+export const SINGLE_PERCENT = 60
+const SINGLE_STREAM_PERCENT = 25
+/** The percentage of the faults of a member that hit the request's own server. */
+const OWN_SERVER_PERCENT = 75
 
 export const between = (random: Random, min: number, max: number): number =>
   random.between(Math.floor(min), Math.floor(Math.max(min, max)))
@@ -77,7 +108,7 @@ const isOnLease = (dependency: Dependency) => dependency === 'lease' || dependen
 
 /** Returns the allowed faults that break a dependency of a request. */
 function listBreaking(space: FaultSpace, dependency: Dependency, request: ProfiledRequest) {
-  const [, side, kinds] = RULES[dependency]
+  const { side, kinds } = RULES[dependency]
   const suits = ({ host, spec: { on } }: Choice) => {
     if (on === 'leased-prefix') return true
     if (isOnLease(dependency) && !canOutlast(space, request.ttlMs)) return false
@@ -103,7 +134,9 @@ export function aim(
     const requests = space.profile.requests.filter(
       (one) => one.uses.includes(dependency) && listBreaking(space, dependency, one).length > 0,
     )
-    return requests.length === 0 ? [] : [[RULES[dependency][0], { dependency, requests }] as const]
+    return requests.length === 0
+      ? []
+      : [[RULES[dependency].weight, { dependency, requests }] as const]
   })
   if (candidates.length === 0) return []
   const { dependency, requests } = turns.weighted(candidates)
@@ -113,7 +146,7 @@ export function aim(
     return { request, faults: breakDependency(space, random, dependency, request, spec) }
   }
   const { request, faults } = draw(turns)
-  if (random.chance(dependency === 'stream' ? 25 : 60)) return faults
+  if (random.chance(dependency === 'stream' ? SINGLE_STREAM_PERCENT : SINGLE_PERCENT)) return faults
   // Recovery is the least tested code, so the fault also meets the next holder or the next attempt.
   if (isOnLease(dependency)) return [...faults, ...draw(random).faults]
   const trigger = dependency === 'stream' ? 'response' : 'request'
@@ -124,11 +157,11 @@ export function aim(
 }
 
 /** Draws a kind of request and a client first, so that frequent requests do not crowd out rare ones. */
-export function drawRequest(
+export function drawRequest<Request extends Pick<ProfiledRequest, 'name' | 'client'>>(
   random: Random,
-  requests: readonly ProfiledRequest[],
+  requests: readonly Request[],
   turns: EvenChoices | Random = random,
-): ProfiledRequest {
+): Request {
   const name = turns.pick([...new Set(requests.map((one) => one.name))])
   const named = requests.filter((one) => one.name === name)
   const client = random.pick([...new Set(named.map((one) => one.client))])
@@ -146,7 +179,7 @@ function breakDependency(
 ): readonly PlacedFault[] {
   const { profile, isRealTime, machines } = space
   const { client, server, ttlMs } = request
-  const [, side, , moments] = RULES[dependency]
+  const { side, moments } = RULES[dependency]
   const timing = drawTiming(space, random, request, random.pick(moments))
   const scaleMs = isRealTime ? REAL_TIME_SCALE_MS : TIMEOUT_SCALE_MS
   let durationMs = between(random, 0.4 * scaleMs, scaleMs)
@@ -162,7 +195,8 @@ function breakDependency(
   const fault = { ...timing, spec, durationMs, host: client }
   if (side === 'server') {
     // A member needs its peers, and a client can choose another endpoint in each run.
-    const isServer = server !== undefined && machines.includes(server) && random.chance(75)
+    const isServer =
+      server !== undefined && machines.includes(server) && random.chance(OWN_SERVER_PERCENT)
     return [{ ...fault, ...(isServer ? { host: server, side } : { host: random.pick(machines) }) }]
   }
   if (spec.on !== 'leased-prefix' && dependency !== 'revision') return [{ ...fault, side }]

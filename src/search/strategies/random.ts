@@ -20,7 +20,7 @@ import type { FaultList } from '../shrink/faults.ts'
 import { drawDiskStep } from './disk-steps.ts'
 import { affectMinority, type DrawnFault, keepQuorum, limitMemberChanges } from './keep-quorum.ts'
 
-type TimedFault = DrawnFault & { readonly at: Micros }
+export type TimedFault = DrawnFault & { readonly at: Micros }
 
 type Period = ReturnType<typeof selectPeriod>
 
@@ -35,6 +35,10 @@ const REACTIONS = [
 
 /** Long enough for etcd 0.4 to give up joining, and for discovery to back off several times. */
 const LONG_FAULT_US = seconds(24)
+/** The percentage of the faults that last so long, if the cluster uses discovery. */
+const LONG_PERCENT = 50
+/** The percentage of the kills and crashes that wait for a disk step. */
+const AT_DISK_STEP_PERCENT = 50
 
 /**
  * Draws the faults of one run. Each run uses only a few kinds.
@@ -42,7 +46,7 @@ const LONG_FAULT_US = seconds(24)
  * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
  * use all of them.
  *
- * @param placed Faults from `drawPermanentFaults` or `drawLag`, which count towards the maximum.
+ * @param placed Faults from `drawPermanentFaults`, `drawLag` or `drawDiscoveryFaults`, which count towards the maximum.
  */
 export function drawClusterFaults(
   space: FaultSpace,
@@ -54,7 +58,7 @@ export function drawClusterFaults(
   const lag = placed.find(({ spec }) => spec.causesLag)
   const period = lag ? selectPeriod(space, lag.at, endOfSteps(lag.steps)) : selectPeriod(space)
   const specs = [...new Set(space.choices.flatMap(({ spec }) => (spec.causesLag ? [] : spec)))]
-  const basic = specs.filter(({ atStep, on }) => atStep !== undefined || on === 'registrant')
+  const basic = specs.filter(({ atStep }) => atStep !== undefined)
   const mix = [
     ...random.shuffle(basic).slice(0, 2),
     ...random.shuffle(specs).slice(0, random.between(1, 2)),
@@ -68,7 +72,7 @@ export function drawClusterFaults(
   ) {
     const spec = random.pick(mix)
     const start = drawStart(random, period, groups, faults.at(-1)?.at)
-    const isLong = period.hasDiscovery && random.chance(50)
+    const isLong = period.hasDiscovery && random.chance(LONG_PERCENT)
     const [minUs, maxUs] = isLong
       ? [seconds(2), LONG_FAULT_US]
       : [period.electionUs / (spec.stopsEtcd ? 8 : 2), 12 * period.electionUs]
@@ -76,7 +80,10 @@ export function drawClusterFaults(
     const host = toPresentHost(space, drawHost(random, space, spec, start, lag), start.at)
     const strength = random.between(1, 100) / 100
     const canHalt = spec.atDiskStep !== undefined && period.diskSteps.length > 0
-    const target = canHalt && random.chance(50) ? drawDiskStep(random, period) : { host, start }
+    const target =
+      canHalt && random.chance(AT_DISK_STEP_PERCENT)
+        ? drawDiskStep(random, period)
+        : { host, start }
     const choice = { spec, host: target.host }
     const steps = startSteps(target.start, createSteps(space, choice, strength, durationUs))
     faults.push({ ...choice, steps, at: target.start.at })

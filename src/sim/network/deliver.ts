@@ -11,6 +11,7 @@ import {
   transmitRequest,
 } from './exchange.ts'
 import { withGrpcPreview } from './grpc-preview.ts'
+import { labelOf } from './http.ts'
 import type { Packet } from './packet.ts'
 import {
   type Connection,
@@ -354,6 +355,7 @@ function emitResponse(
         status: exchange.head?.status ?? 0,
         headers: exchange.head?.headers ?? [],
         body: typeof packet.body === 'string' ? packet.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
+        ...labelOf(exchange.request),
       },
       packet.body,
     ),

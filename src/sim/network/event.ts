@@ -1,5 +1,5 @@
 import type { GrpcPreview } from './grpc-preview.ts'
-import type { ConnectionFailure, ExchangeId, Headers, Method } from './http.ts'
+import type { ConnectionFailure, ExchangeId, Headers, Method, RequestLabel } from './http.ts'
 import type { DropReason } from './packet.ts'
 import type { HandshakeFailure } from './tls.ts'
 
@@ -24,7 +24,7 @@ export type NetworkEvent =
     }
 
 /** A client sent a request. Raft messages between peers are not recorded. */
-export interface HttpRequested extends GrpcPreview {
+export interface HttpRequested extends GrpcPreview, RequestLabel {
   readonly kind: 'http.requested'
   readonly exchange: ExchangeId
   /** The server's machine name, or the dialled address if no machine has it. */
@@ -38,7 +38,7 @@ export interface HttpRequested extends GrpcPreview {
 }
 
 /** A client received a complete response, or the headers and first chunk of a streamed one. */
-export interface HttpResponded extends GrpcPreview {
+export interface HttpResponded extends GrpcPreview, RequestLabel {
   readonly kind: 'http.responded'
   readonly exchange: ExchangeId
   readonly from: string
@@ -49,7 +49,7 @@ export interface HttpResponded extends GrpcPreview {
 }
 
 /** A request failed at the connection level or timed out. */
-export interface HttpFailed {
+export interface HttpFailed extends RequestLabel {
   readonly kind: 'http.failed'
   readonly exchange: ExchangeId
   readonly to: string

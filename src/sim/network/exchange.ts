@@ -17,6 +17,7 @@ import {
   type ExchangeId,
   type HttpRequest,
   hasConnectionClose,
+  labelOf,
   peerMessageOf,
   type Timeouts,
 } from './http.ts'
@@ -150,6 +151,7 @@ export function transmitRequest(
           headers: request.headers,
           body:
             typeof request.body === 'string' ? request.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
+          ...labelOf(request),
         },
         request.body,
       ),
@@ -255,6 +257,7 @@ export function failExchange(
       to: exchange.target,
       port: connection.port,
       failure,
+      ...labelOf(exchange.request),
     } as const
     if (exchange.traffic === 'recorded') env.emit(connection.clientHost, event)
     else env.emitTransient(connection.clientHost, event)

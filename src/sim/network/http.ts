@@ -70,8 +70,17 @@ export function parseHttpMethod(text: string): Method | undefined {
   return /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/.test(text) ? (text as ExtensionMethod) : undefined
 }
 
+/** The label of a request, which the trace events of its exchange repeat. */
+export interface RequestLabel {
+  /** The step of its protocol for which a program sends the request. No server reads it. */
+  readonly purpose?: string
+}
+
+export const labelOf = ({ purpose }: RequestLabel): RequestLabel | undefined =>
+  purpose === undefined ? undefined : { purpose }
+
 /** An HTTP request. `path` includes the query: `/v2/keys/a?wait=true`. */
-export interface HttpRequest {
+export interface HttpRequest extends RequestLabel {
   /** The request method, such as `GET`. */
   readonly method: Method
   /** The request target as it is sent, with percent escapes and the query. */

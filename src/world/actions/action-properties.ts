@@ -2,6 +2,7 @@
 // from this table instead of listing kinds, so that a new action has to be classified only once.
 
 import { readCommand } from '../../etcd/etcdctl/command-line.ts'
+import { isDiscoveryHost } from '../host-roles.ts'
 import type { Action, Fault } from './action.ts'
 
 export type ActionProperty =
@@ -32,6 +33,8 @@ export type ActionProperty =
    * machines that they target.
    */
   | 'reactive'
+  /** Acts on a host's power, processes, disk or clock, which the discovery service's hosts have too. */
+  | 'any-host'
 
 type Timing<K> = K extends Fault['kind'] ? 'fault' : 'instant'
 
@@ -54,29 +57,29 @@ const PROPERTIES = {
   'drop-message': ['instant', 'disruptive'],
   heal: ['instant', 'recovery'],
 
-  stop: ['fault', 'outage', 'shutdown', 'disruptive'],
-  crash: ['fault', 'outage', 'shutdown', 'disruptive'],
-  pause: ['fault', 'outage', 'disruptive'],
+  stop: ['fault', 'outage', 'shutdown', 'disruptive', 'any-host'],
+  crash: ['fault', 'outage', 'shutdown', 'disruptive', 'any-host'],
+  pause: ['fault', 'outage', 'disruptive', 'any-host'],
   'pause-program': ['fault'],
-  'clock-skew': ['fault', 'disruptive'],
-  boot: ['instant', 'recovery'],
-  reboot: ['instant', 'shutdown', 'disruptive'],
-  resume: ['instant', 'recovery'],
+  'clock-skew': ['fault', 'disruptive', 'any-host'],
+  boot: ['instant', 'recovery', 'any-host'],
+  reboot: ['instant', 'shutdown', 'disruptive', 'any-host'],
+  resume: ['instant', 'recovery', 'any-host'],
 
   start: ['instant', 'recovery'],
   respawn: ['instant', 'recovery'],
   upgrade: ['instant', 'awaits-etcd', 'disruptive'],
-  kill: ['instant', 'disruptive'],
+  kill: ['instant', 'disruptive', 'any-host'],
   expire: ['instant', 'disruptive'],
 
-  'slow-disk': ['fault', 'disruptive'],
-  'full-disk': ['fault', 'disruptive'],
-  wipe: ['instant', 'awaits-etcd', 'disruptive'],
-  'backup-disk': ['instant'],
-  'restore-disk': ['instant', 'edits-disk', 'awaits-etcd', 'disruptive'],
-  'corrupt-disk': ['instant', 'edits-disk', 'awaits-etcd', 'disruptive'],
-  'move-dir': ['instant', 'edits-disk', 'awaits-etcd'],
-  'copy-dir': ['instant', 'edits-disk', 'awaits-etcd'],
+  'slow-disk': ['fault', 'disruptive', 'any-host'],
+  'full-disk': ['fault', 'disruptive', 'any-host'],
+  wipe: ['instant', 'awaits-etcd', 'disruptive', 'any-host'],
+  'backup-disk': ['instant', 'any-host'],
+  'restore-disk': ['instant', 'edits-disk', 'awaits-etcd', 'disruptive', 'any-host'],
+  'corrupt-disk': ['instant', 'edits-disk', 'awaits-etcd', 'disruptive', 'any-host'],
+  'move-dir': ['instant', 'edits-disk', 'awaits-etcd', 'any-host'],
+  'copy-dir': ['instant', 'edits-disk', 'awaits-etcd', 'any-host'],
 
   request: ['instant', 'request', 'traffic'],
   etcdctl: ['instant', 'request', 'traffic'],
@@ -180,8 +183,16 @@ export const endsEtcd = (action: Action): boolean =>
 export const changesLog = (action: Action): boolean =>
   action.kind === 'wipe' ? (action.file ?? 'wal') === 'wal' : changesDisk(action)
 
+/** Returns true for the actions that erase a machine's whole disk. */
+export const erasesDisk = (action: Action): boolean =>
+  action.kind === 'wipe'
+    ? action.file === undefined
+    : action.kind === 'crash' && action.disk === 'wiped'
+
 /** Returns true for the actions that erase or edit a machine's disk. */
 export const changesDisk = (action: Action): boolean =>
-  action.kind === 'wipe' ||
-  hasProperty(action, 'edits-disk') ||
-  (action.kind === 'crash' && action.disk === 'wiped')
+  action.kind === 'wipe' || hasProperty(action, 'edits-disk') || erasesDisk(action)
+
+/** Returns true for the actions that erase or edit a disk of the discovery service. */
+export const changesServiceDisk = (action: Action): boolean =>
+  'machine' in action && isDiscoveryHost(action.machine) && changesDisk(action)

@@ -11,6 +11,7 @@ import {
 import { hasUnits } from '../config.ts'
 import type { Core } from '../core.ts'
 import { isEtcd } from '../processes/is-etcd.ts'
+import { listProcesses } from '../processes/process-lifecycle.ts'
 import type { Process } from '../processes/processes.ts'
 import { findEntry, listRunningMembers } from '../view.ts'
 import type { Action, Fault } from './action.ts'
@@ -226,7 +227,7 @@ function isUnused(core: Core, name: string): boolean {
  */
 function whileActive(core: Core, hosts: readonly string[]): string {
   const notes = hosts.flatMap((host) => {
-    if (host === '*' || core.machineByName(host).config === null) return []
+    if (host === '*') return []
     if (isOff(core, host)) return `${host} was powered off`
     return core.machineByName(host).paused ? `${host} was paused` : []
   })
@@ -271,12 +272,8 @@ function onPower(core: Core, action: Of<'stop' | 'crash'>): InitialEffect {
 const prolong = (earlier: readonly { readonly action: Fault }[], reason: string): InitialEffect =>
   earlier.every(({ action }) => isPermanentFault(action)) ? impossible(reason) : later(reason)
 
-function processesOn(core: Core, name: string): readonly Process[] {
-  const { number } = core.machineByName(name)
-  return [...core.processes.values()].filter(
-    ({ machine, status }) => machine === number && status !== 'ended',
-  )
-}
+const processesOn = (core: Core, name: string): readonly Process[] =>
+  listProcesses(core, core.machineByName(name))
 
 const countProcesses = (core: Core, machine: string, program: string): number =>
   processesOn(core, machine).filter((process) => process.program === program).length

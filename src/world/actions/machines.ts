@@ -11,7 +11,7 @@ import {
   shutDown,
   skewClock,
 } from '../power.ts'
-import { signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
+import { listProcesses, signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
 import type { Action, ActiveFault, MachineChange } from './action.ts'
 import {
   deactivateFaults,
@@ -156,11 +156,11 @@ export function startProgram(core: Core, action: Of<'start'>): void {
 
 /** Starts the program of a machine's last `start` action again, unless it is running. */
 export function respawnProgram(core: Core, action: Of<'respawn'>): void {
-  const { lastStart, number, power } = core.machineByName(action.machine)
-  if (lastStart === null || power !== 'on') return
-  const isRunning = [...core.processes.values()].some(
-    ({ machine, program, status }) =>
-      machine === number && program === lastStart.program && status !== 'ended',
+  const machine = core.machineByName(action.machine)
+  const { lastStart } = machine
+  if (lastStart === null || !isOn(machine)) return
+  const isRunning = listProcesses(core, machine).some(
+    ({ program }) => program === lastStart.program,
   )
   if (!isRunning) startProgram(core, lastStart)
 }

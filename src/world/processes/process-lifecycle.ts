@@ -53,6 +53,12 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
   return id
 }
 
+/** Returns the processes of a host that have not exited. */
+export const listProcesses = (core: Core, { number }: Machine): readonly Process[] =>
+  [...core.processes.values()].filter(
+    ({ machine, status }) => machine === number && status !== 'ended',
+  )
+
 const isEtcdOfUnit = ({ parent, program }: Pick<Process, 'parent' | 'program'>): boolean =>
   parent !== 0 && isEtcd(program)
 
@@ -83,8 +89,8 @@ export function startProcess(core: Core, id: ProcessId): void {
   const event: MachineEvent = { kind: 'process.started', process: id, program: process.program }
   core.record(process.machine, event)
   if (isEtcd(process.program)) recordSettings(core, process, options as StartOptions)
-  const { name, config } = core.machine(process.machine)
-  if (config !== null) core.effects.countProcess(name, process.program)
+  const { name } = core.machine(process.machine)
+  core.effects.countProcess(name, process.program)
   core.processObserver?.onStart(process, name, options)
   const { entry, system } = core.contextOf(process)
   let state: unknown

@@ -4,6 +4,7 @@ import type { ClusterRequest } from '../../etcd/server/apply/cluster-request.ts'
 import type { MemberChange } from '../../etcd/server/apply/membership.ts'
 import type { V2LogMethod } from '../../etcd/server/apply/v2.ts'
 import type { V3OperationKind } from '../../etcd/server/apply/v3/internal-raft-request.ts'
+import { DISCOVERY_REQUESTS } from '../../etcd/shared/discovery-event.ts'
 import type { EtcdCommand } from '../../etcd/v04/apply/command.ts'
 import { MEMBER_FILES } from '../../sim/host/disk.ts'
 import { DISK_STEPS } from '../../sim/host/disk-steps.ts'
@@ -125,6 +126,7 @@ const SETTING = ['text', 'setting'] as const
 const TOKEN = ['text?', 'setting'] as const
 const MINOR_VERSION = ['text', 'minor-version'] as const
 const CLUSTER_VERSION = ['text', 'cluster-version'] as const
+const PURPOSE = ['optional text', Object.keys(DISCOVERY_REQUESTS)] as const
 const METHOD = [
   'text',
   ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'TRACE'],
@@ -259,6 +261,7 @@ const TABLE: FieldTable = {
     path: 'text',
     headers: 'headers',
     body: 'text',
+    purpose: PURPOSE,
     grpcPreview: 'optional object',
   },
   'http.responded': {
@@ -268,6 +271,7 @@ const TABLE: FieldTable = {
     status: 'number',
     headers: 'headers',
     body: 'text',
+    purpose: PURPOSE,
     grpcPreview: 'optional object',
   },
   'http.failed': {
@@ -276,6 +280,7 @@ const TABLE: FieldTable = {
     to: HOST,
     port: 'number',
     failure: ['text', CONNECTION_FAILURES],
+    purpose: PURPOSE,
   },
   'link.dropping': {
     needs: [],

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
+import { runScenario } from '../../../src/harness/run/run.ts'
 import { scenario } from '../../../src/index.ts'
 
 const withUserData = (lines: string, options = {}) =>
@@ -20,4 +21,34 @@ test('the content of a file does not imply a version', () => {
 
 test('a comment about discovery-srv does not conflict with a static bootstrap', () => {
   expect(() => withUserData('# discovery-srv: example.com', { bootstrap: 'static' })).not.toThrow()
+})
+
+test('a machine of `cluster.user-data` has a public address, which its etcd can advertise', () => {
+  const units = 'units: [{ name: etcd.service, command: start }]'
+  const userData = `#cloud-config\ncoreos:\n  etcd: { addr: "$public_ipv4:4001" }\n  ${units}\n`
+  const loaded = scenario({
+    cluster: { size: 1, 'user-data': userData },
+    expect: [{ at: '10s', healthy: true }],
+    duration: '10s',
+  })
+
+  expect(loaded.machines).toMatchObject([{ privateIpv4: '10.10.10.1', publicIpv4: '203.0.113.1' }])
+  expect(runScenario(loaded).failures).toEqual([])
+})
+
+test('a boolean or a number in `env` becomes a string', () => {
+  const env = { ETCD_PRE_VOTE: true, ETCD_SNAPSHOT_COUNT: 5, ETCD_AUTO_COMPACTION_RETENTION: 0.5 }
+  const { machines, steps } = scenario({
+    machines: [
+      { name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { env } },
+      { name: 'm2', 'private-ipv4': '10.0.0.2', bare: true },
+    ],
+    steps: [{ at: '0s', start: { machine: 'm2', env } }],
+    duration: '1s',
+  })
+
+  const expected = {
+    env: { ETCD_PRE_VOTE: 'true', ETCD_SNAPSHOT_COUNT: '5', ETCD_AUTO_COMPACTION_RETENTION: '0.5' },
+  }
+  expect([machines[0]?.etcd, steps[0]?.actions[0]]).toMatchObject([expected, expected])
 })

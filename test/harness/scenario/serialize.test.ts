@@ -100,6 +100,7 @@ describe('serializeScenario', () => {
       ...machine,
       name: `m${index}`,
       privateIpv4: `10.1.0.${index}`,
+      publicIpv4: null,
       machineId: String(index).padStart(32, '0'),
       userData,
     }))

@@ -31,11 +31,23 @@ describe('a surplus machine that finds the cluster full', () => {
     expect(findReason(FULL, [fault, BOOT])).toContain('cluster is full')
   })
 
-  test('is excused by a fault that has delayed its requests', () => {
-    const delay = '{ at: 20s, delay: { from: m4, to: "*", by: 50ms }, duration: 5s }'
-
-    expect(findReason(FULL, [BOOT, delay])).toBeUndefined()
+  test.each([
+    '{ at: 20s, delay: { from: m4, to: "*", by: 50ms }, duration: 5s }',
+    '{ at: 16s, kill: discovery }',
+  ])('is not excused by %s, which has failed none of its requests', (fault) => {
+    expect(findReason(FULL, [fault, BOOT])).toContain('cluster is full')
   })
+})
+
+test('a kill of the service of 2019 excuses a proxy that was reading the registry', () => {
+  const scenario = `etcd-version: "3.5"
+cluster: { size: 1, spares: 1, bootstrap: discovery }
+discovery: { service: public-2019 }
+duration: 10s`
+  const read = '{ kind: http.requested, machine: m2, purpose: v2-list }'
+  const steps = ['{ at: 6s, boot: m2 }', `{ at: 6s, when: ${read}, nth: 2, kill: discovery }`]
+
+  expect(findReason(scenario, steps)).toBeUndefined()
 })
 
 describe('a machine that cannot reach its peers', () => {

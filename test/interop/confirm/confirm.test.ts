@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { type Step, scenario } from '../../../src/index.ts'
 import { compare, differs, type Row } from '../../../src/interop/confirm/compare.ts'
 import { conclude, prepare } from '../../../src/interop/confirm/confirm.ts'
+import { listBackendOptions } from '../../../src/interop/confirm/discovery.ts'
 import { findExitReason } from '../../../src/interop/confirm/exit-reason.ts'
 import { explainRun } from '../../../src/interop/confirm/other-seeds.ts'
 import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
@@ -143,6 +144,75 @@ describe('a plan', () => {
   })
 })
 
+describe('the discovery service', () => {
+  const withService = (discovery: object, ...steps: TimedStep[]) =>
+    scenario({
+      'etcd-version': '3.5',
+      cluster: { size: 1, bootstrap: 'discovery' },
+      discovery,
+      steps,
+      duration: '6s',
+    })
+
+  /** Returns the kinds of the operations on a host and on its processes. */
+  function listOperations(name: string, discovery: object, ...steps: TimedStep[]): string {
+    const plan = createPlan(withService(discovery, ...steps))
+    if ('reason' in plan) throw new Error(plan.reason)
+    const hostOf = (one: Plan['operations'][number]) =>
+      'subject' in one ? one.subject.host : 'host' in one ? one.host : -1
+    const own = plan.operations.filter((one) => plan.hosts[hostOf(one)]?.name === name)
+    return own.map(({ kind }) => kind).join(' ')
+  }
+
+  test.for<[Step, string]>(
+    sampleCases([
+      [{ kill: 'discovery' }, 'signal await-end start await-ready'],
+      [{ reboot: 'discovery' }, 'signal await-end power-off start await-ready'],
+      [
+        { crash: { machine: 'discovery', disk: 'wiped' }, duration: '1s' },
+        'power-off await-end wipe start await-ready',
+      ],
+      [{ pause: 'discovery', duration: '1s' }, 'signal-host signal-host'],
+      [{ 'backup-disk': 'discovery' }, 'backup-disk'],
+    ]),
+  )('takes the step %j as a machine does', ([step, kinds]) => {
+    expect(listOperations('discovery', {}, { ...step, at: '3s' })).toBe(
+      `start await-ready ${kinds}`,
+    )
+  })
+
+  test('of three members is awaited only once a majority of them runs', () => {
+    const names = ['discovery', 'discovery-2']
+
+    expect(names.map((name) => listOperations(name, { members: 3 }))).toEqual([
+      'start',
+      'start await-ready',
+    ])
+  })
+
+  test('of 2014 is replaced with one cluster of etcd 3, which has the same client port', () => {
+    const backends = [...listBackendOptions(withService({ members: 3 })).values()]
+
+    expect(backends.map(({ env }) => env?.get('ETCD_ADVERTISE_CLIENT_URLS'))).toEqual(
+      [200, 201, 202].map((octet) => `http://10.10.10.${octet}:4001`),
+    )
+    expect(backends[0]?.env?.get('ETCD_INITIAL_CLUSTER')?.split(',')).toHaveLength(3)
+  })
+
+  test.for<[Step, object]>([
+    [{ wipe: 'discovery-2' }, { members: 3 }],
+    [{ crash: { machine: 'discovery', disk: 'wiped' } }, { members: 3 }],
+    [{ 'move-dir': { machine: 'discovery', path: '/a', 'new-path': '/b' } }, { members: 3 }],
+    [{ 'slow-disk': { machine: 'discovery', by: '1s' } }, {}],
+  ])('takes the step %j only if it runs etcd 3', ([step, discovery]) => {
+    const plan = (service: string) =>
+      createPlan(withService({ ...discovery, service }, { ...step, at: '5s' }))
+
+    expect(plan('public-2014')).toEqual({ reason: expect.stringContaining('public-2019') })
+    expect(plan('public-2019')).toHaveProperty('operations')
+  })
+})
+
 longTest('a member change is a race only when the peers have just been connected for 5 s', () => {
   const add = (at: string): TimedStep => ({
     at,
@@ -194,6 +264,13 @@ describe('the comparison ignores', () => {
         'e/694d77aa9e38260f\none\ne/7ff20de261521fce\ntwo\n',
         'e/694d77aa9e38260f\ntwo\ne/7ff20de261521fce\none\n',
         'e/694d77aa9e38260f\none\n',
+      ],
+      [
+        'the key and the index in an error of the discovery service',
+        url('/'),
+        'discovery cluster (100: Key not found (/_etcd/registry) [2])',
+        'discovery cluster (100: Key not found (/_etcd) [3])',
+        'discovery cluster (105: Key already exists (/_etcd) [3])',
       ],
       ['the number of renewals', { etcdctl: 'lease keep-alive 1' }, 'a\nb\n', 'a\na\nb\n', 'a\n'],
       ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],

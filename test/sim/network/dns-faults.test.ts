@@ -124,7 +124,9 @@ test('a search generates no DNS fault without host names', () => {
 })
 
 test('confirm says that it cannot break DNS', () => {
-  expect(findActionLimit({ kind: 'dns', from: '*', state: 'silent' })).toContain(
+  const loaded = parseText(`${ONE}\nduration: 5s`)
+
+  expect(findActionLimit({ kind: 'dns', from: '*', state: 'silent' }, loaded)).toContain(
     'only in the simulator',
   )
 })

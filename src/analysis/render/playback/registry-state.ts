@@ -1,4 +1,7 @@
 import type { SimTime } from '../../../base/time.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { erasesDisk } from '../../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** One key in the discovery registry. */
@@ -17,6 +20,40 @@ type Registry = Readonly<Record<string, RegistryRow>>
 
 const UNDER_TOKEN = /(\/[0-9a-f]{32}\/([^/]+))$/
 
+/** Follows the steps that erase or restore the disks of the discovery service's hosts. */
+class ServiceDisks {
+  private readonly hosts = new Set<string>()
+  private readonly backups = new Map<string, Registry>()
+  /** By host: what a step has put on its disk. A running etcd keeps its own data until it restarts. */
+  private readonly pending = new Map<string, Registry>()
+  /** The hosts that have lost the current registry, and have not caught up since. */
+  private readonly outdated = new Set<string>()
+
+  /** Returns the registry that replaces the current one once no host holds that any more. */
+  next(current: Registry, { machine, event }: TraceRecord): Registry | undefined {
+    if (event.kind === 'action.applied') this.trackStep(current, event.action)
+    if (machine === null || !isDiscoveryHost(machine)) return undefined
+    this.hosts.add(machine)
+    if (event.kind === 'store.changed' || event.kind === 'kv.changed') this.outdated.delete(machine)
+    const isRestart = event.kind === 'machine.crashed' || event.kind === 'etcd.started'
+    const stored = isRestart ? this.pending.get(machine) : undefined
+    if (stored === undefined) return undefined
+    this.pending.delete(machine)
+    this.outdated.add(machine)
+    if (this.outdated.size < this.hosts.size) return undefined
+    this.outdated.clear()
+    return stored
+  }
+
+  private trackStep(current: Registry, action: Action): void {
+    if (!('machine' in action) || !isDiscoveryHost(action.machine)) return
+    if (action.kind === 'backup-disk') this.backups.set(action.machine, current)
+    const backup = action.kind === 'restore-disk' ? this.backups.get(action.of) : undefined
+    if (backup !== undefined) this.pending.set(action.machine, backup)
+    if (erasesDisk(action)) this.pending.set(action.machine, {})
+  }
+}
+
 /**
  * Tracks the discovery registry. `store.changed` events carry no value, so values are taken from
  * the preceding PUT request. The registry may be on the public discovery service or on a
@@ -32,8 +69,13 @@ export class RegistryTracker {
    */
   private isV3 = false
 
+  private readonly disks = new ServiceDisks()
+
   /** Returns the registry after an event, or the same object if it is unchanged. */
-  next(registry: Registry, { t, event }: TraceRecord): Registry {
+  next(registry: Registry, record: TraceRecord): Registry {
+    const { t, event } = record
+    const replaced = this.disks.next(registry, record)
+    if (replaced !== undefined) return replaced
     if (event.kind === 'etcd.configured') this.isV3 ||= event.traits.includes('v3-discovery')
     if (event.kind === 'discovery.registered' && this.isV3) {
       const { name, peerUrl: url } = event

@@ -512,13 +512,29 @@ function narratedRow({ t, machine, event }: TraceRecord): MarkerRow | undefined 
   return { kind: 'marker', t, actor: machine, sign: '·', label: [text], style: 'plain' }
 }
 
+const SERVICE_MARKERS: ReadonlySet<TraceRecord['event']['kind']> = new Set([
+  'store.expired',
+  'machine.powered-on',
+  'machine.powered-off',
+  'machine.crashed',
+  'machine.paused',
+  'machine.resumed',
+  'machine.wiped',
+  'process.started',
+  'process.exited',
+] as const)
+
 function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefined {
   const { t, machine, event } = recorded
   const marker = toLaneMarker(event, state.learners)
   if (marker === undefined || machine === null) return undefined
-  // Hide the internals of a single-member discovery service, except for TTL expiry.
+  // A service of one member shows only its outages and its TTL expiry, and not its first start or its Raft.
   const isHidden = machine === DISCOVERY_HOST && !state.isServiceShown
-  if (isHidden && event.kind !== 'store.expired') return undefined
+  if (
+    isHidden &&
+    ((t === 0 && event.kind === 'process.started') || !SERVICE_MARKERS.has(event.kind))
+  )
+    return undefined
   if (event.kind === 'cluster.bootstrapped') state.owners.set(event.memberId, machine)
   const key = marker.repeats ?? `${marker.sign} ${marker.label[0]}`
   const isRepeat = marker.repeats !== undefined && state.lastMarkers.get(machine) === key

@@ -229,7 +229,8 @@ function handleRegistrationResponse(
   system.setTimer(HEARTBEAT_TIMER, HEARTBEAT_KEY, DISCOVERY_HEARTBEAT_INTERVAL_US)
   const body = encodeForm([['value', 'started']])
   const url = createStateUrl(parsedUrlOf(client))
-  const call = startGoEtcdCall({ method: 'PUT', url, body }, STARTUP_KEY, system)
+  const purpose = 'v04-create-state'
+  const call = startGoEtcdCall({ purpose, method: 'PUT', url, body }, STARTUP_KEY, system)
   client.step = { kind: 'creating-state', call }
   return undefined
 }
@@ -263,7 +264,8 @@ function handleCreateStateResponse(
 /** Requests the peer list. After the outcome `initial-leader`, this leads to a second outcome. */
 export function listPeers(client: DiscoveryClient, system: System): void {
   const url = listPeersUrl(parsedUrlOf(client))
-  const call = startGoEtcdCall({ method: 'GET', url, body: '' }, STARTUP_KEY, system)
+  const purpose = 'v04-list'
+  const call = startGoEtcdCall({ purpose, method: 'GET', url, body: '' }, STARTUP_KEY, system)
   client.step = { kind: 'listing', call }
 }
 
@@ -352,7 +354,8 @@ function startRegistration(
     ['value', options.peerUrl],
   ])
   const url = registrationUrl(parsedUrl, options.name)
-  return startGoEtcdCall({ method: 'PUT', url, body }, key, system)
+  const purpose = key === HEARTBEAT_KEY ? 'v04-refresh' : 'v04-register'
+  return startGoEtcdCall({ purpose, method: 'PUT', url, body }, key, system)
 }
 
 function emitRegistered(client: DiscoveryClient, system: System): void {

@@ -12,12 +12,14 @@ import type {
 } from '../../../sim/network/http.ts'
 import { getHeader } from '../../../sim/network/http.ts'
 import { parseRequestTarget, resolveLocation } from '../../../sim/network/request-url.ts'
+import type { DiscoveryPurpose } from '../../shared/discovery-event.ts'
 import type { DiscoveryResponse } from './decision.ts'
 
 /** Fires when the delay after a failed attempt ends. Keyed by the call's `key`. */
 export const DISCOVERY_RETRY_TIMER = 'discovery-retry'
 
 export interface GoEtcdRequest {
+  readonly purpose: DiscoveryPurpose
   readonly method: Method
   /** Absolute URL. Every attempt starts here, even after a redirect. */
   readonly url: string
@@ -56,7 +58,11 @@ const MAX_ATTEMPTS = 2
 const RETRY_DELAY_US = ms(200)
 /** Go's net/http stops at the tenth redirect, before an eleventh request. */
 const MAX_REQUESTS = 10
-const TIMEOUTS: Timeouts = { dial: seconds(1), header: NEVER, total: NEVER }
+/**
+ * go-etcd limits only the dial. Since Go 1.13 a dial also enables TCP keep-alive, and the recordings
+ * are of a build with Go 1.19. Departure: a build of 2014 waits forever for a host that has lost power.
+ */
+const TIMEOUTS: Timeouts = { dial: seconds(1), header: NEVER, total: NEVER, hasKeepAlive: true }
 /** The statuses that go-etcd returns to its caller. Any other is retried or redirected. */
 const FINAL_STATUSES: ReadonlySet<number> = new Set([200, 201, 400, 403, 404, 412])
 
@@ -174,9 +180,9 @@ function send(call: GoEtcdCall, url: string, referer: string | null, system: Sys
   call.body = ''
   const target = parseRequestTarget(url)
   if (target === undefined) return scheduleRetry(call, system)
-  const { method, body } = call.request
+  const { method, body, purpose } = call.request
   const headers = requestHeaders(target.authority, body, referer)
-  const request = { method, path: target.path, headers, body }
+  const request = { method, path: target.path, headers, body, purpose }
   call.exchange = system.request(target.endpoint, request, TIMEOUTS)
 }
 

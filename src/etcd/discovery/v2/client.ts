@@ -166,7 +166,7 @@ const tokenOf = ({ options }: V2DiscoveryClient): string => discoveryToken(optio
 
 function request(client: V2DiscoveryClient, step: Step, system: System): undefined {
   client.step = step
-  client.call = startCall(client.address, createRequest(client), system)
+  client.call = startCall(client.address, createRequest(client), `v2-${step}`, system)
 }
 
 function createRequest({

@@ -15,6 +15,7 @@ import {
   type Timeouts,
 } from '../../../sim/network/http.ts'
 import { escapePath, parseRequestTarget } from '../../../sim/network/request-url.ts'
+import type { DiscoveryPurpose } from '../../shared/discovery-event.ts'
 import { parseRegistryResponse, type RegistryResponse } from './response.ts'
 
 /** A timer that fires without delay, to report a URL that cannot be dialed. */
@@ -48,6 +49,7 @@ export type RegistryRequest =
 export interface RegistryCall {
   readonly address: RegistryAddress
   readonly request: RegistryRequest
+  readonly purpose: DiscoveryPurpose
   /** When the request times out, on the monotonic clock. Null for a watch, which has no timeout. */
   readonly deadline: Micros | null
   /** Redirects followed so far. */
@@ -66,11 +68,13 @@ export type CallResult = RegistryResponse | { readonly kind: 'timeout' }
 export function startCall(
   address: RegistryAddress,
   request: RegistryRequest,
+  purpose: DiscoveryPurpose,
   system: System,
 ): RegistryCall {
   const call: RegistryCall = {
     address,
     request,
+    purpose,
     deadline: request.kind === 'watch' ? null : system.monotonic() + REQUEST_TIMEOUT_US,
     redirects: 0,
     url: address.base + request.path,
@@ -174,6 +178,7 @@ function send(call: RegistryCall, system: System): void {
     path: (proxy === undefined ? '' : target.base) + escapePath(target.path),
     headers: requestHeaders(address, body),
     body,
+    purpose: call.purpose,
   } as const
   const { endpoint } = proxy ?? target
   call.exchange = system.request(endpoint, outgoing, requestTimeouts(call, system))

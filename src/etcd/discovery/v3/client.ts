@@ -120,7 +120,7 @@ function membersRange(client: V3DiscoveryClient) {
 
 function request(client: V3DiscoveryClient, step: V3DiscoveryClient['step'], system: System): void {
   client.step = step
-  startCall(client.connection, createCall(client), system)
+  startCall(client.connection, createCall(client), `v3-${step}`, system)
 }
 
 function createCall(client: V3DiscoveryClient): RegistryCall {

@@ -13,6 +13,7 @@ import {
 import type { Message } from '../../api/schema.ts'
 import { parseGrpcEndpoint, type TlsFlags } from '../../client/grpc-endpoint.ts'
 import { GRPC_MARKER_HEADER, parseV3Response, toRequestBody } from '../../client/v3-call.ts'
+import type { DiscoveryPurpose } from '../../shared/discovery-event.ts'
 
 /** The `--discovery-*` flags of v3 discovery. */
 export interface V3DiscoverySettings {
@@ -41,6 +42,7 @@ export type CallResult =
 export interface RegistryConnection {
   readonly settings: V3DiscoverySettings
   call: RegistryCall | null
+  purpose: DiscoveryPurpose
   /** The exchange of the request in flight, or 0 if there is none. */
   exchange: ExchangeId
   /** The number of failed connections. Each failure moves on to the next endpoint. */
@@ -72,15 +74,17 @@ const WATCH = 'etcdserverpb.Watch/Watch'
 const METHODS = { range: RANGE, put: PUT, watch: WATCH } as const
 
 export function createConnection(settings: V3DiscoverySettings): RegistryConnection {
-  return { settings, call: null, exchange: 0, failures: 0, revision: 0 }
+  return { settings, call: null, purpose: 'v3-size', exchange: 0, failures: 0, revision: 0 }
 }
 
 export function startCall(
   connection: RegistryConnection,
   call: RegistryCall,
+  purpose: DiscoveryPurpose,
   system: System,
 ): void {
   connection.call = call
+  connection.purpose = purpose
   if (call.kind !== 'watch')
     system.setTimer(DEADLINE_TIMER, 0, connection.settings.requestTimeoutUs)
   send(connection, call, system)
@@ -96,6 +100,7 @@ function send(connection: RegistryConnection, call: RegistryCall, system: System
     headers: [GRPC_MARKER_HEADER],
     body: encodeCall(call, connection.revision),
     isOpen,
+    purpose: connection.purpose,
   } as const
   connection.exchange = system.request(endpoint, request, { dial, header: NEVER, total: NEVER })
   if (isOpen) system.setTimer(KEEP_ALIVE_TIMER, 0, KEEP_ALIVE_US)

@@ -3,10 +3,10 @@ import type { JournalFilter } from '../../../analysis/render/journal-match.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { findClosestName } from '../../../base/text/suggest.ts'
 import { runScenario } from '../../../harness/run/run.ts'
+import { discoveryHostNames } from '../../../harness/scenario/resolve/context.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { listJournalUnits, renderRunJournal } from '../../../harness/view/journal.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
@@ -77,7 +77,7 @@ function selectMachine(scenario: Scenario, requested: string | undefined): strin
       hint: `Select one, as in \`--machine ${only}\`.`,
     })
   }
-  const hosts = scenario.discovery === null ? machines : [...machines, DISCOVERY_HOST]
+  const hosts = [...machines, ...discoveryHostNames(scenario)]
   if (hosts.includes(requested)) return requested
   const closest = findClosestName(requested, hosts)
   return throwIssue({

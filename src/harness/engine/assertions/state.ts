@@ -13,8 +13,10 @@ import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { StateAssertion } from '../../scenario/timing.ts'
+import { listServiceRequests } from '../disturbances.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { RunView } from '../run-view.ts'
+import { recordsOf } from '../run-view.ts'
 import type { Observation } from './actual.ts'
 import { matchesText } from './text.ts'
 
@@ -164,8 +166,15 @@ export function describeHealth(view: RunView): string {
   if (problems.length === 0) return 'the cluster is healthy'
   const clusters = groupByCluster(view)
   const summary = `there are ${clusters.length} clusters: ${clusters.map((one) => formatNameList(one)).join('; ')}`
-  return clusters.length > 1 ? summary : formatProblems(problems)
+  if (clusters.length <= 1) return formatProblems(problems)
+  return hasRegistryOnMachine(view)
+    ? `${summary} (declare a discovery service with the key "discovery", and not as a machine)`
+    : summary
 }
+
+/** Returns true if members have registered, but not with the scenario's discovery service. */
+const hasRegistryOnMachine = (view: RunView): boolean =>
+  recordsOf(view, 'discovery.registered').length > 0 && listServiceRequests(view).length === 0
 
 /** Returns true if the running members belong to more than one cluster. */
 export const isSplit = (view: RunView): boolean => groupByCluster(view).length > 1

@@ -76,7 +76,7 @@ const ISSUES = {
     hint(d) {
       if (d.name === 'dns') return 'To break lookups, use a step such as `dns: { state: silent }`.'
       if (d.serviceIp !== null)
-        return `The discovery service is not a machine. Send a request to its address, as in \`etcdctl: get KEY --endpoints=${d.serviceIp}:2379\` for v3 discovery, or with \`curl\`.`
+        return `The discovery service is not a member of the cluster. To reach it, send a request to its address, as in \`etcdctl: get KEY --endpoints=${d.serviceIp}:2379\` for v3 discovery, or with \`curl\`.`
       const declare = d.isReserved ? '' : `, or declare "${d.name}" under "machines"`
       return withSuggestion(
         d,
@@ -85,6 +85,22 @@ const ISSUES = {
           : `Use one of ${formatList(d.known)}${declare}.`,
       )
     },
+  }),
+  SCENARIO_NO_SERVICE_HOST: defineIssue<{ name: string; hasService: boolean }>({
+    message: (d) =>
+      d.hasService
+        ? `The discovery service has one host, so there is no "${d.name}".`
+        : `The scenario has no discovery service, so there is no "${d.name}".`,
+    hint: (d) =>
+      d.hasService
+        ? 'Add `discovery: { members: 3 }`, or use "discovery".'
+        : 'Add `bootstrap: discovery` to "cluster", or name a machine.',
+  }),
+  SCENARIO_NOT_FOR_SERVICE: defineIssue<{ name: string }>({
+    message: (d) =>
+      `A step cannot change the membership, the programs or the settings of "${d.name}", which is a host of the discovery service.`,
+    hint: () =>
+      'Name a machine. The hosts of the service take the steps of power, processes, disks and clocks, such as "crash", "kill" and "wipe".',
   }),
   SCENARIO_UNKNOWN_JOINER: defineIssue<{ name: string }>({
     message: (d) => `Unknown machine "${d.name}".`,

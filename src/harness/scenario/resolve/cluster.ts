@@ -103,15 +103,14 @@ export function expandCluster(
   const entries = nameMachines(size + spares).map(
     (name): MachineShape => declared.find((entry) => entry.name === name) ?? { name },
   )
-  // A private address is reachable only within its region. User-data chooses its own addresses.
+  // A private address is reachable only within its region. User-data may use either address.
   const spansRegions = new Set(entries.map(({ region }) => region)).size > 1
+  const hasBoth = userData !== undefined
   const machines = entries.map(
     ({ name, ...entry }, index): MachineShape => ({
       name,
-      ...(spansRegions && userData === undefined
-        ? {}
-        : { 'private-ipv4': `10.10.10.${index + 1}` }),
-      ...(spansRegions ? { 'public-ipv4': `203.0.113.${index + 1}` } : {}),
+      ...(hasBoth || !spansRegions ? { 'private-ipv4': `10.10.10.${index + 1}` } : {}),
+      ...(hasBoth || spansRegions ? { 'public-ipv4': `203.0.113.${index + 1}` } : {}),
       ...entry,
     }),
   )

@@ -185,9 +185,22 @@ export function validateHostName(
   ])
 }
 
-export function discoveryHostNames({ discovery }: ResolveContext): readonly string[] {
+export function discoveryHostNames({
+  discovery,
+}: Pick<ResolveContext, 'discovery'>): readonly string[] {
   if (discovery === null) return []
   return discovery.members === 3 ? DISCOVERY_HOSTS : [DISCOVERY_HOST]
+}
+
+/** Reports an error if the scenario's discovery service lacks the host with this reserved name. */
+export function validateServiceHost(
+  context: ResolveContext,
+  path: DocumentPath,
+  name: string,
+): void {
+  if (discoveryHostNames(context).includes(name)) return
+  const hasService = context.discovery !== null
+  context.errors.push(createIssue('SCENARIO_NO_SERVICE_HOST', path, { name, hasService }))
 }
 
 function reportUnknownMachine(

@@ -8,6 +8,7 @@ import type { SrvRecord } from '../../../sim/network/dns.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
 import type { DiscoveryConfig, DiscoveryService } from '../../../world/config.ts'
+import { extraDiscoveryHosts } from '../../../world/hosts.ts'
 import {
   type DiscoveryAddress,
   findDiscoveryAddress,
@@ -68,7 +69,18 @@ export function resolveDiscovery(
     ...written,
     ...address,
   }
-  return { service: resolveService(context, shape, isV3), address }
+  const service = resolveService(context, shape, isV3)
+  return { service, address: withAllEndpoints(address, service) }
+}
+
+/** Adds the service's other hosts to a v3 endpoint, so that a client can fail over to them. */
+function withAllEndpoints(address: DiscoveryAddress, discovery: DiscoveryConfig): DiscoveryAddress {
+  const { service } = discovery
+  if (address.url !== undefined || service?.kind !== 'registry') return address
+  const others = extraDiscoveryHosts({ discovery }).map(
+    ({ ip }) => `${service.isHttps ? 'https' : 'http'}://${ip}:${service.port}`,
+  )
+  return { ...address, endpoint: [address.endpoint, ...others].join() }
 }
 
 /** Reports an error if `cluster.bootstrap` names another method than `cluster.user-data` uses. */

@@ -59,7 +59,7 @@ function findTypeMismatch(type: FieldType, value: PatternValue): string | undefi
     if (typeof value === 'number') return Number.isInteger(value) ? undefined : 'an integer'
     return operator === 'matches' ? undefined : 'a number'
   }
-  if (type === 'text' || type === 'text?') {
+  if (type === 'text' || type === 'text?' || type === 'optional text') {
     const isText = typeof value === 'string' || operator === 'matches' || operator === 'contains'
     return isText ? undefined : 'a string'
   }

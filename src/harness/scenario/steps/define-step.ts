@@ -1,14 +1,17 @@
 import type * as z from 'zod'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { Action, Fault } from '../../../world/actions/action.ts'
+import { hasProperty } from '../../../world/actions/action-properties.ts'
 import type { MachineConfig } from '../../../world/config.ts'
-import type { DocumentPath } from '../errors/issues.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import {
   locateNames,
   type Names,
   type ResolveContext,
   validateHostName,
   validateMachineName,
+  validateServiceHost,
 } from '../resolve/context.ts'
 import type { CompanionFiles } from '../serialize/companion-files.ts'
 
@@ -63,15 +66,23 @@ export const defineFaultStep = <S extends z.ZodType, I extends Fault>(
 /** Defines a shorthand step type, whose action is serialized as another type. */
 export const defineShorthandStep = <S extends z.ZodType>(definition: StepResolver<S>) => definition
 
-/** Validates one machine name or a list of names, and creates an action for each. */
+/**
+ * Validates one name or a list of names, and creates an action for each. A name may be that of a host
+ * of the discovery service, if the action applies to such a host.
+ */
 export function forEachMachine(
-  step: StepContext,
+  { context, path }: StepContext,
   names: Names,
   createAction: (machine: string) => Action,
 ): readonly Action[] {
-  return locateNames(step.path, names).map(([path, machine]) => {
-    validateMachineName(step.context, path, machine)
-    return createAction(machine)
+  return locateNames(path, names).map(([at, name]) => {
+    const action = createAction(name)
+    const changesSettings = 'change' in action
+    if (!isDiscoveryHost(name)) validateMachineName(context, at, name)
+    else if (hasProperty(action, 'any-host') && !changesSettings)
+      validateServiceHost(context, at, name)
+    else context.errors.push(createIssue('SCENARIO_NOT_FOR_SERVICE', at, { name }))
+    return action
   })
 }
 

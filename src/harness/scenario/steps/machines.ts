@@ -5,6 +5,8 @@ import { hasV3Api } from '../../../base/version.ts'
 import { DISK_FILES, MEMBER_FILES } from '../../../sim/host/disk.ts'
 import type { Action, MachineChange } from '../../../world/actions/action.ts'
 import { APP_PROGRAM } from '../../../world/app-call.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { backendVersionOf } from '../../../world/hosts.ts'
 import { createIssue } from '../errors/issues.ts'
 import { type EtcdServiceShape, resolveEtcdService, serializeEtcdService } from '../etcd-service.ts'
 import {
@@ -15,9 +17,11 @@ import {
   resolveOwnEtcdVersion,
   resolveSignedDuration,
   validateMachineName,
+  validateServiceHost,
 } from '../resolve/context.ts'
 import {
   durationSchema,
+  envSchema,
   etcdServiceSchema,
   etcdVersionSchema,
   machineNameSchema,
@@ -190,8 +194,10 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   }
 }
 
-function rejectFileOnV04({ context, path }: StepContext, file: string | undefined): void {
-  if (file === undefined || hasV3Api(context.etcdVersion)) return
+function rejectFileOnV04({ context, path }: StepContext, names: Names, file?: string): void {
+  const versionOf = (name: string) =>
+    isDiscoveryHost(name) ? backendVersionOf(context) : context.etcdVersion
+  if (file === undefined || [names].flat().map(versionOf).every(hasV3Api)) return
   const data = { feature: `"file: ${file}" on etcd 0.4`, instead: 'Remove "file", or use etcd 3.' }
   context.errors.push(createIssue('SCENARIO_UNSUPPORTED', [...path, 'file'], data))
 }
@@ -231,7 +237,7 @@ export const MACHINE_STEPS = {
         return forEachMachine(step, input, (machine) => ({ kind: 'wipe', machine }))
       }
       const { machine: names, file } = input
-      rejectFileOnV04(step, file)
+      rejectFileOnV04(step, names, file)
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'wipe',
         machine,
@@ -265,7 +271,8 @@ export const MACHINE_STEPS = {
           return { kind: 'restore-disk', machine, of: machine }
         })
       }
-      validateMachineName(step.context, [...step.path, 'of'], input.of)
+      const validateSource = isDiscoveryHost(input.of) ? validateServiceHost : validateMachineName
+      validateSource(step.context, [...step.path, 'of'], input.of)
       return forEachMachine(atKey(step, 'machine'), input.machine, (machine) => ({
         kind: 'restore-disk',
         machine,
@@ -380,7 +387,7 @@ export const MACHINE_STEPS = {
     resolve(step, { machine: names, by, file }) {
       const { context, path } = step
       const byUs = resolveDuration(context, [...path, 'by'], by)
-      if (file !== 'wal') rejectFileOnV04(step, file)
+      if (file !== 'wal') rejectFileOnV04(step, names, file)
       return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'slow-disk',
         machine,
@@ -446,7 +453,7 @@ export const MACHINE_STEPS = {
         z.strictObject({
           machine: targetMachines,
           program: programField,
-          env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
+          env: envSchema,
           flags: z.array(stringSchema).optional().describe('Command-line flags.'),
           'etcd-version': etcdVersionSchema
             .optional()

@@ -3,7 +3,7 @@
 
 import { formatProblems } from '../../../analysis/health/health-problems.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { isHarmful } from '../../../world/actions/action-properties.ts'
+import { changesServiceDisk, isHarmful } from '../../../world/actions/action-properties.ts'
 import { isEffective } from '../../../world/actions/effects.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
@@ -186,8 +186,10 @@ function examineHealth(
     })
     if (!hasFault && asserted.length === 0) return fail('although the run had no fault', reason)
     const uncaused = asserted.length === 0 && !hasFailedExit ? listUncausedProblems(simulation) : []
-    if (uncaused.length > 0)
-      return fail('and its faults cannot have caused that', formatProblems(uncaused))
+    const clause = simulation.world.effects.all.some(({ action }) => changesServiceDisk(action))
+      ? 'and the discovery service has lost data'
+      : 'and its faults cannot have caused that'
+    if (uncaused.length > 0) return fail(clause, formatProblems(uncaused))
     if (hasFault) return warn('was never healthy, and ends unhealthy')
   }
   return asserted.includes('unhealthy') ? none : warn('ends unhealthy')

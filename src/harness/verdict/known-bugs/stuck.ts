@@ -103,8 +103,8 @@ function listLostRequests(run: RunView, machine: string | null) {
 }
 
 /**
- * A process registers, and loses the response to that or to its confirmation, or is killed before it
- * has applied an entry. Discovery then rejects the machine, which has no WAL, as a duplicate. A machine beyond the cluster size is
+ * A process registers, and loses the response to that or to its confirmation, or a later read times out,
+ * or it is killed before it has applied an entry. Discovery then rejects the machine, which has no WAL, as a duplicate. A machine beyond the cluster size is
  * also rejected when it restarts, but the cluster does not wait for it.
  *
  * Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
@@ -125,15 +125,22 @@ function findRejectedMembers(run: RunView): readonly Victim[] {
     const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
     // A failed DNS lookup has no `http.requested`.
     const failed = gaveUp ? [...recordsOf(run, 'http.failed', machine), ...lost] : []
-    // A member that waits for its peers repeats a request that fails.
+    // A member that waits for its peers repeats a request that fails, unless a read has timed out.
     const wait = recordsOf(run, 'discovery.waiting', machine).find(
       between(registration.seq, endSeq),
     )
     const cause =
-      findKill(run, registration) ?? failed.find(between(registration.seq, wait?.seq ?? endSeq))
+      findKill(run, registration) ??
+      failed.find(between(registration.seq, wait?.seq ?? endSeq)) ??
+      failed.filter(isTimedOutRead).find(between(registration.seq, endSeq))
     return cause && endSeq < rejection.seq ? toVictim(cause) : []
   })
 }
+
+const isTimedOutRead = ({ event }: RecordOf<'http.failed' | 'http.requested'>): boolean =>
+  event.kind === 'http.failed' &&
+  event.failure.endsWith('-timeout') &&
+  (event.purpose === 'v2-size' || event.purpose === 'v2-list')
 
 /**
  * A member waits in v3 discovery, and the service compacts its history beyond the revision of the
