@@ -69,7 +69,7 @@ export type {
   Timeouts,
 } from './sim/network/http.ts'
 export type { ListenerTls } from './sim/network/tls.ts'
-export type { InjectedBug, WorldHooks } from './world/bug-hooks.ts'
+export { CORRECT_HOOKS, type InjectedBug, type WorldHooks } from './world/bug-hooks.ts'
 export type { AnyProgram } from './world/processes/processes.ts'
 export type { EventKind, RunListener } from './world/trace/emitter.ts'
 export type { Trace } from './world/trace/trace-store.ts'

@@ -11,29 +11,44 @@ import {
   runScenario,
   type ScenarioInput,
   scenario,
-  type WorldHooks,
 } from '../src/index.ts'
 
-const replace = <C extends keyof WorldHooks, H extends keyof WorldHooks[C] & string>(
-  component: C,
-  hook: H,
-  fixed: WorldHooks[C][H],
-): InjectedBug => ({
-  name: `fix-${hook.toLowerCase()}`,
-  description: 'A proposed fix.',
-  replaces: `${component}.${hook}`,
-  inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], [hook]: fixed } }),
-})
-
-const waitAsLeader = replace('member', 'awaitsMemberChange', () => true)
-const applyChangesFirst = replace('raft', 'appliesChangesBeforeSnapshot', true)
-const readIfVoter = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && !read.wasDeferred)
-const readAfterCommit = replace('raft', 'skipsReadQuorum', (read) => read.mayRead)
-const bothReadFixes = replace('raft', 'skipsReadQuorum', (read) => read.isVoter && read.mayRead)
-const revokeAsLeader = replace('member', 'revokesExpiredLease', (isStillLeader) => isStillLeader)
-const discardEmptyWal = replace('member', 'discardsEmptyWal', true)
-const writeMembersFirst = replace('member', 'createsWalWithMembers', true)
-const limitVersionRequests = replace('member', 'limitsVersionRequests', () => true)
+const waitAsLeader: InjectedBug = {
+  name: 'wait-as-leader',
+  hooks: { member: { awaitsMemberChange: () => true } },
+}
+const applyChangesFirst: InjectedBug = {
+  name: 'apply-changes-first',
+  hooks: { raft: { appliesChangesBeforeSnapshot: true } },
+}
+const readIfVoter: InjectedBug = {
+  name: 'read-if-voter',
+  hooks: { raft: { skipsReadQuorum: (read) => read.isVoter && !read.wasDeferred } },
+}
+const readAfterCommit: InjectedBug = {
+  name: 'read-after-commit',
+  hooks: { raft: { skipsReadQuorum: (read) => read.mayRead } },
+}
+const bothReadFixes: InjectedBug = {
+  name: 'both-read-fixes',
+  hooks: { raft: { skipsReadQuorum: (read) => read.isVoter && read.mayRead } },
+}
+const revokeAsLeader: InjectedBug = {
+  name: 'revoke-as-leader',
+  hooks: { member: { revokesExpiredLease: (isStillLeader) => isStillLeader } },
+}
+const discardEmptyWal: InjectedBug = {
+  name: 'discard-empty-wal',
+  hooks: { member: { discardsEmptyWal: true } },
+}
+const writeMembersFirst: InjectedBug = {
+  name: 'write-members-first',
+  hooks: { member: { createsWalWithMembers: true } },
+}
+const limitVersionRequests: InjectedBug = {
+  name: 'limit-version-requests',
+  hooks: { member: { limitsVersionRequests: () => true } },
+}
 
 /**
  * Loads the scenario of a bug without its `expected-failure`, its narration and the responses that

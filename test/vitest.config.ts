@@ -2,9 +2,13 @@
 // mode `full`. Each adds files, and the tests and cases that support/long-suite.ts selects.
 
 import { randomInt } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+
+const ROOT = fileURLToPath(new URL('..', import.meta.url))
 
 /** These need real etcd or Chromium, and have configurations of their own. */
 const OTHER_SUITES = ['test/real/**', 'test/page/**']
@@ -36,6 +40,9 @@ const DEFAULT_PROPERTY_SEED = '20140810'
 
 const SMALL_SCALE = '0.1'
 
+/** The generated runs of each property in test/protocol. */
+const PROTOCOL_RUNS = { default: '1', long: '5', full: '15' }
+
 /** Reads `ETCDSIM_PROPERTY_SEED`: an integer, or `random`. */
 function choosePropertySeed(): string {
   const requested = process.env.ETCDSIM_PROPERTY_SEED ?? DEFAULT_PROPERTY_SEED
@@ -51,8 +58,36 @@ function choosePropertyScale(isFull: boolean): string {
   throw new Error(`ETCDSIM_PROPERTY_SCALE must be a positive number, not "${requested}".`)
 }
 
+/** Returns the first of the npm scripts that runs a test file, or the files of a folder. */
+function findScript(path: string): string {
+  if (path.startsWith('test/real/')) return 'test:real'
+  if (path.startsWith('test/page/')) return 'test:page'
+  if (path.endsWith('.full.test.ts/')) return 'test:full'
+  return path.startsWith('test/property/') || path.endsWith('.long.test.ts/') ? 'test:long' : 'test'
+}
+
+const INCLUDED_SCRIPTS = {
+  default: ['test'],
+  long: ['test', 'test:long'],
+  full: ['test', 'test:long', 'test:full'],
+}
+
+/** Exits if the command line names a file or a folder that the suite would silently leave out. */
+function requireNamedFilesIncluded(suite: keyof typeof EXCLUDED): void {
+  const { argv } = process
+  for (const arg of argv.filter(
+    (one, index) => argv[index - 1] !== '--exclude' && existsSync(one),
+  )) {
+    const script = findScript(`${relative(ROOT, resolve(arg)).replaceAll(sep, '/')}/`)
+    if (INCLUDED_SCRIPTS[suite].includes(script)) continue
+    console.error(`This suite leaves out ${arg}. Run: npm run ${script} -- ${arg}`)
+    process.exit(2)
+  }
+}
+
 export default defineConfig(({ mode }) => {
   const suite = mode === 'long' || mode === 'full' ? mode : 'default'
+  requireNamedFilesIncluded(suite)
   const seed = choosePropertySeed()
   const scale = choosePropertyScale(suite === 'full')
   if (suite !== 'default' || seed !== DEFAULT_PROPERTY_SEED) {
@@ -63,16 +98,17 @@ export default defineConfig(({ mode }) => {
   // Another seed or scale changes what the property tests simulate.
   const hasBudget = suite === 'default' && seed === DEFAULT_PROPERTY_SEED && scale === SMALL_SCALE
   return {
-    // The example projects import the package by its name.
+    // The example projects and test/protocol import the package by its name.
     resolve: { alias: { 'etcdsim/testing': fileURLToPath(TESTING_ENTRY) } },
     test: {
-      root: fileURLToPath(new URL('..', import.meta.url)),
+      root: ROOT,
       include: ['test/**/*.test.ts'],
       exclude: EXCLUDED[suite],
       env: {
         ETCDSIM_SUITE: suite,
         ETCDSIM_PROPERTY_SEED: seed,
         ETCDSIM_PROPERTY_SCALE: scale,
+        ETCDSIM_PROTOCOL_RUNS: process.env.ETCDSIM_PROTOCOL_RUNS ?? PROTOCOL_RUNS[suite],
       },
       globalSetup: ['test/support/temporary-folder.ts'],
       setupFiles: ['test/support/setup.ts', ...(hasBudget ? ['test/support/event-budget.ts'] : [])],

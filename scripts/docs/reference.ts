@@ -268,7 +268,7 @@ const invariantsPage = (): string =>
 const hooksPage = (): string =>
   page(
     'Hooks',
-    'The decisions of the simulated etcd that an [injected bug](../guide/protocol.md#inject-a-bug) can replace. A hook is a constant or a synchronous function that keeps no state. The argument of `inject` has the real hooks, which a replacement may call. It also has the [`limits`](scenario.md#limits) of the scenario.',
+    'The decisions of the simulated etcd that an [injected bug](../guide/protocol.md#inject-a-bug) can replace. A hook is a constant or a synchronous function that keeps no state. A replacement may call the real hook in `CORRECT_HOOKS`. A bug can also set [`limits`](scenario.md#limits).',
     'A bug applies to every etcd of a run, including the one behind the discovery service. If no etcd of the cluster has its hooks, the run gets a [warning](verdict.md#bugs-that-cannot-act).',
     ...listHookSections(),
   )

@@ -13,6 +13,8 @@ export interface Rule {
    */
   readonly expected: string
   readonly accepts: (value: unknown) => boolean
+  /** The rule for each item, if the value may be an array. */
+  readonly item?: Rule | undefined
 }
 
 /** A rule for each key of an options type. The compiler checks that none is missing. */
@@ -54,11 +56,13 @@ export const oneOf = (...values: readonly unknown[]): Rule => ({
 export const either = (...rules: readonly Rule[]): Rule => ({
   expected: rules.map(({ expected }) => expected).join(', or '),
   accepts: (value) => rules.some(({ accepts }) => accepts(value)),
+  item: rules.find(({ item }) => item)?.item,
 })
 
-export const listOf = ({ expected, accepts }: Rule): Rule => ({
-  expected: `an array in which each item is ${expected}`,
-  accepts: (value) => Array.isArray(value) && [...value].every(accepts),
+export const listOf = (item: Rule): Rule => ({
+  expected: `an array in which each item is ${item.expected}`,
+  accepts: (value) => Array.isArray(value) && [...value].every(item.accepts),
+  item,
 })
 
 /** Accepts an object that has at least these fields. */
@@ -78,13 +82,28 @@ export const objectWith = (fields: Readonly<Record<string, Rule>>): Rule => ({
  * @param name The argument and its function, such as "body of simulate".
  * @throws {SimError} BAD_ARGUMENT.
  */
-export function requireArgument(name: string, value: unknown, { expected, accepts }: Rule): void {
-  if (accepts(value)) return
-  throwIssue({
+export function requireArgument(name: string, value: unknown, rule: Rule): void {
+  if (rule.accepts(value)) return
+  const { item } = rule
+  if (item !== undefined && Array.isArray(value))
+    for (const [index, one] of value.entries())
+      if (!item.accepts(one))
+        throwInvalid(`item at index ${index} of ${name}`, describeItem(one), item)
+  throwInvalid(name, describeArgument(value), rule)
+}
+
+function throwInvalid(name: string, value: string, { expected }: Rule): never {
+  return throwIssue({
     code: 'BAD_ARGUMENT',
-    message: `Invalid ${name}: ${describeArgument(value)}.`,
+    message: `Invalid ${name}: ${value}.`,
     hint: `Pass ${expected}.`,
   })
+}
+
+/** The items of a list are often all objects, so their keys tell them apart. */
+function describeItem(value: unknown): string {
+  const keys = isRecord(value) ? Object.keys(value).join(', ') : ''
+  return keys === '' ? describeArgument(value) : `{ ${truncate(keys, 60)} }`
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { FailureFacts } from '../harness/engine/failure.ts'
+import { type FailureFacts, isViolation } from '../harness/engine/failure.ts'
 import { Simulation } from '../harness/engine/simulation.ts'
 import type { SimulationOptions } from '../harness/engine/simulation-options.ts'
 import type { Scenario } from '../harness/scenario/scenario.ts'
@@ -10,14 +10,20 @@ export const MAX_ATTEMPT_EVENTS = 1_000_000
 /** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
   SimulationOptions,
-  'properties' | 'bugs' | 'failOnKnownBugs' | 'strict'
+  'properties' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'allowViolations'
 > & { readonly allowIdleProperties?: boolean }
 
 /** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
 export function extensionsOf(options: Extensions): Extensions {
-  const { properties = [], bugs = [], failOnKnownBugs = false } = options
+  const { properties = [], bugs = [], failOnKnownBugs = false, allowViolations } = options
   const custom = bugs.filter((bug) => typeof bug !== 'string')
-  return { properties, bugs: custom, failOnKnownBugs, allowIdleProperties: true }
+  return {
+    properties,
+    bugs: custom,
+    failOnKnownBugs,
+    ...(allowViolations && { allowViolations }),
+    allowIdleProperties: true,
+  }
 }
 
 /** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */
@@ -39,7 +45,7 @@ export function findMainFailure(all: readonly FailureFacts[]): FailureFacts | un
   const unexplained = all.filter(({ knownBug }) => knownBug === undefined)
   const failures = unexplained.length > 0 ? unexplained : all
   return (
-    failures.toSorted((a, b) => a.at - b.at).find(({ kind }) => kind === 'invariant') ??
+    failures.toSorted((a, b) => a.at - b.at).find(isViolation) ??
     failures.find(({ kind }) => kind === 'system' || kind === 'expectation') ??
     failures[0]
   )

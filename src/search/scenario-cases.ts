@@ -65,8 +65,8 @@ import { findGaps, type RunGaps } from './untested.ts'
 
 export interface CaseOptions {
   readonly faults?: FaultOptions | undefined
-  /** Where the faults are placed. Default: random. */
-  readonly strategy?: 'random' | 'every-step' | undefined
+  /** Where the faults are placed. With `none`, the baseline is the only case. Default: random. */
+  readonly strategy?: 'random' | 'every-step' | 'none' | undefined
   readonly extensions?: Extensions | undefined
   /** Changes to the scenario for its runs with faults, such as a heavier workload. */
   readonly underFaults?: readonly Edit[] | undefined
@@ -165,7 +165,9 @@ export const onlyBaseline = (first: BaselineRun): Cases => ({
  * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `createFaultSpace`.
  */
 export const createCases = (first: BaselineRun, seed: string, options: CaseOptions): Cases =>
-  hasFailed(first) ? onlyBaseline(first) : new FaultCases(first, seed, options)
+  hasFailed(first) || options.strategy === 'none'
+    ? onlyBaseline(first)
+    : new FaultCases(first, seed, options)
 
 const hasFailed = ({ decision }: DecidedRun): boolean => decision.verdict.kind === 'failed'
 
@@ -196,7 +198,7 @@ export class FaultCases implements Cases {
     const run = this.runWith(given ?? single?.steps ?? this.drawFaults())
     const triesPairs = single && (this.options.faults?.max ?? 1) > 1 && !hasFailed(run)
     const reported = (triesPairs && this.findFailingPair(single, run.simulation)) || run
-    return toResult(reported, this.first, reported.faults, this.options.faults)
+    return toResult(reported, this.first, reported.faults, this.space)
   }
 
   private findFailingPair(single: FaultAtStep, simulation: Simulation) {
@@ -339,7 +341,7 @@ function toResult(
   decided: DecidedRun,
   first: BaselineRun,
   faults: readonly Step[],
-  options?: FaultOptions,
+  space?: FaultSpace,
 ): CaseResult {
   const { simulation, baseline, decision } = decided
   const { failures, found, exemptions, verdict } = decision
@@ -370,7 +372,7 @@ function toResult(
     failsWithoutFaults,
     customChecks,
     exemptions,
-    gaps: decided === first ? undefined : findGaps({ ...decided, ...decision }, first, options),
+    gaps: decided === first ? undefined : findGaps({ ...decided, ...decision }, first, space),
     document,
     baseline,
   }

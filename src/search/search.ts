@@ -55,6 +55,8 @@ export interface DriverOptions<Result> extends PoolLimits {
   readonly count: number
   /** The real time for shrinking all failures together. Default: 30 s. */
   readonly shrinkTimeUs?: Micros | undefined
+  /** False if the cases have no generated faults, so that none has to take effect. Default: true. */
+  readonly hasFaults?: boolean
   /** Receives lines about the progress. */
   readonly log: (line: string) => unknown
   /** True if the front end shows the number of finished runs itself. Default: false. */
@@ -81,7 +83,7 @@ export async function search<Case, Result extends SearchedRun, Counterexample>(
   const { classify = ({ verdict }) => (verdict === 'failed' ? 'first' : undefined) } = subject
   const deadline = Date.now() + maxTimeUs / 1000
   const remainingMs = () => Math.max(0, deadline - Date.now())
-  const tally = new SearchTally()
+  const tally = new SearchTally(options.hasFaults)
   const conclude = (): SearchOutcome => {
     if (signal?.aborted) return { tally, problems: [], hasPassed: false }
     const problems = subject.listProblems?.(tally) ?? tally.listProblems()

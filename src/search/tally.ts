@@ -14,7 +14,7 @@ import {
   WAIVED_STATES,
 } from '../harness/verdict/exemption.ts'
 import type { Evidence, Verdict } from '../harness/verdict/verdict.ts'
-import { wrapHooks } from '../world/bug-hooks.ts'
+import { changesConstant, wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
 import { formatUntested, GapTally, type RunGaps, type Untested } from './untested.ts'
 
@@ -71,19 +71,16 @@ const listCustomBugs = (bugs: Extensions['bugs'] = []): readonly string[] =>
  * reads of a constant cannot be observed.
  */
 export function watchBugs(given: Extensions['bugs'] = []) {
-  const idle = new Set(listCustomBugs(given))
+  const idle = new Set(
+    given.flatMap((bug) => (typeof bug === 'string' || changesConstant(bug) ? [] : bug.name)),
+  )
   const bugs = given.map((bug) => {
     if (typeof bug === 'string') return bug
-    return wrapHooks(
-      bug,
-      (faulty, correct) =>
-        (...args) => {
-          const decision = faulty(...args)
-          if (idle.has(bug.name) && decision !== correct(...args)) idle.delete(bug.name)
-          return decision
-        },
-      () => idle.delete(bug.name),
-    )
+    return wrapHooks(bug, (faulty, correct) => (...args) => {
+      const decision = faulty(...args)
+      if (idle.has(bug.name) && decision !== correct(...args)) idle.delete(bug.name)
+      return decision
+    })
   })
   return { bugs, listIdleBugs: (): readonly string[] => [...idle] }
 }
@@ -131,6 +128,8 @@ export function rethrowWithSeed(
 
 /** Adds up the runs of a search, and decides whether it has tested anything. */
 export class SearchTally {
+  /** False for a search that generates no faults. */
+  readonly hasFaults: boolean
   runs = 0
   failures = 0
   faults = NO_FAULTS
@@ -148,6 +147,10 @@ export class SearchTally {
   private idleBugs: readonly string[] | undefined
   /** The bugs that could act in none of the runs. */
   private unusedBugs: Evidence['unusedBugs']
+
+  constructor(hasFaults = true) {
+    this.hasFaults = hasFaults
+  }
 
   add(run: SearchedRun): void {
     const {
@@ -220,7 +223,9 @@ export class SearchTally {
 
   /** True if the search fails because no fault has had an effect. A single run may have no fault. */
   private get hasOnlyIdleFaults(): boolean {
-    return this.faults.effective === 0 && (this.faults.applied > 0 || this.runs !== 1)
+    return (
+      this.hasFaults && this.faults.effective === 0 && (this.faults.applied > 0 || this.runs !== 1)
+    )
   }
 
   /** True if the search fails because it has set aside every run in which a fault had an effect. */

@@ -10,7 +10,7 @@ import { isStrictRun } from '../harness/verdict/verdict.ts'
 import { getLifetime, isFinalHeal } from '../world/actions/action-properties.ts'
 import type { ClientCall } from './faults/profile.ts'
 import { listStepRequests, nameAction, nameCall, withoutIds } from './faults/requests.ts'
-import type { FaultOptions } from './faults/space.ts'
+import type { FaultSpace } from './faults/space.ts'
 
 /** A part of a test that a search has not tested. Plain JSON data. */
 export type Untested =
@@ -48,6 +48,8 @@ export interface RunGaps {
   readonly requests: readonly (readonly [name: string, isDisturbed: boolean])[]
   /** True if the options limit the times of faults. */
   readonly hasTimeLimit?: boolean
+  /** The kinds of fault that the search may generate. */
+  readonly allowedKinds?: readonly string[]
   /** The entries of this run alone. */
   readonly omissions: readonly Omission[]
   readonly isStrict: boolean
@@ -78,7 +80,7 @@ export function findGaps(
     readonly skippedStep?: number | null | undefined
   },
   baseline: Traffic,
-  { after, within, maxDuration }: FaultOptions = {},
+  space: Pick<FaultSpace, 'options' | 'specs'> | undefined,
 ): RunGaps {
   const { simulation, droppedChecks, skippedStep: step } = run
   const omissions: Omission[] = droppedChecks.map((check) => ({ kind: 'check', check, runs: 1 }))
@@ -92,8 +94,16 @@ export function findGaps(
     const hasNewError = [...errors].some((error) => !usual.errors.has(error))
     return [name, isSlow || hasNewError || streams > usual.streams] as const
   })
+  const { after, within, maxDuration } = space?.options ?? {}
+  const allowedKinds = [...new Set(space?.specs.map(({ kind }) => kind))]
   const hasTimeLimit = (after ?? within ?? maxDuration) !== undefined
-  return { requests, hasTimeLimit, omissions, isStrict: isStrictRun(baseline.simulation) }
+  return {
+    requests,
+    hasTimeLimit,
+    allowedKinds,
+    omissions,
+    isStrict: isStrictRun(baseline.simulation),
+  }
 }
 
 /** Returns how each kind of request has fared. A stream that breaks shows in being opened again. */
@@ -141,12 +151,14 @@ export class GapTally {
   /** True if a run was made under `strict`. */
   isStrict = false
   private hasTimeLimit = false
+  private readonly allowedKinds = new Set<string>()
   private readonly omissions = new Map<string, Omission>()
   private readonly isTested = new Map<string, boolean>()
 
-  add({ requests, hasTimeLimit = false, omissions, isStrict }: RunGaps): void {
+  add({ requests, hasTimeLimit = false, allowedKinds = [], omissions, isStrict }: RunGaps): void {
     this.isStrict ||= isStrict
     this.hasTimeLimit ||= hasTimeLimit
+    for (const kind of allowedKinds) this.allowedKinds.add(kind)
     for (const [name, isDisturbed] of requests)
       this.isTested.set(name, this.isTested.get(name) || isDisturbed)
     for (const omission of omissions) {
@@ -156,15 +168,18 @@ export class GapTally {
   }
 
   get untested(): readonly Untested[] {
-    const requests = [...this.isTested].flatMap(([name, isTested]) => {
-      const other = this.hasTimeLimit
-        ? 'widen `after`, `within` and `maxDuration`'
-        : `allow the fault \`${/defrag/i.test(name) ? 'slow-disk' : 'crash'}\``
-      return isTested
-        ? []
-        : { kind: 'requests' as const, name, hint: `Raise \`runs\`, or ${other}.` }
-    })
+    const requests = [...this.isTested].flatMap(([name, isTested]) =>
+      isTested ? [] : { kind: 'requests' as const, name, hint: this.advise(name) },
+    )
     return [...requests, ...this.omissions.values()]
+  }
+
+  private advise(request: string): string {
+    if (this.hasTimeLimit) return 'Raise `runs`, or widen `after`, `within` and `maxDuration`.'
+    const kind = /defrag/i.test(request) ? 'slow-disk' : 'crash'
+    return this.allowedKinds.has(kind)
+      ? 'Raise `runs`.'
+      : `Raise \`runs\`, or allow the fault \`${kind}\`.`
   }
 }
 

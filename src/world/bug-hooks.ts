@@ -23,7 +23,7 @@ export interface WorldHooks {
   readonly limits: InternalLimits
 }
 
-/** The hooks that match the behaviour of the real software. */
+/** The hooks that match the behaviour of the real software. A faulty hook can delegate to them. */
 export const CORRECT_HOOKS: WorldHooks = {
   goraft: REAL_GORAFT_RULES,
   raft: CORRECT_RAFT_HOOKS,
@@ -42,12 +42,7 @@ export const CORRECT_HOOKS: WorldHooks = {
  * import { type InjectedBug, runScenario } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
- * const oneIsEnough: InjectedBug = {
- *   name: 'one-is-enough',
- *   replaces: 'goraft.quorum',
- *   description: 'A candidate wins an election with only its own vote.',
- *   inject: (hooks) => ({ ...hooks, goraft: { ...hooks.goraft, quorum: () => 1 } }),
- * }
+ * const oneIsEnough: InjectedBug = { name: 'one-is-enough', hooks: { goraft: { quorum: () => 1 } } }
  * const scenario = loadScenario('scenarios/split-brain.yaml')
  * const { violations } = runScenario(scenario, { bugs: [oneIsEnough] })
  * ```
@@ -55,91 +50,92 @@ export const CORRECT_HOOKS: WorldHooks = {
 export interface InjectedBug {
   /** A unique name, by which scenarios and reports refer to the bug. */
   readonly name: string
-  /** The hook that the bug replaces, as `component.hook`. */
-  readonly replaces: string
-  /** Returns a copy of `hooks` that contains the bug. */
-  readonly inject: (hooks: WorldHooks) => WorldHooks
+  /**
+   * The faulty hooks, by component. All others stay correct. A faulty hook can call its counterpart
+   * in `CORRECT_HOOKS`.
+   */
+  readonly hooks: { readonly [C in keyof WorldHooks]?: Partial<WorldHooks[C]> }
   /** One or two sentences that describe the bug and its effect. */
-  readonly description: string
+  readonly description?: string
+}
+
+type Replacement = readonly [component: string, hook: string, faulty: unknown]
+
+const listReplacements = ({ hooks }: InjectedBug): readonly Replacement[] =>
+  Object.entries(hooks).flatMap(([component, own]) =>
+    Object.entries(own ?? {}).map(([hook, faulty]): Replacement => [component, hook, faulty]),
+  )
+
+/** Returns the names of the hooks and limits that a bug replaces, such as `raft.majority`. */
+export const listReplacedHooks = (bug: InjectedBug): readonly string[] =>
+  listReplacements(bug).map(([component, hook]) => `${component}.${hook}`)
+
+const findCorrectHook = (component: string, hook: string): unknown =>
+  Object(CORRECT_HOOKS)[component]?.[hook]
+
+function withReplacements<H extends object>(hooks: H, replacements: readonly Replacement[]): H {
+  const all: Record<string, object> = Object({ ...hooks })
+  for (const [component, hook, faulty] of replacements)
+    all[component] = { ...all[component], [hook]: faulty }
+  return all as H
 }
 
 /**
- * Returns the correct hooks with the given bugs injected, in order.
+ * Returns the correct hooks with the given bugs injected. Of two bugs with the same hook, the later applies.
  *
  * @throws {SimError} BUG_INVALID.
  */
 export function injectBugs(bugs: readonly InjectedBug[], limits: InternalLimits = {}): WorldHooks {
-  return bugs.reduce((hooks, bug) => injectBug(bug, hooks), { ...CORRECT_HOOKS, limits })
+  for (const bug of bugs) validateBug(bug)
+  return withReplacements({ ...CORRECT_HOOKS, limits }, bugs.flatMap(listReplacements))
 }
 
-/** Returns the hooks by their names, such as `raft.majority`. Limits are optional, and left out. */
-const flatten = ({ limits: _, ...components }: WorldHooks): ReadonlyMap<string, unknown> =>
-  new Map(
-    Object.entries(components).flatMap(([component, hooks]) =>
-      Object.entries(hooks ?? {}).map(([name, hook]) => [`${component}.${name}`, hook] as const),
-    ),
-  )
-
-/** Injects a bug and checks the result, since the types of a custom bug may not have been checked. */
-function injectBug(bug: InjectedBug, hooks: WorldHooks): WorldHooks {
-  // All runs share the correct hooks, so a bug that assigns to its argument must get a copy.
-  const copies = Object.entries(hooks).map(([component, own]) => [component, { ...own }])
-  const result = bug.inject(Object.fromEntries(copies))
-  const [before, after] = [flatten(hooks), flatten(Object(result))]
+/** Checks a bug's hooks, since the types of a custom bug may not have been checked. */
+function validateBug(bug: InjectedBug): void {
   const reject = (problem: string, hint: string): never =>
     throwIssue({ code: 'BUG_INVALID', message: `The bug "${bug.name}" ${problem}.`, hint })
-  for (const name of after.keys()) {
-    if (before.has(name)) continue
-    const closest = findClosestName(name, [...before.keys()])
-    const hint = closest ? `Did you mean "${closest}"?` : 'See docs/reference/hooks.md.'
-    reject(`sets the unknown hook "${name}"`, hint)
+  const replacements = listReplacements(bug)
+  if (replacements.length === 0)
+    reject('replaces no hook', 'Write its hooks as in { raft: { majority: () => 1 } }.')
+  for (const [component, hook, faulty] of replacements) {
+    const name = `${component}.${hook}`
+    // Limits are optional, so they have no correct value.
+    const type = component === 'limits' ? 'number' : typeof findCorrectHook(component, hook)
+    if (type === 'undefined') {
+      const closest = findClosestName(name, listReplacedHooks({ name: '', hooks: CORRECT_HOOKS }))
+      const hint = closest ? `Did you mean "${closest}"?` : 'See docs/reference/hooks.md.'
+      reject(`sets the unknown hook "${name}"`, hint)
+    }
+    if (typeof faulty !== type)
+      reject(`has no ${type} for the hook "${name}"`, 'See docs/reference/hooks.md.')
   }
-  const copyHint =
-    'Return a copy of all hooks, such as { ...hooks, raft: { ...hooks.raft, majority } }.'
-  for (const [name, hook] of before) {
-    if (typeof after.get(name) !== typeof hook)
-      reject(`returns no ${typeof hook} for the hook "${name}"`, copyHint)
-  }
-  return result.limits === undefined ? reject('returns no "limits"', copyHint) : result
-}
-
-/** Returns the names of the hooks and limits that a bug changes, whatever its `replaces` says. */
-export function listReplacedHooks(bug: InjectedBug): readonly string[] {
-  const injected = injectBugs([bug])
-  const correct = flatten(CORRECT_HOOKS)
-  return [
-    ...[...flatten(injected)].flatMap(([name, hook]) => (hook === correct.get(name) ? [] : name)),
-    ...Object.keys(injected.limits).map((name) => `limits.${name}`),
-  ]
 }
 
 type Hook = (...args: unknown[]) => unknown
 
 /**
- * Returns a copy of a bug in which each function that the bug replaces has gone through `wrap`.
- * @param onConstant Called if the bug changes a hook that is not a function.
+ * Returns a copy of a bug in which each faulty function has gone through `wrap`.
+ * @throws {SimError} BUG_INVALID.
  */
 export function wrapHooks(
   bug: InjectedBug,
   wrap: (faulty: Hook, correct: Hook) => Hook,
-  onConstant?: () => void,
 ): InjectedBug {
-  const inject = (hooks: WorldHooks): WorldHooks => {
-    const injected = injectBug(bug, hooks)
-    const components = Object.entries(injected).map(([component, own]) => {
-      const wrapped = Object.entries<unknown>(own).map(([name, faulty]) => {
-        const correct = Object(hooks)[component]?.[name]
-        if (faulty === correct) return [name, faulty]
-        if (typeof faulty === 'function') return [name, wrap(faulty.bind(own), correct)]
-        onConstant?.()
-        return [name, faulty]
-      })
-      return [component, Object.fromEntries(wrapped)]
-    })
-    return Object.fromEntries(components)
-  }
-  return { ...bug, inject }
+  validateBug(bug)
+  const wrapped = listReplacements(bug).map((replacement): Replacement => {
+    const [component, hook, faulty] = replacement
+    if (typeof faulty !== 'function') return replacement
+    return [component, hook, wrap(faulty as Hook, findCorrectHook(component, hook) as Hook)]
+  })
+  return { ...bug, hooks: withReplacements({}, wrapped) }
 }
+
+/** Returns true if a bug gives another value to a hook that is not a function, or sets a limit. */
+export const changesConstant = (bug: InjectedBug): boolean =>
+  listReplacements(bug).some(
+    ([component, hook, faulty]) =>
+      typeof faulty !== 'function' && faulty !== findCorrectHook(component, hook),
+  )
 
 /**
  * Looks up a bug by name.

@@ -110,8 +110,6 @@ export class HookUsers {
 }
 
 function explainNeeds(hooks: readonly string[]): string {
-  if (hooks.length === 0)
-    return 'It replaces no hook. Return a changed copy of the hooks from "inject".'
   const needs = hooks.map((hook) => `${hook} needs ${userOfHook(hook).description}`)
   return `Its hook ${needs.join(', and ')}. Change the cluster, or remove the bug.`
 }

@@ -1,7 +1,6 @@
 // Law: a step or an assertion has the same outcome in a scenario file and in the body of a test.
 
 import { describe, expect, test } from 'vitest'
-import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
 import { type Duration, formatDuration, requireDuration } from '../../src/base/text/duration.ts'
 import { simulate, type World } from '../../src/frontends/testing/testing.ts'
 import {
@@ -101,8 +100,8 @@ function simulateSteps(input: ScenarioInput, body: (world: World) => Promise<voi
   const { machines } = scenario({ ...rest, steps })
   const spares = machines.filter(({ bootAt, bare }) => bootAt === null && !bare).length
   const cluster = spares === 0 ? {} : { cluster: { size: Number(rest.cluster), spares } }
-  const allowViolations = INVARIANTS.map(({ name }) => name)
-  return simulate({ ...rest, ...cluster }, { from: 'power-on', allowViolations }, async (world) => {
+  const options = { from: 'power-on', allowViolations: true } as const
+  return simulate({ ...rest, ...cluster }, options, async (world) => {
     await world.apply(steps)
     await body(world)
   })

@@ -101,9 +101,12 @@ const OUTCOMES =
   /^(A step|The bug .* changed no decision|The (step|fault|test|body|search)|eventually|No (fault|request)|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
 
 function expectUsefulError(error: unknown): void {
-  if (error instanceof testing.RpcError) return
-  if (error instanceof main.SimError) expect(error.issues.map(({ hint }) => hint)).not.toContain('')
-  else if (!(error instanceof Error && error.name === 'Error' && OUTCOMES.test(error.message)))
+  // An error of the body may be a refused argument.
+  const own =
+    error instanceof testing.RunFailedError ? (error.cause ?? new Error(error.message)) : error
+  if (own instanceof testing.RpcError) return
+  if (own instanceof main.SimError) expect(own.issues.map(({ hint }) => hint)).not.toContain('')
+  else if (!(own instanceof Error && own.name === 'Error' && OUTCOMES.test(own.message)))
     throw error
 }
 

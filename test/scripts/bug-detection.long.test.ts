@@ -1,15 +1,10 @@
 import { expect, test } from 'vitest'
 import { detectBug } from '../../scripts/bench/bug-detection.ts'
-import type { InjectedBug } from '../../src/index.ts'
+import { CORRECT_HOOKS } from '../../src/index.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
 
 test('does not find a bug that changes nothing', () => {
-  const harmless: InjectedBug = {
-    name: 'harmless',
-    replaces: 'nothing',
-    description: '',
-    inject: (hooks) => hooks,
-  }
+  const harmless = { name: 'harmless', hooks: { raft: CORRECT_HOOKS.raft } }
   expect(detectBug(harmless, { maxRuns: 3 })).toEqual({
     bug: harmless,
     found: null,

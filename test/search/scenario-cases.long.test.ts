@@ -90,7 +90,7 @@ describe('a check without a duration', () => {
       runs.map(({ run }) => run.fingerprint),
     )
     expect(
-      endOfSteps(runs.slice(2).flatMap(({ faults }) => faults.map(({ at = 0 }) => ({ at })))),
+      endOfSteps(runs.slice(2).flatMap(({ faults }) => faults.map(({ at = '0s' }) => ({ at })))),
     ).toBeGreaterThan(seconds(15))
   })
 })

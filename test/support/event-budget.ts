@@ -7,6 +7,10 @@ import { countEvents } from './event-count.ts'
 /** About a minute of three idle members of etcd 3.6. */
 const MAX_EVENTS_PER_TEST = 5000
 
+/** A property of the protocol generates clusters of up to 30 machines, and simulates weeks. */
+const PROTOCOL_FOLDER = 'test/protocol/'
+const MAX_EVENTS_PER_PROPERTY = 500_000
+
 /** For the runs that a file starts while it is loaded or in `beforeAll`, and that its tests share. */
 const MAX_SHARED_EVENTS = 50_000
 
@@ -32,7 +36,12 @@ afterEach(({ task }) => {
   const events = countEvents() - beforeTest
   inTests += events
   if (task.file.name.startsWith(EXEMPT_FOLDER)) return
-  requireWithinBudget('This test', events, MAX_EVENTS_PER_TEST)
+  const isProperty = task.file.name.startsWith(PROTOCOL_FOLDER)
+  requireWithinBudget(
+    'This test',
+    events,
+    isProperty ? MAX_EVENTS_PER_PROPERTY : MAX_EVENTS_PER_TEST,
+  )
 })
 
 afterAll(() => {

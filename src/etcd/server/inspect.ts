@@ -102,6 +102,9 @@ function inspectServer(server: Server): MemberView {
       listChildren(store, KEYS_NAMESPACE + (key === '/' ? '' : key))
         .map(({ path }) => path.slice(KEYS_NAMESPACE.length))
         .filter((path) => !isHidden(path)),
+    creationOf: (key) =>
+      keyAt(backend.keys, key, backend.keys.revision)?.createRevision ??
+      peekNode(store, KEYS_NAMESPACE + key)?.createdIndex,
     keys: () => ({
       count: countFiles(store, KEYS_NAMESPACE),
       v3: { count: countKeys(backend.keys), revision: backend.keys.revision },

@@ -11,12 +11,12 @@
 // `inspect.ts` exposes it to the checkers, and `bug-hooks.ts` lists the decisions that an injected
 // bug can override. `profile.ts` has the differences between versions.
 
-import { NEVER } from '../../base/time.ts'
 import { V3_VERSIONS } from '../../base/version.ts'
 import type { Program, ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import { V2_DISCOVERY_TIMERS } from '../discovery/v2/client.ts'
 import { V3_DISCOVERY_TIMERS } from '../discovery/v3/client.ts'
+import { listExpiryLimits } from '../shared/expiry-rules.ts'
 import { cancelV2Watches } from '../shared/v2-watch.ts'
 import { onReadDeadline, READ_DEADLINE_TIMER } from './api/health.ts'
 import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
@@ -275,15 +275,17 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
  * Bounds a fast-forward: returns the entries left until the next snapshot and until the WAL's
  * segment is full, and the microseconds left until the next key expires.
  */
-function fastForwardLimits(
-  { config, applied, driver, store }: Server,
-  system: System,
-): readonly number[] {
+function fastForwardLimits(server: Server, system: System): readonly number[] {
+  const { config, applied, driver, store } = server
   const entriesLeft = snapshotCountOf(config) - (applied.index - driver.snapshotIndex)
-  const untilExpiry = (store.expiries.entries[0]?.expirationUs ?? NEVER) - system.wallClock()
+  const expiry = listExpiryLimits(
+    server,
+    store.expiries.entries[0]?.expirationUs,
+    system.wallClock(),
+  )
   // A segment ends only at a snapshot, so this limit matters only for a cycle that has one.
   const segmentLeft = SEGMENT_ENTRIES - (driver.snapshotIndex - driver.wal.segment.startIndex)
-  return [entriesLeft, Math.max(0, segmentLeft - snapshotCountOf(config)), untilExpiry - 1]
+  return [entriesLeft, Math.max(0, segmentLeft - snapshotCountOf(config)), ...expiry]
 }
 
 function handleResponse(server: Server, input: ProgramInput, system: System): void {

@@ -48,6 +48,7 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
       listChildren(store, key)
         .map((node) => node.path)
         .filter((path) => !isHidden(path)),
+    creationOf: (key) => peekNode(store, key)?.createdIndex,
     keys: () => ({ count: countFiles(store, '/'), v3: null, digest: digestStore(store) }),
   }
 }

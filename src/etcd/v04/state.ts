@@ -54,6 +54,8 @@ export interface Server {
   /** Timeouts of a Raft RPC. */
   readonly peerTimeouts: Timeouts
   rules: Etcd04Rules
+  /** See `ExpiryState`. */
+  syncLagUs?: number
   phase: ServerPhase
   discovery: DiscoveryClient | null
   standby: Standby

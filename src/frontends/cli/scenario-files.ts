@@ -10,6 +10,7 @@ import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
 import { parseFuzzName } from '../../search/clusters/names.ts'
+import { findByTitle } from './builtin-entries.ts'
 import { pathKind } from './path-kind.ts'
 
 /** A resolved scenario argument. */
@@ -85,9 +86,10 @@ export function resolveScenarioFile(arg: string): ResolvedFile {
     return { path: example, displayName: arg }
   if (/^scenarios\/?$/.test(arg)) throwMissingDirectory(arg)
   const name = arg.replace(/^scenarios\//, '').replace(/\.ya?ml$/, '')
-  const likely = suggestNames(name, [...builtins, TWO_WORLDS.name]).map(
-    (candidate) => `"${candidate}"`,
-  )
+  const known = [...builtins, TWO_WORLDS.name]
+  const similar = suggestNames(name, known)
+  const titled = known.includes(name) ? undefined : findByTitle(name, known)
+  const likely = [...new Set([titled ?? [], similar].flat())].map((candidate) => `"${candidate}"`)
   const suggestion =
     likely.length === 0
       ? 'Pass a file or the name of a built-in scenario'

@@ -2,10 +2,12 @@ import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
 import {
   CHECKED_LATER,
+  either,
   FUNCTION,
   listOf,
   OBJECT,
   type OptionRules,
+  oneOf,
   requireArgument,
   validateOptions,
 } from '../../base/arguments.ts'
@@ -16,6 +18,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { ms } from '../../base/time.ts'
 import { formatTimeMs } from '../../harness/engine/assertions/actual.ts'
+import { countUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -46,12 +49,13 @@ import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
-import { drawInput, type Input, restoreInput, throwChangedInput, toExampleInput } from './inputs.ts'
+import { drawInput, type Input, throwChangedInput, toInput } from './inputs.ts'
 import { openScenario } from './open-scenario.ts'
 import { identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import {
   hasOnlyIdleFaults,
   readLimits,
+  requireLiveFaults,
   runSearch,
   SEARCH_OPTIONS,
   type SearchOptions,
@@ -83,17 +87,17 @@ export interface CheckOptions<T = unknown>
   /**
    * The faults to generate, or an arbitrary of your own. By default, faults are placed and
    * sized by the run without faults: its length, and its applications' calls, leases, watches and
-   * auth tokens.
+   * auth tokens. With `false`, only the scenarios, the inputs and the seeds are generated.
    */
-  readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
+  readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]> | false
   /**
    * Generates the second argument of the body. Each value first runs without faults, and is shrunk
-   * together with them. Every run gets its own copy. Not allowed with `everyStep`. Default: none.
+   * together with them. It must be plain data, and every run gets a copy. Not allowed with `everyStep`. Default: none.
    */
   readonly inputs?: fc.Arbitrary<T>
   /**
    * Cases that run before the generated ones, and do not count towards `runs`. An example also fails
-   * if `fc.pre` skips it, or if it has faults and none takes effect. Default: none.
+   * if `fc.pre` skips it, if one of its faults never starts, or if none takes effect. Default: none.
    */
   readonly examples?: readonly Example<NoInfer<T>>[]
 }
@@ -102,13 +106,8 @@ export interface CheckOptions<T = unknown>
 export interface Example<T = unknown> {
   /** The scenario. Required if `check` has an arbitrary of them. Default: that of `check`. */
   readonly cluster?: ScenarioArgument
-  /** The second argument of the body. With `inputs`, either this or `inputPath` is required. */
+  /** The second argument of the body. Required if `check` has `inputs`. */
   readonly input?: T
-  /**
-   * Generates a value of `inputs` that has no literal, such as an instance of a class. It is an error
-   * once the arbitrary or the version of fast-check gives another value for it.
-   */
-  readonly inputPath?: string
   /** The seed of the world. Default: 1. */
   readonly seed?: number
   /** Steps whose `at` counts from the start of the body. Default: none. */
@@ -116,7 +115,9 @@ export interface Example<T = unknown> {
 }
 
 /** Options of a `check` without a body. */
-export interface ScenarioCheckOptions extends ScenarioSearchOptions {
+export interface ScenarioCheckOptions extends Omit<ScenarioSearchOptions, 'faults'> {
+  /** The faults to generate. With `false`, only the scenarios and the seeds are generated. */
+  readonly faults?: NonNullable<ScenarioSearchOptions['faults']> | false
   /**
    * When properties begin to apply and faults may start: once the cluster is up, or at power-on.
    * The times of faults are relative to it. Default: the scenario's `from`, or `up`.
@@ -129,21 +130,17 @@ const CHECK_OPTIONS: OptionRules<CheckOptions> = {
   ...SEARCH_OPTIONS,
   seed: { expected: 'an integer', accepts: Number.isSafeInteger },
   faults: {
-    ...OBJECT,
+    ...either(OBJECT, oneOf(false)),
     expected:
-      'options such as { kinds: [...] } or an arbitrary. To run one list of faults, use simulate()',
+      'options such as { kinds: [...] }, an arbitrary or false. To run one list of faults, use simulate()',
   },
   inputs: { expected: 'an arbitrary of fast-check', accepts: isArbitrary },
-  examples: { ...listOf(OBJECT), expected: 'an array of cases such as { input, seed, faults }' },
+  examples: listOf({ ...OBJECT, expected: 'a case such as { input, seed, faults }' }),
 }
 
 const EXAMPLE_OPTIONS: OptionRules<Example> = {
   cluster: CHECKED_LATER,
   input: CHECKED_LATER,
-  inputPath: {
-    expected: 'the string that a failure has printed',
-    accepts: (path) => typeof path === 'string' && /^-?\d+(:\d+)*#\d+$/.test(path),
-  },
   seed: CHECK_OPTIONS.seed,
   faults: WORLD_OPTIONS.faults,
 }
@@ -154,8 +151,8 @@ const SCENARIO_CHECK_OPTIONS: OptionRules<ScenarioCheckOptions> = {
   from: CHECK_OPTIONS.from,
   faults: {
     expected:
-      'options such as { kinds: [...] }. Generate your own faults as the steps of an arbitrary of scenarios',
-    accepts: (value) => OBJECT.accepts(value) && !isArbitrary(value),
+      'options such as { kinds: [...] }, or false. Generate your own faults as the steps of an arbitrary of scenarios',
+    accepts: (value) => value === false || (OBJECT.accepts(value) && !isArbitrary(value)),
   },
 }
 
@@ -182,7 +179,7 @@ const MIN_SKIPS_TO_GIVE_UP = 50
  *
  * @param cluster A scenario as for `simulate`, or a fast-check arbitrary of them. Without a
  *   `duration`, it lasts 30 s beyond its last step or expectation.
- * @throws An error with the failure, the shrunk scenario and a command that reruns the test on it.
+ * @throws {RunFailedError} With the failure, the shrunk scenario and a command that reruns the test on it.
  * @example
  * ```ts
  * import { check, eventually } from 'etcdsim/testing'
@@ -209,8 +206,8 @@ export function check(
  *
  * @param cluster The size of the cluster, a scenario as for `simulate`, or a fast-check arbitrary
  *   of them, which is shrunk with the faults.
- * @throws The error of the smallest failing run, with a timeline and a command that reruns the test
- *   in that world.
+ * @throws {RunFailedError} For the smallest failing run, with a timeline and a command that reruns
+ *   the test in that world.
  * @example
  * ```ts
  * import { check } from 'etcdsim/testing'
@@ -273,7 +270,7 @@ interface BodyRun extends TestRun {
 
 type Body = (world: World, input: unknown) => unknown
 
-/** The run without faults of a scenario and an input. It has no `baseline` if it has failed. */
+/** The run without faults of a scenario and an input. It has no `baseline` if no run with faults follows. */
 interface BaselineRun extends Pick<Case, 'scenario' | 'input'> {
   readonly outcome: Outcome<unknown>
   readonly baseline: Baseline | undefined
@@ -307,25 +304,27 @@ class CaseRunner {
 
   private readExample(example: Example, index: number): Case {
     validateOptions(`examples[${index}]`, example, EXAMPLE_OPTIONS)
-    const { cluster = this.scenarios, inputPath, seed = 1, faults = [] } = example
+    const { cluster = this.scenarios, seed = 1, faults = [] } = example
     const { inputs } = this.options
-    const inputCount = Number('input' in example) + Number(inputPath !== undefined)
-    if (isArbitrary(cluster) || inputCount !== (inputs ? 1 : 0))
+    if (isArbitrary(cluster) || 'input' in example !== (inputs !== undefined))
       throwIssue({
         code: 'BAD_ARGUMENT',
         message: `examples[${index}] does not match what check generates.`,
-        hint: 'Give it one "input" if and only if check has "inputs", and a "cluster" if check has an arbitrary of scenarios.',
+        hint: 'Give it an "input" if and only if check has "inputs", and a "cluster" if check has an arbitrary of scenarios.',
       })
-    const input =
-      inputs && (inputPath ? restoreInput(inputs, inputPath) : toExampleInput(example.input, index))
+    const input = inputs && toInput(example.input, index)
     return { scenario: draw(cluster, seed), input, faults: [faults], seed, isExample: true }
   }
 
-  /** Consecutive cases with the same scenario and input share a baseline, which has the seed of the search. */
+  /**
+   * Consecutive cases with the same scenario and input share a baseline, which has the seed of the
+   * search. In a search without faults, each case is its own baseline.
+   */
   async findBaseline(one: Case): Promise<BaselineRun> {
+    if (this.options.faults === false) return this.runBaseline(one)
     if (
       this.cached?.scenario.value !== one.scenario.value ||
-      this.cached?.input?.field !== one.input?.field
+      this.cached?.input?.text !== one.input?.text
     )
       this.cached = undefined
     this.cached ??= await this.runBaseline({ ...one, seed: this.options.seed })
@@ -338,11 +337,12 @@ class CaseRunner {
 
   async runBaseline({ scenario, input, seed, isExample = false }: Case): Promise<BaselineRun> {
     const outcome = await this.runOnce({ scenario, input, seed, isExample, faults: [] })
-    const baseline = outcome.failure ? undefined : observeBaseline(outcome.simulation)
+    const isFinal = outcome.failure !== undefined || (this.options.faults === false && !isExample)
+    const baseline = isFinal ? undefined : observeBaseline(outcome.simulation)
     return { scenario, input, outcome, baseline }
   }
 
-  /** Returns the outcome of the baseline instead, if that fails. */
+  /** Returns the outcome of the baseline instead, if that fails or the search has no faults. */
   async run(one: Case, first?: BaselineRun): Promise<Outcome<unknown>> {
     const { outcome, baseline } = first ?? (await this.findBaseline(one))
     return baseline === undefined ? outcome : this.runOnce(one, baseline)
@@ -378,12 +378,12 @@ class CaseRunner {
 
   replay(replay: Replay): Promise<Outcome<unknown>> {
     const { inputs, faults: _, ...options } = this.options
-    const { origin = '0', field } = replay.input ?? {}
+    const { origin = '0', text } = replay.input ?? {}
     const input =
       typeof origin === 'number'
         ? this.examples[origin]?.input
         : inputs && drawInput(inputs, origin)
-    if (input?.field !== field) throwChangedInput()
+    if (input?.text !== text) throwChangedInput()
     const { value } = draw(this.scenarios, options.seed)
     return replayWorld(value, options, this.bindBody(input), { test: this.test, replay })
   }
@@ -413,7 +413,7 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     const { faults = {}, hosts = [], everyStep } = runner.options
     this.runner = runner
     this.faultArbitrary = isArbitrary(faults) ? faults : undefined
-    this.faultOptions = isArbitrary(faults) ? {} : { appHosts: hosts, ...faults }
+    this.faultOptions = isArbitrary(faults) || !faults ? {} : { appHosts: hosts, ...faults }
     validateFaultOptions(this.faultOptions)
     if (this.faultArbitrary && everyStep) throwNoSteps()
   }
@@ -425,7 +425,10 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
       const outcome = await runner.run(example, await runner.runBaseline(example))
       if (outcome.isSkipped) throwIdleExample(name, 'fc.pre skipped it')
       const { evidence } = requirePass(outcome, `Failed in ${name}.`)
-      if (hasOnlyIdleFaults(outcome.faults, evidence.faults.generated)) throwIdleExample(name)
+      const { simulation, lateFaults, faults } = outcome
+      const generated = simulation.steps.filter(({ isGenerated }) => isGenerated)
+      const unstarted = lateFaults + countUnstartedFaults(simulation, generated)
+      requireLiveFaults(name, faults, { ...evidence.faults.generated, unstarted })
       for (const exemption of outcome.exemptions) log(`${name}: ${describeExemption(exemption)}`)
     }
   }
@@ -467,7 +470,7 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     const idleBugs = runner.watched.listIdleBugs()
     const counts = toTestRun(outcome, first.isSkipped ? outcome : first)
     const needsFaults = first.failure === undefined
-    const gaps = findGaps(outcome, first, this.faultOptions)
+    const gaps = runner.options.faults !== false ? findGaps(outcome, first, space) : undefined
     return { ...counts, ...coverage, gaps, idleBugs, tried, outcome, space, needsFaults }
   }
 
@@ -527,7 +530,7 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
   }
 
   summarize(tally: SearchTally): readonly string[] {
-    return [`Reached: ${formatCoverage(tally)}.`]
+    return tally.hasFaults ? [`Reached: ${formatCoverage(tally)}.`] : []
   }
 }
 
@@ -556,7 +559,8 @@ function* limitCases(
     yield one
     const skipped = countSkipped()
     if (skipped >= MIN_SKIPS_TO_GIVE_UP && skipsNearlyAll(skipped, tally.runs)) return
-    const isUntested = tally.faults.effective === 0 || tally.hasOnlySetAsideFaults
+    const isUntested =
+      tally.hasFaults && (tally.faults.effective === 0 || tally.hasOnlySetAsideFaults)
     const isUndecided = isUntested && tally.runs < MIN_RUNS_WITHOUT_EFFECT
     if (tally.runs >= runs && !isUndecided) return
   }
@@ -657,7 +661,7 @@ async function shrinkCase(
   let simplest = failed
   const faultPasses = space === undefined || original.drawnFaults ? [] : listFaultPasses(space)
   const subject: Shrinkable<Case> = {
-    identify: (one) => JSON.stringify({ ...one, input: one.input?.field }),
+    identify: (one) => JSON.stringify({ ...one, input: one.input?.text }),
     passes: [
       ...faultPasses.map(
         (pass) => (one: Case) => pass(one.faults).map((faults) => ({ ...one, faults })),

@@ -1,12 +1,14 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, relative } from 'node:path'
+import { basename, dirname, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { isNativeError } from 'node:util/types'
+import fc from 'fast-check'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { errorMessage, SimError } from '../../base/errors.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
+import { removeYaml } from '../../base/text/yaml-edit.ts'
 import {
   describeViolation,
   type FailureFacts,
@@ -15,14 +17,16 @@ import {
   toRunFailures,
 } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { listAllowedViolations } from '../../harness/engine/simulation-options.ts'
 import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
 import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
+import { describeSaved } from '../../harness/files/saved-failure.ts'
 import type { ClientRow } from '../../harness/report/events.ts'
 import { formatCause, formatFailure, formatFailures } from '../../harness/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../harness/report/format-report.ts'
 import { createFailureReport, type Report } from '../../harness/report/report.ts'
 import { listKeyChanges } from '../../harness/report/writes.ts'
-import { findNeeds, writeNeeds } from '../../harness/run/needs.ts'
+import { findNeeds, THIS_FOLDER, writeNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -44,8 +48,6 @@ export interface FailedRun {
   readonly run: Simulation
   /** Base name of the files to write. Default: derived from the test and the fingerprint. */
   readonly name: string | undefined
-  /** Names of the invariants that the test allows to be violated. */
-  readonly allowViolations: readonly string[]
   readonly timeline: Timeline
   readonly test: TestIdentity
   readonly replay: Replay
@@ -68,8 +70,59 @@ export interface Failure {
    * messages.
    */
   readonly signature: string
-  /** Returns the error, with a note and the report appended to its message. */
+  /** Returns the error that fails the test. The note follows the report in its message. */
   annotate(note?: string): Error
+}
+
+/**
+ * The error of a run of `simulate`, `check` or `fuzz` that has failed. Its message has the report, and
+ * the command that repeats the run. If the test body or an application has thrown an error, that is
+ * its `cause`.
+ *
+ * @example
+ * ```ts
+ * import { check, RunFailedError } from 'etcdsim/testing'
+ *
+ * const error = await check(3, { seed: 1, bugs: ['half-is-a-majority'] }).catch((thrown) => thrown)
+ * if (error instanceof RunFailedError) console.log(error.failures.map(({ name }) => name))
+ * ```
+ */
+export class RunFailedError extends Error {
+  readonly #getFailures: () => readonly RunFailure[]
+
+  /**
+   * The failures and the message are computed when they are first read, because shrinking produces
+   * hundreds of errors that are never shown, and a message saves files.
+   * @internal
+   */
+  constructor(getFailures: () => readonly RunFailure[], getMessage: () => string, thrown?: Error) {
+    const isOwn = thrown instanceof VerdictError || thrown instanceof InvariantViolationError
+    super(undefined, thrown && !isOwn ? { cause: thrown } : {})
+    this.#getFailures = getFailures
+    const frames = listFrames(thrown ?? this).join('\n')
+    const read = once(getMessage)
+    Object.defineProperty(this, 'name', { value: 'RunFailedError', configurable: true })
+    defineLazy(this, 'message', read)
+    defineLazy(this, 'stack', () => `${this.name}: ${read()}\n${frames}`)
+  }
+
+  /** Why the run has failed. An error of the test body is one failure of the kind `test`. */
+  get failures(): readonly RunFailure[] {
+    return this.#getFailures()
+  }
+}
+
+/** Defines a computed property that a test runner can still overwrite. */
+function defineLazy(error: Error, key: string, get: () => string): void {
+  const set = (value: unknown): void => {
+    Object.defineProperty(error, key, { value, writable: true, configurable: true })
+  }
+  Object.defineProperty(error, key, { get, set, configurable: true })
+}
+
+function once<T>(compute: () => T): () => T {
+  let value: T | undefined
+  return () => (value ??= compute())
 }
 
 // `instanceof` alone is not enough: under Jest, errors come from two realms.
@@ -78,16 +131,24 @@ export const toError = (thrown: unknown): Error =>
 
 export function createFailure(failed: FailedRun, thrown: unknown): Failure {
   const error = toError(thrown)
-  const frames = listFrames(error)
+  // The callers of `runWorld` differ between the runs of one search, and may include the test.
+  const frames = listFrames({
+    stack: (error.stack ?? '').replace(/(\brunWorld \(.*)[\s\S]*/, '$1'),
+  })
   const origin = `${error.name} ${frames.find(isUserFrame) ?? frames[0]}`
   const signature =
     error instanceof InvariantViolationError || error instanceof VerdictError
       ? error.signature
       : origin
   // An invalid argument needs no report, unless generated faults or an input may have led to it.
-  const isPlain =
+  const isInvalid =
     isArgumentError(error) && failed.replay.faults.length === 0 && !failed.replay.input
-  return { signature, annotate: (note) => (isPlain ? error : annotateFailure(failed, error, note)) }
+  // Only its own error tells `fc.assert` to skip a run.
+  const isPlain = isInvalid || fc.PreconditionFailure.isFailure(error)
+  return {
+    signature,
+    annotate: (note) => (isPlain ? error : toRunFailedError(failed, error, note)),
+  }
 }
 
 /** The codes of a `SimError` that depend on what happened in the run. */
@@ -180,53 +241,39 @@ function createTestReport(
   return createFailureReport(run, { failures: [failure], clientRows })
 }
 
-const annotated = new WeakSet<Error>()
-
-/**
- * Appends the report of the run, and a command that reruns the test, to an error's
- * message. The report is created and the file is written only when the message is first read,
- * because shrinking produces hundreds of errors that are never shown.
- */
-function annotateFailure(failed: FailedRun, error: Error, note: string | undefined): Error {
-  if (annotated.has(error)) return error
-  annotated.add(error)
-  const { message, stack = '' } = error
-  const frames = stack.slice(Math.max(0, stack.search(/^ {4}at /m)))
+function toRunFailedError(failed: FailedRun, thrown: Error, note: string | undefined): Error {
+  const { message, stack = '' } = thrown
   // Read the values now, because vitest later replaces them by strings.
-  const values = readComparedValues(error)
-  let fullMessage: string | undefined
-  const read = (): string => {
-    if (fullMessage !== undefined) return fullMessage
+  const values = readComparedValues(thrown)
+  const describe = once(() => {
     const location = findSourceLocation({ stack })
-    const testError = { message: stripVTControlCharacters(message).trim(), ...values, location }
-    fullMessage = [
-      ...(error instanceof VerdictError ? [] : failed.loadFailures),
+    const error = { message: stripVTControlCharacters(message).trim(), ...values, location }
+    return { error, report: createTestReport(failed, thrown, error) }
+  })
+  const formatMessage = () =>
+    [
+      ...(thrown instanceof VerdictError ? [] : failed.loadFailures),
       message,
       ...(failed.thrower === undefined ? [] : [failed.thrower]),
-      ...formatFailureReport(failed, testError, { note, thrown: error }),
+      ...formatFailureReport(failed, { ...describe(), note, thrown }),
     ].join('\n')
-    return fullMessage
-  }
-  const defineLazy = (key: string, get: () => string) => {
-    const set = (value: unknown): void => {
-      Object.defineProperty(error, key, { value, writable: true, configurable: true })
-    }
-    Object.defineProperty(error, key, { get, set, configurable: true })
-  }
-  defineLazy('message', read)
-  defineLazy('stack', () => `${error.name}: ${read()}\n${frames}`)
-  return error
+  return new RunFailedError(() => describe().report.failures, formatMessage, thrown)
+}
+
+interface DescribedFailure {
+  readonly thrown: Error
+  readonly error: TestError
+  readonly report: Report
+  readonly note: string | undefined
 }
 
 function formatFailureReport(
   failed: FailedRun,
-  error: TestError,
-  { note, thrown }: { readonly note: string | undefined; readonly thrown: Error },
+  { thrown, error, report, note }: DescribedFailure,
 ): readonly string[] {
   const { message, expected, received, location } = error
   const { run, replay, steps, isReplay, test } = failed
   const isTestAssertion = !(thrown instanceof InvariantViolationError)
-  const report = createTestReport(failed, thrown, error)
   const style = { isVerbose: isReplay, troubleshootingPage: locateTroubleshootingPage() }
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
@@ -248,14 +295,15 @@ function formatFailureReport(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
   )
   try {
-    const rerun = saveReplay(baseName, replay, test)
+    const { rerun, command } = saveReplay(baseName, replay, test)
     const needs = findNeeds(run.options, report.failures)
     const body = isTestAssertion && { body: test.name }
     const options = {
       title: (message.split('\n', 1)[0] ?? '').trim().slice(0, MAX_TITLE_LENGTH) || 'A failure',
       baseName,
       description: isTestAssertion ? REPLAY_DESCRIPTION : '',
-      needs: needs || body ? { ...needs, ...body, command: rerun } : undefined,
+      saved: describeSaved(report.failures[0]),
+      needs: needs || body ? { ...needs, ...body, command } : undefined,
     }
     const hint = `Rerun the test with: ${rerun}`
     const failures = report.failures.map((one) => (one.kind === 'test' ? { ...one, hint } : one))
@@ -272,17 +320,18 @@ function formatFailureReport(
 function formatExample({ drawn, input, seed, faults }: Replay): string {
   const fields = [
     ...(drawn === undefined ? [] : [`cluster: ${formatLiteral(drawn)}`]),
-    ...(input === undefined ? [] : [input.field]),
+    ...(input === undefined ? [] : [`input: ${input.text}`]),
     `seed: ${seed}`,
     ...(faults.length === 0 ? [] : [`faults: ${formatLiteral(faults)}`]),
   ]
   return `{ ${fields.join(', ')} }`
 }
 
-/** Saves a replay file, and returns the command that reruns the test with it. */
-function saveReplay(baseName: string, replay: Replay, { command }: TestIdentity): string {
+/** Saves a replay file, and returns the command that reruns the test: to print, and for `needs`. */
+function saveReplay(baseName: string, replay: Replay, test: TestIdentity) {
   const file = writeOutput(`${baseName}.json`, `${JSON.stringify(replay, null, 2)}\n`)
-  return toUserShell(`ETCDSIM_REPLAY=${file} ${command}`)
+  const format = (path: string) => toUserShell(`ETCDSIM_REPLAY=${path} ${test.command}`)
+  return { rerun: format(file), command: format(`${THIS_FOLDER}/${basename(file)}`) }
 }
 
 interface SavedScenario {
@@ -296,10 +345,12 @@ const isOutput = (path: string): boolean => path.startsWith(`${OUTPUT_DIR}/`)
 const toOutputName = (file: string): string =>
   isOutput(file) ? file.slice(OUTPUT_DIR.length + 1).replace(/\.yaml$/, '') : toBaseName(file)
 
-/** Returns the command that reruns a test on a scenario file, which has its own seed and faults. */
-export function saveScenarioReplay({ test, scenarioFile }: SavedScenario): string {
-  const replay = { test: test.name, seed: '', faults: [], isSearch: true, scenarioFile }
-  return saveReplay(toOutputName(scenarioFile), replay, test)
+/** Calls `saveReplay` for a scenario file, which has its own seed and faults. */
+export function saveScenarioReplay({ test, scenarioFile }: SavedScenario) {
+  const baseName = toOutputName(scenarioFile)
+  const path = toPortablePath(relative(dirname(`${OUTPUT_DIR}/${baseName}`), scenarioFile))
+  const replay = { test: test.name, seed: '', faults: [], isSearch: true, scenarioFile: path }
+  return saveReplay(baseName, replay, test)
 }
 
 /** Returns the error for a failed run of a saved scenario. */
@@ -308,27 +359,29 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
   const lines = serializeTrace(run, { version: packageVersion() })
   const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
   const { needs } = run.scenario
-  // The message ends with the command anyway.
+  // The message has the failure and the command anyway.
   const yaml = writeNeeds(
-    readFileSync(scenarioFile, 'utf8'),
+    removeYaml(readFileSync(scenarioFile, 'utf8'), ['saved']),
     needs && { ...needs, command: undefined },
   )
   const text = yaml.trimEnd().split('\n')
-  return new Error(
-    [
-      ...formatReport(run.report(), { troubleshootingPage: locateTroubleshootingPage() }),
-      ...(note === undefined ? [] : [note]),
-      `Scenario of this run: ${scenarioFile}`,
-      ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
-      ...(isOutput(scenarioFile)
-        ? [
-            `Copy its folder into your project, and add the file's path to \`examples\`.`,
-            'The file has its own steps and settings, so a fix to those must be made there too.',
-          ]
-        : []),
-      `Open in the browser: npx etcdsim playground ${trace}`,
-      `Rerun the test in this world: ${saveScenarioReplay({ test, scenarioFile })}`,
-    ].join('\n'),
+  const message = [
+    ...formatReport(run.report(), { troubleshootingPage: locateTroubleshootingPage() }),
+    ...(note === undefined ? [] : [note]),
+    `Scenario of this run: ${scenarioFile}`,
+    ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
+    ...(isOutput(scenarioFile)
+      ? [
+          `Copy its folder into your project, and add the file's path to \`examples\`.`,
+          'The file has its own steps and settings, so a fix to those must be made there too.',
+        ]
+      : []),
+    `Open in the browser: npx etcdsim playground ${trace}`,
+    `Rerun the test in this world: ${saveScenarioReplay({ test, scenarioFile }).rerun}`,
+  ].join('\n')
+  return new RunFailedError(
+    () => run.failures,
+    () => message,
   )
 }
 
@@ -356,37 +409,30 @@ function usesCustomCode({ options }: Simulation): boolean {
   return programs.length > 0 || properties.length > 0 || bugs.some((bug) => typeof bug !== 'string')
 }
 
-interface SaveOptions {
-  readonly title: string
+interface SaveOptions extends Pick<Scenario, 'title' | 'saved' | 'needs'> {
   /** File name without the extension. */
   readonly baseName: string
   /** Empty for an invariant violation, which the replay reports itself. */
   readonly description: string
-  readonly needs: Scenario['needs']
 }
 
 /** Returns a scenario that replays the cluster's side of the test. */
 function toScenario(
-  { run, allowViolations }: FailedRun,
-  { title, description, needs }: SaveOptions,
+  { run }: FailedRun,
+  { title, description, saved, needs }: SaveOptions,
 ): Scenario {
   const recorded = run.toScenario()
-  const saved: Scenario = {
-    ...recorded,
-    title,
-    needs,
-    narration: { ...recorded.narration, description },
-  }
+  const narration = { ...recorded.narration, description }
   const violated = new Set(run.violations().map(({ invariant }) => invariant))
-  const expect = allowViolations
+  const expect = listAllowedViolations(run)
     .filter((name) => violated.has(name))
     .map((invariant) => ({
-      timing: { kind: 'at', at: saved.endsAt } as const,
+      timing: { kind: 'at', at: recorded.endsAt } as const,
       assertions: [{ kind: 'violated', invariant } as const],
       text: `violated: ${invariant}`,
       location: null,
     }))
-  return { ...saved, expect }
+  return { ...recorded, title, saved, needs, narration, expect }
 }
 
 /** Saves the cluster's side of the run as a scenario. */

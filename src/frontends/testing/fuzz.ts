@@ -22,7 +22,9 @@ import {
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
+import { countUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { loadScenario } from '../../harness/files/load-scenario.ts'
+import { writeSaved } from '../../harness/files/saved-failure.ts'
 import { findNeeds, requireNeeds, writeNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
@@ -36,26 +38,28 @@ import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
 import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
-import { createScenarioError, saveScenarioReplay, writeOutput } from './failure.ts'
+import { createScenarioError, RunFailedError, saveScenarioReplay, writeOutput } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
 import {
-  hasOnlyIdleFaults,
   readLimits,
+  requireLiveFaults,
   runSearch,
   SEARCH_OPTIONS,
   type SearchOptions,
   type SearchResult,
   type TestRun,
   type TestSubject,
-  throwIdleExample,
 } from './search.ts'
 import { printWarnings } from './simulate.ts'
 
 /** The options that `fuzz` shares with a `check` that has no body. */
 export interface ScenarioSearchOptions
   extends SearchOptions,
-    Pick<SimulationOptions, 'properties' | 'bugs' | 'failOnKnownBugs' | 'strict'> {
+    Pick<
+      SimulationOptions,
+      'properties' | 'bugs' | 'failOnKnownBugs' | 'strict' | 'allowViolations'
+    > {
   /**
    * The seed of the first run. Each further run has the next, except with `everyStep`. Default: 1 in
    * `fuzz`, and fast-check's seed, which is random, in `check`.
@@ -86,12 +90,13 @@ export const SCENARIO_SEARCH_OPTIONS: OptionRules<ScenarioSearchOptions> = {
   ...SEARCH_OPTIONS,
   seed: integer(0),
   name: STRING,
-  examples: { ...listOf(STRING), expected: 'an array of the paths of saved scenarios' },
+  examples: listOf({ ...STRING, expected: 'the path of a saved scenario' }),
   faults: OBJECT,
   properties: SIMULATION_OPTIONS.properties,
   bugs: SIMULATION_OPTIONS.bugs,
   failOnKnownBugs: BOOLEAN,
   strict: BOOLEAN,
+  allowViolations: SIMULATION_OPTIONS.allowViolations,
   onRun: FUNCTION,
 }
 
@@ -114,7 +119,7 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  * Some scenarios end unhealthy on purpose, as with a surplus machine. An `eventually` that is false
  * in such a scenario even without faults does not apply to that seed, but must hold for some other.
  *
- * @throws An error with the failure of the shrunk scenario, its last events, and a command that
+ * @throws {RunFailedError} With the failure of the shrunk scenario, its last events, and a command that
  *   reruns the test on it. A `SimError` for an invalid option, or if custom code makes a run throw.
  * @example
  * ```ts
@@ -150,13 +155,17 @@ interface ScenarioSource<T> {
 /** The search of `fuzz`, and of a `check` without a body. */
 export function searchScenarios<T>(
   source: ScenarioSource<T>,
-  options: ScenarioSearchOptions,
+  options: Omit<ScenarioSearchOptions, 'faults'> & { readonly faults?: FaultOptions | false },
 ): Promise<SearchResult> {
   const { scenarios, points } = source
-  const { seed: firstSeed = 1, properties = [], failOnKnownBugs = false, strict = false } = options
+  const { seed: firstSeed = 1, faults = {}, everyStep, strict = false } = options
   const { bugs, listIdleBugs } = watchBugs(options.bugs)
-  const extensions = { ...extensionsOf({ properties, failOnKnownBugs }), bugs, strict }
-  const cases = { ...chooseFaults(options), extensions }
+  const extensions = { ...extensionsOf(options), bugs, strict }
+  if (faults) validateFaultOptions(faults)
+  const strategy = everyStep ? 'every-step' : 'random'
+  const cases: CaseOptions = faults
+    ? { faults, strategy, extensions }
+    : { strategy: 'none', extensions }
   const test = identifyTest(options.name)
   const ownBugs: readonly string[] = Object(scenarios).bugs ?? []
   const forSaved = { ...extensions, bugs: [...new Set([...ownBugs, ...bugs])] }
@@ -181,7 +190,7 @@ export function searchScenarios<T>(
   }
   const subject: TestSubject<number, CaseResult & TestRun> = {
     *listCases() {
-      if (options.everyStep) shared = open(firstSeed)
+      if (everyStep) shared = open(firstSeed)
       const count = Math.min(readLimits(options).runs, shared?.count ?? Infinity)
       for (let index = 0; index < count; index += 1) yield index
     },
@@ -227,8 +236,13 @@ export function searchScenarios<T>(
         const { verdict, scenario, evidence } = run
         const note = `Failed in examples[${index}].`
         if (verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile, note })
-        if (evidence && hasOnlyIdleFaults(scenario.steps, evidence.faults))
-          throwIdleExample(scenarioFile)
+        const simulation = assertDefined(
+          run.endState(),
+          'a run that was just executed has its state',
+        )
+        const unstarted = countUnstartedFaults(simulation, simulation.steps)
+        if (evidence)
+          requireLiveFaults(scenarioFile, scenario.steps, { ...evidence.faults, unstarted })
         for (const bug of scenario.needs?.bugs ?? [])
           if (!run.bugs.includes(bug)) log(`${scenarioFile} passes without the bug "${bug}".`)
       }
@@ -264,11 +278,6 @@ function toTestRun({ seed, verdict, evidence }: Run, first: Pick<Run, 'evidence'
   const counts = assertDefined(first.evidence ?? undefined, 'only a saved run has no evidence')
   const withoutFaults = { evidence: { ...counts, applications: [] }, warnings: first.warnings }
   return { seed, verdict: verdict.kind, knownBugs: verdict.knownBugs, evidence, withoutFaults }
-}
-
-function chooseFaults({ faults = {}, everyStep }: ScenarioSearchOptions): CaseOptions {
-  validateFaultOptions(faults)
-  return { faults, strategy: everyStep ? 'every-step' : 'random' }
 }
 
 /** The faults of a scenario may not suit a simpler one, which therefore gets this many new draws. */
@@ -312,22 +321,26 @@ async function shrinkFailure(
   const { scenario, verdict, failures } = run
   const label = `${scenario.file ?? scenario.name} with seed ${seed}${failsWithoutFaults ? ', without generated faults' : ''}`
   if (failures.every(({ kind }) => kind === 'warning') && verdict.kind === 'failed')
-    return new Error(`Failed in ${label}: ${verdict.reasons.join('\n')}`)
+    return new RunFailedError(
+      () => failures,
+      () => `Failed in ${label}: ${verdict.reasons.join('\n')}`,
+    )
   // A scenario that fails as it is written needs a correction, not a counterexample.
   const isOwnFailure = failed.baseline === undefined
-  const { yaml, files, size } = await shrinkScenario(failed, {
+  const { yaml, files, size, failure } = await shrinkScenario(failed, {
     extensions,
     maxTimeUs: isOwnFailure ? 0 : maxTimeUs,
     signal,
   })
   const folder = `${scenario.name}-${seed}-${hashToHexId(test.name + yaml).slice(0, 8)}`
   for (const [name, bytes] of files) writeOutput(`${folder}/${name}`, Buffer.from(bytes, 'latin1'))
-  const scenarioFile = writeOutput(`${folder}/shrunk.yaml`, yaml)
+  const text = writeSaved(yaml, failure)
+  const scenarioFile = writeOutput(`${folder}/shrunk.yaml`, text)
   const bugs = [...bugNames(extensions)]
-  const command = saveScenarioReplay({ test, scenarioFile })
+  const { command } = saveScenarioReplay({ test, scenarioFile })
   const needs = { ...findNeeds(extensions, failures), ...(bugs.length > 0 && { bugs }) }
   if (Object.keys(needs).length > 0)
-    writeOutput(`${folder}/shrunk.yaml`, writeNeeds(yaml, { ...needs, command }))
+    writeOutput(`${folder}/shrunk.yaml`, writeNeeds(text, { ...needs, command }))
   const shrunk = runSaved(scenarioFile, extensions)
   const note = `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`
   return createScenarioError(shrunk, { test, scenarioFile, note })

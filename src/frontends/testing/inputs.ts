@@ -3,23 +3,24 @@
 
 import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
-import { hashText } from '../../base/hash.ts'
 import { Random } from '../../base/random.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
+import { truncate } from '../../base/text/truncate.ts'
 import { type Drawn, draw } from './fault-arbitrary.ts'
 
 export interface Input {
   /** A seed and the position of each shrink, joined by colons, or else the index of an example. */
   readonly origin: string | number
-  /** The field of an example that gives this value. */
-  readonly field: string
-  /** Returns the value for one run. */
+  /** The value as a literal. */
+  readonly text: string
+  /** Returns a copy of the value for one run. */
   readonly create: () => unknown
   readonly listSimpler: () => readonly Input[]
 }
 
 /** With this factor, fast-check prefers a small or extreme value in one of three choices. */
 const BIAS = 3
+const MAX_SHOWN_LENGTH = 80
 
 function generate(inputs: fc.Arbitrary<unknown>, path: string): Drawn<unknown> {
   const [seed, ...shrinks] = path.split(':')
@@ -41,46 +42,34 @@ export function throwChangedInput(): never {
 
 /**
  * Generates the input with an `origin`.
- * @param twin The same value, generated again. An object that both contain is a constant of the test,
- *   which the body may compare by identity, so that no copy or literal can stand for it.
+ * @throws {SimError} TESTING_INPUT_NOT_DATA.
  */
 export function drawInput(
   inputs: fc.Arbitrary<unknown>,
   path: string,
   { value, listSimpler } = generate(inputs, path),
-  twin = generate(inputs, path),
 ): Input {
-  const seen = new Set<unknown>()
-  const data = readData(twin.value, seen) && readData(value, seen)
-  const comment = data ? '' : formatComment(value)
   return {
-    origin: path,
-    field: data
-      ? `input: ${data.text}`
-      : `inputPath: '${path}#${hashText(comment) >>> 0}' ${comment}`,
-    create: data?.copy ?? (() => generate(inputs, path).value),
-    listSimpler() {
-      const twins = twin.listSimpler()
-      return listSimpler().map((one, index) =>
-        drawInput(inputs, `${path}:${index}`, one, twins[index]),
-      )
-    },
+    ...toInput(value, path),
+    listSimpler: () =>
+      listSimpler().map((one, index) => drawInput(inputs, `${path}:${index}`, one)),
   }
 }
 
-/** Generates the value of an `inputPath`, which ends with a hash of it. @throws {SimError} TESTING_INPUT_CHANGED. */
-export function restoreInput(inputs: fc.Arbitrary<unknown>, inputPath: string): Input {
-  const input = drawInput(inputs, inputPath.replace(/#.*/, ''))
-  return input.field.startsWith(`inputPath: '${inputPath}'`) ? input : throwChangedInput()
+/**
+ * Returns an input that cannot be shrunk.
+ * @throws {SimError} TESTING_INPUT_NOT_DATA.
+ */
+export function toInput(value: unknown, origin: Input['origin']): Input {
+  const { text, copy } =
+    readData(value) ??
+    throwIssue({
+      code: 'TESTING_INPUT_NOT_DATA',
+      message: `An input must be plain data that can be copied and printed as a literal, but found ${truncate(fc.stringify(value), MAX_SHOWN_LENGTH)}.`,
+      hint: 'Generate a description, such as the name of a command, and build the value in the body. For functions, classes or fc.commands, use fc.assert with simulate.',
+    })
+  return { origin, text, create: copy, listSimpler: () => [] }
 }
-
-export function toExampleInput(value: unknown, index: number): Input {
-  const { text = `examples[${index}].input`, copy = () => value } = readData(value) ?? {}
-  return { origin: index, field: `input: ${text}`, create: copy, listSimpler: () => [] }
-}
-
-const formatComment = (value: unknown): string =>
-  `/* ${fc.stringify(value).replace(/\s+/g, ' ').replaceAll('*/', '* /')} */`
 
 /** A value that an expression can state. `copy` returns what `text` evaluates to. */
 interface Data {
@@ -94,14 +83,13 @@ const COLLECTIONS = [
   ...[Uint32Array, Float32Array, Float64Array, BigInt64Array, BigUint64Array],
 ]
 
-/** Returns undefined if a value contains a function, a symbol, an object that was already seen or an instance of a custom class. */
-function readData(value: unknown, seen = new Set<unknown>()): Data | undefined {
+/** Returns undefined if a value contains a function, a symbol, a cycle or an instance of a custom class. */
+function readData(value: unknown, parents: readonly unknown[] = []): Data | undefined {
   if (typeof value === 'function' || typeof value === 'symbol') return undefined
   if (typeof value !== 'object' || value === null)
     return { text: formatPrimitive(value), copy: () => value }
-  if (seen.has(value) || Object.getOwnPropertySymbols(value).length > 0) return undefined
-  seen.add(value)
-  const read = (part: unknown) => readData(part, seen)
+  if (parents.includes(value) || Object.getOwnPropertySymbols(value).length > 0) return undefined
+  const read = (part: unknown) => readData(part, [...parents, value])
   const wrap = (start: string, part: unknown, create: (copy: never) => unknown) => {
     const data = read(part)
     return data && { text: `${start}${data.text})`, copy: () => create(data.copy() as never) }
@@ -112,12 +100,9 @@ function readData(value: unknown, seen = new Set<unknown>()): Data | undefined {
     return wrap(`new ${type.name}(`, [...Object(value)], (all) => Reflect.construct(type, [all]))
   if (Buffer.isBuffer(value)) return wrap('Buffer.from(', [...value], Buffer.from)
   if (prototype === Date.prototype) return wrap('new Date(', Number(value), (ms) => new Date(ms))
-  if (prototype === null)
-    return wrap('Object.assign(Object.create(null), ', { ...value }, (fields) =>
-      Object.assign(Object.create(null), fields),
-    )
   const isList = prototype === Array.prototype && Object.keys(value).length === Object(value).length
-  if (!isList && prototype !== Object.prototype) return undefined
+  // The objects of `fc.record` have no prototype, and are copied as ordinary ones.
+  if (!isList && prototype !== Object.prototype && prototype !== null) return undefined
   const parts: (Data & { readonly key: string })[] = []
   for (const [key, part] of Object.entries(value)) {
     const data = read(part)

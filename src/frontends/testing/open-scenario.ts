@@ -49,7 +49,8 @@ export function openScenario(
   if (document.input.needs) requireNeeds(resolveDocument(document), options.extensions ?? {})
   const { from = 'up' } = document.input
   const { steps = [], expect = [], duration } = Object(argument)
-  const mayEndEarly = !isScenario(argument) && !duration && steps.length + expect.length === 0
+  const isPlain = !isScenario(argument) && !duration && steps.length + expect.length === 0
+  const mayEndEarly = isPlain && options.strategy !== 'none'
   let staysIdle = false
   const run = (seed: string) => {
     let upAt = 0

@@ -1,6 +1,6 @@
 import { executionAsyncResource } from 'node:async_hooks'
 import { readFileSync } from 'node:fs'
-import { relative } from 'node:path'
+import { dirname, relative, resolve } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { toPortablePath } from '../../harness/files/platform.ts'
@@ -29,8 +29,8 @@ export interface Replay {
   /** The scenario, if an arbitrary has generated it. */
   readonly drawn?: ScenarioArgument | undefined
   /** Identifies the input of the body, which JSON may be unable to hold. */
-  readonly input?: Pick<Input, 'origin' | 'field'> | undefined
-  /** Without a test body, the shrunk scenario, which has its own seed and faults. */
+  readonly input?: Pick<Input, 'origin' | 'text'> | undefined
+  /** Without a test body, the shrunk scenario, which has its own seed and faults. On disk, the path is relative to the replay file. */
   readonly scenarioFile?: string
 }
 
@@ -92,7 +92,9 @@ function readReplay(path: string): Replay {
   let problem = 'it is not a replay file'
   try {
     const replay: Replay = JSON.parse(readFileSync(path, 'utf8'))
-    if (typeof replay.seed === 'string' && Array.isArray(replay.faults)) return replay
+    const file = replay.scenarioFile && resolve(dirname(path), replay.scenarioFile)
+    if (typeof replay.seed === 'string' && Array.isArray(replay.faults))
+      return file ? { ...replay, scenarioFile: toPortablePath(relative('.', file)) } : replay
   } catch (thrown) {
     problem = thrown instanceof Error ? thrown.message : problem
   }

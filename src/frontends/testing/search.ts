@@ -5,6 +5,8 @@ import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
+import type { SimulationOptions } from '../../harness/engine/simulation-options.ts'
+import { injectsFault } from '../../harness/engine/step-effects.ts'
 import { reduceBackgroundWork } from '../../harness/files/v8-flags.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { FaultCounts } from '../../harness/verdict/evidence/faults.ts'
@@ -12,15 +14,13 @@ import { describeExemption } from '../../harness/verdict/exemption.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
 import { formatUntested, type Untested } from '../../search/untested.ts'
-import { isHarmful } from '../../world/actions/action-properties.ts'
-import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { findReplay, type Replay, type TestIdentity } from './replay.ts'
 import { printWarnings } from './simulate.ts'
 import type { TestResult } from './world.ts'
 
 /** The options that `check` and `fuzz` share. */
 export interface SearchOptions {
-  /** The most runs with generated faults. Default: 100, or no limit with `maxTime` or `everyStep`. */
+  /** The most generated runs. Default: 100, or no limit with `maxTime` or `everyStep`. */
   readonly runs?: number
   /** The real time after which no run starts. Default: no limit. */
   readonly maxTime?: Duration
@@ -58,14 +58,14 @@ const MAX_SKIPPED_SHARE = 0.95
 export const skipsNearlyAll = (skipped: number, runs: number): boolean =>
   skipped > MAX_SKIPPED_SHARE * (skipped + runs)
 
-/** @throws {SimError} BAD_DURATION; BAD_ARGUMENT for permanent faults with a strategy that has none. */
+/** @throws {SimError} BAD_DURATION; BAD_ARGUMENT for `everyStep` with permanent faults or with none. */
 export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
   const { runs, maxTime, shrinkTime, everyStep } = options
   const { faults } = Object(options)
-  if (faults?.permanent && everyStep)
+  if (everyStep && (faults === false || faults?.permanent))
     throwIssue({
       code: 'BAD_ARGUMENT',
-      message: 'The options "permanent" and "everyStep" exclude each other.',
+      message: `The options "${faults ? 'permanent' : 'faults: false'}" and "everyStep" exclude each other.`,
       hint: 'Remove one of them.',
     })
   return {
@@ -79,7 +79,7 @@ export function readLimits(options: SearchOptions, defaultRuns = DEFAULT_RUNS) {
 export interface SearchResult {
   /** The value of the option `seed` that repeats the same runs. */
   readonly seed: number
-  /** The number of runs with faults that were not skipped, or 1 for a replay. */
+  /** The number of generated runs that were not skipped, or 1 for a replay. */
   readonly runs: number
   /** The generated faults of all runs: how many were injected, and how many touched something. */
   readonly faults: FaultCounts
@@ -121,21 +121,39 @@ export interface TestSubject<Case, Result extends TestRun> extends Subject<Case,
 
 /** Returns true if there are faults among some steps, and none has taken effect. */
 export const hasOnlyIdleFaults = (steps: readonly ScenarioStep[], counts: FaultCounts): boolean =>
-  counts.effective === 0 && steps.some(({ actions }) => actions.map(withoutTrigger).some(isHarmful))
+  counts.effective === 0 && steps.some(injectsFault)
 
-export function throwIdleExample(name: string, reason = 'none of its faults took effect'): never {
+/** Fails an example that no longer tests what it was kept for. */
+export function requireLiveFaults(
+  name: string,
+  steps: readonly ScenarioStep[],
+  counts: FaultCounts & { readonly unstarted: number },
+): void {
+  if (hasOnlyIdleFaults(steps, counts)) throwIdleExample(name, 'none of its faults took effect')
+  if (counts.unstarted > 0)
+    throwIdleExample(name, `${counts.unstarted} of its faults never started`)
+}
+
+export function throwIdleExample(name: string, reason: string): never {
   throw new Error(
-    `${name} tests nothing, because ${reason}. Adapt it to what the test does now, or remove it.`,
+    `${name} no longer tests its case, because ${reason}. Adapt it to what the test does now, or remove it.`,
   )
+}
+
+/** The options of `check` and `fuzz` that the driver and the summary need. */
+interface SearchSettings extends SearchOptions, Pick<SimulationOptions, 'allowViolations'> {
+  readonly seed: number
+  readonly faults?: unknown
+  readonly examples?: readonly unknown[]
 }
 
 /** Searches until the first failure and throws it. Prints the progress and a summary to standard error. */
 export async function runSearch<Case, Result extends TestRun>(
   subject: TestSubject<Case, Result>,
   test: TestIdentity,
-  options: SearchOptions & { readonly seed: number },
+  options: SearchSettings,
 ): Promise<SearchResult> {
-  const { seed, signal } = options
+  const { seed, signal, allowViolations, examples = [] } = options
   signal?.throwIfAborted()
   const { runs: count, ...limits } = readLimits(options)
   const log = (line: string) => console.error(`etcdsim: "${test.name}": ${line.trimEnd()}`)
@@ -153,6 +171,7 @@ export async function runSearch<Case, Result extends TestRun>(
     ...limits,
     count,
     bail: 1,
+    hasFaults: options.faults !== false,
     signal,
     log,
     onRun(run) {
@@ -170,11 +189,16 @@ export async function runSearch<Case, Result extends TestRun>(
     throw new Error(
       `The search failed, because ${skips}. Weaken the precondition, or choose a scenario and faults that meet it.\nThe search had the seed ${seed}.`,
     )
-  if (first === undefined) throw new Error('The search made no run with faults. Raise maxTime.')
+  if (first === undefined) throw new Error('The search made no run. Raise maxTime.')
   if (problems.length > 0)
     throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
+  const kept = examples.length === 0 ? '' : `${formatCount(examples.length, 'example')} and `
+  const outcome = tally.hasFaults
+    ? `with faults: ${tally.formatOutcome()}`
+    : 'without generated faults'
   const lines = [
-    `etcdsim: "${test.name}" passed ${formatCount(tally.runs, 'run')} with faults: ${tally.formatOutcome()} (seed ${seed}).`,
+    `etcdsim: "${test.name}" passed ${kept}${formatCount(tally.runs, 'run')} ${outcome} (seed ${seed}).`,
+    ...(allowViolations === true ? ['All built-in invariants were allowed to be violated.'] : []),
     ...(tally.runs === 1 ? (first.exemptions ?? []).map(describeExemption) : []),
     ...formatUntested(tally.untested),
     ...(skipped > 0 ? [`${skips}.`] : []),

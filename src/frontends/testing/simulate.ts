@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { Property } from '../../analysis/invariants/property.ts'
-import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import {
   BOOLEAN,
   either,
@@ -14,8 +13,6 @@ import {
   STRING,
   validateOptions,
 } from '../../base/arguments.ts'
-import { throwIssue } from '../../base/errors.ts'
-import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
 import {
   describeViolation,
@@ -24,6 +21,7 @@ import {
 } from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import {
+  listAllowedViolations,
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
@@ -40,6 +38,7 @@ import { decideVerdict } from '../../harness/verdict/verdict.ts'
 import { loadWithAppHosts } from '../../interop/apps/cluster.ts'
 import { describeBadResult } from '../../interop/apps/condition.ts'
 import { extendStepsToApps } from '../../interop/apps/fault-effects.ts'
+import { FaultSchedule } from '../../interop/apps/fault-schedule.ts'
 import type { Call } from '../../interop/apps/network/calls.ts'
 import { DeploymentNames } from '../../interop/apps/network/names.ts'
 import { AppNetwork } from '../../interop/apps/network/network.ts'
@@ -58,7 +57,6 @@ import { describeThrower, examineApps, listLoadFailures } from './app-evidence.t
 import { isSafetyFailure, markClaim } from './claims.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { violatedInvariants } from './fault-arbitrary.ts'
-import { FaultSchedule } from './fault-schedule.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import {
   DEFAULT_TIMEOUT_US,
@@ -112,8 +110,11 @@ export interface WorldOptions {
   readonly failOnKnownBugs?: boolean
   /** If true, a warning fails the test. Default: false. */
   readonly strict?: boolean
-  /** Names of invariants and properties whose violation does not fail the test. */
-  readonly allowViolations?: readonly string[]
+  /**
+   * The names of invariants and properties whose violation does not fail the test, or true for all
+   * built-in invariants. Default: none.
+   */
+  readonly allowViolations?: readonly string[] | true
   /**
    * Base name of the files that a failure writes to `.etcdsim/`. Default: derived from the test's
    * title and the run's fingerprint. A replay file selects its test by this name, so several calls
@@ -140,7 +141,7 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
   properties: SIMULATION_OPTIONS.properties,
   failOnKnownBugs: BOOLEAN,
   strict: BOOLEAN,
-  allowViolations: listOf(STRING),
+  allowViolations: SIMULATION_OPTIONS.allowViolations,
   name: STRING,
 }
 
@@ -175,6 +176,8 @@ export interface Outcome<T> {
   readonly idleApps: readonly FailureFacts[] | undefined
   /** The steps of the `faults` option. */
   readonly faults: readonly ScenarioStep[]
+  /** How many of those steps were not yet due when the test ended or stopped the faults. */
+  readonly lateFaults: number
   /** See `CaseDecision.exemptions`. */
   readonly exemptions: readonly Exemption[]
   readonly droppedChecks: CaseDecision['droppedChecks']
@@ -206,7 +209,7 @@ installShims()
  *
  * @param cluster A scenario, or a number N for `{ cluster: N }`. Its times count from power-on.
  * @throws {SimError} If an argument is invalid, or this release of Node is not supported.
- * @throws The error that `body` throws, or one for a failed step, expectation or invariant. Its
+ * @throws {RunFailedError} If `body` throws, or a step, an expectation or an invariant fails. Its
  *   message ends with a timeline and a command that reruns the test in the same world.
  * @example
  * ```ts
@@ -267,12 +270,11 @@ export async function runWorld<T>(
   body: (world: World) => T | Promise<T>,
   settings: RunSettings,
 ): Promise<Outcome<T>> {
-  const { allowViolations = [], name, faults = [], hosts = [] } = options
+  const { name, faults = [], hosts = [] } = options
   const { test, isReplay = false, isSearch = false, baseline, drawn, input } = settings
   const hasGeneratedFaults = faults.length > 0
   const { signal } = settings
   signal?.throwIfAborted()
-  validateAllowedViolations(options)
   requireNodeInternals()
   installShims()
   const run = startInSandbox(cluster, options)
@@ -286,15 +288,18 @@ export async function runWorld<T>(
   const ports = new SimulatedPorts(runtime)
   const apps = new Apps(runtime)
   extendStepsToApps(runtime, apps)
-  const machines = run.scenario.machines
-    .filter(({ name, bare, bootAt }) => !hosts.includes(name) && (bare || bootAt !== null))
-    .map((machine) => machine.name)
+  const declared = run.scenario.machines.filter(({ name }) => !hosts.includes(name))
+  const machines = declared.flatMap(({ name, bare, bootAt }) =>
+    bare || bootAt !== null ? name : [],
+  )
+  const spares = declared.flatMap(({ name }) => (machines.includes(name) ? [] : name))
   const parts: WorldParts = {
     runtime,
     testProcess,
     apps,
     faults: new FaultSchedule(scheduler),
     machines,
+    spares,
     mayHaveFaults:
       options.faults !== undefined || (typeof cluster === 'object' && 'steps' in cluster),
   }
@@ -326,7 +331,6 @@ export async function runWorld<T>(
       isSearch,
       hasInput: input !== undefined,
       deferred,
-      allowViolations,
     })
     if (input !== undefined && apps.started.length > 0)
       idleApps = examineApps(apps.started, runtime, { hasGeneratedFaults, isSearch }).failures
@@ -353,7 +357,6 @@ export async function runWorld<T>(
   const failed = {
     run,
     name,
-    allowViolations,
     timeline,
     test,
     replay,
@@ -376,6 +379,7 @@ export async function runWorld<T>(
     isSkipped,
     idleApps,
     faults: parsedFaults,
+    lateFaults: faults.length - parts.faults.started.length,
     result: failure ? undefined : result,
     failure,
     exemptions: (setAside ?? decision)?.exemptions ?? [],
@@ -418,7 +422,7 @@ function createRuntime(run: Simulation, options: WorldOptions): Runtime {
  * its network connections.
  */
 function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simulation {
-  const { properties = [], ...others } = options
+  const { properties = [], allowViolations: _, ...others } = options
   if (properties.length === 0) return startSimulation(cluster, options)
   const runtime = createRuntime(startSimulation(cluster, others), others)
   const run = new TestProcess(runtime).enter(() => startSimulation(cluster, options))
@@ -434,6 +438,7 @@ function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simu
     ...(bugs === undefined ? {} : { bugs }),
     ...(programs === undefined ? {} : { programs }),
     ...(properties === undefined ? {} : { properties }),
+    ...(options.allowViolations && { allowViolations: options.allowViolations }),
     failOnKnownBugs,
     strict: options.strict === true,
   })
@@ -442,11 +447,11 @@ function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simu
 /** Returns a function that ends the test at a violation, unless the verdict allows it. */
 function createInvariantObserver(
   run: Simulation,
-  { allowViolations = [], faults = [] }: WorldOptions,
+  { faults = [] }: WorldOptions,
   baseline: Baseline | undefined,
 ): () => void {
   const unchecked = new Set([
-    ...allowViolations,
+    ...listAllowedViolations(run),
     ...listExpectedViolations(run.scenario),
     ...(baseline?.violated ?? []),
   ])
@@ -460,23 +465,11 @@ function createInvariantObserver(
       const maySetAside = baseline !== undefined && !run.options.failOnKnownBugs
       if (maySetAside && explainFailure(run, describeViolation(violation)).knownBug) continue
       const deferred = ['eventually', 'sometimes'] as const
-      if (decideVerdict(run, { allowViolations, deferred }).verdict.kind === 'failed') {
+      if (decideVerdict(run, { deferred }).verdict.kind === 'failed') {
         violatedInvariants.set(faults, violation.invariant)
         throw new InvariantViolationError(violation)
       }
       unchecked.add(violation.invariant)
     }
   }
-}
-
-function validateAllowedViolations({ allowViolations = [], properties = [] }: WorldOptions): void {
-  const names = [...INVARIANTS, ...properties].map(({ name }) => name)
-  const unknown = allowViolations.find((name) => !names.includes(name))
-  if (unknown === undefined) return
-  const suggestion = findClosestName(unknown, names)
-  throwIssue({
-    code: 'TESTING_UNKNOWN_INVARIANT',
-    message: `Unknown invariant "${unknown}".`,
-    hint: `${suggestion === undefined ? '' : `Did you mean "${suggestion}"? `}Use one of ${names.join(', ')}.`,
-  })
 }

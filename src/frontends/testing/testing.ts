@@ -41,6 +41,7 @@ export type { Untested } from '../../search/untested.ts'
 export type { EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
 export type { AppEvidence } from './app-evidence.ts'
 export { type CheckOptions, check, type Example, type ScenarioCheckOptions } from './check.ts'
+export { RunFailedError } from './failure.ts'
 export { faults } from './fault-arbitrary.ts'
 export {
   type FuzzSearchOptions,

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../../analysis/invariants/property.ts'
+import type { ClusterView, Predicate } from '../../analysis/invariants/property.ts'
 import { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
@@ -28,14 +28,14 @@ import type { ExpectationResult } from '../../harness/engine/expectation-monitor
 import type { RunWarning } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { formatFailures } from '../../harness/report/format-failures.ts'
-import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
+import { type ApplyArgument, type ApplyResult, StepRunner } from '../../harness/run/step-runner.ts'
 import {
   parseAssertions,
   parseSteps,
   rejectExtraArguments,
 } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep, Timing } from '../../harness/scenario/scenario.ts'
-import type { Assertions, Step } from '../../harness/scenario/schema.ts'
+import type { Assertions } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import { needsWorkingCluster } from '../../harness/verdict/known-bugs/explain.ts'
@@ -63,6 +63,7 @@ import {
   requireHost,
 } from '../../interop/apps/cluster.ts'
 import { type Condition, requireHolds } from '../../interop/apps/condition.ts'
+import type { FaultSchedule } from '../../interop/apps/fault-schedule.ts'
 import { PendingCalls } from '../../interop/apps/pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from '../../interop/apps/runtime/apps.ts'
 import {
@@ -84,7 +85,6 @@ import type { TraceRecord } from '../../world/trace-record.ts'
 import { type AppEvidence, type AppEvidenceOptions, examineApps } from './app-evidence.ts'
 import { markClaim } from './claims.ts'
 import { toError, VerdictError } from './failure.ts'
-import type { FaultSchedule } from './fault-schedule.ts'
 
 type Results = readonly (ExpectationResult | null)[]
 
@@ -105,6 +105,7 @@ export interface WorldParts {
   readonly apps: Apps
   readonly faults: FaultSchedule
   readonly machines: readonly string[]
+  readonly spares: readonly string[]
   /** True in every run of `check`, and if `simulate` was given `faults` or a scenario's `steps`. */
   readonly mayHaveFaults: boolean
 }
@@ -141,6 +142,8 @@ const POLL_INTERVAL_US = seconds(0.05)
 export class World {
   /** The names of the scenario's machines, without spares and the `hosts` option: m1, m2, ... */
   readonly machines: readonly string[]
+  /** The names of the machines that stay off until a step boots or joins them, such as m4. */
+  readonly spares: readonly string[]
   private readonly parts: WorldParts
   private readonly scheduler: Scheduler
   private readonly steps: StepRunner
@@ -155,7 +158,7 @@ export class World {
   }[] = []
   private readonly warnings: RunWarning[] = []
   private decided: TestResult | undefined
-  /** When the steps of the latest call of `apply` run. */
+  /** The time at which the steps of the latest call of `apply` run. */
   private appliedAt: SimTime | undefined
 
   /** @internal */
@@ -164,6 +167,7 @@ export class World {
     this.scheduler = parts.runtime.scheduler
     this.steps = new StepRunner(this.scheduler)
     this.machines = parts.machines
+    this.spares = parts.spares
   }
 
   /** The client URLs of `members`, such as `http://10.10.10.1:2379`, or of `machines` while there are none. */
@@ -176,6 +180,10 @@ export class World {
   get simulation(): Simulation {
     this.parts.faults.startFirst()
     return this.scheduler.simulation
+  }
+
+  private get view(): ClusterView {
+    return new LazyClusterView(this.simulation)
   }
 
   /**
@@ -266,10 +274,8 @@ export class World {
    * const { value } = await world.apply({ get: { key: '/job', to: 'leader' } })
    * ```
    */
-  apply(step: Step & RequestStep): Promise<RequestResult>
-  /** Applies any other step, or a list of steps. */
-  apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
-  apply(step: Step | readonly Step[], ...extra: unknown[]): Promise<RequestResult | undefined> {
+  apply<Given>(step: ApplyArgument<Given>): Promise<ApplyResult<Given>>
+  apply(step: unknown, ...extra: unknown[]): Promise<RequestResult | undefined> {
     const error = new Error()
     return this.calls.track('apply', () => {
       rejectExtraArguments(extra)
@@ -399,7 +405,7 @@ export class World {
    * A function may be asynchronous. It runs as an application on `operator`, so it may use the network
    * and `apply`. An attempt starts 250 ms after the previous one has failed, or once that one has taken
    * a tenth of `within`. The slow attempt then keeps running, and still counts if it succeeds.
-   * @param condition A function, or a scenario's assertions. Events count from this call.
+   * @param condition A function of the cluster's view, or a scenario's assertions. Events count from this call.
    * @param options `within` is the time allowed. Default: 1 minute, plus the length of the longest
    *   of the `faults` up to 2 minutes, for which TCP's backoff can stall a connection.
    * @throws The error of the last attempt, if none has succeeded in time.
@@ -443,7 +449,7 @@ export class World {
     let last: Error | undefined
     const poll: App = () =>
       retryUntilSuccess(
-        async () => requireHolds('eventually', await condition(), error),
+        async () => requireHolds('eventually', await condition(this.view), error),
         slowUs,
         (thrown) => {
           last = toError(thrown)
@@ -472,10 +478,7 @@ export class World {
    * world.always({ leader: 'any' }, { tolerance: '5s' })
    * ```
    */
-  always(
-    condition: ((cluster: ClusterView) => boolean) | Assertions,
-    options: { readonly tolerance?: Duration } = {},
-  ): void {
+  always(condition: Predicate | Assertions, options: { readonly tolerance?: Duration } = {}): void {
     validateOptions('world.always', options, { tolerance: CHECKED_LATER })
     requireCondition('always', condition)
     const { scheduler } = this
@@ -500,15 +503,11 @@ export class World {
     this.watched.push({ ...watched, verifyAtEnd: verify })
   }
 
-  private observe(
-    holds: (cluster: ClusterView) => boolean,
-    timer: ToleranceTimer | undefined,
-    error: Error,
-  ): void {
+  private observe(holds: Predicate, timer: ToleranceTimer | undefined, error: Error): void {
     const { scheduler } = this
     const observe = (cluster?: ClusterView): void => {
       // A timer also has to see the state become right, for which the simulation must not lag.
-      const view = cluster ?? new LazyClusterView(timer ? this.simulation : scheduler.lagging)
+      const view = cluster ?? (timer ? this.view : new LazyClusterView(scheduler.lagging))
       const verify = () => requireHolds('always', holds(view), error)
       if (timer === undefined) verify()
       else tolerate(scheduler, timer, verify)
@@ -659,18 +658,23 @@ export class World {
   /**
    * Checks a synchronous condition inside application code. If it does not hold, the test fails even
    * if the application catches the error, as retry loops do.
-   * @param condition A boolean, a function that returns one, or a scenario's assertions. Events count from power-on.
+   * @param condition A boolean, a function of the cluster's view that returns one, or a scenario's assertions. Events count from power-on.
    * @example
    * ```ts
    * world.assert(ticket > previous)
    * ```
    */
-  assert(condition: boolean | (() => boolean) | Assertions): void {
+  assert(condition: boolean | Predicate | Assertions): void {
     const error = markClaim(new Error(), 'safety')
     this.failOnError(() => {
       if (typeof condition !== 'boolean') requireCondition('assert', condition)
       if (typeof condition === 'object') this.assertNow(condition, error)
-      else requireHolds('assert', typeof condition === 'function' ? condition() : condition, error)
+      else
+        requireHolds(
+          'assert',
+          typeof condition === 'function' ? condition(this.view) : condition,
+          error,
+        )
     })
   }
 

@@ -1,5 +1,6 @@
 import type { Violation, ViolationData } from '../../analysis/invariants/invariant.ts'
 import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction } from '../../world/actions/action-properties.ts'
@@ -14,7 +15,8 @@ import type { RunView } from './run-view.ts'
 /** One reason why a run failed. Plain JSON data. */
 export interface RunFailure {
   /**
-   * What failed. `system` means that etcd broke by itself, or that the cluster never came up.
+   * What failed. `invariant` is a built-in invariant, and `property` one of the user's properties.
+   * `system` means that etcd broke by itself, or that the cluster never came up.
    * `warning` is a `RunWarning` under `strict`.
    * `limit` means that the run could not be checked to its end, because of `maxEvents`
    * or `retainEvents`. `test` means that an application test threw an error, and occurs only in the
@@ -25,11 +27,12 @@ export interface RunFailure {
     | 'step'
     | 'system'
     | 'invariant'
+    | 'property'
     | 'narration'
     | 'limit'
     | 'test'
     | 'warning'
-  /** The text of the expectation, or the name of the step, the invariant or the limit. */
+  /** The text of the expectation, or the name of the step, the invariant, the property or the limit. */
   readonly name: string
   /**
    * Equal for failures that happen in the same way, whatever their times and seeds. It begins with
@@ -106,12 +109,16 @@ export interface FailureFacts extends Omit<RunFailure, 'signature'> {
   readonly expectation?: Expectation
 }
 
+/** Returns true for the failure of a built-in invariant, or of a property of the user's. */
+export const isViolation = ({ kind }: Pick<RunFailure, 'kind'>): boolean =>
+  kind === 'invariant' || kind === 'property'
+
 export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
   signature ?? `${kind} ${name}`
 
 /** Returns the name of the invariant, the kind of assertion, or the name of the step that failed. */
 export const formatCheckName = (failure: FailureFacts): string =>
-  failure.kind === 'invariant' ? failure.name : (signatureOf(failure).split(' ')[1] ?? '')
+  isViolation(failure) ? failure.name : (signatureOf(failure).split(' ')[1] ?? '')
 
 /** Returns the `name` of the failure of a step: the ID of its request, or else its kind. */
 export function failureNameOf(step: Action): string {
@@ -157,7 +164,7 @@ export function describeExpectationFailure(
 export function describeViolation(violation: Violation): FailureFacts {
   const { invariant, message, at, causes, data, knownBug, isOfProperty } = violation
   return {
-    kind: 'invariant',
+    kind: INVARIANT_NAMES.includes(invariant) ? 'invariant' : 'property',
     name: invariant,
     message: isOfProperty ? message : `Invariant ${invariant} was violated: ${message}`,
     ...(isOfProperty && { isOfProperty }),

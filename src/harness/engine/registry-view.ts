@@ -20,7 +20,7 @@ const TTL_US = days(7)
 export function readDiscoveryToken(storage: MemberView, query: TokenQuery): TokenView {
   const { token, root, registrationTimes } = query
   const directory = `${root}/${token}`
-  const entries = storage.childrenOf(directory).flatMap((key) => {
+  const entries = sortByCreation(storage, storage.childrenOf(directory)).flatMap((key) => {
     const value = storage.getV2(key)
     if (value === undefined) return []
     // v2 discovery stores `name=url` under the member ID, without a TTL.
@@ -42,6 +42,9 @@ export function readDiscoveryToken(storage: MemberView, query: TokenQuery): Toke
   }
 }
 
+const sortByCreation = ({ creationOf }: MemberView, keys: readonly string[]): readonly string[] =>
+  keys.toSorted((a, b) => (creationOf?.(a) ?? 0) - (creationOf?.(b) ?? 0))
+
 function remainingTtl(registeredAt: SimTime | undefined, now: SimTime): number | null {
   if (registeredAt === undefined) return null
   return Math.max(0, Math.ceil((registeredAt + TTL_US - now) / seconds(1)))
@@ -50,7 +53,7 @@ function remainingTtl(registeredAt: SimTime | undefined, now: SimTime): number |
 /** Reads a token of v3 discovery from the service's store. */
 export function readV3DiscoveryToken(storage: MemberView, token: string): TokenView {
   const values = new Map(storage.storedState?.().keys.map(({ key, value }) => [key, value]))
-  const entries = [...values.keys()].sort().flatMap((key) => {
+  const entries = sortByCreation(storage, [...values.keys()]).flatMap((key) => {
     const [, name, url = ''] = /^([^=]*)=([^,]*)/.exec(values.get(key) ?? '') ?? []
     const isRegistration = key.startsWith(`${v3MembersPrefix(token)}/`) && name !== undefined
     return isRegistration ? [{ key, name, url, ttlSeconds: null }] : []

@@ -1,4 +1,5 @@
 import { PROPERTY_KINDS, type Property } from '../../analysis/invariants/property.ts'
+import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import {
   BOOLEAN,
   either,
@@ -11,7 +12,9 @@ import {
   oneOf,
   STRING,
 } from '../../base/arguments.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { Duration } from '../../base/text/duration.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { PacketLevel } from '../../world/trace/packets.ts'
 import type { CompileOptions } from './compile.ts'
@@ -60,6 +63,11 @@ export interface SimulationOptions extends CompileOptions {
    * exempts it, or a fuzz run fails as expected. Default: false.
    */
   readonly failOnKnownBugs?: boolean
+  /**
+   * The names of invariants and properties whose violation does not fail the run, or true for all
+   * built-in invariants. The history need not be linearizable after such a violation. Default: none.
+   */
+  readonly allowViolations?: readonly string[] | true
   /** If true, a warning fails the run. Default: false. */
   readonly strict?: boolean
   /**
@@ -79,7 +87,7 @@ export const LIMIT_OPTIONS: OptionRules<SimulationLimits> = {
   isEventDriven: BOOLEAN,
 }
 
-const BUG = objectWith({ name: STRING, inject: FUNCTION })
+const BUG = objectWith({ name: STRING, hooks: OBJECT })
 const PROGRAM = objectWith({
   name: STRING,
   timers: listOf(STRING),
@@ -115,6 +123,31 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   retainEvents: COUNT,
   keepSteps: BOOLEAN,
   failOnKnownBugs: BOOLEAN,
+  allowViolations: either(listOf(STRING), oneOf(true)),
   strict: BOOLEAN,
   allowIdleProperties: BOOLEAN,
+}
+
+/** Returns the names of the invariants and properties that a run's options allow to be violated. */
+export function listAllowedViolations(run: {
+  readonly options: SimulationOptions
+}): readonly string[] {
+  const { allowViolations = [] } = run.options
+  return allowViolations === true ? INVARIANT_NAMES : allowViolations
+}
+
+/** @throws {SimError} INVARIANT_UNKNOWN if `allowViolations` has a name that none of the run's checks has. */
+export function validateAllowedViolations(
+  options: SimulationOptions,
+  properties: readonly { readonly name: string }[],
+): void {
+  const names = [...INVARIANT_NAMES, ...properties.map(({ name }) => name)]
+  const unknown = listAllowedViolations({ options }).find((name) => !names.includes(name))
+  if (unknown === undefined) return
+  const suggestion = findClosestName(unknown, names)
+  throwIssue({
+    code: 'INVARIANT_UNKNOWN',
+    message: `Unknown invariant "${unknown}".`,
+    hint: `${suggestion === undefined ? '' : `Did you mean "${suggestion}"? `}Use one of ${names.join(', ')}.`,
+  })
 }

@@ -72,6 +72,7 @@ import {
   SIMULATION_OPTIONS,
   type SimulationLimits,
   type SimulationOptions,
+  validateAllowedViolations,
 } from './simulation-options.ts'
 import { findFinalFailures } from './step-effects.ts'
 import { StepMonitor } from './step-monitor.ts'
@@ -242,6 +243,7 @@ export class Simulation {
     const hasCustomPrograms = (options.programs ?? []).length > 0
     const mayBeIdle = hasCustomPrograms || options.allowIdleProperties === true
     const { properties = [] } = options
+    validateAllowedViolations(options, [...properties, ...(scenario.properties ?? [])])
     for (const one of mayBeIdle ? [] : properties) {
       if (!isStateProperty(one))
         requirePossibleKind(scenario, one.kinds, `The invariant "${one.name}"`)

@@ -5,7 +5,9 @@ import { formatAction } from '../../analysis/render/format-action.ts'
 import { partitionPoint } from '../../base/sorted.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import type { Action } from '../../world/actions/action.ts'
+import { isHarmful } from '../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../world/actions/effects.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import { formatTimeMs } from './assertions/actual.ts'
 import type { FailureFacts } from './failure.ts'
@@ -43,6 +45,15 @@ export const listIdleSteps = ({ world, steps }: RunWithEffects): readonly Scenar
   groupEffects(world.effects.all, steps).flatMap((group) =>
     group.effects.some(isEffective) ? [] : (group.step ?? []),
   )
+
+/** Counts the faults among some steps of a run that were never applied, as when their event did not occur. */
+export function countUnstartedFaults(run: RunWithEffects, steps: readonly ScenarioStep[]): number {
+  const started = new Set(groupEffects(run.world.effects.all, run.steps).map(({ step }) => step))
+  return steps.filter((step) => injectsFault(step) && !started.has(step)).length
+}
+
+export const injectsFault = ({ actions }: ScenarioStep): boolean =>
+  actions.map(withoutTrigger).some(isHarmful)
 
 export const isFinalGroup = ({ effects }: EffectGroup): boolean =>
   effects.every(({ isFinal }) => isFinal)

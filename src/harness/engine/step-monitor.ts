@@ -181,13 +181,17 @@ export class StepMonitor implements WorldSink {
     const { action, since, reason } = change
     const step = this.findStep(change)
     if (step?.check === undefined) return []
+    const isOutOfTime = 'timeoutUs' in action && at - since >= action.timeoutUs
+    const advice = isOutOfTime
+      ? `Give the \`${action.kind}\` a longer \`timeout\`, change`
+      : 'Change'
     const failure: FailureFacts = {
       kind: 'step',
       name: action.kind,
       message: `The step at ${formatDuration(since)} (${formatAction(action)}) ${outcome}, because ${reason}.`,
       expected: 'the change to take effect',
       received: reason,
-      hint: 'Change the step, or add `allow-failure: true` to it.',
+      hint: `${advice} the step, or add \`allow-failure: true\` to it.`,
       at,
       location: step.check.location,
     }

@@ -1,8 +1,12 @@
 // Formats failures as text, for the report, the reporters and the errors of the test library.
 
-import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { formatLocation, type PrintedFailure, type RunFailure } from '../engine/failure.ts'
+import {
+  formatLocation,
+  isViolation,
+  type PrintedFailure,
+  type RunFailure,
+} from '../engine/failure.ts'
 
 /** The number of failures after the first that get a line each. */
 const MAX_FURTHER = 2
@@ -10,13 +14,13 @@ const MAX_LISTED = 5
 const LABEL_WIDTH = 'Expected: '.length
 
 /**
- * Sorts failures by time, except that the user's own invariants and a failed assertion in etcd come
+ * Sorts failures by time, except that the user's own properties and a failed assertion in etcd come
  * first. An exit of etcd comes last, because it is among the events of the report anyway.
  */
 export function sortFailures<F extends PrintedFailure>(failures: readonly F[]): readonly F[] {
   const rank = ({ kind, name }: F): number => {
     if (kind === 'system') return name === 'assertion' ? 0 : 2
-    return kind === 'invariant' && !INVARIANT_NAMES.includes(name) ? 0 : 1
+    return kind === 'property' ? 0 : 1
   }
   return failures.toSorted((a, b) => rank(a) - rank(b) || a.at - b.at)
 }
@@ -35,7 +39,7 @@ export function formatFailures(
   if (isVerbose) return sorted.flatMap(formatFailure)
   const [first, ...others] = sorted
   if (first === undefined) return []
-  const checkOf = ({ kind, name }: PrintedFailure) => (kind === 'invariant' ? name : kind)
+  const checkOf = (failure: PrintedFailure) => (isViolation(failure) ? failure.name : failure.kind)
   const isNew = (failure: PrintedFailure) =>
     failure.kind !== 'system' &&
     failure ===
@@ -58,7 +62,7 @@ function listOthers(failures: readonly PrintedFailure[]): readonly string[] {
   const more = lines.length > listed.length ? ', ...' : ''
   const noun = lines.length === 1 ? 'line' : 'lines'
   const places = new Set([
-    ...failures.flatMap(({ kind, name }) => (kind === 'invariant' ? name : [])),
+    ...failures.filter(isViolation).map(({ name }) => name),
     ...(failures.some(({ name }) => name === 'exit') ? ['an exit of etcd'] : []),
     ...(lines.length === 0 ? [] : [`${noun} ${listed.join(', ')}${more}`]),
   ])

@@ -12,6 +12,7 @@ import { formatTime } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
+import { isViolation } from '../engine/failure.ts'
 import { type ReportCluster, shortId } from './clusters.ts'
 import type { ReportEvent } from './events.ts'
 import { formatFailures } from './format-failures.ts'
@@ -72,7 +73,7 @@ export function formatFacts(report: Report, style: ReportStyle, printed = ''): r
 /** Formats the member lists, the registries, the settings and the links. */
 export function formatState(report: Report, style: ReportStyle): string[] {
   const { isVerbose = false, troubleshootingPage = 'docs/troubleshooting/README.md' } = style
-  const isViolated = report.failures[0]?.kind === 'invariant'
+  const isViolated = report.failures[0] !== undefined && isViolation(report.failures[0])
   const isShown =
     style.showsMembers ||
     !report.isHealthy ||

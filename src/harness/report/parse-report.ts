@@ -15,6 +15,7 @@ const failureSchema = z.object({
     'step',
     'system',
     'invariant',
+    'property',
     'narration',
     'limit',
     'test',

@@ -9,6 +9,9 @@ import { bugNames } from '../engine/compile.ts'
 import type { SimulationOptions } from '../engine/simulation-options.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
+/** Stands for the folder of a saved failure in `needs.command`, so that the folder can be moved. */
+export const THIS_FOLDER = 'THIS_FOLDER'
+
 type Supplied = SimulationOptions & { readonly hasBody?: boolean }
 
 /** Returns what repeats the failures of a run with these options, or undefined if a file suffices. */
@@ -32,6 +35,14 @@ export function findNeeds(
 export const writeNeeds = (yaml: string, needs: Scenario['needs']): string =>
   needs === undefined ? yaml : setYaml(yaml, ['needs'], formatLiteral(needs))
 
+/** Replaces `THIS_FOLDER` by the folder of a file. In a command for PowerShell, it is already in quotes. */
+function fillInFolder(command: string, file: string): string {
+  const folder = /^(.*)[/\\]/s.exec(file)?.[1] ?? '.'
+  return command.replace(new RegExp(`('?)${THIS_FOLDER}(/[^\\s']+)\\1`), (_, quote, name) =>
+    quote ? `'${folder}${name}'` : shellQuote(folder + name),
+  )
+}
+
 /** @throws {SimError} SCENARIO_NEEDS_CODE if the scenario needs more than the run supplies. */
 export function requireNeeds(scenario: Scenario, supplied: Supplied): void {
   const { needs, file } = scenario
@@ -52,7 +63,10 @@ export function requireNeeds(scenario: Scenario, supplied: Supplied): void {
     ...(properties.length + bugs.length > 0 ? ['--module', module ?? 'YOUR_MODULE'] : []),
     ...(needsFlag ? ['--fail-on-known-bugs'] : []),
   ]
-  const { command = `npx etcdsim run ${args.map(shellQuote).join(' ')}` } = needs
+  const command =
+    needs.command === undefined
+      ? `npx etcdsim run ${args.map(shellQuote).join(' ')}`
+      : fillInFolder(needs.command, file ?? '')
   throwIssue({
     code: 'SCENARIO_NEEDS_CODE',
     ...(file !== null && { file }),

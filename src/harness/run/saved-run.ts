@@ -97,12 +97,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
   const builtInBugs = bugs.filter((name) => BUG_NAMES.includes(name))
   const needsModule =
     builtInBugs.length < bugs.length ||
-    failures.some(
-      (one) =>
-        one.kind === 'invariant' &&
-        !INVARIANT_NAMES.includes(one.name) &&
-        !isScenarioPropertyName(one.name),
-    )
+    failures.some((one) => one.kind === 'property' && !isScenarioPropertyName(one.name))
   return {
     scenario,
     seed: header.seed,

@@ -16,7 +16,7 @@ import { formatReport } from '../report/format-report.ts'
 import { createFailureReport } from '../report/report.ts'
 import { listRequestIds } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
-import type { Step } from '../scenario/schema.ts'
+import type { StepArgument } from '../scenario/schema.ts'
 import { deadlineOf, lastActionAt } from '../scenario/timing.ts'
 import { decideVerdict } from '../verdict/verdict.ts'
 
@@ -32,8 +32,21 @@ type ChangeKey = 'join' | 'promote' | 'remove-member'
 
 /** A step that sends a request or changes the members at once, so that `apply` resolves with its result. */
 export type RequestStep = {
-  [K in RequestKey | ChangeKey]: Required<Pick<Step, K>>
-}[RequestKey | ChangeKey] & { at?: never; when?: never }
+  [K in RequestKey | ChangeKey]: { readonly [Key in K]: NonNullable<unknown> }
+}[RequestKey | ChangeKey] & { readonly at?: never; readonly when?: never }
+
+/**
+ * A step or a list of steps. `Given` is inferred from the argument without constraining it, so that
+ * a misspelt key is reported by its name, which overloads and a constraint would both prevent.
+ */
+export type ApplyArgument<Given> = [Given] extends [unknown]
+  ? StepArgument | readonly StepArgument[]
+  : Given
+
+/** Only a `RequestStep` is sure to have a result. */
+export type ApplyResult<Given> = Given extends RequestStep
+  ? RequestResult
+  : RequestResult | undefined
 
 /** Advances the virtual time of a simulation. */
 export interface StepClock {

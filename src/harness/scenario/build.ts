@@ -82,7 +82,21 @@ function build(input: Widened<ScenarioInput>, options: InternalBuildOptions): Sc
  * which `duration` is optional; a scenario from `scenario` or `loadScenario`; or a number N, which
  * means `{ cluster: N }`.
  */
-export type ScenarioArgument = number | Partial<Widened<ScenarioInput>> | Scenario
+export type ScenarioArgument = number | WrittenScenario | ResolvedScenario
+
+/**
+ * Stands for `Scenario`. A union accepts the keys of all its members, so with `Scenario` itself a
+ * written scenario could have `etcdVersion`.
+ */
+type ResolvedScenario = Pick<Scenario, 'endsAt'> & { readonly duration?: never }
+
+// These are interfaces so that a type error has their names instead of all their keys.
+interface WrittenStep extends Widened<NonNullable<ScenarioInput['steps']>[number]> {
+  readonly at: string
+}
+interface WrittenScenario extends Partial<Widened<Omit<ScenarioInput, 'steps'>>> {
+  readonly steps?: readonly WrittenStep[] | undefined
+}
 
 /**
  * Returns the scenario that an argument stands for. Without a `duration`, it ends at

@@ -37,6 +37,15 @@ export interface Scenario {
    * seed.
    */
   readonly fixedSeed: boolean
+  /** The failure that the scenario was saved for. */
+  readonly saved?:
+    | {
+        /** The release of etcdsim that saved it. */
+        readonly release: string
+        /** What failed, such as `invariant election-safety`. */
+        readonly failure: string
+      }
+    | undefined
   /** What a saved failure depends on outside its file. It gets no verdict without that. */
   readonly needs?:
     | {

@@ -23,23 +23,27 @@ const stringWithHints = (hints: {
     .transform(String)
     .meta({ type: 'string', ...hints })
 
+/** A number has no unit, so TypeScript refuses it. In a file, it is left for the resolver to explain. */
+const timeWithHints = (hints: { readonly pattern: string }) =>
+  stringWithHints(hints) as z.ZodType<string, string>
+
 /** A duration with a unit: `50ms`, `4s`, `7d`. */
-export const durationSchema = stringWithHints({ pattern: `^(never|-?${DURATION_PATTERN})$` })
+export const durationSchema = timeWithHints({ pattern: `^(never|-?${DURATION_PATTERN})$` })
 
 /** The `duration` of a fault that is not meant to end. */
 export const FOREVER = 'forever'
 
-export const faultDurationSchema = stringWithHints({
+export const faultDurationSchema = timeWithHints({
   pattern: `^(${FOREVER}|${DURATION_PATTERN})$`,
 })
 
 /** A range of durations such as `0.2ms..1.5ms`, or a single duration. */
-export const durationRangeSchema = stringWithHints({
+export const durationRangeSchema = timeWithHints({
   pattern: `^${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?$`,
 })
 
 /** A time, a range of times, or `never`. */
-export const bootTimeSchema = stringWithHints({
+export const bootTimeSchema = timeWithHints({
   pattern: `^(never|${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?)$`,
 })
 

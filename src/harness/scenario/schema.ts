@@ -573,6 +573,13 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'If true, the scenario only passes with its own seed, so --seeds runs it once with that seed.',
     ),
+  saved: z
+    .strictObject({
+      release: stringSchema.describe('The release of etcdsim that saved the file.'),
+      failure: stringSchema.describe('What failed, such as `invariant election-safety`.'),
+    })
+    .optional()
+    .describe('The failure that the file was saved for. If the run passes, `run` says so.'),
   needs: z
     .strictObject({
       properties: z.array(stringSchema).optional().describe('The names of properties in code.'),
@@ -582,7 +589,11 @@ export const scenarioSchema = z.strictObject({
         .describe('The test whose body has failed, or the command of `exec`.'),
       'fail-on-known-bugs': z.boolean().optional().describe('If true, the run needs that option.'),
       module: stringSchema.optional().describe('The value of `--module` that the error suggests.'),
-      command: stringSchema.optional().describe('The command that the error suggests instead.'),
+      command: stringSchema
+        .optional()
+        .describe(
+          'The command that the error suggests instead. THIS_FOLDER stands for the folder of the file.',
+        ),
     })
     .optional()
     .describe('What a saved failure depends on outside its file. A run without it is an error.'),
@@ -670,6 +681,14 @@ export type ScenarioInput = z.input<typeof scenarioSchema>
  */
 export type Step = Partial<z.input<typeof stepSchema>>
 
+/** A `Step` whose lists may be read-only. As an interface, it appears by its name in type errors. */
+export interface StepArgument extends DeepReadonly<Step> {
+  /** The time of the step. */
+  readonly at?: string
+}
+
+type DeepReadonly<T> = T extends object ? { readonly [K in keyof T]: DeepReadonly<T[K]> } : T
+
 /** A scenario that passed schema validation but has not been resolved yet. */
 export type ScenarioShape = z.output<typeof scenarioSchema>
 
@@ -678,7 +697,7 @@ export type ExpectationShape = z.output<typeof expectation>
 /** The assertions of an expectation. `on` may list several machines. */
 export type WrittenAssertions = z.output<z.ZodObject<typeof assertionFields>>
 /** The assertions of an item of `expect`, without its time: `{ healthy: true }`. All must hold. */
-export type Assertions = z.input<z.ZodObject<typeof assertionFields>>
+export type Assertions = DeepReadonly<z.input<z.ZodObject<typeof assertionFields>>>
 /** The assertions of an expectation, for one machine. */
 export type AssertionsShape = Omit<WrittenAssertions, 'on'> & { readonly on?: string | undefined }
 /** An expectation about at most one machine. */

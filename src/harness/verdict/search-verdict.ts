@@ -17,11 +17,13 @@ import { checkEachHistory } from '../engine/assertions/linearizable.ts'
 import {
   endSentence,
   type FailureFacts,
+  isViolation,
   listExpectedViolations,
   type RunWarning,
 } from '../engine/failure.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { listAllowedViolations } from '../engine/simulation-options.ts'
 import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
 import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
 import { examineFaults } from './evidence/faults.ts'
@@ -57,9 +59,9 @@ export function decideCase(
   options: VerdictOptions = {},
 ): CaseDecision {
   if (baseline === undefined) return decideBaseline(simulation, options)
-  const { otherFailures = [], deferred = [], allowViolations = [] } = options
+  const { otherFailures = [], deferred = [] } = options
   const { model } = baseline
-  const allowed = [...allowViolations, ...baseline.violated]
+  const allowed = [...listAllowedViolations(simulation), ...baseline.violated]
   const history = checkHistory(simulation, allowed, !baseline.isLinearizable)
   const exits = explainExits(simulation, baseline.exits)
   const found = [
@@ -72,7 +74,7 @@ export function decideCase(
     ...options,
     otherFailures: [...otherFailures, ...found],
     hasBaseline: options.hasBaseline ?? true,
-    allowViolations: allowed,
+    intendedViolations: baseline.violated,
     deferred: mustBeHealthy ? deferred : [...deferred, 'eventually'],
     hasCause: (error) =>
       exits.unexplained === undefined &&
@@ -132,8 +134,8 @@ function setAside(simulation: Simulation, { name, cause }: KnownBug): Exemption 
   return { kind: 'set-aside', bug: name, cause, ...(step && { step: formatAction(step.action) }) }
 }
 
-const isUnsafe = ({ kind, knownBug }: FailureFacts): boolean =>
-  (kind === 'invariant' || kind === 'system') && knownBug === undefined
+const isUnsafe = (failure: FailureFacts): boolean =>
+  (isViolation(failure) || failure.kind === 'system') && failure.knownBug === undefined
 
 /** Returns the waivers of the machines that the audit has skipped. A generated scenario has its model instead. */
 function listUnauditedWaivers(simulation: Simulation, baseline: Baseline): readonly Waiver[] {
@@ -252,13 +254,13 @@ function checkHistory(simulation: Simulation, allowed: readonly string[], isInte
 /** Decides a run as its author wrote it. It must be linearizable too, unless it states otherwise. */
 function decideBaseline(simulation: Simulation, options: VerdictOptions): CaseDecision {
   const { scenario } = simulation
-  const { allowViolations = [], otherFailures = [] } = options
+  const { otherFailures = [] } = options
   const isIntended =
     scenario.expectedFailure !== null ||
     simulation
       .expectations()
       .some(({ expectation }) => expectation.assertions.some(({ kind }) => kind === 'linearizable'))
-  const allowed = [...allowViolations, ...listExpectedViolations(scenario)]
+  const allowed = [...listAllowedViolations(simulation), ...listExpectedViolations(scenario)]
   const { found } = options.isSearch ? checkHistory(simulation, allowed, isIntended) : { found: [] }
   const decision = decideVerdict(simulation, {
     ...options,

@@ -34,6 +34,7 @@ import {
   withTypeScriptHint,
 } from '../engine/failure.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { listAllowedViolations } from '../engine/simulation-options.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'
 import {
@@ -94,8 +95,8 @@ export interface VerdictOptions {
   readonly deferred?: readonly ('eventually' | 'sometimes')[]
   /** See `EvidenceInput.hasCause`. */
   readonly hasCause?: EvidenceInput['hasCause']
-  /** The invariants that a test allows to be violated. Default: none. */
-  readonly allowViolations?: readonly string[] | undefined
+  /** The invariants that the baseline has violated too. Default: none. */
+  readonly intendedViolations?: readonly string[] | undefined
 }
 
 /** A verdict, with the failures and the evidence from which it was decided. */
@@ -108,7 +109,8 @@ export interface Decision {
 
 /** Decides whether a run that ends now has passed. Does not change the simulation. */
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
-  const { end, hasGeneratedFaults = false, allowViolations = [] } = options
+  const { end, hasGeneratedFaults = false, intendedViolations = [] } = options
+  const allowed = [...listAllowedViolations(simulation), ...intendedViolations]
   const { scenario, now } = simulation
   const expectations = simulation.expectations()
   const input = { simulation, expectations, hasGeneratedFaults, hasCause: options.hasCause }
@@ -122,10 +124,8 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
     ...expectations
       .filter(({ holds }) => !holds)
       .map((result) => describeExpectationFailure(result, now)),
-    ...listViolationFailures(simulation, allowViolations),
-    ...listUnmetProperties(simulation, options).filter(
-      ({ name }) => !allowViolations.includes(name),
-    ),
+    ...listViolationFailures(simulation, allowed),
+    ...listUnmetProperties(simulation, options).filter(({ name }) => !allowed.includes(name)),
     ...listNarrationFailures(simulation),
   ].map((failure) => withPropertyLocation(scenario, failure))
   // 2. A step was not carried out.
@@ -204,12 +204,12 @@ const checkSometimes = ({ checks, now }: Simulation): readonly FailureFacts[] =>
   checks.results.flatMap(({ kind, name, checked, violations }) => {
     if (kind !== 'sometimes' || checked + violations.length > 0) return []
     const message = `The property ${formatProperty({ kind, name })} was never true.`
-    return { kind: 'invariant', name, message, at: now, location: null }
+    return { kind: 'property', name, message, at: now, location: null }
   })
 
 function withPropertyLocation({ properties }: Scenario, failure: FailureFacts): FailureFacts {
   const property = properties?.find(({ name }) => name === failure.name)
-  return property && failure.kind === 'invariant'
+  return property && failure.kind === 'property'
     ? { ...failure, location: property.location }
     : failure
 }

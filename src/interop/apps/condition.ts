@@ -7,6 +7,7 @@
 import { inspect } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import { promiseHooks } from 'node:v8'
+import type { ClusterView, Predicate } from '../../analysis/invariants/property.ts'
 import { FUNCTION, isThenable, requireArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { currentSandbox } from './runtime/process.ts'
@@ -17,7 +18,7 @@ import { currentSandbox } from './runtime/process.ts'
  * if it is `ok`. Any other object is an error, because it would hold even if it were empty. Wrap an
  * assertion in `passes`.
  */
-export type Condition = () => NonNullable<unknown> | null | undefined
+export type Condition = (cluster: ClusterView) => NonNullable<unknown> | null | undefined
 
 /**
  * Converts an assertion into a condition, which holds unless the assertion throws, returns an
@@ -36,18 +37,18 @@ export type Condition = () => NonNullable<unknown> | null | undefined
  * })
  * ```
  */
-export function passes(assertion: () => PromiseLike<unknown>): Condition
+export function passes(assertion: (cluster: ClusterView) => PromiseLike<unknown>): Condition
 /** Converts a synchronous assertion, also for `always` and `assert`. */
-export function passes(assertion: () => unknown): () => boolean
-export function passes(assertion: () => unknown): Condition {
+export function passes(assertion: (cluster: ClusterView) => unknown): Predicate
+export function passes(assertion: (cluster: ClusterView) => unknown): Condition {
   requireArgument('assertion of passes', assertion, FUNCTION)
   const convert = (result: unknown) => {
     if (isNativeError(result)) throw result
     const isNeutral = typeof result === 'object' && readTruth(result) === undefined
     return result === undefined || isNeutral ? !isFalse(result) : readTruth(result) || result
   }
-  return () => {
-    const result = callWithoutLoosePromise(assertion)
+  return (cluster) => {
+    const result = callWithoutLoosePromise(() => assertion(cluster))
     return isThenable(result) ? Promise.resolve(result).then(convert) : convert(result)
   }
 }

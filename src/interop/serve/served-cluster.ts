@@ -1,10 +1,8 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
-import type { RequestResult } from '../../analysis/requests/result.ts'
 import type { Duration } from '../../base/text/duration.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
-import type { RequestStep } from '../../harness/run/step-runner.ts'
-import type { Step } from '../../harness/scenario/schema.ts'
+import type { ApplyArgument, ApplyResult } from '../../harness/run/step-runner.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 
 /** Options for {@link serve}. */
@@ -113,9 +111,7 @@ export interface ServedCluster extends AsyncDisposable {
    * const { value } = await etcd.apply({ get: { key: '/job' } })
    * ```
    */
-  apply(step: Step & RequestStep): Promise<RequestResult>
-  /** Applies a step that sends no request, or a list of steps. */
-  apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
+  apply<Given>(step: ApplyArgument<Given>): Promise<ApplyResult<Given>>
   /**
    * Lets virtual time pass, as fast as it can be simulated. The timers of real clients do not
    * advance with it.

@@ -4,7 +4,12 @@ import { SimError, throwIssue } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
 import { partitionPoint } from '../../base/sorted.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { type FailureFacts, formatCheckName, signatureOf } from '../../harness/engine/failure.ts'
+import {
+  type FailureFacts,
+  formatCheckName,
+  isViolation,
+  signatureOf,
+} from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import { findLastChange } from '../../harness/report/subject.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
@@ -49,6 +54,8 @@ export interface ScenarioShrinkOptions extends Pick<ShrinkLimits<unknown>, 'maxT
 export interface ShrunkScenario extends SerializedScenario, Omit<Shrunk<unknown>, 'smallest'> {
   /** A phrase such as "2 of 14 steps". */
   readonly size: string
+  /** The failure of the original that it keeps. */
+  readonly failure: FailureFacts
 }
 
 const OTHER_SEEDS = ['1', '2', '3']
@@ -130,7 +137,7 @@ export async function shrinkScenario(
       }
     },
     // A property can also be false in a smaller cluster for a trivial reason.
-    controls: (main.kind === 'invariant' && !main.isOfProperty
+    controls: (isViolation(main) && !main.isOfProperty
       ? (['bugs'] as const)
       : (['bugs', 'faults'] as const)
     ).map((without) => (candidate) => ({ ...candidate, without })),
@@ -185,6 +192,7 @@ export async function shrinkScenario(
   return {
     ...formatDocument(edit(smallest, [statements.get(smallest) ?? stateMainFailure(first)])),
     size: describe(smallest),
+    failure: main,
     ...outcome,
   }
 }
@@ -250,9 +258,9 @@ function runCandidate(
   const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
   const { failures, found, exemptions } = decideCase(simulation, baseline, { end })
   const toKeyed = (facts: FailureFacts): KeyedFailure => {
-    const { kind, received = '', expectation, hint = '', at, knownBug } = facts
+    const { received = '', expectation, hint = '', at, knownBug } = facts
     const signature = signatureOf(facts).replace(/step-\d+/, '')
-    const isSymptom = kind === 'invariant' || found.some((one) => one.signature === facts.signature)
+    const isSymptom = isViolation(facts) || found.some((one) => one.signature === facts.signature)
     if (hasModel && expectation !== undefined && !isSymptom)
       return { key: `prediction ${formatCheckName(facts)} ${knownBug?.name}`, at }
     if (baseline !== undefined || isSymptom)

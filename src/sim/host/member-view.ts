@@ -186,6 +186,12 @@ export interface MemberView {
   readonly getV2: (key: string) => string | undefined
   /** Returns the full keys of a v2 directory's children in byte order, excluding hidden keys. */
   readonly childrenOf: (key: string) => readonly string[]
+  /**
+   * Returns the revision at which a v3 key was created, or else the index at which a v2 key was.
+   *
+   * @internal
+   */
+  readonly creationOf?: (key: string) => number | undefined
   /** Counts and hashes all keys. Expensive. */
   readonly keys: () => KeyStats
   /**

@@ -13,29 +13,17 @@ import type { Mvcc, SavedMvcc } from '../../etcd/mvcc/mvcc.ts'
 import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
 import { evaluateCompares } from '../../etcd/mvcc/transaction.ts'
 import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
-import type { InjectedBug, WorldHooks } from '../bug-hooks.ts'
-
-/** Returns the fields of a bug that replaces one hook. */
-function replaceHook<C extends keyof WorldHooks, H extends keyof WorldHooks[C] & string>(
-  component: C,
-  hook: H,
-  faulty: WorldHooks[C][H],
-): Pick<InjectedBug, 'replaces' | 'inject'> {
-  return {
-    replaces: `${component}.${hook}`,
-    inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], [hook]: faulty } }),
-  }
-}
+import { CORRECT_HOOKS, type InjectedBug } from '../bug-hooks.ts'
 
 /**
  * All built-in injected bugs. Enable one by name with a scenario's `bugs` key, a `bug` step, or the
  * `bugs` run option.
  */
-export const BUGS: readonly InjectedBug[] = [
+export const BUGS: readonly Required<InjectedBug>[] = [
   // Source: Raft paper, figure 2; nodedb issue 161.
   {
     name: 'vote-not-persisted',
-    ...replaceHook('member', 'restoreHardState', (kept) => ({ ...kept, vote: 0 })),
+    hooks: { member: { restoreHardState: (kept) => ({ ...kept, vote: 0 }) } },
     description:
       'A restarted member forgets its vote. It can vote again in the same term, and the term then ' +
       'has two leaders.',
@@ -43,7 +31,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: hashicorp/raft issue 661: term and vote are stored by two writes.
   {
     name: 'torn-vote-record',
-    ...replaceHook('member', 'mustSync', ({ hasEntries }) => hasEntries),
+    hooks: { member: { mustSync: ({ hasEntries }) => hasEntries } },
     description:
       'The term and vote are synced to disk only together with log entries. A member that is ' +
       'killed before the next sync can vote twice in one term.',
@@ -51,11 +39,15 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: PySyncObj pull request 202.
   {
     name: 'term-reset-on-restart',
-    ...replaceHook('member', 'restoreHardState', ({ commit }, lastTerm) => ({
-      term: lastTerm,
-      vote: 0,
-      commit,
-    })),
+    hooks: {
+      member: {
+        restoreHardState: ({ commit }, lastTerm) => ({
+          term: lastTerm,
+          vote: 0,
+          commit,
+        }),
+      },
+    },
     description:
       'A restarted member resets its term to the term of its last log entry. A term can then be ' +
       'reused by a second leader.',
@@ -63,7 +55,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 14140; Raft paper, figure 2.
   {
     name: 'ack-before-fsync',
-    ...replaceHook('member', 'sendsBeforeSync', () => true),
+    hooks: { member: { sendsBeforeSync: () => true } },
     description:
       'A follower acknowledges entries before the WAL fsync completes. A power failure then loses ' +
       'entries that the leader has counted as replicated.',
@@ -71,7 +63,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 14370.
   {
     name: 'single-node-early-ack',
-    ...replaceHook('member', 'appliesBeforeSync', true),
+    hooks: { member: { appliesBeforeSync: true } },
     description:
       'A single-member cluster responds to a write before the WAL fsync completes. A power ' +
       'failure then loses an acknowledged write.',
@@ -79,12 +71,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 21178.
   {
     name: 'rejoin-empty-directory',
-    replaces: 'discovery.allowDuplicateId',
-    inject: (hooks) => ({
-      ...hooks,
-      discovery: { ...hooks.discovery, allowDuplicateId: true },
-      member: { ...hooks.member, allowsRebootstrap: true },
-    }),
+    hooks: { discovery: { allowDuplicateId: true }, member: { allowsRebootstrap: true } },
     description:
       'A member that has lost its data directory rejoins under its old discovery registration, ' +
       'having forgotten its votes and the entries it acknowledged.',
@@ -92,7 +79,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 741.
   {
     name: 'local-leader-read',
-    ...replaceHook('member', 'readsThroughLog', false),
+    hooks: { member: { readsThroughLog: false } },
     description:
       'A v2 quorum read is served from the local store instead of going through Raft, so it can ' +
       'return stale data.',
@@ -100,9 +87,9 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 13766 and the postmortem of 3.5.
   {
     name: 'applied-index-ahead',
-    ...replaceHook('member', 'appliedIndexOnRestart', (index, commit) =>
-      index < commit ? index + 1 : index,
-    ),
+    hooks: {
+      member: { appliedIndexOnRestart: (index, commit) => (index < commit ? index + 1 : index) },
+    },
     description:
       'The applied index is persisted before the data it covers. A member that restarts from a ' +
       'snapshot skips the first entry after the snapshot.',
@@ -110,7 +97,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issues 8243 and 8501.
   {
     name: 'stale-term-ignored',
-    ...replaceHook('raft', 'respondsToStaleTerms', false),
+    hooks: { raft: { respondsToStaleTerms: false } },
     description:
       'Messages with a stale term are dropped without a response. The leader never learns the ' +
       'higher term of a returning member, which therefore cannot rejoin.',
@@ -118,7 +105,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Not modelled on a known issue.
   {
     name: 'watch-gap',
-    ...replaceHook('member', 'v2WatchStartIndex', () => 0),
+    hooks: { member: { v2WatchStartIndex: () => 0 } },
     description:
       'A v2 watch ignores waitIndex and reports only future changes. A client that resumes a ' +
       'watch misses the changes made in between.',
@@ -126,7 +113,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: rook issue 273; etcd pull request 3094.
   {
     name: 'discovery-over-admission',
-    ...replaceHook('discovery', 'selectMembers', forceAdmission),
+    hooks: { discovery: { selectMembers: forceAdmission } },
     description:
       'A machine that registers after the token is full counts itself as the last initial member, ' +
       'and bootstraps a cluster that the other members do not know about.',
@@ -135,7 +122,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Raft.
   {
     name: 'ttl-uses-local-clock',
-    ...replaceHook('expiry', 'dueBy', ({ localUs }) => localUs),
+    hooks: { expiry: { dueBy: ({ localUs }) => localUs } },
     description:
       'Each member expires keys by its local clock instead of the time in the Raft log, so ' +
       'members with clock skew hold different keys.',
@@ -143,7 +130,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft paper, section 5.4.1.
   {
     name: 'short-log-elected',
-    ...replaceHook('raft', 'grantsVote', grantsWithoutLogCheck),
+    hooks: { raft: { grantsVote: grantsWithoutLogCheck } },
     description:
       'Voters do not check that the log of a candidate is up to date. A candidate that lacks ' +
       'committed entries can win and overwrite them on every member.',
@@ -152,7 +139,7 @@ export const BUGS: readonly InjectedBug[] = [
   // change).
   {
     name: 'half-is-a-majority',
-    ...replaceHook('raft', 'majority', (voters) => Math.max(1, voters >> 1)),
+    hooks: { raft: { majority: (voters) => Math.max(1, voters >> 1) } },
     description:
       'The quorum is half of the voters instead of a majority, so both sides of a partition can ' +
       'elect a leader and commit entries.',
@@ -160,7 +147,7 @@ export const BUGS: readonly InjectedBug[] = [
   // This bug treats unreachable peers as dead, which can create a second cluster under one token.
   {
     name: 'assume-dead-means-new',
-    ...replaceHook('discovery', 'mayBootstrap', mayBootstrapWhenUnreachable),
+    hooks: { discovery: { mayBootstrap: mayBootstrapWhenUnreachable } },
     description:
       'A machine that cannot reach any registered peer assumes that all are dead and bootstraps a ' +
       'new cluster. If they are only partitioned away, the result is a split brain.',
@@ -168,7 +155,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft thesis, section 6.4: a leader that serves a read locally may have been deposed.
   {
     name: 'read-without-index',
-    ...replaceHook('member', 'usesReadIndex', false),
+    hooks: { member: { usesReadIndex: false } },
     description:
       'A member serves linearizable v3 reads from its local state without a ReadIndex request, so ' +
       'it can return stale data.',
@@ -176,7 +163,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd pull request 4778.
   {
     name: 'lease-not-refreshed-on-promote',
-    ...replaceHook('member', 'refreshesLeasesOnPromote', false),
+    hooks: { member: { refreshesLeasesOnPromote: false } },
     description:
       'A new leader treats all leases as expired instead of refreshing their TTLs. Keys are ' +
       'deleted while their owners are still alive.',
@@ -184,7 +171,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Not modelled on a known issue.
   {
     name: 'watch-skips-history',
-    ...replaceHook('member', 'watchStartRevision', (next, now) => Math.max(next, now + 1)),
+    hooks: { member: { watchStartRevision: (next, now) => Math.max(next, now + 1) } },
     description:
       'A v3 watch ignores its start revision and reports only future changes. A client that ' +
       'resumes a watch misses the changes made in between.',
@@ -192,7 +179,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft paper, section 2: state machines execute commands in log order.
   {
     name: 'txn-compare-before-apply',
-    ...replaceHook('member', 'txnToPropose', evaluateComparesEarly),
+    hooks: { member: { txnToPropose: evaluateComparesEarly } },
     description:
       'A txn evaluates its comparisons when it is proposed instead of when it is applied. Two ' +
       'concurrent clients can both acquire the same lock.',
@@ -200,7 +187,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd pull request 14685.
   {
     name: 'entry-applied-twice',
-    ...replaceHook('member', 'appliesAgain', (index, lastBefore) => index === lastBefore),
+    hooks: { member: { appliesAgain: (index, lastBefore) => index === lastBefore } },
     description:
       'The applied index is persisted after the data it covers. A member that restarts applies ' +
       'its last entry a second time.',
@@ -208,7 +195,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 12651: leases are missing on one member after its restart.
   {
     name: 'snapshot-without-leases',
-    ...replaceHook('member', 'restoresLeases', false),
+    hooks: { member: { restoresLeases: false } },
     description:
       'Snapshots contain keys but no leases. A member that restores from a snapshot disagrees ' +
       'with the other members about which leases exist.',
@@ -216,7 +203,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 22376.
   {
     name: 'compaction-drops-latest',
-    ...replaceHook('member', 'keepsLatest', false),
+    hooks: { member: { keepsLatest: false } },
     description:
       'Compaction removes the latest revision of a key along with the older ones, so a key that ' +
       'was never deleted disappears.',
@@ -224,7 +211,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd pull request 11640; Raft thesis, section 4.2.1.
   {
     name: 'learner-counts',
-    ...replaceHook('member', 'learnersVote', true),
+    hooks: { member: { learnersVote: true } },
     description:
       'A learner counts toward the quorum. If it never starts, the failure of one voter is enough ' +
       'to lose quorum.',
@@ -232,7 +219,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft thesis, section 4.1; etcd v3.4.23, etcdserver/server.go, applyConfChange.
   {
     name: 'removed-member-counts',
-    ...replaceHook('member', 'appliesRemovalToRaft', false),
+    hooks: { member: { appliesRemovalToRaft: false } },
     description:
       'A removed member is deleted from the member list but not from the Raft configuration, so ' +
       'it still counts toward the quorum.',
@@ -240,7 +227,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 6102 (a key that was attached to several leases in turn).
   {
     name: 'key-keeps-old-lease',
-    ...replaceHook('member', 'detachesFromOldLease', false),
+    hooks: { member: { detachesFromOldLease: false } },
     description:
       'A key that is overwritten with a different lease stays attached to the old lease. It is ' +
       'deleted when the old lease ends, and survives the new one.',
@@ -249,15 +236,12 @@ export const BUGS: readonly InjectedBug[] = [
   // configurations differ by one voter); etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
   {
     name: 'two-changes-at-once',
-    replaces: 'raft.validateConfChange',
-    inject: (hooks) => ({
-      ...hooks,
+    hooks: {
       raft: {
-        ...hooks.raft,
         validateConfChange: (proposal) =>
-          hooks.raft.validateConfChange({ ...proposal, pendingIndex: 0 }),
+          CORRECT_HOOKS.raft.validateConfChange({ ...proposal, pendingIndex: 0 }),
       },
-    }),
+    },
     description:
       'A leader accepts a second membership change before the first is applied. The old and new ' +
       'configurations can then form disjoint majorities.',
@@ -265,7 +249,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 14571 and pull request 14574.
   {
     name: 'stale-permission-cache',
-    ...replaceHook('member', 'permissionsAfterSnapshot', (_, previous) => previous),
+    hooks: { member: { permissionsAfterSnapshot: (_, previous) => previous } },
     description:
       'A member that installs a snapshot keeps its cache of permissions until users or roles next ' +
       'change. It refuses writes that the other members apply, or the reverse.',
@@ -273,10 +257,14 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 17780. Real etcd also had to crash before the compaction had finished.
   {
     name: 'restore-lowers-revision',
-    ...replaceHook('member', 'restoreKeys', (saved) => ({
-      ...saved,
-      revision: saved.changes.at(-1)?.modRevision ?? 1,
-    })),
+    hooks: {
+      member: {
+        restoreKeys: (saved) => ({
+          ...saved,
+          revision: saved.changes.at(-1)?.modRevision ?? 1,
+        }),
+      },
+    },
     description:
       'A member that loads its keys takes the revision from the newest stored change. If that was ' +
       'a deletion and compaction has removed it, the revision decreases.',
@@ -285,7 +273,7 @@ export const BUGS: readonly InjectedBug[] = [
   // index, and then removed by the compaction that a crash had interrupted.
   {
     name: 'restore-drops-tombstone',
-    ...replaceHook('member', 'restoreKeys', dropLeadingTombstones),
+    hooks: { member: { restoreKeys: dropLeadingTombstones } },
     description:
       'A member that loads its keys skips a deletion that is the oldest stored change of its key. ' +
       'From etcd 3.5 on, a watch that starts at the compacted revision then misses the deletion.',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { discoverySizeRespected } from '../../../src/analysis/invariants/discovery-size-respected.ts'
 import type { DiscoveryRules } from '../../../src/etcd/discovery/bug-hooks.ts'
-import { type InjectedBug, runScenario, scenario } from '../../../src/index.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 import { DISCOVERY_HOST } from '../../../src/world/host-roles.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { toCheckerEvents } from './checker-events.ts'
@@ -101,12 +101,7 @@ test('ignores clusters without a token', () => {
 describe.each(['discovery-v2', 'discovery-v3'] as const)('%s', (bootstrap) => {
   /** Boots three machines, a second apart, with a token of size 2. */
   function listViolations(selectMembers: DiscoveryRules['selectMembers']) {
-    const bug: InjectedBug = {
-      name: 'selection',
-      replaces: 'discovery.selectMembers',
-      description: 'Selects the wrong registrations.',
-      inject: (hooks) => ({ ...hooks, discovery: { ...hooks.discovery, selectMembers } }),
-    }
+    const bug = { name: 'selection', hooks: { discovery: { selectMembers } } }
     const cluster = { size: 3, bootstrap, 'boot-at': ['0s', '3s', '6s'] }
     const input = { 'etcd-version': '3.6', cluster, discovery: { size: 2 }, duration: '12s' }
     return runScenario(scenario(input), { bugs: [bug] }).violations.map(({ message }) => message)

@@ -3,7 +3,7 @@ import { ms, seconds } from '../../../src/base/time.ts'
 import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { EtcdServer, Server } from '../../../src/etcd/server/state.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
+import { CORRECT_HOOKS, type InjectedBug } from '../../../src/world/bug-hooks.ts'
 import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
 import { MACHINES, SmallCluster, type V2Request } from '../../property/etcd-34-cluster.ts'
 
@@ -39,9 +39,10 @@ test('a correct member violates no TTL or watch invariant', () => {
 })
 
 test('ttl-never-early fails when members use their local clocks', () => {
-  const expiry = { dueBy: ({ localUs }: { readonly localUs: number }) => localUs }
-  const inject = (rules: WorldHooks) => ({ ...rules, expiry })
-  const bug = { name: 'sabotage', replaces: 'expiry.dueBy', inject, description: 'Breaks it.' }
+  const bug: InjectedBug = {
+    name: 'sabotage',
+    hooks: { expiry: { dueBy: ({ localUs }) => localUs } },
+  }
   const cluster = SmallCluster.bootstrap('1', MACHINES, { bugs: [bug] })
   for (const machine of MACHINES) {
     const isLeader = cluster.world.members()[0]?.view.leader === machine

@@ -6,7 +6,7 @@ import { seconds } from '../../../src/base/time.ts'
 import { compile } from '../../../src/harness/engine/compile.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
-import type { InjectedBug, WorldHooks } from '../../../src/world/bug-hooks.ts'
+import type { InjectedBug } from '../../../src/world/bug-hooks.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { SimulatedWorld } from '../../../src/world/world.ts'
@@ -36,16 +36,11 @@ class BuggyWorld {
   private readonly trace = new TraceStore()
   private readonly world: SimulatedWorld
 
-  constructor(inject: (rules: WorldHooks) => WorldHooks, seed = '1') {
-    const bug: InjectedBug = {
-      name: 'sabotage',
-      replaces: 'one rule',
-      inject,
-      description: 'Breaks it.',
-    }
+  constructor(hooks?: InjectedBug['hooks'], seed = '1') {
+    const bugs = hooks ? [{ name: 'sabotage', hooks }] : []
     const sink = new FanOut([this.trace, this.checker], {})
-    const worldConfig = { ...compile(threeMachines(seed), {}), bugs: [bug.name] }
-    this.world = SimulatedWorld.create(worldConfig, sink, { bugs: [bug] })
+    const worldConfig = { ...compile(threeMachines(seed), {}), bugs: bugs.map(({ name }) => name) }
+    this.world = SimulatedWorld.create(worldConfig, sink, { bugs })
   }
 
   at(second: number, ...actions: readonly Action[]): this {
@@ -84,13 +79,9 @@ function put(machine: string, value: string): Action {
   }
 }
 
-const withGoraft =
-  (rule: Partial<WorldHooks['goraft']>) =>
-  (rules: WorldHooks): WorldHooks => ({ ...rules, goraft: { ...rules.goraft, ...rule } })
-
 describe('an injected bug violates', () => {
   longTest('election-safety when a candidate wins with only its own vote', () => {
-    const world = new BuggyWorld(withGoraft({ winsElection: () => true })).at(20, isolateAll)
+    const world = new BuggyWorld({ goraft: { winsElection: () => true } }).at(20, isolateAll)
 
     const violation = world.firstOf('election-safety')
 
@@ -103,7 +94,7 @@ describe('an injected bug violates', () => {
   })
 
   longTest('log-matching when two leaders of one term accept writes', () => {
-    const world = new BuggyWorld(withGoraft({ winsElection: () => true }))
+    const world = new BuggyWorld({ goraft: { winsElection: () => true } })
       .at(20, isolateAll)
       .at(25, put('m2', 'red'), put('m3', 'blue'))
 
@@ -121,11 +112,13 @@ describe('an injected bug violates', () => {
   longTest(
     'committed-entries-durable when a stale log wins an election and followers skip the consistency check',
     () => {
-      const rules = withGoraft({
-        mayGrantVote: () => true,
-        logMatches: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
-      })
-      const world = new BuggyWorld(rules)
+      const hooks: InjectedBug['hooks'] = {
+        goraft: {
+          mayGrantVote: () => true,
+          logMatches: ({ prevLogIndex, lastIndex }) => prevLogIndex <= lastIndex,
+        },
+      }
+      const world = new BuggyWorld(hooks)
         .at(20, { kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
         .at(25, put('m1', 'green'))
         .at(28, { kind: 'crash', machine: 'm1', disk: 'kept' }, { kind: 'heal' })
@@ -140,11 +133,7 @@ describe('an injected bug violates', () => {
   )
 
   longTest('ttl-never-early when members use their local clocks', () => {
-    const ownClock = (rules: WorldHooks): WorldHooks => ({
-      ...rules,
-      expiry: { dueBy: ({ localUs }) => localUs },
-    })
-    const world = new BuggyWorld(ownClock)
+    const world = new BuggyWorld({ expiry: { dueBy: ({ localUs }) => localUs } })
       .at(20, { kind: 'clock-skew', machine: 'm2', byUs: seconds(8), driftPpm: 0 })
       .at(25, put('m1', 'green&ttl=10'))
 
@@ -160,11 +149,7 @@ describe('an injected bug violates', () => {
     ['one-bootstrap-per-token', ['m1 discovery.state-created', 'm2 cluster.created']],
     ['one-cluster-per-token', ['m1 cluster.created', 'm2 cluster.created']],
   ])('%s when any member may bootstrap', (name, causes) => {
-    const alwaysBootstrap = (rules: WorldHooks): WorldHooks => ({
-      ...rules,
-      discovery: { ...rules.discovery, mayBootstrap: () => true },
-    })
-    const world = new BuggyWorld(alwaysBootstrap)
+    const world = new BuggyWorld({ discovery: { mayBootstrap: () => true } })
       .at(1, { kind: 'partition', groups: [['m1'], ['m2']] })
       .at(30, { kind: 'heal' })
 
@@ -178,7 +163,7 @@ describe('an injected bug violates', () => {
 longTest.each(['1', '2', '3', '4', '5'])(
   'the same faults violate nothing without an injected bug (seed %s)',
   (seed) => {
-    const healthy = new BuggyWorld((rules) => rules, seed)
+    const healthy = new BuggyWorld(undefined, seed)
       .at(20, isolateAll)
       .at(25, put('m1', 'green'), put('m2', 'red'), put('m3', 'blue'))
       .at(26, { kind: 'clock-skew', machine: 'm2', byUs: seconds(8), driftPpm: 0 })

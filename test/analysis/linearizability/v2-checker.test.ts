@@ -7,7 +7,7 @@ import type {
 } from '../../../src/analysis/linearizability/v2-history.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
-import { CORRECT_HOOKS, type InjectedBug, type WorldHooks } from '../../../src/world/bug-hooks.ts'
+import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
 import { MACHINES, SmallCluster } from '../../property/etcd-34-cluster.ts'
 import { longTest } from '../../support/long-suite.ts'
 
@@ -329,13 +329,7 @@ describe('after 120 writes to six keys time out, and half of them take effect', 
  * Heals the only member that missed a write while partitioning the leader, then checks the history.
  */
 function runLeaderChange(grantsVote = CORRECT_HOOKS.raft.grantsVote) {
-  const inject = (rules: WorldHooks) => ({ ...rules, raft: { ...rules.raft, grantsVote } })
-  const bug: InjectedBug = {
-    name: 'sabotage',
-    replaces: 'one rule',
-    inject,
-    description: 'Breaks it.',
-  }
+  const bug = { name: 'sabotage', hooks: { raft: { grantsVote } } }
   const cluster = SmallCluster.bootstrap('4', MACHINES, { bugs: [bug] })
   const leader = cluster.world.members()[0]?.view.leader
   const [one = 'm1', two = 'm2'] = MACHINES.filter((machine) => machine !== leader)

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { REAL_DISCOVERY_RULES } from '../../../src/etcd/discovery/bug-hooks.ts'
 import type { InjectedBug } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { EventRecorder, Lab, nameOf } from './lab.ts'
@@ -231,14 +230,11 @@ longTest('a fork taken mid-run ends with the same fingerprint as the original', 
 test('unreachable peers cause a second bootstrap only with the injected bug', () => {
   const bug: InjectedBug = {
     name: 'bootstrap-when-unreachable',
-    replaces: 'discovery.mayBootstrap',
-    inject: (rules) => ({
-      ...rules,
+    hooks: {
       discovery: {
-        ...REAL_DISCOVERY_RULES,
         mayBootstrap: (evidence) => evidence.stateCreated || evidence.peersResponding === 0,
       },
-    }),
+    },
     description: 'A machine bootstraps a new cluster when no peer responds.',
   }
   const outcomes = [[], [bug]].map((bugs) => {

@@ -49,6 +49,12 @@ describe('new', () => {
     expect([existing.code, unknown.code]).toEqual([2, 2])
     expect(unknown.err).toContain('Did you mean "new-cluster"?')
   })
+
+  test('suggests the scenario whose title has the words of an unknown name', async () => {
+    const { err } = await etcdsim('new', join(folder, 'b.yaml'), '--from', 'three-machines')
+
+    expect(err).toContain('Did you mean "new-cluster" or "thirty-machines"?')
+  })
 })
 
 describe('run --update', () => {

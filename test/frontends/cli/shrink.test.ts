@@ -2,12 +2,15 @@ import { EventEmitter, once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
+import { removeYaml } from '../../../src/base/text/yaml-edit.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from './run-cli.ts'
 
 const FAILING = `${IDLE_MACHINE}expect: [{ at: 1s, leader: m1 }]\n`
 const bad = writeTempFile('shrink-bad.yaml', FAILING)
 const outputFolder = (name: string): string => join(dirname(bad), name)
+/** Reads a shrunk scenario without its key `saved`, which changes with each release. */
+const readShrunk = (path: string): string => removeYaml(readFileSync(path, 'utf8'), ['saved'])
 
 test('shrinks one of many equal failures, to a scenario that still fails', async () => {
   const output = outputFolder('equal')
@@ -19,6 +22,7 @@ test('shrinks one of many equal failures, to a scenario that still fails', async
   expect(err).toMatch(/shrunk\.yaml: 0 of 0 steps; minimal /)
   const [, path = ''] = /Reproduce: etcdsim run '(.*)'/.exec(err) ?? []
   expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
+  expect(readFileSync(path, 'utf8')).toMatch(/^saved: .*release.*expectation .*leader: m1/m)
 })
 
 test('shrinks at most three different failures', async () => {
@@ -89,7 +93,7 @@ async function shrinkFile(name: string, text: string, ...args: string[]): Promis
   const { err } = await etcdsim('run', file, '--output', outputFolder(name), ...args)
   const [, path = ''] = /Reproduce: etcdsim run '(.*)'/.exec(err) ?? []
   expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
-  return readFileSync(path, 'utf8')
+  return readShrunk(path)
 }
 
 longTest('keeps the spelling, roles and aliases of the steps that the failure needs', async () => {
@@ -149,5 +153,5 @@ test('fuzz reports and shrinks the own failure of a scenario that fails without 
   )
 
   expect(out).toMatch(/Received: leader: "m1".*fails without any fault/s)
-  expect(readFileSync(join(output, 'own-1/shrunk.yaml'), 'utf8')).toBe(text)
+  expect(readShrunk(join(output, 'own-1/shrunk.yaml'))).toBe(text)
 })

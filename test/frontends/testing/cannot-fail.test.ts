@@ -65,9 +65,7 @@ describe('an invariant', () => {
 describe('a bug', () => {
   const custom = (raft: Partial<WorldHooks['raft']>): InjectedBug => ({
     name: 'mine',
-    description: '',
-    replaces: 'raft',
-    inject: (hooks) => ({ ...hooks, raft: { ...hooks.raft, ...raft } }),
+    hooks: { raft },
   })
   const v04 = { 'etcd-version': '0.4' }
   const v35 = { 'etcd-version': '3.5' }
@@ -101,9 +99,12 @@ describe('a bug', () => {
     expect(warningsOf(having, [bug])).toBe('')
   })
 
-  test('warns if it comes from a step, or replaces nothing', () => {
+  test('warns if it comes from a step', () => {
     expect(warningsOf({ steps: [{ at: '0s', bug: 'watch-gap' }] })).toContain('cannot act')
-    expect(warningsOf({}, [custom({})])).toContain('It replaces no hook')
+  })
+
+  test('is refused if it replaces nothing', () => {
+    expect(() => warningsOf({}, [custom({})])).toThrow('"mine" replaces no hook')
   })
 
   longTest('only warns in a search if the discovery service has its hook', async () => {

@@ -4,9 +4,11 @@ import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import {
+  always,
   check,
   faults,
   passes,
+  RunFailedError,
   simulate,
   type World,
 } from '../../../src/frontends/testing/testing.ts'
@@ -288,6 +290,120 @@ duration: 1m
 
     expect(message).toMatch(/not deterministic.*\n.*run 3\n.*run 4\n/)
     expect(runs).toBe(4)
+  })
+})
+
+describe('with `faults: false`', () => {
+  const options = { seed: 1, runs: 3, name: 'retry', faults: false } as const
+  const SUMMARY = 'etcdsim: "retry" passed 3 runs without generated faults (seed 1).'
+
+  longTest('generates clusters and inputs, and applies no step', async () => {
+    const runs: { seed: string; size: number; input: number; actions: number }[] = []
+    const inputs = fc.nat()
+
+    await check(fc.integer({ min: 1, max: 3 }), { ...options, inputs }, (world, input) => {
+      const { seed, actions } = world.simulation
+      runs.push({ seed, size: world.machines.length, input, actions: actions.length })
+    })
+
+    const count = (key: 'seed' | 'size' | 'input') => new Set(runs.map((run) => run[key])).size
+    expect(runs.filter(({ actions }) => actions > 0)).toEqual([])
+    expect(count('seed')).toBe(4)
+    expect(Math.min(count('size'), count('input'))).toBeGreaterThan(1)
+    expect(printed).toEqual([SUMMARY])
+  })
+
+  longTest('gives each run of one cluster its own seed', async () => {
+    const seeds = new Set<string>()
+
+    await check(1, options, (world) => void seeds.add(world.simulation.seed))
+
+    // The seed of the search comes first, to show that the test is deterministic.
+    expect([seeds.size, printed]).toEqual([4, [SUMMARY]])
+  })
+
+  longTest('gives each run its own seed without a body too', async () => {
+    const seeds = new Set<unknown>()
+
+    const result = await check(1, { ...options, onRun: ({ seed }) => void seeds.add(seed) })
+
+    expect([seeds.size, result.faults.applied, printed]).toEqual([3, 0, [SUMMARY]])
+  })
+
+  longTest('shrinks the input of a failure', async () => {
+    const result = check(1, { ...options, inputs: fc.nat() }, (_, input) => input < 5)
+
+    expect(await messageOf(result)).toMatch(/^Add to `examples`: \{ input: 5, seed: \d+ \}$/m)
+  })
+
+  test('rejects everyStep', () =>
+    expect(check(1, { ...options, everyStep: true })).rejects.toThrow('exclude each other'))
+})
+
+describe('allowViolations', () => {
+  const options = { seed: 1, runs: 1, name: 'retry', shrinkTime: '0s' } as const
+  const bugs = ['half-is-a-majority']
+  const wait = (world: World) => world.advance('5s')
+
+  longTest('leaves a bug to the property that should catch it', async () => {
+    const name = 'a minority never elects'
+    const property = always(name, ({ leaders, members }) =>
+      leaders.every((leader) => members.filter(({ term }) => term >= leader.term).length >= 2),
+    )
+    const faults = { kinds: ['isolate'] } as const
+    const search = {
+      ...options,
+      runs: 3,
+      faults,
+      properties: [property],
+      allowViolations: true,
+    } as const
+
+    await check(3, search)
+    await expect(check(3, { ...search, bugs })).rejects.toMatchObject({
+      failures: [{ kind: 'property', name }],
+    })
+  })
+
+  longTest.each([
+    ['with a body', (more: object) => check(3, { ...options, bugs, ...more }, wait)],
+    ['without a body', (more: object) => check(3, { ...options, bugs, ...more })],
+  ])('allows the built-in invariants %s, and the summary says so', async (_, search) => {
+    const faults = { kinds: ['delay'] }
+    const error = await search({ faults }).catch((thrown) => thrown)
+    expect(error.failures).toContainEqual(expect.objectContaining({ kind: 'invariant' }))
+
+    await search({ faults, allowViolations: true })
+
+    expect(printed.at(-1)).toContain('All built-in invariants were allowed to be violated.')
+  })
+
+  test('rejects an unknown name without a body', () =>
+    expect(check(1, { allowViolations: ['election-safty'] })).rejects.toThrow('INVARIANT_UNKNOWN'))
+})
+
+describe('a failed run', () => {
+  test('throws a RunFailedError whose cause is the error of the body', async () => {
+    const cause = new TypeError('Wrong value.')
+
+    const error = await simulate(1, { name: 'retry' }, () => Promise.reject(cause)).catch((e) => e)
+
+    expect(error).toBeInstanceOf(RunFailedError)
+    expect(error.cause).toBe(cause)
+    expect(error.failures).toMatchObject([{ kind: 'test', message: 'Wrong value.' }])
+    expect(error.message).toMatch(/^Wrong value\.\n.*Rerun the test/s)
+    expect(cause.message).toBe('Wrong value.')
+  })
+
+  test('has no cause if a property has failed', async () => {
+    const properties = [always('down', ({ healthy }) => !healthy)]
+
+    const error = await simulate(1, { name: 'retry', properties }, (world) =>
+      world.advance('1s'),
+    ).catch((e) => e)
+
+    expect(error).toMatchObject({ failures: [{ kind: 'property', name: 'down' }] })
+    expect(error).not.toHaveProperty('cause')
   })
 })
 

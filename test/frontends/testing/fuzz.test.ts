@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
 import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/testing.ts'
-import { type InjectedBug, type Invariant, scenario } from '../../../src/index.ts'
+import { CORRECT_HOOKS, type Invariant, scenario } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { shrinkScenario } from '../../../src/search/shrink/scenario.ts'
-import { injectBugs } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
@@ -132,12 +131,7 @@ longTest(
 
 longTest('fails if a bug changed no decision', async () => {
   const majority = (voters: number) => Math.floor(voters / 2) + 1
-  const same: InjectedBug = {
-    name: 'same',
-    replaces: 'raft.majority',
-    description: 'Decides as the correct hook does.',
-    inject: (hooks) => ({ ...hooks, raft: { ...hooks.raft, majority } }),
-  }
+  const same = { name: 'same', hooks: { raft: { majority } } }
 
   await expect(fuzz({ ...BOOTSTRAPS, bugs: [same] })).rejects.toThrow(
     'The bug "same" changed no decision in any run.',
@@ -160,8 +154,8 @@ test('names the seed in which an invariant throws, and keeps the error', async (
 longTest('shrinking skips a candidate in which a custom bug throws', async () => {
   let hasShrunk = false
   let hasThrown = false
-  const inject: InjectedBug['inject'] = (hooks) => {
-    if (!hasShrunk || hasThrown) return hooks
+  const majority = (voters: number) => {
+    if (!hasShrunk || hasThrown) return CORRECT_HOOKS.raft.majority(voters)
     hasThrown = true
     throw new Error('boom')
   }
@@ -172,7 +166,7 @@ longTest('shrinking skips a candidate in which a custom bug throws', async () =>
     { document },
     {
       extensions: {
-        bugs: [{ name: 'throws-once', replaces: 'raft', description: '', inject }],
+        bugs: [{ name: 'throws-once', hooks: { raft: { majority } } }],
         properties: [forbid('raft.became-leader')],
       },
       onProgress() {
@@ -182,16 +176,6 @@ longTest('shrinking skips a candidate in which a custom bug throws', async () =>
   )
 
   expect([hasThrown, isMinimal]).toEqual([true, true])
-})
-
-test('a bug that assigns to its hooks affects only its own run', () => {
-  const inject: InjectedBug['inject'] = (hooks) => {
-    Object.assign(hooks.member, { readsThroughLog: false })
-    return hooks
-  }
-  const bug = { name: 'in-place', replaces: 'member.readsThroughLog', description: '', inject }
-
-  expect([[bug], []].map((bugs) => injectBugs(bugs).member.readsThroughLog)).toEqual([false, true])
 })
 
 test.each([
@@ -249,8 +233,8 @@ describe('the command', () => {
   })
 
   longTest('fails if a bug of the module changed no decision, and only then', async () => {
-    const acts = `{ name: 'acts', inject: (h) => ({ ...h, raft: { ...h.raft, mayCampaign: (hasChange) => Number(!hasChange) } }) }`
-    const idle = `{ name: 'idle', inject: (h) => ({ ...h, goraft: { ...h.goraft, quorum: () => 1 } }) }`
+    const acts = `{ name: 'acts', hooks: { raft: { mayCampaign: (hasChange) => Number(!hasChange) } } }`
+    const idle = `{ name: 'idle', hooks: { goraft: { quorum: () => 1 } } }`
     writeFileSync('two.mjs', `export const bugs = [${acts}, ${idle}]`)
     const { code, err } = await search('two.mjs')
 
@@ -319,18 +303,21 @@ describe('the command', () => {
     })
   })
 
-  const withBug = (hooks: string) =>
-    `export const bugs = [{ name: 'b', inject: (h) => (${hooks}) }]`
+  const withBug = (hooks: string) => `export const bugs = [{ name: 'b', hooks: ${hooks} }]`
 
   test.each([
     ['missing.ts', undefined, 'cannot be loaded'],
     ['empty.ts', 'export const invariant = 1', 'exports no property and no bug'],
     ['shape.ts', 'export const bugs = [{}]', 'must export as "bugs"'],
-    ['singular.ts', `${withBug('h')}; export const invariants = []`, 'instead of "properties"'],
-    ['typo.ts', withBug('{ ...h, raft: { ...h.raft, majorty() {} } }'), 'mean "raft.majority"'],
-    ['partial.ts', withBug('{ ...h, raft: {} }'), '"b" returns no boolean for the hook "raft.'],
-    ['nothing.ts', withBug('undefined'), '"b" returns no function'],
-    ['throws.ts', withBug('{ ...h, raft: { ...h.raft, majority: (n) => n.a.b } }'), 'error in "b"'],
+    ['singular.ts', `${withBug('{}')}; export const invariants = []`, 'instead of "properties"'],
+    ['typo.ts', withBug('{ raft: { majorty() {} } }'), 'mean "raft.majority"'],
+    [
+      'constant.ts',
+      withBug('{ raft: { majority: 1 } }'),
+      '"b" has no function for the hook "raft.majority"',
+    ],
+    ['nothing.ts', withBug('{ raft: {} }'), '"b" replaces no hook'],
+    ['throws.ts', withBug('{ raft: { majority: (n) => n.a.b } }'), 'error in "b"'],
   ])('rejects the module %s', async (name, text, message) => {
     if (text !== undefined) writeFileSync(name, text)
     const { code, err } = await search(name)
@@ -346,10 +333,7 @@ describe('the command', () => {
   ])(
     'names the seed in which the bug of %s causes an error',
     async (name, result, exitCode, cause) => {
-      writeFileSync(
-        name,
-        withBug(`{ ...h, member: { ...h.member, restoreHardState: (state) => ${result} } }`),
-      )
+      writeFileSync(name, withBug(`{ member: { restoreHardState: (state) => ${result} } }`))
       const { code, out, err } = await etcdsim(
         'fuzz',
         '--generate',

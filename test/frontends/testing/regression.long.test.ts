@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { toExampleInput } from '../../../src/frontends/testing/inputs.ts'
+import { removeYaml } from '../../../src/base/text/yaml-edit.ts'
+import { toInput } from '../../../src/frontends/testing/inputs.ts'
 import {
   always,
   type CheckOptions,
@@ -14,13 +15,14 @@ import {
   sometimes,
   type World,
 } from '../../../src/frontends/testing/testing.ts'
-import type { InjectedBug } from '../../../src/index.ts'
+import { packageVersion } from '../../../src/harness/files/package.ts'
 import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-regression-'))
 const OPTIONS = { seed: 1, runs: 2 }
 const CRASH = [{ at: '1s', crash: 'm1', duration: '2s' }]
+const NEVER = { when: { kind: 'member.removed' }, kill: 'm1', 'allow-failure': true } as const
 
 beforeEach(() => void vi.spyOn(console, 'error').mockImplementation(() => undefined))
 afterEach(() => {
@@ -74,27 +76,69 @@ describe('with a body', () => {
     expect(example).toMatchObject({ cluster: 1, input: [5n], faults: CRASH })
   })
 
-  test('keeps an instance of a class, which fails without faults', async () => {
-    const inputs = fc.nat(20).map((n) => new URLSearchParams({ n: `${n}` }))
-    const example = await keep(inputs, (query) => {
-      const n = Number(query.get('n'))
-      query.delete('n')
+  test('keeps a record as a plain literal, which fails without faults', async () => {
+    const inputs = fc.record({ n: fc.nat(20) }, { noNullPrototype: false })
+    const example = await keep(inputs, ({ n }) => {
       fc.pre(n !== 0)
       return n < 3
     })
-    expect(Object.keys(example)).toEqual(['cluster', 'inputPath', 'seed'])
+
+    expect(example).toStrictEqual({ cluster: 1, input: { n: 3 }, seed: expect.any(Number) })
   })
 
-  test('keeps the identity of a constant, and rejects its path once it gives another value', async () => {
-    const [a, b] = [{ id: 1 }, { id: 2 }]
-    const example = await keep(fc.record({ to: fc.constantFrom(a, b) }), ({ to }) => to !== a)
-    vi.unstubAllEnvs()
-    const inputs = fc.record({ to: fc.constantFrom({ id: 3 }, { id: 4 }) })
+  test('prints an object without a prototype as a plain literal', () => {
+    const record = Object.assign(Object.create(null), { n: 3 })
 
-    expect(await messageOf(check(1, { inputs, examples: [example] }, wait))).toContain(
-      'The saved input cannot be restored',
+    expect(toInput(record, 0).text).toBe('{ n: 3 }')
+  })
+
+  test('gives every run its own copy of a constant', async () => {
+    const firsts: unknown[] = []
+    const options = {
+      ...OPTIONS,
+      inputs: fc.constantFrom<string[]>(['a', 'b']),
+      faults: fc.constant(CRASH),
+    }
+
+    await check(1, options, (world, list) => {
+      firsts.push(list.shift())
+      return wait(world)
+    })
+
+    expect(new Set(firsts)).toEqual(new Set(['a']))
+  })
+
+  const command = { check: () => true, run: () => undefined }
+
+  test.each<[string, CheckOptions]>([
+    ['fc.commands', { inputs: fc.commands([fc.constant(command)]) }],
+    ['a function', { inputs: fc.constant({ command }) }],
+    ['an instance of a class', { inputs: fc.nat().map((n) => new URLSearchParams({ n: `${n}` })) }],
+    ['a function in an example', { inputs: fc.nat(), examples: [{ input: command }] }],
+  ])('refuses %s as an input', (_, options) =>
+    expect(check(1, { ...OPTIONS, ...options }, wait)).rejects.toThrow(
+      /must be plain data.*fc\.assert with simulate.*TESTING_INPUT_NOT_DATA/s,
+    ),
+  )
+
+  test('the summary counts the examples', async () => {
+    await check(1, { ...OPTIONS, faults: fc.constant(CRASH), examples: [{ faults: CRASH }] }, wait)
+
+    expect(console.error).toHaveBeenCalledWith(
+      expect.stringContaining('passed 1 example and 2 runs with faults'),
     )
   })
+
+  test.each([
+    ['its event does not occur', { at: '0s', ...NEVER }],
+    ['it is due after the end', { at: '1h', kill: 'm1' }],
+  ])('an example fails if one of two faults never starts, because %s', (_, idle) =>
+    expect(
+      check(1, { ...OPTIONS, examples: [{ faults: [...CRASH, idle] }] }, wait),
+    ).rejects.toThrow(
+      'examples[0] no longer tests its case, because 1 of its faults never started.',
+    ),
+  )
 
   test('prints and copies any data exactly', () => {
     const values = fc.anything({
@@ -102,13 +146,12 @@ describe('with a body', () => {
       withDate: true,
       withMap: true,
       withSet: true,
-      withNullPrototype: true,
       withTypedArray: true,
       stringUnit: 'binary',
     })
     const property = fc.property(values, (value) => {
-      const { field, create } = toExampleInput(value, 0)
-      for (const copy of [runInThisContext(`({ ${field} })`).input, create()])
+      const { text, create } = toInput(value, 0)
+      for (const copy of [runInThisContext(`(${text})`), create()])
         expect(fc.stringify(copy)).toBe(fc.stringify(value))
     })
     fc.assert(property, { seed: 1, examples: [[[undefined, NaN, -0, Buffer.from('a')]]] })
@@ -157,15 +200,7 @@ describe('a saved scenario', () => {
   }
 
   test('needs its custom bug, and passes as an example once that is removed', async () => {
-    const bug: InjectedBug = {
-      name: 'everyone-bootstraps',
-      description: 'Every machine bootstraps.',
-      replaces: 'discovery.mayBootstrap',
-      inject: (hooks) => ({
-        ...hooks,
-        discovery: { ...hooks.discovery, mayBootstrap: () => true },
-      }),
-    }
+    const bug = { name: 'everyone-bootstraps', hooks: { discovery: { mayBootstrap: () => true } } }
     const cluster = { 'etcd-version': '0.4', cluster: { size: 2, bootstrap: 'discovery' } } as const
     const search = (options: object) => messageOf(check(cluster, { ...OPTIONS, ...options }))
     const examples = [
@@ -173,6 +208,31 @@ describe('a saved scenario', () => {
     ]
     expect(await search({ examples, bugs: [bug] })).toContain('Failed in examples[0].')
     expect(await search({ examples })).toBe('passed')
+  })
+
+  test('replays from a moved folder, and says which failure no longer occurs', async () => {
+    const properties = [always('led', ({ leaders }) => leaders.length > 0)]
+    const search = () =>
+      messageOf(check(1, { ...OPTIONS, faults: { kinds: ['crash'] }, properties }))
+    const moved = join(folder, 'moved')
+    const file = join(moved, 'shrunk.yaml')
+    const original = dirname(await expectRefusal(await search(), /the property "led"/))
+    cpSync(original, moved, { recursive: true })
+    rmSync(original, { recursive: true })
+
+    for (const name of ['shrunk.yaml', 'shrunk.json'])
+      expect(readFileSync(join(moved, name), 'utf8')).not.toContain('.etcdsim')
+    const { err } = await etcdsim('run', file)
+    vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY='?(.+?\.json)/.exec(err)?.[1])
+    expect(await search()).toMatch(/"led".*Scenario of this run: .*moved.shrunk.yaml/s)
+
+    writeFileSync(file, removeYaml(readFileSync(file, 'utf8'), ['needs']))
+    expect(await etcdsim('run', file)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining(
+        `release ${packageVersion()} saved (property led) no longer occurs`,
+      ),
+    })
   })
 
   test('needs its property', async () => {
@@ -188,6 +248,18 @@ describe('a saved scenario', () => {
     expect(await search(false, examples)).toContain('Failed in examples[0].')
     expect(await search(true, examples)).toBe('passed')
     await expect(check(1, { examples })).rejects.toThrow('needs the property "led"')
+  })
+
+  test('fails as an example if one of its two faults never starts', async () => {
+    const file = join(folder, 'two-faults.yaml')
+    const search = (...others: object[]) => {
+      const steps = [{ at: '5s', crash: 'm1', duration: '2s' }, ...others]
+      writeFileSync(file, JSON.stringify({ cluster: 1, steps, duration: '15s' }))
+      return messageOf(check(1, { ...OPTIONS, faults: false, examples: [file] }))
+    }
+
+    expect(await search()).toBe('passed')
+    expect(await search({ at: '5s', ...NEVER })).toContain('1 of its faults never started')
   })
 
   test.each(['cluster: 1\nduration: 9s', '{ "cluster": 1, "duration": "9s" }'])(

@@ -462,7 +462,7 @@ describe('an import', () => {
     ]),
   )('in %s is a SyntaxError: %s', (name, source, missing) =>
     expect(runEntry(name, source)).rejects.toMatchObject({
-      name: 'SyntaxError',
+      cause: { name: 'SyntaxError' },
       message: expect.stringContaining(`does not provide an export named '${missing}'`),
     }),
   )

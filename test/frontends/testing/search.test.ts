@@ -111,6 +111,20 @@ describeLong('fc.pre', () => {
     expect(fc.PreconditionFailure.isFailure(error)).toBe(true)
     expect(error.message).toMatch(/^The condition of fc\.pre\(\) is false/)
   })
+
+  test('inside simulate skips a run of fc.assert', async () => {
+    const completed: number[] = []
+    const property = fc.asyncProperty(fc.constant(2), (n) =>
+      simulate(1, {}, () => {
+        fc.pre(n === 2)
+        completed.push(n)
+      }),
+    )
+
+    await fc.assert(property, { numRuns: 1, examples: [[1]] })
+
+    expect(completed).toEqual([2])
+  })
 })
 
 describe('a signal', () => {

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert'
 import { setTimeout as sleep } from 'node:timers/promises'
+import fc from 'fast-check'
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
 import {
@@ -200,6 +201,19 @@ describe('a runbook', () => {
     expect(readSummary()).toContain(
       'Not tested: no fault disturbed `etcdctl defrag`. Raise `runs`, or allow the fault `slow-disk`.',
     )
+  })
+
+  test('is not told to allow a fault that is already allowed', async () => {
+    await check(
+      3,
+      { ...QUICK, runs: 1, faults: fc.constant([{ at: '5s', crash: 'm1', duration: '1s' }]) },
+      async (world) => {
+        await world.apply({ etcdctl: 'get /a', 'allow-failure': true })
+        await world.advance('10s')
+      },
+    )
+
+    expect(readSummary()).toContain('no fault disturbed `etcdctl get`. Raise `runs`.')
   })
 
   test('gets no defragmentation that it has not asked for', () =>

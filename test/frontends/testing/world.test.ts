@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { parseDuration } from '../../../src/base/text/duration.ts'
-import { faults, simulate } from '../../../src/frontends/testing/testing.ts'
+import { faults, passes, simulate } from '../../../src/frontends/testing/testing.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import {
   type Program,
@@ -159,10 +159,43 @@ test('reports API misuse with a hint', async () => {
   ).toMatchInlineSnapshot(`
     [
       "cluster: Expected at least 1, but found the number 0. Write \`cluster: 3\`. [SCENARIO_WRONG_TYPE]",
-      "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, ... [TESTING_UNKNOWN_INVARIANT]",
+      "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, ... [INVARIANT_UNKNOWN]",
       "Unknown machine "m2". Use one of m1, or add it to the hosts option. [TESTING_UNKNOWN_MACHINE]",
     ]
   `)
+})
+
+test("passes the cluster's view to every function that it evaluates", () =>
+  simulate(1, {}, async (world) => {
+    await world.apply({ crash: 'm1', duration: '1s' })
+    world.assert(({ leaders }) => leaders.length === 0)
+    world.assert(passes(({ healthy }) => expect(healthy).toBe(false)))
+
+    await world.eventually(({ leaders }) => leaders.length === 1)
+    await world.eventually(passes(async ({ healthy }) => expect(healthy).toBe(true)))
+
+    expect(world.leader).toBe('m1')
+  }))
+
+test('lists spares apart from machines and hosts', () =>
+  simulate({ cluster: { size: 1, spares: 2 } }, { hosts: ['app'] }, ({ machines, spares }) => {
+    expect({ machines, spares }).toEqual({ machines: ['m1'], spares: ['m2', 'm3'] })
+  }))
+
+longTest.each([
+  ['0.4', 'discovery'],
+  ['3.4', 'discovery-v2'],
+  ['3.6', 'discovery-v3'],
+] as const)('the registry of etcd %s with %s is in order of registration', (version, bootstrap) => {
+  const cluster = { size: 3, bootstrap, 'boot-at': ['6s', '12s', '0s'] }
+  return simulate({ 'etcd-version': version, cluster }, {}, (world) =>
+    world.assert(
+      passes(({ registry }) => {
+        const hosts = registry?.entries.map(({ url }) => new URL(url).hostname)
+        expect(hosts).toEqual(['10.10.10.3', '10.10.10.1', '10.10.10.2'])
+      }),
+    ),
+  )
 })
 
 describe('faults', () => {

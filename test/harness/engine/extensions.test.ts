@@ -95,12 +95,7 @@ test('runs a custom program and checks it with a custom invariant', () => {
 })
 
 /** Lets a candidate win with only its own vote. */
-const oneIsEnough: InjectedBug = {
-  name: 'one-is-enough',
-  replaces: 'goraft.quorum',
-  description: 'A candidate treats its own vote as a quorum.',
-  inject: (rules) => ({ ...rules, goraft: { ...rules.goraft, quorum: () => 1 } }),
-}
+const oneIsEnough: InjectedBug = { name: 'one-is-enough', hooks: { goraft: { quorum: () => 1 } } }
 
 longTest('injects a custom bug from the start of the run', () => {
   const hasLeader = [[], [oneIsEnough]].map((bugs) => {

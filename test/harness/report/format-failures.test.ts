@@ -1,12 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import {
-  formatReport,
-  type InjectedBug,
-  type Invariant,
-  runScenario,
-  type TraceRecord,
-} from '../../../src/index.ts'
+import { formatReport, type Invariant, runScenario, type TraceRecord } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { rowsOf } from '../../support/report.ts'
 
@@ -125,12 +119,7 @@ steps:
   - { at: 3.5s, crash: leader }
 duration: 6s
 `)
-  const noRefresh: InjectedBug = {
-    name: 'no-refresh',
-    replaces: 'member.refreshesLeasesOnPromote',
-    description: 'A new leader does not extend leases.',
-    inject: (hooks) => ({ ...hooks, member: { ...hooks.member, refreshesLeasesOnPromote: false } }),
-  }
+  const noRefresh = { name: 'no-refresh', hooks: { member: { refreshesLeasesOnPromote: false } } }
   const noExpiry: Invariant<{ elected: number }, TraceRecord> = {
     name: 'no-expiry',
     description: 'No lease expires.',

@@ -67,17 +67,22 @@ describe('a generated fault excuses', () => {
 })
 
 describe('a property', () => {
-  test.each([
-    ['sometimes', { deferred: ['sometimes'] }],
-    ['eventually', { deferred: ['eventually'] }],
-    ['sometimes', { allowViolations: ['down'] }],
-    ['always', { allowViolations: ['down'] }],
-  ] as const)('`%s` may be false with %j', (kind, options) => {
-    const properties = [{ always, eventually, sometimes }[kind]('down', ({ healthy }) => !healthy)]
-    const simulation = finish(ONE, '[]', { properties })
+  const isDown = (kind: 'always' | 'eventually' | 'sometimes') => [
+    { always, eventually, sometimes }[kind]('down', ({ healthy }) => !healthy),
+  ]
+
+  test.each(['sometimes', 'eventually'] as const)('`%s` may be false if it is deferred', (kind) => {
+    const simulation = finish(ONE, '[]', { properties: isDown(kind) })
 
     expect(listFindings(simulation)).toHaveLength(1)
-    expect(listFindings(simulation, options)).toEqual([])
+    expect(listFindings(simulation, { deferred: [kind] })).toEqual([])
+  })
+
+  test.each(['sometimes', 'always'] as const)('`%s` may be false if that is allowed', (kind) => {
+    const properties = isDown(kind)
+
+    expect(listFindings(finish(ONE, '[]', { properties, allowViolations: true }))).toHaveLength(1)
+    expect(listFindings(finish(ONE, '[]', { properties, allowViolations: ['down'] }))).toEqual([])
   })
 
   test('`sometimes` may be false in one of many runs', () => {

@@ -210,8 +210,8 @@ duration: 2m21s`),
   })
 })
 
-function finish(text: string): Simulation {
-  const simulation = Simulation.start(parseText(text))
+function finish(text: string, allowViolations: readonly string[] = []): Simulation {
+  const simulation = Simulation.start(parseText(text), { allowViolations })
   simulation.runToEnd()
   return simulation
 }
@@ -248,12 +248,13 @@ duration: 14s`
   test('if the baseline has one too, or the test allows a violation', () => {
     const simulation = finish(STALE_READ)
     const baseline = observeBaseline(finish('cluster: 1\nduration: 5s'))
-    const options = { isSearch: true, allowViolations: [LOSS] }
+    const allowing = finish(STALE_READ, [LOSS])
+    const options = { isSearch: true }
 
     expect(decideCase(simulation, baseline).found).toHaveLength(1)
     expect(decideCase(simulation, { ...baseline, isLinearizable: false }).found).toEqual([])
-    expect(decideCase(simulation, baseline, options).found).toEqual([])
-    expect(decideCase(simulation, undefined, options).found).toEqual([])
+    expect(decideCase(allowing, baseline, options).found).toEqual([])
+    expect(decideCase(allowing, undefined, options).found).toEqual([])
   })
 })
 

@@ -13,7 +13,7 @@ import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/dis
 import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
 import { generateCases } from '../../../src/search/generated.ts'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
+import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
 import { describeLong, longTest, sampleCases } from '../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
@@ -46,15 +46,7 @@ const withSteps = (...steps: readonly string[]): Edit => [
   `steps: [${steps.join(', ')}]\n`,
 ]
 
-const defect = <K extends keyof WorldHooks>(
-  component: K,
-  change: Partial<WorldHooks[K]>,
-): InjectedBug => ({
-  name: 'defect',
-  replaces: component,
-  description: 'Imitates a known upstream bug.',
-  inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], ...change } }),
-})
+const defect = (hooks: InjectedBug['hooks']): InjectedBug => ({ name: 'defect', hooks })
 
 longTest.each(SHOWN)('%s: its scenario shows that bug and no other failure', (name) => {
   expect(Object.keys(KNOWN_BUGS)).toContain(name)
@@ -105,7 +97,7 @@ longTest('token-state-without-cluster: machines that never boot do not count', (
 
 longTest('vote-lost-by-restart: a second leader without a second vote has another cause', () => {
   const edits: readonly Edit[] = [NOT_EXPECTED, ['crash: m3, duration: 1s', 'isolate: m3']]
-  const bugs = [defect('goraft', { winsElection: () => true })]
+  const bugs = [defect({ goraft: { winsElection: () => true } })]
   const { failures } = runEdited('vote-lost-by-restart', edits, { bugs })
 
   expect(failures.map(({ name, knownBug }) => [name, knownBug?.name])).toContainEqual([
@@ -246,7 +238,7 @@ describeLong('snapshot-from-deposed-leader: a fork of the log', () => {
   })
 
   test('two leaders of a term are not excused if no member has voted for both', () => {
-    const bugs = [defect('goraft', { winsElection: () => true })]
+    const bugs = [defect({ goraft: { winsElection: () => true } })]
     const text = readFileSync(
       'test/fixtures/known-bugs/vote-lost-by-snapshot.yaml',
       'utf8',
@@ -266,7 +258,7 @@ describeLong('snapshot-from-deposed-leader: a fork of the log', () => {
       '{ at: 19s, put: { key: /a, value: v, to: m1 } }',
       '{ at: 19s, put: { key: /b, value: v, to: m1 } }',
     )
-    const bugs = [defect('goraft', { winsElection: () => true })]
+    const bugs = [defect({ goraft: { winsElection: () => true } })]
     const run = runEdited(BUG, [NOT_EXPECTED, steps], { bugs })
     const snapshots = [...run.trace.of(new Set(['raft.snapshot-sent']))]
 
@@ -287,7 +279,7 @@ steps:
   - { at: 13.2s, isolate: m2 }
   - { at: 13.3s, etcdctl: { run: get k, to: m1 }, allow-failure: true }
 duration: 14s`
-  const bugs = [defect('member', { appliesRemovalToRaft: false, disconnectsRemoved: false })]
+  const bugs = [defect({ member: { appliesRemovalToRaft: false, disconnectsRemoved: false } })]
   const run = runScenario(parseScenario(text, { file: 'c.yaml', read: () => undefined }), { bugs })
 
   expect(run.violations.filter(({ invariant }) => invariant === 'raft-quorum')).toMatchObject([
@@ -331,9 +323,12 @@ longTest('discovery-watch-compacted: the first watch may also arrive after the c
 })
 
 describe('another cause with the same symptom is not excused', () => {
-  const rejectsAfterSnapshot = defect('goraft', {
-    logMatches: (at) =>
-      CORRECT_HOOKS.goraft.logMatches(at) && (at.startIndex === 0 || at.lastIndex > at.startIndex),
+  const rejectsAfterSnapshot = defect({
+    goraft: {
+      logMatches: (at) =>
+        CORRECT_HOOKS.goraft.logMatches(at) &&
+        (at.startIndex === 0 || at.lastIndex > at.startIndex),
+    },
   })
   const cases: readonly [KnownBugName, string, readonly Edit[], RunOptions['bugs']?][] = [
     [
@@ -353,7 +348,7 @@ describe('another cause with the same symptom is not excused', () => {
       'registered-but-never-started',
       'the other members cannot elect a leader either',
       [],
-      [defect('raft', { grantsVote: () => false })],
+      [defect({ raft: { grantsVote: () => false } })],
     ],
     [
       'join-waits-for-frozen-peer',
@@ -370,8 +365,10 @@ describe('another cause with the same symptom is not excused', () => {
       'the leader exits and returns, but no member grants a vote',
       [['at: 8s, pause', 'at: 13.99s, pause']],
       [
-        defect('raft', {
-          grantsVote: (vote) => CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index < 8,
+        defect({
+          raft: {
+            grantsVote: (vote) => CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index < 8,
+          },
         }),
       ],
     ],
@@ -399,13 +396,13 @@ describe('another cause with the same symptom is not excused', () => {
       'forced-start-undone',
       'the member does not restart, but never campaigns',
       [[/^ {2}- { at: 9s, when.*(?=^expect)/ms, '']],
-      [defect('raft', { mayCampaign: () => false })],
+      [defect({ raft: { mayCampaign: () => false } })],
     ],
     [
       'wal-without-members',
       'the member never campaigns',
       [['unsynced-lost', 'kept']],
-      [defect('raft', { mayCampaign: () => false })],
+      [defect({ raft: { mayCampaign: () => false } })],
     ],
     [
       'removed-before-commit-spread',
@@ -432,7 +429,7 @@ describe('another cause with the same symptom is not excused', () => {
       'wal-without-members',
       'the member has had time to sync its first entries',
       [['raft.appended }', 'raft.appended }, after: 10ms']],
-      [defect('member', { mustSync: () => false })],
+      [defect({ member: { mustSync: () => false } })],
     ],
     [
       'stuck-snapshotting',
@@ -443,13 +440,13 @@ describe('another cause with the same symptom is not excused', () => {
       'logs-block-election',
       'the logs allow an election, but no member grants a vote',
       [withSteps('{ at: 10s, crash: m1 }', '{ at: 10s, workload: { for: 1s, to: [m2] } }')],
-      [defect('goraft', { mayGrantVote: () => false })],
+      [defect({ goraft: { mayGrantVote: () => false } })],
     ],
     [
       'token-state-without-cluster',
       'the machine that created _state does not bootstrap',
       [withSteps('{ at: 2s, crash: m1, duration: 1s }')],
-      [defect('discovery', { mayBootstrap: () => false })],
+      [defect({ discovery: { mayBootstrap: () => false } })],
     ],
     [
       'added-but-never-joined',
@@ -468,13 +465,13 @@ describe('another cause with the same symptom is not excused', () => {
       'registered-but-never-started',
       'the other members have a leader, which commits nothing',
       [],
-      [defect('raft', { mayCommit: () => false })],
+      [defect({ raft: { mayCommit: () => false } })],
     ],
     [
       'told-it-was-removed',
       'a member rejects a candidate that it knows',
       [withSteps('{ at: 15s, pause: m1, duration: 5s }')],
-      [defect('goraft', { acceptsCandidate: () => false })],
+      [defect({ goraft: { acceptsCandidate: () => false } })],
     ],
   ]
 
@@ -488,7 +485,7 @@ describe('another cause with the same symptom is not excused', () => {
   longTest(
     'token-state-without-cluster: no fuzz run is excused if no machine may bootstrap',
     () => {
-      const bugs = [defect('discovery', { mayBootstrap: () => false })]
+      const bugs = [defect({ discovery: { mayBootstrap: () => false } })]
       const kinds = ['1', '2', '3'].map(
         (seed) =>
           generateCases({ etcdVersion: '0.4', kinds: ['traffic'] }, seed, {
@@ -503,9 +500,11 @@ describe('another cause with the same symptom is not excused', () => {
   longTest(
     'removed-before-commit-spread: a member that knows of the removal could be elected',
     () => {
-      const bug = defect('raft', {
-        grantsVote: (vote) =>
-          CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index <= vote.ownLast.index,
+      const bug = defect({
+        raft: {
+          grantsVote: (vote) =>
+            CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index <= vote.ownLast.index,
+        },
       })
       const { verdict } = runScenario(loadFixture('electable-after-removal'), { bugs: [bug] })
 
@@ -516,9 +515,11 @@ describe('another cause with the same symptom is not excused', () => {
 
   longTest('a defect that turns away the last member of a token with surplus machines', () => {
     const { selectMembers } = CORRECT_HOOKS.discovery
-    const bug = defect('discovery', {
-      selectMembers: (all, size, ownId) =>
-        all[size - 1]?.id === ownId ? null : selectMembers(all, size, ownId),
+    const bug = defect({
+      discovery: {
+        selectMembers: (all, size, ownId) =>
+          all[size - 1]?.id === ownId ? null : selectMembers(all, size, ownId),
+      },
     })
     const text = `etcd-version: "3.5"
 allow-etcd-failure: true
@@ -879,7 +880,7 @@ describe.each([
 longTest(
   'a campaign before a change is applied is not excused in a release that prevents it',
   () => {
-    const bugs = [defect('raft', { mayCampaign: () => true })]
+    const bugs = [defect({ raft: { mayCampaign: () => true } })]
     const run = runEdited('transfer-before-change-applied', [NOT_EXPECTED, onVersion('3.5')], {
       bugs,
     })
@@ -898,7 +899,7 @@ test('a read before the first commit is not excused if the leader has followers'
     '{ at: 8s, when: { kind: raft.became-leader }, etcdctl: { run: get k, to: event-machine } }',
   )
   const edits = [NOT_EXPECTED, steps, ['cluster: 2', 'cluster: 3']] as const
-  const bugs = [defect('raft', { mayRead: () => true })]
+  const bugs = [defect({ raft: { mayRead: () => true } })]
   const { verdict, violations } = runEdited('read-before-first-commit', edits, { bugs })
 
   expect(violations).toMatchObject([
@@ -995,7 +996,7 @@ describe.each(sampleCases(['3.4', '3.5', '3.6', '3.7'], []))(
 longTest.each(['writes-refused-after-snapshot', 'joiner-of-idle-cluster'])(
   '%s does not excuse the rejection of a gap within the limit',
   (name) => {
-    const bugs = [defect('limits', { applyBacklog: 20 })]
+    const bugs = [defect({ limits: { applyBacklog: 20 } })]
     const { failures } = runEdited(name, [NOT_EXPECTED, ['apply-backlog: 20, ', '']], { bugs })
 
     expect(failures[0]?.message).toMatch(/too many requests|member-serves/)

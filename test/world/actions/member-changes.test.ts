@@ -45,6 +45,19 @@ duration: 10s`)
     ])
   })
 
+  test('names `timeout` in the hint only if the time has run out', () => {
+    const findHint = (duration: string) =>
+      runText(`
+cluster: { size: 1, spares: 1 }
+steps:
+  - { at: 5s, etcdctl: member add m2 --learner --peer-urls=http://10.10.10.2:2380 }
+  - { at: 6s, promote: { machine: m2, timeout: 3s } }
+duration: ${duration}`).failures[0]?.hint
+
+    expect(findHint('10s')).toMatch(/^Give the `promote` a longer `timeout`/)
+    expect(findHint('7s')).toMatch(/^Change the step/)
+  })
+
   test('fails for a machine that is not a member, unless that is allowed', () => {
     const createText = (more: string) => `
 cluster: { size: 1, spares: 1 }

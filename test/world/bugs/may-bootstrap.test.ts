@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { type BootstrapEvidence, mayBootstrap } from '../../../src/etcd/discovery/bug-hooks.ts'
-import { type InjectedBug, runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
 
 /** Runs three machines that boot together under a rule, and records what the rule was given. */
 function runWith(rule: typeof mayBootstrap, changes: Partial<ScenarioInput> = {}) {
@@ -9,12 +9,7 @@ function runWith(rule: typeof mayBootstrap, changes: Partial<ScenarioInput> = {}
     inputs.push(evidence)
     return rule(evidence)
   }
-  const bug: InjectedBug = {
-    name: 'rule',
-    description: '',
-    replaces: 'discovery.mayBootstrap',
-    inject: (hooks) => ({ ...hooks, discovery: { ...hooks.discovery, mayBootstrap: recording } }),
-  }
+  const bug = { name: 'rule', hooks: { discovery: { mayBootstrap: recording } } }
   const together = scenario({
     'etcd-version': '0.4',
     cluster: { size: 3, bootstrap: 'discovery', 'boot-at': '0s' },

@@ -1,19 +1,21 @@
 import { expect, test } from 'vitest'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
+import { CORRECT_HOOKS, injectBugs } from '../../../src/world/bug-hooks.ts'
 import { BUGS } from '../../../src/world/bugs/registry.ts'
 
-/** Returns all hooks, keyed by `component.hook`. */
-const flatten = (hooks: WorldHooks): ReadonlyMap<string, unknown> =>
-  new Map(
-    Object.entries(hooks).flatMap(([component, group]: [string, object]) =>
-      Object.entries(group).map(([name, hook]) => [`${component}.${name}`, hook] as const),
-    ),
-  )
+test.each([...BUGS])('$name is valid and changes a hook', (bug) => {
+  expect(injectBugs([bug])).not.toEqual(CORRECT_HOOKS)
+})
 
-test.each([...BUGS])('$name replaces the hook that it names and adds none', (bug) => {
-  const correct = flatten(CORRECT_HOOKS)
-  const faulty = flatten(bug.inject(CORRECT_HOOKS))
+test('a bug replaces only its own hooks, and only in its own run', () => {
+  const majority = () => 1
+  const hooks = injectBugs([
+    { name: 'earlier', hooks: { raft: { majority: () => 2, respondsToStaleTerms: false } } },
+    { name: 'later', hooks: { raft: { majority } } },
+  ])
 
-  expect([...faulty.keys()]).toEqual([...correct.keys()])
-  expect(faulty.get(bug.replaces)).not.toBe(correct.get(bug.replaces))
+  expect(hooks).toEqual({
+    ...CORRECT_HOOKS,
+    raft: { ...CORRECT_HOOKS.raft, majority, respondsToStaleTerms: false },
+  })
+  expect(CORRECT_HOOKS.raft.majority(3)).toBe(2)
 })

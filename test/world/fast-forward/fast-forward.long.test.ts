@@ -1,9 +1,11 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hours, minutes, ms, seconds } from '../../../src/base/time.ts'
+import type { ExpiryRules } from '../../../src/etcd/shared/expiry-rules.ts'
 import { compile } from '../../../src/harness/engine/compile.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
+import type { InjectedBug } from '../../../src/world/bug-hooks.ts'
 import type { WorldConfig } from '../../../src/world/config.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { SimulatedWorld } from '../../../src/world/world.ts'
@@ -37,9 +39,10 @@ function simulate(
   steps: readonly Step[],
   times: readonly number[],
   isComplete: boolean,
+  bugs: readonly InjectedBug[] = [],
 ) {
   const trace = new TraceStore()
-  const world = SimulatedWorld.create(worldConfig, trace)
+  const world = SimulatedWorld.create(worldConfig, trace, { bugs })
   for (const { at, action } of steps) world.schedule(at, action)
   const seen = times.map((at) => {
     const end = world.runUntil(at, { isComplete })
@@ -64,6 +67,42 @@ test('skipping a pause with a full receive buffer does not change the run', () =
 
   expect(skipped).toContain('"reason":"buffer-full"')
   expect(skipped).toBe(simulate(config, pause, [minutes(61)], true))
+})
+
+/** Returns a cluster with a skewed follower and a key, in which a bug replaces `expiry.dueBy`. */
+function withCutoff(version: string, ttl: number, dueBy: ExpiryRules['dueBy']) {
+  const bugs = [{ name: 'cutoff', hooks: { expiry: { dueBy } } }]
+  const steps = [
+    { at: '10s', 'clock-skew': { machine: 'follower', by: '4m' } },
+    { at: '11s', put: { key: '/a', value: '1', ttl, api: 'v2', to: 'leader' } },
+  ]
+  const cluster = { size: 3, ...(version !== '0.4' && { flags: ['--enable-v2'] }) }
+  const input = { 'etcd-version': version, cluster, steps, duration: '8d' }
+  return { bugs, config: compile(scenario(input), { bugs }) }
+}
+
+test.each<[string, ExpiryRules['dueBy']]>([
+  ['early', ({ loggedUs }) => loggedUs + minutes(2)],
+  ['late', ({ loggedUs }) => loggedUs - minutes(6)],
+  ['in steps', ({ loggedUs }) => loggedUs - (loggedUs % minutes(12))],
+  ['by both clocks', ({ loggedUs, localUs }) => Math.round((loggedUs + localUs) / 2)],
+])('skipping does not change a run whose keys expire %s', (_, dueBy) => {
+  const { config, bugs } = withCutoff('0.4', 360, dueBy)
+
+  const skipped = simulate(config, [], [minutes(14)], false, bugs)
+
+  expect(skipped).toContain('store.expired')
+  expect(skipped).toBe(simulate(config, [], [minutes(14)], true, bugs))
+})
+
+test.each(['0.4', '3.4'])('a cutoff a day ahead expires a key a day early on %s', (version) => {
+  const { config, bugs } = withCutoff(version, 7 * 86_400, ({ loggedUs }) => loggedUs + hours(24))
+  const trace = new TraceStore()
+
+  SimulatedWorld.create(config, trace, { bugs }).runUntil(hours(6 * 24 + 1))
+
+  const expired = [...trace].filter(({ event }) => event.kind === 'store.expired')
+  expect(expired.map(({ t }) => Math.floor(t / minutes(1)))).toEqual(Array(3).fill(6 * 24 * 60))
 })
 
 fullTest(

@@ -23,6 +23,6 @@ export interface TokenView {
   readonly size: string | null
   /** Whether `_state` exists, i.e. a machine has bootstrapped a cluster or started to. */
   readonly hasState: boolean
-  /** Registrations, sorted by key in code unit order. */
+  /** The registrations, oldest first. In etcd 0.4, a refresh replaces a registration by a new one. */
   readonly entries: readonly TokenEntry[]
 }

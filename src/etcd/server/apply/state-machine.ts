@@ -28,6 +28,8 @@ export interface Replica {
   confState: ConfState
   /** The v2 store. */
   store: Store
+  /** See `ExpiryState`. */
+  syncLagUs?: number
   /** The v3 backend. */
   readonly backend: Backend
   readonly membership: Membership

@@ -1,4 +1,5 @@
 import type { System } from '../../../sim/host/system.ts'
+import { applySyncClocks } from '../../shared/expiry-rules.ts'
 import { emitExpiredKeys, emitStoreChange, type V2StoreAdapter } from '../../shared/store-events.ts'
 import { createStoreError } from '../../v2store/error.ts'
 import type { StoreResult } from '../../v2store/event.ts'
@@ -173,7 +174,7 @@ function applySync(
   system: System,
 ): ApplyResult {
   const nowUs = system.wallClock()
-  const cutoffUs = replica.rules.expiry.dueBy({ loggedUs, localUs: nowUs })
+  const cutoffUs = applySyncClocks(replica, { loggedUs, localUs: nowUs })
   const events = expireKeys(replica.store, { cutoffUs, nowUs })
   emitExpiredKeys(replica, V2_KEYS_ADAPTER, { events, clockUs: loggedUs }, system)
   return { kind: 'done' }

@@ -8,6 +8,7 @@
 
 import type { System } from '../../../sim/host/system.ts'
 import type { LogEntry } from '../../goraft/message.ts'
+import { applySyncClocks } from '../../shared/expiry-rules.ts'
 import { emitExpiredKeys, emitStoreChange } from '../../shared/store-events.ts'
 import type { StoreEvent, StoreResult } from '../../v2store/event.ts'
 import { getKey } from '../../v2store/read.ts'
@@ -86,7 +87,7 @@ function emitIfChanged(server: Server, result: StoreResult, system: System): App
 function applySync(server: Server, command: SyncCommand, system: System): ApplyResult {
   const nowUs = system.wallClock()
   const { timeUs: loggedUs } = command
-  const cutoffUs = server.rules.expiry.dueBy({ loggedUs, localUs: nowUs })
+  const cutoffUs = applySyncClocks(server, { loggedUs, localUs: nowUs })
   const expired: readonly StoreEvent[] = expireKeys(server.store, { cutoffUs, nowUs })
   if (expired.length === 0) return APPLY_DONE
   emitExpiredKeys(server, STORE_ADAPTER, { events: expired, clockUs: command.timeUs }, system)

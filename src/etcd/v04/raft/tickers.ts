@@ -1,8 +1,9 @@
 import { formatGoDuration } from '../../../base/go/duration.ts'
-import { ms, NEVER, seconds } from '../../../base/time.ts'
+import { ms, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { lastActivityUs } from '../../goraft/raft.ts'
 import { emitTransientEvent } from '../../shared/emit.ts'
+import { listExpiryLimits } from '../../shared/expiry-rules.ts'
 import { DEFERRED_SYNC_TIMER, SYNC_REQUEST_ID } from '../api/pending-requests.ts'
 import { createCommand, createSyncCommand, type RemoveCommand } from '../apply/command.ts'
 import { logLine } from '../log.ts'
@@ -166,8 +167,12 @@ export function fastForwardLimits(server: Server, system: System): readonly numb
   const { raft, config, store } = server
   const now = system.monotonic()
   const entriesLeft = config.snapshotCount - (raft.commitIndex - raft.snapshotIndex)
-  const untilExpiry = (store.expiries.entries[0]?.expirationUs ?? NEVER) - system.wallClock()
-  const limits = [entriesLeft, untilExpiry - 1, raft.nextLateWarningUs - now - 1]
+  const expiry = listExpiryLimits(
+    server,
+    store.expiries.entries[0]?.expirationUs,
+    system.wallClock(),
+  )
+  const limits = [entriesLeft, ...expiry, raft.nextLateWarningUs - now - 1]
   if (raft.state !== 'leader') return limits
   const removalUs = seconds(getClusterConfig(server).removeDelay)
   for (const { lastActivityUs, nextWarningUs } of raft.peers.values()) {

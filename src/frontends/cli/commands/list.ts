@@ -1,18 +1,9 @@
-import { readFileSync } from 'node:fs'
-import { load } from 'js-yaml'
 import { truncateToWidth } from '../../../analysis/render/line.ts'
-import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import { builtinPath, builtinScenarios } from '../../../harness/files/package.ts'
-import { findLessonNumber, LESSONS, TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
+import { builtinScenarios } from '../../../harness/files/package.ts'
+import { findLessonNumber, LESSONS } from '../../../harness/scenario/lessons.ts'
 import { BUGS } from '../../../world/bugs/registry.ts'
+import { readEntry } from '../builtin-entries.ts'
 import { type ExitCode, resolveOutputStyle, type Terminal } from '../terminal.ts'
-
-interface Entry {
-  /** The name of a built-in scenario, which other commands accept. */
-  readonly name: string
-  readonly version: string
-  readonly title: string
-}
 
 /**
  * Implements `etcdsim list`: prints one line for each built-in scenario, by lesson, and for each
@@ -61,12 +52,4 @@ export function listCommand(text: string | undefined, terminal: Terminal): ExitC
 function formatNumber(name: string): string {
   const number = findLessonNumber(name)
   return number === undefined ? '' : `${number}. `
-}
-
-/** Reads a built-in scenario without validating it, which would take several times as long. */
-function readEntry(name: string): Entry {
-  if (name === TWO_WORLDS.name) return { ...TWO_WORLDS, version: TWO_WORLDS.etcdVersion }
-  const document = load(readFileSync(builtinPath(name), 'utf8')) as Record<string, string>
-  const { title = '', 'etcd-version': version = DEFAULT_ETCD_VERSION } = document
-  return { name, version, title }
 }

@@ -5,7 +5,7 @@
 // describes. The first failure is shrunk, saved as a scenario and replayed.
 
 import { setMaxListeners } from 'node:events'
-import { delimiter, join, resolve } from 'node:path'
+import { basename, delimiter, join, resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { hashToHexId } from '../../../base/hash.ts'
 import { Random } from '../../../base/random.ts'
@@ -17,7 +17,8 @@ import type { EtcdVersion } from '../../../base/version.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import { toPortablePath } from '../../../harness/files/platform.ts'
-import { requireNeeds } from '../../../harness/run/needs.ts'
+import { describeSaved } from '../../../harness/files/saved-failure.ts'
+import { requireNeeds, THIS_FOLDER } from '../../../harness/run/needs.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
@@ -193,7 +194,7 @@ class ExecJob {
           formatFaults(execution, toScenarioTimes(base, faults.flat())),
         )
         const coverage = measureClientCoverage(execution.simulation, space.profile)
-        const gaps = findGaps(execution, withoutFaults, faultOptions)
+        const gaps = findGaps(execution, withoutFaults, space)
         return { ...report, ...coverage, gaps, report, group, execution, faults }
       },
       shrink: ({ execution, faults }, { maxTimeUs }) => this.shrink(execution, faults, maxTimeUs),
@@ -275,9 +276,12 @@ class ExecJob {
     const file = prepareShrunkFile(join(output, `exec-${hash}-${seed}`))
     const { path } = file
     terminal.files.claim([file])
-    const command = withProgramName(this.formatCommand(['--replay', path]), terminal.name)
+    const formatReplay = (from: string) =>
+      withProgramName(this.formatCommand(['--replay', from]), terminal.name)
+    const command = formatReplay(`${THIS_FOLDER}/${basename(path)}`)
     const needs = { body: this.command.join(' '), command }
-    writeScenario(terminal.files, file, serializeScenario({ ...scenario, needs }))
+    const saved = describeSaved(failed.run.failures[0])
+    writeScenario(terminal.files, file, serializeScenario({ ...scenario, saved, needs }))
     const isCutShort = smallest.length > 1 && !isMinimal
     const caveat = isCutShort ? ' Shrinking stopped early, so some may be unnecessary.' : ''
     const size = `${steps.length} of ${formatCount(faults.flat().length, 'step')}`
@@ -285,7 +289,7 @@ class ExecJob {
       `${path}: ${size}.${caveat}`,
       ...formatSteps(toScenarioTimes(base, steps)),
       ...formatLeaseNote(steps, !isCutShort),
-      `Replay: ${command}`,
+      `Replay: ${formatReplay(path)}`,
     ]
     terminal.err(`${lines.join('\n  ')}\n`)
     const executions = await this.repeat(scenario)

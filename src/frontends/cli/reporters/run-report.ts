@@ -1,6 +1,5 @@
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatProperty } from '../../../analysis/invariants/property.ts'
-import { INVARIANT_NAMES } from '../../../analysis/invariants/registry.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
@@ -50,7 +49,7 @@ export interface RunReport {
   readonly idleBugs?: readonly string[]
   /** The checks that a search has set aside or waived. Absent if there are none. */
   readonly exemptions?: readonly Exemption[]
-  /** The known bugs, waivers and allowed exits that are not in `reasons`, each with its cause. Absent if there are none. */
+  /** The known bugs, waivers and allowed exits that are not in `reasons`, each with its cause, and a saved failure that did not occur. Absent if there are none. */
   readonly notes?: readonly string[]
   /** What a run of a search has left untested. */
   readonly gaps?: RunGaps
@@ -343,9 +342,7 @@ export const runUnit = ({ fault }: RunReport): 'seed' | 'fault' =>
  */
 export function failureKey({ file, failures, reasons }: RunReport): string {
   const [first] = failures
-  const own = failures.flatMap(({ kind, name }) =>
-    kind === 'invariant' && !INVARIANT_NAMES.includes(name) ? name : [],
-  )
+  const own = failures.flatMap(({ kind, name }) => (kind === 'property' ? name : []))
   const check = first && `${first.kind} ${first.name} ${first.location?.line}`
   return `${file} ${check ?? reasons[0]?.replace(/\d+/g, '#')} ${own}`
 }

@@ -15,7 +15,7 @@ import { createWorldExtensions } from '../../../harness/engine/compile.ts'
 import { SIMULATION_OPTIONS } from '../../../harness/engine/simulation-options.ts'
 import type { Extensions } from '../../../search/attempt.ts'
 import { describeExtensionError } from '../../../search/tally.ts'
-import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/bug-hooks.ts'
+import { type InjectedBug, wrapHooks } from '../../../world/bug-hooks.ts'
 import { pathKind } from '../path-kind.ts'
 
 /** The options that change how every run of a job is checked. Plain JSON data. */
@@ -45,7 +45,7 @@ export const formatExtensionArgs = ({
 export function loadExtensions(
   { module, failOnKnownBugs = false, strict = false }: ExtensionOptions,
   bugs: readonly string[] = [],
-): Required<Extensions> {
+): Required<Omit<Extensions, 'allowViolations'>> {
   const { properties = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
   const all = [...bugs, ...ownBugs]
   // Report a misspelt name or kind of event once, before the first run.
@@ -115,8 +115,9 @@ function readExports(path: string): Extensions {
 }
 
 function guardBug(path: string, bug: InjectedBug): InjectedBug {
-  blameModule(path, `cannot inject "${bug.name}"`, () => injectBugs([bug]))
-  return wrapHooks(bug, (hook) => guard(path, bug.name, hook))
+  return blameModule(path, `cannot inject "${bug.name}"`, () =>
+    wrapHooks(bug, (hook) => guard(path, bug.name, hook)),
+  )
 }
 
 function guard<A extends unknown[], R>(file: string, name: string, call: (...args: A) => R) {

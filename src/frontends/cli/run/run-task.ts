@@ -141,10 +141,13 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
       needsTraceHash,
     })
     if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run, report)
+    const exempt = report.verdict === 'failed' ? {} : reportExemptions(run, found?.exemptions)
+    const saved = found === undefined && report.verdict === 'passed' ? scenario.saved : undefined
     return {
       ...report,
       ...(found && describeFaults(found, report)),
-      ...(report.verdict !== 'failed' && reportExemptions(run, found?.exemptions)),
+      ...exempt,
+      ...(saved && { notes: [...(exempt.notes ?? []), describeLostFailure(saved)] }),
       ...(found?.gaps && { gaps: found.gaps }),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
       ...(found && report.verdict === 'failed' && { unshrunk: cases?.format(found) }),
@@ -161,6 +164,9 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     return hasCustomBugs ? { ...report, idleBugs: watched.listIdleBugs() } : report
   }
 }
+
+const describeLostFailure = ({ release, failure }: NonNullable<Scenario['saved']>): string =>
+  `The failure that release ${release} saved (${failure}) no longer occurs with this seed. To see whether it is fixed, try other --seeds, or \`fuzz\` on this file.`
 
 function describeFaults(
   { faults, failsWithoutFaults }: CaseResult,

@@ -6,9 +6,11 @@ import { SimError } from '../../../base/errors.ts'
 import { InterruptedError } from '../../../base/interruption.ts'
 import { IncludedFiles } from '../../../harness/files/load-scenario.ts'
 import { quotePath, toPortablePath } from '../../../harness/files/platform.ts'
+import { writeSaved } from '../../../harness/files/saved-failure.ts'
 import { findNeeds, writeNeeds } from '../../../harness/run/needs.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { SerializedScenario } from '../../../harness/scenario/serialize/serialize.ts'
+import { findMainFailure } from '../../../search/attempt.ts'
 import type { ScenarioDocument } from '../../../search/document.ts'
 import { LOG_INTERVAL_MS } from '../../../search/progress-logger.ts'
 import type { ShrinkBudget } from '../../../search/search.ts'
@@ -59,7 +61,10 @@ export class FailureShrinker {
     const file = { path, example: '--output out', createsDirectory: true }
     terminal.files.claim([file])
     const needs = findNeeds(loadExtensions(settings.extensions), report.failures)
-    const yaml = writeNeeds(shrunk.yaml, needs && { ...needs, module: settings.extensions.module })
+    const yaml = writeNeeds(
+      writeSaved(shrunk.yaml, shrunk.failure),
+      needs && { ...needs, module: settings.extensions.module },
+    )
     writeScenario(terminal.files, file, { ...shrunk, yaml })
     const limit = budget.signal?.aborted ? 'interrupted' : 'time limit reached'
     const state = shrunk.isMinimal ? 'minimal' : `${limit}, may not be minimal`
@@ -94,7 +99,8 @@ export class FailureShrinker {
       if (thrown instanceof SimError || report.unshrunk === undefined) return undefined
       const { source, files = new Map() } = scenario.fuzz ? {} : cases.documentOf(scenario)
       const saved = copyIncludedFiles({ yaml: report.unshrunk, files }, source)
-      return { ...saved, size: 'all steps', attempts: 0, isMinimal: false }
+      const failure = findMainFailure(report.failures)
+      return { ...saved, failure, size: 'all steps', attempts: 0, isMinimal: false }
     }
   }
 }

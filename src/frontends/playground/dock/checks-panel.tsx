@@ -1,6 +1,7 @@
 import { OPERATION_MARKS } from '../../../analysis/render/playback/client-operations.ts'
 import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
+import { isViolation } from '../../../harness/engine/failure.ts'
 import { saveRun, seek } from '../player/player.ts'
 import { FailureFacts, formatFailureTitle } from '../report/failure-view.tsx'
 import { selectedFailure, showFailure } from '../report/failures.ts'
@@ -24,7 +25,7 @@ export function ChecksPanel() {
   const { checks, result, isLesson } = currentRun.value
   const highlighted = highlightedFailures.value
   const isHighlighted = (invariant: string): boolean =>
-    highlighted.some(({ kind, name }) => kind === 'invariant' && name === invariant)
+    highlighted.some((failure) => isViolation(failure) && failure.name === invariant)
   const violated = violations.value.filter(({ invariant }) => !isHighlighted(invariant))
   const last = violated.at(-1)
   const held = checks.filter(

@@ -30,6 +30,8 @@ export function formatFailureTitle({ kind, name, location }: RunFailure): string
       return `The test fails${where}`
     case 'invariant':
       return `The invariant ${name} is violated`
+    case 'property':
+      return `The property "${name}" is violated`
     case 'narration':
       return `Narration ${name} never happens`
     case 'system':

@@ -1,5 +1,6 @@
 import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
+import { isViolation } from '../../../harness/engine/failure.ts'
 import { formatReproCommand, type Run } from '../../../harness/run/run.ts'
 import type { Execution } from '../execute.ts'
 import type { RunSpec } from '../run-spec.ts'
@@ -64,7 +65,7 @@ const INCOMPLETE = {
 } as const
 
 const findViolatingEvent = ({ violations }: Run, { kind, name }: RunFailure): number | null =>
-  violations.find(({ invariant }) => kind === 'invariant' && invariant === name)?.seq ?? null
+  violations.find(({ invariant }) => isViolation({ kind }) && invariant === name)?.seq ?? null
 
 function findReproCommand({ run, saved }: Execution, spec: RunSpec): string | null {
   const { steps, edits, file, trace, bugs = [] } = spec

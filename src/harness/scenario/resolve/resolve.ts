@@ -173,6 +173,7 @@ export function resolveScenario(
     etcdVersion,
     seed: shape.seed ?? '1',
     fixedSeed: shape['fixed-seed'] ?? false,
+    ...(shape.saved && { saved: shape.saved }),
     ...(shape.needs && { needs: shape.needs }),
     expectedFailure:
       shape['expected-failure'] === undefined ? null : [shape['expected-failure']].flat(),

@@ -95,6 +95,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     'etcd-version': etcdVersion,
     seed,
     ...(scenario.fixedSeed ? { 'fixed-seed': true } : {}),
+    ...(scenario.saved && { saved: scenario.saved }),
     ...(scenario.needs && { needs: scenario.needs }),
     ...(scenario.isStrict === true ? { strict: true } : {}),
     ...(scenario.allowsEtcdFailure === true ? { 'allow-etcd-failure': true } : {}),

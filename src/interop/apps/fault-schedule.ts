@@ -4,10 +4,10 @@ import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { markGenerated } from '../../harness/verdict/evidence/faults.ts'
-import type { Scheduler } from '../../interop/apps/runtime/scheduler.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { isDisruptive, isFault } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
+import type { Scheduler } from './runtime/scheduler.ts'
 
 /**
  * Applies the steps of the `faults` option. Their times count from the start of the test body,

@@ -1,0 +1,82 @@
+// A plausible bug for each property of test/protocol: an injected one, or a patch where no hook fits.
+
+import type { InjectedBug } from '../../src/index.ts'
+
+export interface Witness {
+  /** The start of the title of the property's test. */
+  readonly property: string
+  readonly bug?: string | InjectedBug
+  /** A patch, relative to this folder. */
+  readonly patch?: string
+}
+
+const loneLeader: InjectedBug = { name: 'lone-leader', hooks: { raft: { majority: () => 1 } } }
+
+const halfIsAQuorum: InjectedBug = {
+  name: 'half-is-a-quorum',
+  hooks: { goraft: { quorum: (members) => Math.ceil(members / 2) } },
+}
+
+const emptyMeansNew: InjectedBug = {
+  name: 'empty-means-new',
+  hooks: {
+    discovery: {
+      mayBootstrap: ({ stateCreated, peersListed }) => stateCreated || peersListed === 0,
+    },
+  },
+}
+
+const restartLosesKeys: InjectedBug = {
+  name: 'restart-loses-keys',
+  hooks: { member: { restoreKeys: (saved) => ({ ...saved, changes: [] }) } },
+}
+
+const FIRST_LEADER = 'a token has one first leader, whatever the boot order'
+const SERVICE = 'a consistent service gives one cluster, however it fails'
+const RESTART = 'a cluster restarts without the discovery service'
+const STALE = 'a stale token never bootstraps another cluster'
+const JOIN_STOPS = '../planted/defects/v04-join-stops-at-dead-peer.patch'
+
+export const WITNESSES: readonly Witness[] = [
+  { property: `${FIRST_LEADER} on 0.4`, bug: 'assume-dead-means-new' },
+  { property: `${FIRST_LEADER} on v3`, bug: loneLeader },
+  { property: 'the first registrations become the members on v3', bug: 'discovery-over-admission' },
+  {
+    property: 'a machine beyond the size of the token becomes a proxy on',
+    bug: 'discovery-over-admission',
+  },
+  { property: `${SERVICE} on 0.4 with one host`, patch: 'v04-bootstraps-without-service.patch' },
+  { property: `${SERVICE} on v2 with one host`, patch: 'v2-stops-waiting.patch' },
+  { property: `${RESTART} on 0.4`, patch: 'v04-restart-needs-service.patch' },
+  { property: `${RESTART} on v3`, patch: 'discovery-precedes-wal.patch' },
+  {
+    property: 'one reachable peer is enough to join, and gives the whole member list on',
+    patch: JOIN_STOPS,
+  },
+  {
+    property: 'the 30th machine works like the others',
+    patch: 'v04-standby-does-not-redirect.patch',
+  },
+  {
+    property: 'the registrations of dead members do not keep a machine from joining on',
+    patch: JOIN_STOPS,
+  },
+  { property: `${STALE} on 0.4`, bug: 'assume-dead-means-new' },
+  { property: `${STALE} on v2`, bug: 'discovery-over-admission' },
+  { property: 'a token stays dead after its registrations have expired on', bug: emptyMeansNew },
+  {
+    property: 'a registration does not expire while its etcd runs',
+    patch: 'v04-refresh-too-rare.patch',
+  },
+  {
+    property: 'a registration expires 7 days after its last refresh on',
+    patch: 'v04-ttl-of-six-days.patch',
+  },
+  { property: 'a minority never commits on 0.4', bug: halfIsAQuorum },
+  { property: 'a minority never commits on v3', bug: 'half-is-a-majority' },
+  {
+    property: 'a new machine cannot tell a partition from a dead cluster on 0.4',
+    patch: 'v04-ttl-of-seconds.patch',
+  },
+  { property: 'a change of members keeps the acknowledged writes on v2', bug: restartLosesKeys },
+]
