@@ -4,7 +4,7 @@
 import * as testing from '../../src/frontends/testing/testing.ts'
 import { WITNESSES } from './bugs.ts'
 
-export { always, eventually } from '../../src/frontends/testing/testing.ts'
+export { always, eventually, passes } from '../../src/frontends/testing/testing.ts'
 
 const { bug } = WITNESSES[Number(process.env.ETCDSIM_WITNESS)] ?? {}
 const WITH_BUG = { bugs: bug === undefined ? [] : [bug], allowViolations: true } as const

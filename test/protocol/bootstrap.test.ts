@@ -1,6 +1,6 @@
 // How machines that share a token become one cluster, and what they need afterwards.
 
-import { always, check, eventually, simulate } from 'etcdsim/testing'
+import { always, check, eventually, passes, simulate } from 'etcdsim/testing'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { clusters, NO_TIMEOUT, PROTOCOLS, SEARCH } from './clusters.ts'
@@ -35,33 +35,34 @@ describe('the first registrations become the members', NO_TIMEOUT, () => {
       discovery: { size: 3 },
       'allow-etcd-failure': true,
     }))
+    const options = { ...SEARCH, from: 'power-on', faults: { within: '8s' } } as const
 
-    await check(
-      tooMany,
-      { ...SEARCH, from: 'power-on', faults: { within: '8s' } },
-      async (world) => {
-        const bootstrapped: (string | null)[] = []
-        world.on('cluster.bootstrapped', ({ machine }) => bootstrapped.push(machine))
-        await world.advance('10s')
-        await world.eventually({ leader: 'any' })
+    await check(tooMany, options, async (world) => {
+      const bootstrapped: (string | null)[] = []
+      world.on('cluster.bootstrapped', ({ machine }) => bootstrapped.push(machine))
 
-        await world.eventually(({ registry }) => registry !== undefined)
-        world.assert(({ registry, currentMembers }) => {
-          const first = registry?.entries.slice(0, 3).map(({ name }) => name) ?? []
-          return [...currentMembers, ...bootstrapped].every((name) => first.includes(name ?? ''))
-        })
-      },
-    )
+      // All machines have booted after 5 s. A generated fault may keep the service down for longer.
+      await world.advance('10s')
+      await world.eventually(
+        ({ leaders, registry }) => leaders.length > 0 && registry !== undefined,
+      )
+
+      world.assert(
+        passes(({ registry, currentMembers }) => {
+          const first = registry?.entries.slice(0, 3).map(({ name }) => name)
+          expect(currentMembers.toSorted()).toEqual(first?.toSorted())
+          expect(first).toEqual(expect.arrayContaining(bootstrapped))
+        }),
+      )
+    })
   })
 })
 
 describe('a machine beyond the size of the token becomes a proxy', NO_TIMEOUT, () => {
-  // etcd 3.6 has no proxy.
-  const withProxy = clusters('v2', { min: 1, max: 3 }).filter(
-    (one) => one['etcd-version'] !== '3.6',
-  )
+  test('on v2 before etcd 3.6, if its first start succeeds', async () => {
+    const scenarios = clusters('v2', { min: 1, max: 3 })
+    const withProxy = scenarios.filter((scenario) => scenario['etcd-version'] !== '3.6')
 
-  test('on v2, if its first start succeeds', async () => {
     await check(withProxy, { ...SEARCH, faults: false }, async (world) => {
       await world.apply({ boot: world.spares })
 
@@ -84,7 +85,7 @@ describe('a machine beyond the size of the token becomes a proxy', NO_TIMEOUT, (
 })
 
 /** Generates steps that stop a host of the discovery service around a registration, and keep its data. */
-const outagesOfService = (hosts: readonly string[]) => {
+function outagesOfService(hosts: readonly string[]) {
   const host = fc.constantFrom(...hosts)
   const duration = fc.constantFrom('100ms', '2s', '10s')
   const disk = fc.constantFrom('kept', 'unsynced-lost', 'torn')
@@ -98,13 +99,8 @@ const outagesOfService = (hosts: readonly string[]) => {
     when: fc.record({ kind: fc.constantFrom('etcd.started', 'discovery.registered') }),
     after: fc.nat(10).map((ms) => `${ms}ms`),
   })
-  return fc.array(
-    fc.tuple(moment, outage).map(([when, what]) => ({ ...when, ...what })),
-    {
-      minLength: 1,
-      maxLength: 3,
-    },
-  )
+  const step = fc.tuple(moment, outage).map(([when, what]) => ({ ...when, ...what }))
+  return fc.array(step, { minLength: 1, maxLength: 3 })
 }
 
 describe('a consistent service gives one cluster, however it fails', NO_TIMEOUT, () => {
@@ -139,17 +135,14 @@ describe('a consistent service gives one cluster, however it fails', NO_TIMEOUT,
 describe('a cluster restarts without the discovery service', NO_TIMEOUT, () => {
   test.each(PROTOCOLS)('on %s, if requests to the service fail', async (protocol) => {
     const inputs = fc.constantFrom('refusing', 'silent', 'unknown-host')
+    const scenarios = clusters(protocol, { min: 1, max: 5 })
 
-    await check(
-      clusters(protocol, { min: 1, max: 5 }),
-      { ...SEARCH, inputs },
-      async (world, state) => {
-        await world.apply([{ discovery: state }, { crash: world.machines, duration: '1s' }])
+    await check(scenarios, { ...SEARCH, inputs }, async (world, state) => {
+      await world.apply([{ discovery: state }, { crash: world.machines, duration: '1s' }])
 
-        await world.eventually({ healthy: true })
-        await world.eventually(() => world.apply({ put: { key: '/written-after-the-restart' } }))
-      },
-    )
+      await world.eventually({ healthy: true })
+      await world.eventually(() => world.apply({ put: { key: '/written-after-the-restart' } }))
+    })
   })
 
   test('but not on 0.4, if the service accepts requests and never responds', async () => {

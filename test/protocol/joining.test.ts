@@ -12,18 +12,16 @@ describe(
   () => {
     test('on 0.4, if that peer is the leader', async () => {
       // A generated fault could depose the leader.
-      await check(
-        clusters('0.4', { min: 3, max: 5 }),
-        { ...SEARCH, faults: false },
-        async (world) => {
-          const { machines, spares, leader } = world
-          const followers = machines.filter((machine) => machine !== leader)
+      const scenarios = clusters('0.4', { min: 3, max: 5 })
 
-          await world.apply([{ partition: [spares, followers] }, { boot: spares }])
+      await check(scenarios, { ...SEARCH, faults: false }, async (world) => {
+        const { machines, spares, leader } = world
+        const followers = machines.filter((machine) => machine !== leader)
 
-          await world.eventually({ members: [...machines, ...spares], on: spares })
-        },
-      )
+        await world.apply([{ partition: [spares, followers] }, { boot: spares }])
+
+        await world.eventually({ members: [...machines, ...spares], on: spares })
+      })
     })
 
     test('but not if it is a follower, which redirects to the leader', async () => {

@@ -9,22 +9,19 @@ describe('a minority never commits', NO_TIMEOUT, () => {
   test.each(PROTOCOLS)('on %s', async (protocol) => {
     // The writes arrive before or after a leader has noticed the partition.
     const inputs = fc.nat(3000)
+    const scenarios = clusters(protocol, { min: 2, max: 5 })
 
-    await check(
-      clusters(protocol, { min: 2, max: 5 }),
-      { ...SEARCH, inputs },
-      async (world, waitMs) => {
-        const half = Math.floor(world.machines.length / 2)
-        const [minority, others] = [world.machines.slice(0, half), world.machines.slice(half)]
-        await world.apply({ partition: [minority, others] })
-        await world.advance(`${waitMs}ms`)
+    await check(scenarios, { ...SEARCH, inputs }, async (world, waitMs) => {
+      const half = Math.floor(world.machines.length / 2)
+      const [minority, others] = [world.machines.slice(0, half), world.machines.slice(half)]
+      await world.apply({ partition: [minority, others] })
+      await world.advance(`${waitMs}ms`)
 
-        for (const to of minority) {
-          const { ok } = await world.apply({ put: { key: '/a', to }, 'allow-failure': true })
-          expect(ok).toBe(false)
-        }
-      },
-    )
+      for (const to of minority) {
+        const { ok } = await world.apply({ put: { key: '/a', to }, 'allow-failure': true })
+        expect(ok).toBe(false)
+      }
+    })
   })
 })
 
