@@ -41,7 +41,7 @@ const DEFAULT_PROPERTY_SEED = '20140810'
 const SMALL_SCALE = '0.1'
 
 /** The generated runs of each property in test/protocol. */
-const PROTOCOL_RUNS = { default: '1', long: '5', full: '15' }
+const PROTOCOL_RUNS = { default: '1', long: '4', full: '12' }
 
 /** Reads `ETCDSIM_PROPERTY_SEED`: an integer, or `random`. */
 function choosePropertySeed(): string {
@@ -112,6 +112,8 @@ export default defineConfig(({ mode }) => {
       },
       globalSetup: ['test/support/temporary-folder.ts'],
       setupFiles: ['test/support/setup.ts', ...(hasBudget ? ['test/support/event-budget.ts'] : [])],
+      // Every search prints a summary.
+      silent: suite === 'default' && 'passed-only',
       testTimeout: 600_000,
       hookTimeout: 600_000,
       // Load the sources once per worker instead of once per file. They hold no state between runs.

@@ -1,6 +1,10 @@
 import { capabilitiesOf } from '../base/version.ts'
 import { listDiskSteps } from '../etcd/server/profile.ts'
 import { DISCOVERY_REQUESTS } from '../etcd/shared/discovery-event.ts'
+import {
+  DISCOVERY_REQUEST_KINDS,
+  listDiscoveryRequests,
+} from '../harness/engine/discovery-requests.ts'
 import type { Run } from '../harness/run/run.ts'
 import type { FuzzOptions } from '../harness/scenario/fuzz-options.ts'
 import { getStepType, STEP_TYPES, type StepType } from '../harness/scenario/steps/registry.ts'
@@ -8,7 +12,6 @@ import { isDiscoveryHost } from '../world/host-roles.ts'
 import { EVENT_KINDS, eventNeedsOf } from '../world/trace/event-schema.ts'
 import { RECOVERIES } from './clusters/crash-recovery.ts'
 import { FAULT_SPECS, isDefaultFor } from './faults/catalogue.ts'
-import { DISCOVERY_REQUEST_KINDS, listDiscoveryRequests } from './faults/discovery-requests.ts'
 
 /** The faults that a scenario gets by default. A shorthand, such as `isolate`, counts as its action. */
 const listFaultPoints = (hasV3Api: boolean): readonly string[] => [

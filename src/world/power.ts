@@ -124,10 +124,10 @@ export function connectMachine(core: Core, machine: Machine): void {
 export function shutDown(core: Core, machine: Machine): void {
   if (machine.power === 'off') return
   machine.shutdown = 'power-off'
-  // A host of the discovery service has no init, so its programs get the signal directly.
+  // A host of the discovery service has no init, so all its programs get the signal directly.
   const targets = listProcesses(core, machine).filter(
     ({ id, status }) =>
-      status === 'running' && (id === machine.init || isDiscoveryHost(machine.name)),
+      isDiscoveryHost(machine.name) || (id === machine.init && status === 'running'),
   )
   for (const process of targets) signalProcess(core, process, 'SIGTERM')
   if (targets.length === 0) powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')

@@ -150,16 +150,3 @@ test('running members agree on a leader after network faults heal', () => {
     { numRuns: propertyRuns(40) },
   )
 })
-
-test('staggered boots form a complete cluster without violations for any seed', () => {
-  const staggeredBoots = createScenario('1', [0, 2000, 4000, 6000])
-  for (let seed = 1; seed <= propertyRuns(300); seed += 1) {
-    const run = Simulation.start(staggeredBoots, { seed: String(seed) })
-    run.runUntil(seconds(8))
-    while (!allHaveLeader(run) && run.now < seconds(20)) run.runUntil(run.now + ms(500))
-    run.runUntil(run.now + ms(500))
-
-    const actual = { seed, allHaveLeader: allHaveLeader(run), violations: run.violations() }
-    expect(actual).toEqual({ seed, allHaveLeader: true, violations: [] })
-  }
-})

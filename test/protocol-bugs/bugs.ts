@@ -50,7 +50,7 @@ export const WITNESSES: readonly Witness[] = [
   { property: `${RESTART} on 0.4`, patch: 'v04-restart-needs-service.patch' },
   { property: `${RESTART} on v3`, patch: 'discovery-precedes-wal.patch' },
   {
-    property: 'one reachable peer is enough to join, and gives the whole member list on',
+    property: 'one reachable peer is enough to join and learn all members on',
     patch: JOIN_STOPS,
   },
   {
@@ -58,7 +58,7 @@ export const WITNESSES: readonly Witness[] = [
     patch: 'v04-standby-does-not-redirect.patch',
   },
   {
-    property: 'the registrations of dead members do not keep a machine from joining on',
+    property: 'registrations of dead members do not block a join on',
     patch: JOIN_STOPS,
   },
   { property: `${STALE} on 0.4`, bug: 'assume-dead-means-new' },

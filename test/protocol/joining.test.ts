@@ -6,36 +6,32 @@ import fc from 'fast-check'
 import { describe, test } from 'vitest'
 import { clusters, NO_TIMEOUT, SEARCH } from './clusters.ts'
 
-describe(
-  'one reachable peer is enough to join, and gives the whole member list',
-  NO_TIMEOUT,
-  () => {
-    test('on 0.4, if that peer is the leader', async () => {
-      // A generated fault could depose the leader.
-      const scenarios = clusters('0.4', { min: 3, max: 5 })
+describe('one reachable peer is enough to join and learn all members', NO_TIMEOUT, () => {
+  test('on 0.4, if that peer is the leader', async () => {
+    const scenarios = clusters('0.4', { min: 3, max: 5 })
 
-      await check(scenarios, { ...SEARCH, faults: false }, async (world) => {
-        const { machines, spares, leader } = world
-        const followers = machines.filter((machine) => machine !== leader)
+    // A generated fault could depose the leader.
+    await check(scenarios, { ...SEARCH, faults: false }, async (world) => {
+      const { machines, spares, leader } = world
+      const followers = machines.filter((machine) => machine !== leader)
 
-        await world.apply([{ partition: [spares, followers] }, { boot: spares }])
+      await world.apply([{ partition: [spares, followers] }, { boot: spares }])
 
-        await world.eventually({ members: [...machines, ...spares], on: spares })
-      })
+      await world.eventually({ members: [...machines, ...spares], on: spares })
     })
+  })
 
-    test('but not if it is a follower, which redirects to the leader', async () => {
-      const cluster = { size: 3, spares: 1, bootstrap: 'discovery' } as const
+  test('but not if it is a follower, which redirects to the leader', async () => {
+    const cluster = { size: 3, spares: 1, bootstrap: 'discovery' } as const
 
-      await simulate({ 'etcd-version': '0.4', cluster }, {}, async (world) => {
-        await world.apply([{ partition: [['m4'], ['leader']] }, { boot: 'm4' }])
+    await simulate({ 'etcd-version': '0.4', cluster }, {}, async (world) => {
+      await world.apply([{ partition: [['m4'], ['leader']] }, { boot: 'm4' }])
 
-        await world.eventually({ 'exit-code': 1, on: 'm4' })
-        world.assert({ members: world.machines })
-      })
+      await world.eventually({ 'exit-code': 1, on: 'm4' })
+      world.assert({ members: world.machines })
     })
-  },
-)
+  })
+})
 
 describe('the 30th machine works like the others', NO_TIMEOUT, () => {
   test('on 0.4', async () => {
@@ -49,7 +45,7 @@ describe('the 30th machine works like the others', NO_TIMEOUT, () => {
   })
 })
 
-describe('the registrations of dead members do not keep a machine from joining', NO_TIMEOUT, () => {
+describe('registrations of dead members do not block a join', NO_TIMEOUT, () => {
   test('on 0.4, if the dead members are a minority', async () => {
     const inputs = fc.subarray(['m1', 'm2', 'm3', 'm4', 'm5'], { minLength: 1, maxLength: 2 })
 

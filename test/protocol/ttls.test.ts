@@ -1,12 +1,10 @@
 // How long the discovery service keeps a registration.
 
+import type { ClusterView } from 'etcdsim'
 import { check, simulate } from 'etcdsim/testing'
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { describe, test } from 'vitest'
 import { clusters, NO_TIMEOUT, SEARCH } from './clusters.ts'
-
-const SECOND_US = 1_000_000
-const WEEK_US = 7 * 24 * 3600 * SECOND_US
 
 describe('a registration does not expire while its etcd runs', NO_TIMEOUT, () => {
   test('on 0.4, which refreshes it', async () => {
@@ -28,25 +26,22 @@ describe('a registration does not expire while its etcd runs', NO_TIMEOUT, () =>
 
 describe('a registration expires 7 days after its last refresh', NO_TIMEOUT, () => {
   test('on 0.4, if the service is running then', async () => {
-    // The first refresh comes after 21 hours.
-    const inputs = fc.integer({ min: 22, max: 50 })
-    const faults = { within: '22h', maxDuration: '1m' } as const
-    const scenarios = clusters('0.4', { min: 1, max: 3 })
+    const refresh = { kind: 'discovery.registered', machine: 'm1' } as const
+    const isRegistered = ({ registry }: ClusterView) =>
+      registry?.entries.some(({ name }) => name === 'm1') === true
 
-    await check(scenarios, { ...SEARCH, inputs, faults }, async (world, hours) => {
-      const registration = { machine: 'discovery', key: { matches: '/m1$' } }
-      let refreshedAt = 0
-      let expiredAt = Infinity
-      world.on({ kind: 'store.changed', ...registration }, ({ t }) => (refreshedAt = t))
-      world.on({ kind: 'store.expired', ...registration }, ({ t }) => (expiredAt = t))
-
-      await world.advance(`${hours}h`)
+    await check(clusters('0.4', { min: 1, max: 3 }), SEARCH, async (world) => {
+      // The generated faults may hit the first refresh, which comes after 21 hours.
+      await world.advance('22h')
       await world.apply({ 'stop-faults': true })
+      await world.eventually({ event: refresh }, { within: '22h' })
       await world.apply({ crash: world.machines })
-      await world.advance('7d1h')
 
       // The service looks for expired keys twice a second.
-      expect(Math.abs(expiredAt - refreshedAt - WEEK_US)).toBeLessThan(SECOND_US)
+      await world.advance('6d23h59m59s')
+      world.assert(isRegistered)
+      await world.advance('2s')
+      world.assert((cluster) => !isRegistered(cluster))
     })
   })
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { check } from '../../src/frontends/testing/testing.ts'
-import { generateScenario } from '../../src/search/clusters/generate.ts'
-import { collectCoverage, listCoveragePoints } from '../../src/search/coverage.ts'
 import {
   DISCOVERY_REQUEST_KINDS,
   listDiscoveryRequests,
-} from '../../src/search/faults/discovery-requests.ts'
+} from '../../src/harness/engine/discovery-requests.ts'
+import { generateScenario } from '../../src/search/clusters/generate.ts'
+import { collectCoverage, listCoveragePoints } from '../../src/search/coverage.ts'
 import { generateCases } from '../../src/search/generated.ts'
 import { findCase, listSeeds, runText } from './subjects.ts'
 

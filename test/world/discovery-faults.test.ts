@@ -4,7 +4,7 @@ import { explainStuckCluster } from '../../src/harness/verdict/known-bugs/explai
 import { renderWalkthrough } from '../../src/harness/view/walk.ts'
 import { runScenario, Simulation } from '../../src/index.ts'
 import { parseText } from '../search/subjects.ts'
-import { longTest } from '../support/long-suite.ts'
+import { describeLong, longTest } from '../support/long-suite.ts'
 
 /** The last machine boots at 20 s, so the first two wait for it on etcd 3. */
 const toScenario = (version: string, discovery: string, steps: string) =>
@@ -70,6 +70,14 @@ test('a clean shutdown ends the programs before the power goes off', () => {
   ])
 })
 
+test('a shutdown also ends a program that is about to restart', () => {
+  const steps = '{ at: 7s, kill: discovery }, { at: 7.1s, stop: discovery, duration: 100ms }'
+
+  const run = runFor('10s', '0.4', '{}', steps)
+
+  expect(listKinds(run, 'discovery', ['machine.powered-on'])).toHaveLength(1)
+})
+
 test('a boot does not start the storage while a step keeps it down', () => {
   const steps = '{ at: 7s, discovery: storage-down }, { at: 8s, reboot: discovery }'
 
@@ -95,8 +103,8 @@ test('a waiting member of v2 discovery whose next read times out is rejected for
   expect(explainStuckCluster(run)?.name).toBe('registered-but-never-started')
 })
 
-describe('a service of three members', () => {
-  longTest.each(['host: { host: discovery, state: silent }', 'crash: discovery'])(
+describeLong('a service of three members', () => {
+  test.each(['host: { host: discovery, state: silent }', 'crash: discovery'])(
     'serves v3 discovery after %s',
     (fault) => {
       expect(
@@ -105,7 +113,7 @@ describe('a service of three members', () => {
     },
   )
 
-  longTest.each([
+  test.each([
     ['discovery', 'discovery-2'],
     ['discovery-2', 'discovery'],
   ])('gives a wiped %s of etcd 0.4 the tokens that precede its log', (wiped, other) => {
@@ -158,7 +166,7 @@ test('a member of etcd 0.4 that restarts and creates the lost _state again has n
   expect(run.violations()).toEqual([])
 })
 
-test('a walkthrough shows an outage of the service', () => {
+longTest('a walkthrough shows an outage of the service', () => {
   const run = runScenario(toScenario('0.4', '{}', '{ at: 7s, crash: discovery, duration: 1s }'))
 
   expect(renderWalkthrough(run, { next: [] }).join('\n')).toMatch(

@@ -88,7 +88,7 @@ export function resolveScenarioFile(arg: string): ResolvedFile {
   const name = arg.replace(/^scenarios\//, '').replace(/\.ya?ml$/, '')
   const known = [...builtins, TWO_WORLDS.name]
   const similar = suggestNames(name, known)
-  const titled = known.includes(name) ? undefined : findByTitle(name, known)
+  const titled = name === '' || known.includes(name) ? undefined : findByTitle(name, known)
   const likely = [...new Set([titled ?? [], similar].flat())].map((candidate) => `"${candidate}"`)
   const suggestion =
     likely.length === 0

@@ -8,7 +8,6 @@ import type { Fault } from '../../world/actions/action.ts'
 import { endsEtcd, isFault, isHarmful } from '../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../world/actions/effects.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
-import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { type RunView, recordsOf } from './run-view.ts'
 
@@ -63,31 +62,6 @@ function findEnd(run: RunView, fault: Fault, from: SimTime): SimTime {
     ({ t, event }) => t >= from && ['heal', 'resume'].includes(event.action.kind),
   )
   return isActive || last === undefined ? Infinity : last.t
-}
-
-/** A request of a machine to the discovery service. */
-interface ServiceRequest {
-  readonly machine: string | null
-  readonly sentAt: SimTime
-  /** Infinite while the request is open. */
-  readonly endedAt: SimTime
-  /** True if the request has ended without a response, or with a server error. */
-  readonly hasFailed: boolean
-}
-
-export function listServiceRequests(run: RunView): readonly ServiceRequest[] {
-  const ends = new Map(
-    [...recordsOf(run, 'http.responded'), ...recordsOf(run, 'http.failed')].map((end) => [
-      end.event.exchange,
-      end,
-    ]),
-  )
-  return recordsOf(run, 'http.requested').flatMap(({ machine, t: sentAt, event }) => {
-    if (isDiscoveryHost(machine) || !isDiscoveryHost(event.to)) return []
-    const { t: endedAt = Infinity, event: end } = ends.get(event.exchange) ?? {}
-    const hasFailed = end !== undefined && (end.kind === 'http.failed' || end.status >= 500)
-    return { machine, sentAt, endedAt, hasFailed }
-  })
 }
 
 /** Allows for the messages that are in flight or being retried when a fault starts or ends. */

@@ -13,11 +13,11 @@ import { changesLog } from '../../world/actions/action-properties.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
+import { type DiscoveryRequest, listRequestsOfRun } from '../engine/discovery-requests.ts'
 import {
   type Disturbance,
   findRecovery,
   listDisturbances,
-  listServiceRequests,
   SETTLE_US,
 } from '../engine/disturbances.ts'
 import { findLastReconfiguration } from '../engine/reconfigurations.ts'
@@ -40,6 +40,8 @@ interface History extends ErrorExit {
   readonly earlier: readonly Disturbance[]
   /** The start of the process that has exited. */
   readonly start: RecordOf<'etcd.configured'>
+  /** Returns the run's requests to the discovery service. */
+  readonly listRequests: () => readonly DiscoveryRequest[]
   /** Returns why a peer was down while the process ran: for the cause of its own exit, or for a known bug. */
   readonly explainFailedPeer: () => Cause | undefined
 }
@@ -125,9 +127,9 @@ const repeatedDiscovery: Explanation = (history) => {
   const [first = start] = recordsOf(run, 'etcd.configured', machine)
   const isRepeated =
     first !== start ||
-    listServiceRequests(run).some(
-      (one) => one.machine === machine && one.hasFailed && one.endedAt <= at,
-    )
+    history
+      .listRequests()
+      .some((one) => one.client === machine && one.hasFailed && one.endedAt <= at)
   const fault = listOnWayToDiscovery(history).find(({ recoveredAt }) => recoveredAt >= first.t)
   return lostData(history) ?? (isRepeated && !hasServed ? fault?.cause : undefined)
 }
@@ -139,13 +141,13 @@ const sawPeerRestart: Explanation = ({ earlier, start, explainFailedPeer }) =>
 
 /** A joining machine may ask any member. A fault of the service affects only a member that waits for it. */
 const missedPeers: Explanation = (history) => {
-  const { run, machine, earlier, start, explainFailedPeer } = history
-  const waits = listServiceRequests(run).filter(
-    (request) => request.machine !== machine && request.endedAt + SETTLE_US >= start.t,
-  )
+  const { machine, earlier, start, explainFailedPeer } = history
+  const waits = history
+    .listRequests()
+    .filter((request) => request.client !== machine && request.endedAt + SETTLE_US >= start.t)
   const hasAffectedPeer = (one: Disturbance) =>
     isOfService(one)
-      ? waits.some(({ sentAt, endedAt }) => sentAt <= one.recoveredAt && endedAt >= one.from)
+      ? waits.some(({ at, endedAt }) => at <= one.recoveredAt && endedAt >= one.from)
       : one.recoveredAt >= start.t
   return earlier.findLast(hasAffectedPeer)?.cause ?? explainFailedPeer()
 }
@@ -309,6 +311,8 @@ export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
   /** For each machine that a fault has made exit: why, and when it served again. */
   const outages = new Map<string, { readonly cause: Cause; readonly until: SimTime }>()
   let bug: KnownBug | undefined
+  let requests: readonly DiscoveryRequest[] | undefined
+  const listRequests = () => (requests ??= listRequestsOfRun(run))
   const findFault = (exit: ErrorExit) => {
     const { machine, at } = exit
     const start = recordsOf(run, 'etcd.configured', machine).findLast(({ t }) => t <= at)
@@ -321,7 +325,7 @@ export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
     const earlier = listDisturbances(run)
       .filter(({ from }) => from <= at)
       .sort((a, b) => endOf(a) - endOf(b))
-    const cause = explainExit({ ...exit, run, earlier, start, explainFailedPeer })
+    const cause = explainExit({ ...exit, run, earlier, start, listRequests, explainFailedPeer })
     if (cause) outages.set(machine, { cause, until: findRecovery(run, machine, at) })
     return cause
   }

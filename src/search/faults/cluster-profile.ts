@@ -1,6 +1,11 @@
 // Reads from a baseline when the cluster does something at which a fault may matter.
 
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import {
+  DISCOVERY_REQUEST_KINDS,
+  type DiscoveryRequest,
+  listDiscoveryRequests,
+} from '../../harness/engine/discovery-requests.ts'
 import { listDisturbances } from '../../harness/engine/disturbances.ts'
 import { readReconfiguration } from '../../harness/engine/reconfigurations.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
@@ -15,11 +20,6 @@ import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { Configuration } from '../../world/membership.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
-import {
-  DISCOVERY_REQUEST_KINDS,
-  type DiscoveryRequest,
-  listDiscoveryRequests,
-} from './discovery-requests.ts'
 import { type Profile, UNKNOWN_CLIENTS } from './profile.ts'
 
 /** An event of the baseline, after which a fault can be injected. */

@@ -4,8 +4,8 @@
 import type { Random } from '../../base/random.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { DISCOVERY_REQUESTS } from '../../etcd/shared/discovery-event.ts'
+import type { DiscoveryRequest } from '../../harness/engine/discovery-requests.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
-import type { DiscoveryRequest } from '../faults/discovery-requests.ts'
 import {
   createSteps,
   type FaultSpace,

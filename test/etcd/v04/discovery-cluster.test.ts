@@ -35,14 +35,14 @@ test('a first boot blocks while the backing cluster has no quorum, and continues
   const lab = new Lab({ storages: 3 })
   lab.wait(seconds(1))
   for (const machine of STORAGES.slice(1)) {
-    lab.action({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
+    lab.action({ kind: 'crash', machine, disk: 'kept' })
   }
 
   lab.start(1)
   lab.wait(seconds(10))
   expect(lab.member(1).role).toBe('discovering')
 
-  lab.action({ kind: 'discovery', state: 'up' })
+  lab.action({ kind: 'heal' })
   lab.wait(seconds(5))
   expect(lab.leader()).toBe(1)
 })

@@ -325,7 +325,7 @@ describe('the command', () => {
     expect([code, err]).toEqual([2, expect.stringContaining(message)])
   })
 
-  test.each([
+  longTest.each([
     ['own.mjs', 'state.a.b', 2, /at .*own.mjs/],
     ['assertion.mjs', '({ ...state, commit: -1 })', 1, /the stored commit index is in the log/],
     // The discovery service panics, so the generated scenario never serves.

@@ -13,10 +13,9 @@ import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { StateAssertion } from '../../scenario/timing.ts'
-import { listServiceRequests } from '../disturbances.ts'
+import { listRequestsOfRun } from '../discovery-requests.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { RunView } from '../run-view.ts'
-import { recordsOf } from '../run-view.ts'
 import type { Observation } from './actual.ts'
 import { matchesText } from './text.ts'
 
@@ -172,9 +171,9 @@ export function describeHealth(view: RunView): string {
     : summary
 }
 
-/** Returns true if members have registered, but not with the scenario's discovery service. */
+/** Returns true if a member has used one of the scenario's machines as its discovery service. */
 const hasRegistryOnMachine = (view: RunView): boolean =>
-  recordsOf(view, 'discovery.registered').length > 0 && listServiceRequests(view).length === 0
+  listRequestsOfRun(view).some(({ server, isAnswered }) => isAnswered && view.machine(server))
 
 /** Returns true if the running members belong to more than one cluster. */
 export const isSplit = (view: RunView): boolean => groupByCluster(view).length > 1

@@ -4,6 +4,7 @@ import type { SimTime } from '../../base/time.ts'
 import { DISCOVERY_REQUESTS, type DiscoveryPurpose } from '../../etcd/shared/discovery-event.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
+import type { RunView } from './run-view.ts'
 
 /** One attempt. A retry or a redirect is another request. */
 export interface DiscoveryRequest {
@@ -13,6 +14,8 @@ export interface DiscoveryRequest {
   readonly at: SimTime
   /** The host that leads the service's own etcd at that time. Undefined until that has formed. */
   readonly leader: string | undefined
+  /** The time of the last response or of the failure. Infinite if there was neither. */
+  endedAt: SimTime
   /** True if the connection broke, or the service reported an error of its own. */
   hasFailed: boolean
   /** True if the client got a response that is no such error. */
@@ -51,7 +54,7 @@ export function listDiscoveryRequests(records: Iterable<TraceRecord>): readonly 
       if (last && open.every(({ client }) => client === last.client)) last.isCommitted = true
     } else if (event.kind === 'http.requested' && event.purpose !== undefined) {
       const name = event.purpose as DiscoveryPurpose
-      const outcome = { hasFailed: false, isAnswered: false, isCommitted: false }
+      const outcome = { endedAt: Infinity, hasFailed: false, isAnswered: false, isCommitted: false }
       const request = { name, client: machine, server: event.to, at, leader, ...outcome }
       requests.set(event.exchange, request)
       if (DISCOVERY_REQUESTS[name].operation === 'write')
@@ -59,6 +62,7 @@ export function listDiscoveryRequests(records: Iterable<TraceRecord>): readonly 
     } else if (event.kind === 'http.responded' || event.kind === 'http.failed') {
       const request = requests.get(event.exchange)
       if (request === undefined) continue
+      request.endedAt = at
       request.hasFailed =
         event.kind === 'http.failed' ||
         event.status >= 500 ||
@@ -68,3 +72,9 @@ export function listDiscoveryRequests(records: Iterable<TraceRecord>): readonly 
   }
   return [...requests.values()]
 }
+
+/** Returns the requests of a run so far, without the repetitions that were fast-forwarded. */
+export const listRequestsOfRun = (
+  run: Pick<RunView, 'eventsOfKind'>,
+): readonly DiscoveryRequest[] =>
+  listDiscoveryRequests(run.eventsOfKind(DISCOVERY_REQUEST_KINDS, 'unrepeated'))

@@ -1,0 +1,91 @@
+// The properties of test/protocol, for docs/claims.md: the claims that each checks, and its exception.
+
+import type { ClaimTopic } from '../../src/analysis/render/claims.ts'
+
+export interface ProtocolPromise {
+  /** The title of its `describe` block. */
+  readonly title: string
+  readonly file: string
+  readonly topics: readonly ClaimTopic[]
+  /** When the promise is false, and how that was checked outside the simulator. */
+  readonly exception?: string
+}
+
+export const PROMISES: readonly ProtocolPromise[] = [
+  {
+    title: 'a token has one first leader, whatever the boot order',
+    file: 'bootstrap',
+    topics: ['first-machine-leads', 'one-initial-leader'],
+  },
+  {
+    title: 'the first registrations become the members',
+    file: 'bootstrap',
+    topics: ['token-size'],
+  },
+  {
+    title: 'a machine beyond the size of the token becomes a proxy',
+    file: 'bootstrap',
+    topics: ['later-machines-are-proxies'],
+    exception:
+      'If its first start fails, every later one exits with "cluster is full" (seen on real 3.4.23). etcd 3.6 has no proxy',
+  },
+  {
+    title: 'a consistent service gives one cluster, however it fails',
+    file: 'bootstrap',
+    topics: ['one-initial-leader', 'own-service'],
+    exception:
+      'A service that loses data can give two: `service-loses-data`, and `service-old-backup` (seen on real 3.5.30)',
+  },
+  {
+    title: 'a cluster restarts without the discovery service',
+    file: 'bootstrap',
+    topics: ['needs-the-service'],
+    exception:
+      'A service that accepts requests and never responds blocks a restart of 0.4 (`FindCluster` runs discovery first, and go-etcd limits only the dial)',
+  },
+  {
+    title: 'one reachable peer is enough to join and learn all members',
+    file: 'joining',
+    topics: ['member-list-from-peer'],
+    exception: 'That peer must be the leader (`JoinHttpHandler` of 0.4 redirects there)',
+  },
+  {
+    title: 'the 30th machine works like the others',
+    file: 'joining',
+    topics: ['any-number-of-machines'],
+  },
+  {
+    title: 'registrations of dead members do not block a join',
+    file: 'joining',
+    topics: ['stale-peers-are-harmless'],
+    exception:
+      'They do once they are a majority of the members (in 0.4, a join is an entry of the Raft log)',
+  },
+  {
+    title: 'a stale token never bootstraps another cluster',
+    file: 'stale-tokens',
+    topics: ['stale-token', 'no-second-cluster'],
+    exception: 'With v3 discovery, empty machines on the old addresses bootstrap again',
+  },
+  {
+    title: 'a token stays dead after its registrations have expired',
+    file: 'stale-tokens',
+    topics: ['dead-cluster'],
+    exception:
+      'It works again if the old members return with their disks (`FindCluster` of 0.4 registers at a restart too)',
+  },
+  { title: 'a registration does not expire while its etcd runs', file: 'ttls', topics: ['ttl'] },
+  {
+    title: 'a registration expires 7 days after its last refresh',
+    file: 'ttls',
+    topics: ['ttl'],
+    exception: 'Those of v2 and v3 discovery have no TTL (as recorded from real etcd)',
+  },
+  { title: 'a minority never commits', file: 'partitions', topics: [] },
+  {
+    title: 'a new machine cannot tell a partition from a dead cluster',
+    file: 'partitions',
+    topics: ['no-second-cluster'],
+  },
+  { title: 'a change of members keeps the acknowledged writes', file: 'membership', topics: [] },
+]
