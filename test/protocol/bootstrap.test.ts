@@ -15,6 +15,7 @@ describe('a token has one first leader, whatever the boot order', NO_TIMEOUT, ()
     await check(clusters(protocol, { min: 2, max: 5 }), {
       ...SEARCH,
       from: 'power-on',
+      // The faults start while the machines boot.
       faults: { within: '8s' },
       properties: [
         oneCluster,
@@ -43,8 +44,9 @@ describe('the first registrations become the members', NO_TIMEOUT, () => {
 
       // All machines have booted after 5 s. A generated fault may keep the service down for longer.
       await world.advance('10s')
+      await world.eventually({ leader: 'any' })
       await world.eventually(
-        ({ leaders, registry }) => leaders.length > 0 && registry !== undefined,
+        ({ registry }) => registry !== undefined && registry.entries.length >= 3,
       )
 
       world.assert(
@@ -95,6 +97,7 @@ function outagesOfService(hosts: readonly string[]) {
     fc.record({ pause: host, duration }),
     fc.record({ kill: host }),
   )
+  // A request to the service takes a few milliseconds, and one follows each of these events.
   const moment = fc.record({
     when: fc.record({ kind: fc.constantFrom('etcd.started', 'discovery.registered') }),
     after: fc.nat(10).map((ms) => `${ms}ms`),

@@ -99,7 +99,7 @@ duration: 8s`
   )
 
   expect(run.failures).toContainEqual(
-    expect.objectContaining({ kind: 'invariant', knownBug: expect.objectContaining({ name }) }),
+    expect.objectContaining({ kind: 'property', knownBug: expect.objectContaining({ name }) }),
   )
 })
 
@@ -216,7 +216,7 @@ longTest('a run that fails anyway is not also blamed for a recovery that is waiv
 
   const { run } = createSubject(text).run(0, [{ at: '6s', crash: ['m1', 'm2'] }])
 
-  expect(run.failures.map(({ kind }) => kind)).toEqual(['invariant'])
+  expect(run.failures.map(({ kind }) => kind)).toEqual(['property'])
 })
 
 longTest('a new peer address that a fault has kept from the cluster gets a waiver', () => {
@@ -275,7 +275,7 @@ discovery: { service: registry }
 from: power-on
 steps: [{ at: 7s, kill: m1 }]
 properties: [{ always: { leader: any }, tolerance: ${tolerance} }]
-duration: 60s`).failures.find(({ kind }) => kind === 'invariant')
+duration: 60s`).failures.find(({ kind }) => kind === 'property')
 
   expect(decide('50s')).toMatchObject({
     knownBug: expect.objectContaining({ name: 'registered-but-never-started' }),

@@ -16,9 +16,9 @@ import { SimError, throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
+import { formatLiteral } from '../../base/text/format-literal.ts'
 import { ms } from '../../base/time.ts'
 import { formatTimeMs } from '../../harness/engine/assertions/actual.ts'
-import { countUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { selectCustomChecks, summarizeChecks } from '../../harness/run/run.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -425,10 +425,8 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
       const outcome = await runner.run(example, await runner.runBaseline(example))
       if (outcome.isSkipped) throwIdleExample(name, 'fc.pre skipped it')
       const { evidence } = requirePass(outcome, `Failed in ${name}.`)
-      const { simulation, lateFaults, faults } = outcome
-      const generated = simulation.steps.filter(({ isGenerated }) => isGenerated)
-      const unstarted = lateFaults + countUnstartedFaults(simulation, generated)
-      requireLiveFaults(name, faults, { ...evidence.faults.generated, unstarted })
+      const unstarted = outcome.listUnstartedFaults().map((step) => formatLiteral(step))
+      requireLiveFaults(name, outcome.faults, { ...evidence.faults.generated, unstarted })
       for (const exemption of outcome.exemptions) log(`${name}: ${describeExemption(exemption)}`)
     }
   }
@@ -576,7 +574,7 @@ function describeIdleSearch(
     `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or stops the faults`,
     applied === 0
       ? '  Hint:     Faults need time: await requests, world.runApp() or world.advance() before the test ends or stops them. With keepQuorum, most also need three members.'
-      : '  Hint:     Choose other `faults`, or let the test do more while they are active.',
+      : '  Hint:     Choose other `faults`, or let the test do more while they are active. For a test without them, pass `faults: false`.',
   ].join('\n')
 }
 
@@ -683,11 +681,14 @@ async function shrinkCase(
         : [],
   }
   const { isMinimal } = await shrink(original, [target], subject, budget)
-  // An example whose faults are all idle would fail even after the fix.
-  const { simulation, faults } = simplest.outcome
+  // An example with a fault that never starts, or with only idle ones, would fail even after the fix.
+  const { simulation, faults, listUnstartedFaults } = simplest.outcome
   const { generated } = examineFaults({ simulation, hasGeneratedFaults: true }).counts
-  if (hasOnlyIdleFaults(faults, generated))
-    await subject.run({ ...simplest.tried, faults: [] }, new AbortController().signal)
+  const steps = simplest.tried.faults.flat()
+  const idle = hasOnlyIdleFaults(faults, generated) ? steps : listUnstartedFaults()
+  const live = steps.filter((step) => !idle.includes(step)).map((step) => [step])
+  if (idle.length > 0)
+    await subject.run({ ...simplest.tried, faults: live }, new AbortController().signal)
   return { failure: simplest.failure, isMinimal }
 }
 

@@ -15,6 +15,7 @@ import {
 import { assertDefined } from '../../base/assert.ts'
 import { unlessInvalid } from '../../base/errors.ts'
 import { hashToHexId } from '../../base/hash.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
 import { bugNames } from '../../harness/engine/compile.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
@@ -22,7 +23,7 @@ import {
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
-import { countUnstartedFaults } from '../../harness/engine/step-effects.ts'
+import { listUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { loadScenario } from '../../harness/files/load-scenario.ts'
 import { writeSaved } from '../../harness/files/saved-failure.ts'
 import { findNeeds, requireNeeds, writeNeeds } from '../../harness/run/needs.ts'
@@ -240,7 +241,9 @@ export function searchScenarios<T>(
           run.endState(),
           'a run that was just executed has its state',
         )
-        const unstarted = countUnstartedFaults(simulation, simulation.steps)
+        const unstarted = listUnstartedFaults(simulation, simulation.steps).map(
+          ({ at }) => `the step at ${formatDuration(at)}`,
+        )
         if (evidence)
           requireLiveFaults(scenarioFile, scenario.steps, { ...evidence.faults, unstarted })
         for (const bug of scenario.needs?.bugs ?? [])

@@ -127,11 +127,11 @@ export const hasOnlyIdleFaults = (steps: readonly ScenarioStep[], counts: FaultC
 export function requireLiveFaults(
   name: string,
   steps: readonly ScenarioStep[],
-  counts: FaultCounts & { readonly unstarted: number },
+  counts: FaultCounts & { readonly unstarted: readonly string[] },
 ): void {
   if (hasOnlyIdleFaults(steps, counts)) throwIdleExample(name, 'none of its faults took effect')
-  if (counts.unstarted > 0)
-    throwIdleExample(name, `${counts.unstarted} of its faults never started`)
+  const [first] = counts.unstarted
+  if (first !== undefined) throwIdleExample(name, `one of its faults never started: ${first}`)
 }
 
 export function throwIdleExample(name: string, reason: string): never {

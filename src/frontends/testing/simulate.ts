@@ -176,8 +176,8 @@ export interface Outcome<T> {
   readonly idleApps: readonly FailureFacts[] | undefined
   /** The steps of the `faults` option. */
   readonly faults: readonly ScenarioStep[]
-  /** How many of those steps were not yet due when the test ended or stopped the faults. */
-  readonly lateFaults: number
+  /** Returns those of the steps, as they were given, that never started. */
+  readonly listUnstartedFaults: () => readonly Step[]
   /** See `CaseDecision.exemptions`. */
   readonly exemptions: readonly Exemption[]
   readonly droppedChecks: CaseDecision['droppedChecks']
@@ -379,7 +379,7 @@ export async function runWorld<T>(
     isSkipped,
     idleApps,
     faults: parsedFaults,
-    lateFaults: faults.length - parts.faults.started.length,
+    listUnstartedFaults: () => parts.faults.listUnstarted(),
     result: failure ? undefined : result,
     failure,
     exemptions: (setAside ?? decision)?.exemptions ?? [],

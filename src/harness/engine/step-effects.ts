@@ -46,10 +46,22 @@ export const listIdleSteps = ({ world, steps }: RunWithEffects): readonly Scenar
     group.effects.some(isEffective) ? [] : (group.step ?? []),
   )
 
-/** Counts the faults among some steps of a run that were never applied, as when their event did not occur. */
-export function countUnstartedFaults(run: RunWithEffects, steps: readonly ScenarioStep[]): number {
-  const started = new Set(groupEffects(run.world.effects.all, run.steps).map(({ step }) => step))
-  return steps.filter((step) => injectsFault(step) && !started.has(step)).length
+/**
+ * Returns the faults among some steps of a run that have not started: their time or event has not
+ * come, they had no target, or the message that they waited for was never sent.
+ */
+export function listUnstartedFaults(
+  run: RunWithEffects,
+  steps: readonly ScenarioStep[],
+): readonly ScenarioStep[] {
+  const started = new Set(run.world.effects.all.filter(hasStarted).map(({ origin }) => origin))
+  return steps.filter((step) => injectsFault(step) && !step.actions.some((one) => started.has(one)))
+}
+
+function hasStarted(effect: Effect): boolean {
+  const { action, isFinal } = effect
+  const awaitsMessage = action.kind === 'tamper-response' || action.kind === 'drop-message'
+  return isHarmful(action) && (isEffective(effect) || !(isFinal || awaitsMessage))
 }
 
 export const injectsFault = ({ actions }: ScenarioStep): boolean =>

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
+import { listUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -27,6 +28,8 @@ export class FaultSchedule {
    * body that begins with `stop-faults` can cancel them.
    */
   private readonly first: (() => void)[] = []
+  /** Each given step as it was scheduled, or until then as it was parsed. */
+  private readonly parsed = new Map<Step, readonly ScenarioStep[]>()
   private extraUs = 0
   private longestUs = 0
 
@@ -48,6 +51,7 @@ export class FaultSchedule {
     const actions = parsed.flatMap((step) => step.actions.map(withoutTrigger))
     this.longestUs = Math.max(0, ...actions.filter(isFault).map(({ durationUs = 0 }) => durationUs))
     for (const [index, step] of faults.entries()) {
+      this.parsed.set(step, parsed.slice(index, index + 1))
       // The events of the current microsecond have already run, and a step precedes all events.
       const at = scheduler.now + Math.max(1, parsed[index]?.at ?? 0)
       const isCancelled = () => at >= (this.cancelledAt ?? Number.POSITIVE_INFINITY)
@@ -61,6 +65,14 @@ export class FaultSchedule {
   /** Starts the steps that are due at the start of the body. They precede the body's own steps. */
   startFirst(): void {
     for (const run of this.first.splice(0)) run()
+  }
+
+  /** Returns the given faults that have not started. */
+  listUnstarted(): readonly Step[] {
+    const unstarted = listUnstartedFaults(this.scheduler.lagging, [...this.parsed.values()].flat())
+    return [...this.parsed].flatMap(([step, own]) =>
+      own.some((one) => unstarted.includes(one)) ? step : [],
+    )
   }
 
   /**
@@ -90,8 +102,9 @@ export class FaultSchedule {
     const step = { at: formatDuration(at), ...untimed }
     this.started.push(step)
     // A generated fault may have no effect, for example on a machine that another one has crashed.
-    const parsed = parseSteps(step, simulation.stepScope)
-    simulation.scheduleSteps(markGenerated(parsed))
+    const parsed = markGenerated(parseSteps(step, simulation.stepScope))
+    this.parsed.set(written, parsed)
+    simulation.scheduleSteps(parsed)
   }
 }
 

@@ -132,11 +132,13 @@ describe('with a body', () => {
   test.each([
     ['its event does not occur', { at: '0s', ...NEVER }],
     ['it is due after the end', { at: '1h', kill: 'm1' }],
+    ['it has no target', { at: '0s', pause: 'follower', duration: '1s' }],
+    ['no response matches', { at: '0s', 'drop-response': { from: 'm1' }, duration: '1s' }],
   ])('an example fails if one of two faults never starts, because %s', (_, idle) =>
     expect(
       check(1, { ...OPTIONS, examples: [{ faults: [...CRASH, idle] }] }, wait),
     ).rejects.toThrow(
-      'examples[0] no longer tests its case, because 1 of its faults never started.',
+      'examples[0] no longer tests its case, because one of its faults never started: { at: ',
     ),
   )
 
@@ -259,7 +261,9 @@ describe('a saved scenario', () => {
     }
 
     expect(await search()).toBe('passed')
-    expect(await search({ at: '5s', ...NEVER })).toContain('1 of its faults never started')
+    expect(await search({ at: '5s', ...NEVER })).toContain(
+      'one of its faults never started: the step at 5s',
+    )
   })
 
   test.each(['cluster: 1\nduration: 9s', '{ "cluster": 1, "duration": "9s" }'])(
