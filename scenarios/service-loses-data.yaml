@@ -37,6 +37,12 @@ narration:
     clauses:
       - { text: loses its disk, when: { kind: machine.crashed, machine: discovery } }
       - { text: restarts empty, when: { kind: machine.powered-on, machine: discovery } }
+    what-ifs:
+      - label: m1 restarts before m3 boots
+        do: { at: 15s, reboot: m1 }
+        text: m1 has its data, so it keeps its cluster. It also registers again and restores the _state key, so m3 joins.
+        clauses:
+          - { text: so m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
   - step: 3
     text: m3 boots with the same discovery URL, and registers its peer address.
     when: { kind: machine.powered-on, machine: m3 }

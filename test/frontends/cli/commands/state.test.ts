@@ -157,6 +157,13 @@ longTest('--json prints the machines, members, discovery registry and report', a
         "directory": "/_etcd/registry/6a28e078895c5ec737174db2419bb2f3",
         "entries": [
           {
+            "key": "/_etcd/registry/6a28e078895c5ec737174db2419bb2f3/f66194b5ffdcca83",
+            "machine": "m1",
+            "name": "86d8dbce002b88755a59334b926a1eb7",
+            "ttlSeconds": null,
+            "url": "http://10.10.10.1:2380",
+          },
+          {
             "key": "/_etcd/registry/6a28e078895c5ec737174db2419bb2f3/b08b858012672f5c",
             "machine": "m2",
             "name": "b92734b4d4736919c5ee8800f9e19569",
@@ -169,13 +176,6 @@ longTest('--json prints the machines, members, discovery registry and report', a
             "name": "25805c8d4c890f468befb6e5cccb15a7",
             "ttlSeconds": null,
             "url": "http://10.10.10.3:2380",
-          },
-          {
-            "key": "/_etcd/registry/6a28e078895c5ec737174db2419bb2f3/f66194b5ffdcca83",
-            "machine": "m1",
-            "name": "86d8dbce002b88755a59334b926a1eb7",
-            "ttlSeconds": null,
-            "url": "http://10.10.10.1:2380",
           },
         ],
         "hasState": false,
