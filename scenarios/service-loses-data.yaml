@@ -75,9 +75,8 @@ narration:
   - step: 6
     text: Two clients set /owner, one in each cluster. Both writes succeed, and /owner has two values.
     when: { kind: action.applied, action.id: old }
-    show: [clusters, requests, { value: /owner }]
+    show: [clusters, { value: /owner }]
     clauses:
-      - { text: Both writes succeed, when: { kind: client.responded, id: new } }
       - { text: /owner has two values, when: { kind: client.responded, id: read-new } }
 takeaway: Only the discovery service knows that a token has had its cluster. If the service loses data, stop using the tokens that it held.
 duration: 50s
