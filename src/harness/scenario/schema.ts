@@ -683,7 +683,7 @@ export type Step = Partial<z.input<typeof stepSchema>>
 
 /** A `Step` whose lists may be read-only. As an interface, it appears by its name in type errors. */
 export interface StepArgument extends DeepReadonly<Step> {
-  /** The time of the step. */
+  /** The time from power-on at which the step runs, such as `5s`. Default: at once. */
   readonly at?: string
 }
 

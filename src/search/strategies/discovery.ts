@@ -61,7 +61,7 @@ const RULES: Readonly<Record<string, Rule<Moment>>> = {
 /** A fault is armed this long before its request, which another seed may send sooner. */
 const LEAD_US = seconds(2)
 /** The time that a fault waits for a request which earlier faults have delayed. */
-const PATIENCE_US = seconds(15)
+const MAX_WAIT_US = seconds(15)
 
 /**
  * The percentage of the runs that get these faults. A delayed bootstrap makes the steps of a scenario
@@ -89,7 +89,7 @@ export function drawDiscoveryFaults(
 function breakDependency(space: FaultSpace, random: Random, request: DiscoveryRequest) {
   const { name, client, server, leader } = request
   const rules = Object.values(RULES).flatMap((rule) => {
-    // A fault during the service's own bootstrap could break it for good.
+    // A fault during the service's own bootstrap could break it permanently.
     if (rule.side === 'server' && leader === undefined) return []
     if (rule.moments.includes('later') && DISCOVERY_REQUESTS[name].operation !== 'watch') return []
     const specs = rule.kinds.flatMap(
@@ -133,7 +133,7 @@ function waitFor(
   const leftUs = readTimes(space.options).withinUs - at
   const delayUs = moment === 'later' ? random.duration(ms(20), seconds(5)) : 0
   const afterUs = Math.max(0, Math.min(delayUs, leftUs - 1))
-  const withinUs = Math.max(1, Math.min(PATIENCE_US, leftUs - afterUs))
+  const withinUs = Math.max(1, Math.min(MAX_WAIT_US, leftUs - afterUs))
   const on = (kind: string, one = request) => {
     const { length } = earlier.filter(({ name, at }) => name === one.name && at < one.at)
     const when = { kind, machine: one.client, purpose: one.name }
