@@ -47,8 +47,8 @@ const SCREENSHOTS: readonly Screenshot[] = [
     name: 'playground/sandbox',
     hash: `#s=sandbox&steps=${JSON.stringify([
       { at: '15s', put: { key: 'owner', value: 'alice', from: 'm1' }, as: 'write' },
-      { at: '45s', join: 'm4' },
-      { at: '75s', crash: 'm2' },
+      { at: '17s', crash: { machine: 'discovery', disk: 'wiped' }, duration: '1s' },
+      { at: '19s', boot: 'm4' },
     ])}`,
     steps: 0,
   },

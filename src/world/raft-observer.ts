@@ -32,6 +32,11 @@ const LOG_WINDOW = 24
 const MAX_READ = 256
 /** Observation stops after this many changes and messages, which bounds its memory. */
 const MAX_RECORDS = 100_000
+/**
+ * After this many records since the last step, messages are left out, and the members are observed
+ * only at events of the trace. That keeps room for the steps that follow a long wait.
+ */
+const MAX_DETAILED_RECORDS = 20_000
 
 export class RaftObserver implements CoreObserver {
   private readonly core: Core
@@ -50,6 +55,8 @@ export class RaftObserver implements CoreObserver {
    */
   private readonly arrivals = new Map<string, { readonly at: SimTime; readonly count: number }>()
   private records = 0
+  private recordsAtStep = 0
+  private seq = 0
   private until: SimTime = Number.MAX_SAFE_INTEGER
   private skipped = 0
 
@@ -62,7 +69,12 @@ export class RaftObserver implements CoreObserver {
     return { members: Object.fromEntries(this.changes), messages, until: this.until }
   }
 
+  private get isDetailed(): boolean {
+    return this.records - this.recordsAtStep <= MAX_DETAILED_RECORDS
+  }
+
   onPacket(packet: Packet, fate: ObservedMessage['fate']): void {
+    if (!this.isDetailed) return
     const message = raftMessageIn(packet)
     const { now, machines } = this.core
     const [from, to] = [machines[packet.from], machines[packet.to]]
@@ -94,13 +106,16 @@ export class RaftObserver implements CoreObserver {
     const { core } = this
     if (core.now > this.until) return
     const isStep = eventClassOf(rank) === STEP_EVENT
+    if (isStep) this.recordsAtStep = this.records
+    if (!this.isDetailed && core.seq === this.seq && core.skipped === this.skipped) return
     const host = isStep ? undefined : (packet?.to ?? core.processes.get(entityOf(rank))?.machine)
     // Observe all machines after a scenario step, the end of a fault or a fast-forward, since those
     // can change any member.
-    if (host === undefined || core.skipped !== this.skipped) {
+    if (host === undefined || core.skipped !== this.skipped || !this.isDetailed) {
       for (const machine of core.machines) this.observe(machine)
     } else this.observe(core.machine(host))
     this.skipped = core.skipped
+    this.seq = core.seq
     if (this.records > MAX_RECORDS) this.until = core.now
   }
 

@@ -1,5 +1,5 @@
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { findAxeViolations } from './axe.ts'
 import { actOn, FOCUSED, goToEnd, openPage, settled, showOptions, startBrowser } from './browser.ts'
 
@@ -45,7 +45,7 @@ test.each([
 ] as const)(
   'opens an accessible menu and inspector by touch: %s, %o',
   async (colorScheme, viewport) => {
-    const { page } = await openPage(browser, '#s=sandbox', {
+    const { page } = await openPage(browser, '#s=sandbox:3.6:3:discovery', {
       colorScheme,
       viewport,
       hasTouch: true,
@@ -76,14 +76,126 @@ const withSteps = (name: string, ...steps: object[]) => `#s=${name}&steps=${JSON
 
 test('counts the votes of an election among the voters of that time', async () => {
   for (const [address, votes] of [
-    ['#s=sandbox:0.4:3:discovery', []],
-    [withSteps('sandbox', { at: '15s', join: 'm4' }), ['won with 2 votes']],
+    ['#s=sandbox:0.4:3', []],
+    [withSteps('sandbox:3.6:3', { at: '15s', join: 'm4' }), ['won with 2 votes']],
   ] as const) {
     const { page } = await openPage(browser, address)
     await goToEnd(page)
     await page.locator('.picture .leader').waitFor()
     expect(await page.getByText('won with').allTextContents()).toEqual(votes)
   }
+})
+
+const captionOf = (page: Page) => page.getByTestId('caption').textContent()
+
+const statusOf = async (page: Page, name: string) =>
+  (await page.getByTestId(name).getAttribute('aria-label'))?.split(', ')[1]
+
+/** Opens the sandbox as a student does, from the lesson with which the page opens or from another. */
+async function openFromLesson(address = '', options = {}): Promise<Page> {
+  const { page } = await openPage(browser, address, { viewport: LAPTOP, ...options })
+  await page.locator('.title button').click()
+  await page.getByRole('button', { name: 'New sandbox' }).click()
+  await settled(page)
+  return page
+}
+
+const bootWaiting = async (page: Page): Promise<void> => {
+  await page.getByRole('button', { name: 'Boot m4' }).click()
+  await settled(page)
+}
+
+describe('the frame at rest shows', () => {
+  test('a fourth machine that joins, and a fifth that waits', async () => {
+    const page = await openFromLesson()
+    await bootWaiting(page)
+
+    expect([await statusOf(page, 'm4'), await statusOf(page, 'm5')]).toEqual([
+      'follower',
+      'not booted',
+    ])
+    expect(await page.getByTestId('discovery').textContent()).toContain('10.10.10.4')
+    expect(await captionOf(page)).toContain('m4 joins the cluster')
+  })
+
+  test('a fourth machine that becomes a proxy', async () => {
+    const page = await openFromLesson('#s=new-cluster-v2-discovery')
+    await bootWaiting(page)
+
+    expect(await statusOf(page, 'm4')).toBe('proxy')
+    expect(await captionOf(page)).toContain('cluster is full. m4 becomes a proxy.')
+  })
+
+  test('a stale token', async () => {
+    const page = await openFromLesson()
+    for (const name of ['m1', 'm2', 'm3']) await actOn(page, name, 'Crash')
+    await bootWaiting(page)
+
+    expect(await statusOf(page, 'm4')).toBe('etcd exited')
+    expect(await page.getByTestId('discovery').textContent()).toMatch(/_state.*10\.10\.10\.1/)
+    expect(await captionOf(page)).toMatch(/m4 fails discovery.* m4 keeps trying to start\.$/)
+  })
+
+  test('an expired registration, beside the logs of the members that run', async () => {
+    const page = await openFromLesson()
+    await actOn(page, 'm3', 'Crash')
+    await actOn(page, 'discovery', 'Let 7 days pass')
+
+    expect(await page.locator('.picture .row .expired').allTextContents()).toEqual(['10.10.10.3'])
+    expect(await captionOf(page)).toContain('10.10.10.3 expires')
+    expect(await page.getByRole('group', { name: 'Log of m1' }).textContent()).toContain('m3')
+  })
+
+  test('a split brain', async () => {
+    const page = await openFromLesson()
+    await actOn(page, 'discovery', 'Lose its data')
+    expect(await captionOf(page)).toContain('and its data')
+    await bootWaiting(page)
+
+    expect(await page.locator('.outline text').allTextContents()).toEqual([
+      'cluster 1',
+      'cluster 2',
+    ])
+    expect(await captionOf(page)).toContain('2 clusters')
+    expect(await findAxeViolations(page)).toEqual([])
+  })
+
+  test.each(['#s=new-cluster', '#s=one-write'])('a follower that catches up: %s', async (from) => {
+    const page = await openFromLesson(from)
+    const logs = () => page.getByRole('group', { name: /^Log of/ }).allTextContents()
+    await actOn(page, 'm1', 'Isolate')
+    await actOn(page, 'm2', 'Write color: blue')
+    expect((await logs()).map((log) => log.includes('blue'))).toEqual([false, true, true])
+    await actOn(page, 'm1', 'Heal the network')
+
+    expect((await logs()).map((log) => log.includes('blue'))).toEqual([true, true, true])
+    expect(await captionOf(page)).toContain('m1 has caught up')
+  })
+
+  test('a service without power, and a machine that is cut off before it boots', async () => {
+    const page = await openFromLesson()
+    await actOn(page, 'm4', 'Cut off from its peers')
+    await bootWaiting(page)
+    await actOn(page, 'discovery', 'Crash')
+
+    expect(await page.getByTestId('discovery').textContent()).toMatch(/no power.*10\.10\.10\.4/)
+    expect(await captionOf(page)).toBe('discovery loses power. m4 keeps trying to start.')
+  })
+})
+
+test('plays the election after a crash of the leader, in the same picture', async () => {
+  const page = await openFromLesson('#s=one-write', { reducedMotion: 'no-preference' })
+  await page.evaluate(`{
+    window.seen = new Set()
+    new MutationObserver(() => seen.add(document.querySelector('.picture')?.ariaLabel))
+      .observe(document.querySelector('.stage'), { subtree: true, attributes: true })
+  }`)
+  await actOn(page, await leaderOf(page), 'Crash')
+  await page.getByRole('button', { name: 'Wait 30 s' }).waitFor()
+  const seen = await page.evaluate<string[]>('[...seen]')
+
+  expect(seen).not.toContain(undefined)
+  expect(seen.join()).toMatch(/candidate.*leader/)
 })
 
 test('waits for a member whose connection is slow to recover', async () => {
@@ -96,6 +208,7 @@ test('waits for a member whose connection is slow to recover', async () => {
   const log = page.getByRole('group', { name: 'Log of m2' })
   await goToEnd(page)
   expect(await log.textContent()).not.toContain('no-op')
+  expect(await captionOf(page)).toContain('m2 has yet to catch up')
   await page.getByRole('button', { name: 'Wait 30 s' }).click()
   await settled(page)
   expect(await log.textContent()).toContain('no-op')

@@ -3,10 +3,11 @@
 // The worker validates them (`build-scenario.ts`), because the schema is not part of the UI's bundle.
 
 import { throwIssue } from '../../base/errors.ts'
-import { tryParseJson } from '../../base/json.ts'
+import { isSameJson, tryParseJson } from '../../base/json.ts'
 import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import { days, type SimTime } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 
 /** What a button does: a step without its time. */
 export type UntimedStep = Omit<Step, 'at'> & {
@@ -20,6 +21,12 @@ export type AddedStep = UntimedStep & { readonly at: string }
 
 export const WEEK_US = days(7)
 
+/** The discovery service restarts with an empty disk. */
+export const SERVICE_LOSES_DATA: UntimedStep = {
+  crash: { machine: DISCOVERY_HOST, disk: 'wiped' },
+  duration: '1s',
+}
+
 /** The `file` of an issue about an added step. The issue's `line` is the number of the step. */
 export const ADDED_STEPS_LABEL = 'steps'
 
@@ -27,12 +34,15 @@ export const timeOf = ({ at }: AddedStep): SimTime => parseDuration(at) ?? 0
 
 export const isWeekSkip = (step: UntimedStep): boolean => step['skip-week'] === true
 
+/** Whether a step only lets time pass. */
+export const isPause = (step: UntimedStep): boolean => isWeekSkip(step) || step.wait === true
+
 /** Whether a step is a client request, whose output the page shows. */
 export const isCommand = (step: UntimedStep): boolean =>
   ['etcdctl', 'curl', 'put', 'get', 'delete', 'watch'].some((type) => type in step)
 
 /** Returns the steps that have been added at the frame of time `t` or earlier. */
-export const stepsUpTo = (steps: readonly AddedStep[], t: SimTime): readonly AddedStep[] =>
+const stepsUpTo = (steps: readonly AddedStep[], t: SimTime): readonly AddedStep[] =>
   steps.filter((step) => timeOf(step) <= t + 1)
 
 /**
@@ -59,6 +69,7 @@ export const linkFaultName = (from: string, to: string): string => [from, to].so
  */
 export function formatStep(step: UntimedStep): string {
   const { at: _at, as: _as, ...rest }: Partial<AddedStep> = step
+  if (isSameJson(rest, SERVICE_LOSES_DATA)) return 'discovery loses its data'
   return (Object.keys(rest).length === 1 ? describeStep(rest) : undefined) ?? formatFields(rest)
 }
 
@@ -70,6 +81,7 @@ function describeStep(step: UntimedStep): string | undefined {
   if (typeof wipe === 'string') return `${wipe} loses its disk`
   if (typeof isolate === 'string') return `${isolate} is partitioned`
   if (partition?.flat().length === 2) return `link ${partition.join('–')} fails`
+  if (partition?.[0]?.length === 1) return `${partition[0]} is cut off`
   if (oneWay !== undefined) return `${oneWay.from} cannot send to ${oneWay.to}`
   if (dropped !== undefined) return `message ${dropped.from} → ${dropped.to} dropped`
   if (heal !== undefined) return heal === true ? 'all faults end' : `${heal} heals`

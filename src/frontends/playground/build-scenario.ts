@@ -9,7 +9,14 @@ import { parseFuzzName } from '../../search/clusters/names.ts'
 import { formatDocument } from '../../search/document.ts'
 import { generateCases } from '../../search/generated.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
-import { ADDED_STEPS_LABEL, type AddedStep, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
+import {
+  ADDED_STEPS_LABEL,
+  type AddedStep,
+  isPause,
+  isWeekSkip,
+  timeOf,
+  WEEK_US,
+} from './added-step.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { formatSandboxScenario, sandboxOf } from './sandbox.ts'
@@ -99,8 +106,8 @@ function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   let result: Scenario = fuzz === undefined ? fixed : { ...fixed, expectedFailure: null }
   for (const [position, step] of steps.entries()) {
     // A wait or a skipped week that has other keys goes to the parser, which reports the error.
-    const isPause = (isWeekSkip(step) || step.wait === true) && Object.keys(step).length === 2
-    result = isPause ? addPause(result, step) : addStep(result, step, position)
+    const isPlainPause = isPause(step) && Object.keys(step).length === 2
+    result = isPlainPause ? addPause(result, step) : addStep(result, step, position)
   }
   return result
 }

@@ -5,11 +5,15 @@ import { Simulation } from '../../harness/engine/simulation.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { toVerdict } from '../../harness/verdict/verdict.ts'
+import { createRunPlayback } from '../../harness/view/playback.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import { isWeekSkip } from './added-step.ts'
+import { isPause, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { sandboxOf } from './sandbox.ts'
+import { findSettledTime } from './sandbox-playback.ts'
 
 /** A finished run, evaluated as `etcdsim run` evaluates it. */
 export interface Execution {
@@ -34,7 +38,7 @@ export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = 
   const { steps, edits, seed } = spec
   const isChanged = steps.length > 0 || seed !== undefined || Object.keys(edits).length > 0
   const saved = isChanged ? undefined : readSavedRun(spec)
-  const run = (): Execution => simulate(spec, library, observesRaft)
+  const run = (): Execution => simulate(planScenario(spec, library), spec, observesRaft)
   if (saved === undefined) return run()
   const replayed = tryReplay(saved, run)
   if (replayed === undefined) return { run: saved, simulation: null, saved, isTruncated: false }
@@ -61,8 +65,25 @@ function tryReplay(saved: SavedRun, run: () => Execution): Execution | undefined
  */
 const MAX_OBSERVED_MACHINES = 9
 
-function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean): Execution {
-  const simulation = Simulation.start(buildScenario(spec, library))
+/** Returns the scenario to run. A sandbox ends when its last action has settled, which takes a run to find out. */
+function planScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
+  const scenario = buildScenario(spec, library)
+  const last = spec.steps.at(-1)
+  if (sandboxOf(spec) === undefined || last === undefined) return scenario
+  if (isWeekSkip(last)) return { ...scenario, endsAt: timeOf(last) + WEEK_US }
+  if (isPause(last)) return scenario
+  const { run, simulation } = simulate(scenario, spec, true)
+  const { trace, violations } = run
+  const playback = createRunPlayback(
+    { scenario, trace, violations, raft: simulation?.raftHistory },
+    { changedAt: null, pauses: [], frameStarts: [] },
+  )
+  const settledAt = findSettledTime(run, playback, timeOf(last))
+  return { ...scenario, endsAt: Math.min(scenario.endsAt, settledAt) }
+}
+
+function simulate(scenario: Scenario, spec: RunSpec, observesRaft: boolean): Execution {
+  const simulation = Simulation.start(scenario)
   // A saved trace already has its verdict, so opening it needs no property or bug in code.
   if (spec.trace === undefined) requireNeeds(simulation.scenario, {})
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario

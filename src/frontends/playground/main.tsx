@@ -172,7 +172,7 @@ performance.mark('shown')
 let known = 0
 effect(() => {
   const count = violations.value.length
-  if (count > known) activeTab.value = 'checks'
+  if (count > known && sandbox.value === undefined) activeTab.value = 'checks'
   known = count
 })
 effect(() => {

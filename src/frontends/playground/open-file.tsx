@@ -6,7 +6,8 @@ import { SCENARIO_FILE, scenarioNameOf } from './documents.ts'
 import { load } from './player/player.ts'
 import { showInitialView } from './report/failures.ts'
 import type { RunSpec } from './run-spec.ts'
-import { activeTab, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
+import { findSandboxFor, formatSandboxName } from './sandbox.ts'
+import { activeTab, currentRun, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
 
 type Problem = Pick<Issue, 'file' | 'line' | 'message' | 'hint'>
 
@@ -75,6 +76,10 @@ export function OpenFile({ onOpened }: { onOpened: () => void }) {
   const finish = (isOpen: boolean): void => {
     if (isOpen) onOpened()
   }
+  const openSandbox = (): void => {
+    const name = formatSandboxName(findSandboxFor(currentRun.value))
+    void openRun(defaultRunSpec(name)).then(finish)
+  }
   const pick = (): void => {
     const input = document.createElement('input')
     input.type = 'file'
@@ -89,7 +94,7 @@ export function OpenFile({ onOpened }: { onOpened: () => void }) {
   return (
     <section class="open-file">
       <p class="buttons">
-        <button type="button" onClick={() => void openRun(defaultRunSpec('sandbox')).then(finish)}>
+        <button type="button" onClick={openSandbox}>
           New sandbox
         </button>
         <button type="button" onClick={pick}>

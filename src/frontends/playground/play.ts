@@ -35,7 +35,8 @@ import {
 } from './report/changed-expectations.ts'
 import { createRunResult, type RunResult } from './report/result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
-import { sandboxOf, withSandboxPictures } from './sandbox.ts'
+import { sandboxOf } from './sandbox.ts'
+import { listRestTimes, withSandboxStops } from './sandbox-playback.ts'
 
 /** A completed run, or the errors that prevented it from starting. */
 export type PlayResult = { readonly kind: 'run'; readonly run: PlaygroundRun } | InvalidInput
@@ -241,13 +242,15 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
   // has dropped that narration because of a fault.
   const source = { scenario: (simulation ?? run).scenario, trace: run.trace }
+  const isSandbox = sandboxOf(spec) !== undefined
+  const checkTimes = isLesson
+    ? []
+    : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : []))
   const playback = createRunPlayback(
     { ...source, violations: run.violations, raft: simulation?.raftHistory },
     {
       frameStarts: responseSeqs,
-      checkTimes: isLesson
-        ? []
-        : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
+      checkTimes: [...checkTimes, ...(isSandbox ? [...listRestTimes(steps), run.end.at] : [])],
       ...narrationEnd,
       skipped: original?.ended && ended ? listSkippedSteps(original.ended, ended) : [],
       pauses: steps
@@ -282,7 +285,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       name,
       ip: privateIpv4 ?? publicIpv4 ?? '',
     })),
-    playback: withJournalRows(sandboxOf(spec) ? withSandboxPictures(playback) : playback, rows),
+    playback: withJournalRows(isSandbox ? withSandboxStops(playback, run, steps) : playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
     lastStepAt: findLastStepTime(simulation, steps),

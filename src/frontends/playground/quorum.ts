@@ -16,6 +16,6 @@ export function describeQuorum({ raft }: Playback, frame: Frame, group: readonly
   const voters = group.filter((name) => newest?.voters.includes(name))
   if (newest === undefined || voters.length === 0) return undefined
   const running = voters.filter((name) => frame.actors[name]?.term !== null).length
-  const verdict = running >= quorumOf(newest) ? 'quorum' : 'no quorum'
-  return { voters, text: `${verdict} (${running} of ${newest.voters.length})` }
+  const [hasQuorum, count] = [running >= quorumOf(newest), `${running} of ${newest.voters.length}`]
+  return { voters, hasQuorum, count, text: `${hasQuorum ? 'quorum' : 'no quorum'} (${count})` }
 }

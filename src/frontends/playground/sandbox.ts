@@ -1,17 +1,12 @@
 // The sandbox is a scenario that is generated from its name, such as `sandbox:3.6:5:discovery`.
 // Everything that the user does in it is an added step, so the page's URL encodes the whole session.
-// `regression.ts` adds assertions when a session is saved.
+// `sandbox-playback.ts` decides when an action has settled, and `regression.ts` adds assertions when a
+// session is saved.
 
-import type { Playback } from '../../analysis/render/playback/playback.ts'
-import {
-  capabilitiesOf,
-  DEFAULT_ETCD_VERSION,
-  type EtcdVersion,
-  hasV3Api,
-  parseEtcdVersion,
-} from '../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
 import type { Bootstrap } from '../../harness/scenario/schema.ts'
 import type { AddedStep, UntimedStep } from './added-step.ts'
+import type { PlaygroundRun } from './play.ts'
 import type { RunSpec } from './run-spec.ts'
 
 export interface Sandbox {
@@ -23,24 +18,45 @@ export interface Sandbox {
 
 export const SANDBOX_SIZES = [1, 2, 3, 4, 5, 6, 7]
 
-/** The bootstrap methods that every etcd version has. */
-export const SANDBOX_BOOTSTRAPS: readonly Bootstrap[] = ['static', 'discovery']
+/** The cluster of the timeline of CoreOS's document. */
+const DEFAULT_SANDBOX: Sandbox = { version: '0.4', size: 3, bootstrap: 'discovery' }
+
+/** Returns the bootstrap methods that a sandbox of a version offers. */
+export function listSandboxBootstraps(version: EtcdVersion): readonly Bootstrap[] {
+  const { hasV2Discovery, hasV3Discovery } = capabilitiesOf(version)
+  return [
+    'discovery',
+    ...(hasV2Discovery && hasV3Discovery ? (['discovery-v2'] as const) : []),
+    'static',
+  ]
+}
+
+/** Returns the sandbox that has the version of a run, and bootstraps as the run does. */
+export function findSandboxFor({
+  etcdVersion: version,
+  service,
+  v3Prefix,
+}: PlaygroundRun): Sandbox {
+  const isOlder = v3Prefix === null && listSandboxBootstraps(version).includes('discovery-v2')
+  const bootstrap = service === null ? 'static' : isOlder ? 'discovery-v2' : 'discovery'
+  return { ...DEFAULT_SANDBOX, version, bootstrap }
+}
 
 /** The maximum number of machines that fit on the stage. */
-export const MAX_SANDBOX_MACHINES = 12
+const MAX_SANDBOX_MACHINES = 12
 
 export const formatSandboxName = ({ version, size, bootstrap }: Sandbox): string =>
   `sandbox:${version}:${size}${bootstrap === 'static' ? '' : `:${bootstrap}`}`
 
 /** Parses `sandbox` or a result of `formatSandboxName`. Returns undefined for any other name. */
 export function parseSandboxName(name: string): Sandbox | undefined {
-  const match = /^sandbox(?::(\d\.\d):(\d)(?::(\w+))?)?$/.exec(name)
-  if (match === null) return undefined
-  const version = parseEtcdVersion(match[1] ?? DEFAULT_ETCD_VERSION)
-  const size = Number(match[2] ?? 3)
-  const bootstrap = SANDBOX_BOOTSTRAPS.find((known) => known === (match[3] ?? 'static'))
-  if (version === undefined || bootstrap === undefined) return undefined
-  return SANDBOX_SIZES.includes(size) ? { version, size, bootstrap } : undefined
+  if (name === 'sandbox') return DEFAULT_SANDBOX
+  const [, release = '', digit, method = 'static'] =
+    /^sandbox:(\d\.\d):(\d)(?::(.+))?$/.exec(name) ?? []
+  const [version, size] = [parseEtcdVersion(release), Number(digit)]
+  if (version === undefined || !SANDBOX_SIZES.includes(size)) return undefined
+  const bootstrap = listSandboxBootstraps(version).find((known) => known === method)
+  return bootstrap && { version, size, bootstrap }
 }
 
 /**
@@ -51,20 +67,21 @@ export const sandboxOf = ({ scenarioName, file }: RunSpec): Sandbox | undefined 
   file === undefined ? parseSandboxName(scenarioName) : undefined
 
 /**
- * Returns the sandbox's scenario file. The scenario has only the spares that `steps` join, so that
- * no unused machine is on the stage, and runs until etcd accepts membership changes, which is five
- * seconds after the members have connected.
+ * Returns the sandbox's scenario file. The scenario has the spares that `steps` start, and one more
+ * that waits. It runs until etcd accepts membership changes, which is five seconds after the members
+ * have connected.
  */
 export function formatSandboxScenario(
   { version, size, bootstrap }: Sandbox,
   steps: readonly AddedStep[],
 ): string {
-  const joined = steps.map(({ join }) => Number(/"m(\d+)"/.exec(JSON.stringify(join))?.[1] ?? 0))
-  const spares = Math.min(MAX_SANDBOX_MACHINES, Math.max(size, ...joined)) - size
+  const started = steps.flatMap(({ boot, join }) => [boot, join].flat())
+  let count = size + 1
+  while (count < MAX_SANDBOX_MACHINES && started.includes(`m${count}`)) count += 1
   return `title: Sandbox
 description: A cluster of your own. Write keys, change the membership and inject faults.
 etcd-version: "${version}"
-cluster: { size: ${size}, bootstrap: ${bootstrap}, spares: ${spares} }
+cluster: { size: ${size}, bootstrap: ${bootstrap}, spares: ${count - size} }
 duration: 15s
 `
 }
@@ -78,12 +95,4 @@ export function createRemovalStep(
   if (hasV3Api(version)) return { etcdctl: { run: `member remove $${member}`, from: via.name } }
   const url = `http://${via.ip}:${capabilitiesOf(version).peerPort}/v2/admin/machines/${member}`
   return { curl: { url, method: 'DELETE', redirects: 1, from: via.name } }
-}
-
-/** Adds a picture to the stops that are about Raft, as in a lesson. A violation needs the whole state. */
-export function withSandboxPictures(playback: Playback): Playback {
-  if (playback.violations.length > 0) return playback
-  const show = ['requests', 'terms', 'votes', 'logs', 'appends'] as const
-  const stops = playback.stops.map((stop) => (stop.view === 'raft' ? { ...stop, show } : stop))
-  return { ...playback, stops }
 }

@@ -124,6 +124,7 @@ const EMPTY_FRAME: Frame = {
   actors: {},
   message: null,
   registry: {},
+  isServiceOff: false,
   isolatedGroups: [],
   partitions: [],
   focus: '',
@@ -201,15 +202,15 @@ const stepIndexAt = (stops: readonly PlaybackStep[], at: number): number =>
   stops.findLastIndex(({ first }) => first <= at)
 
 /**
- * The virtual time after which a new step runs: normally the time of the current frame. In the
- * last frame of a sandbox it is the end of the run, so that the cluster has had time to settle
- * after the last visible change.
+ * The virtual time after which a new step runs: normally the time of the current frame. In a sandbox,
+ * an action that is playing comes to rest first, and a step after the last one starts on a whole second.
  */
-export const injectionTime = computed(() =>
-  sandbox.value !== undefined && cursor.value === playback.value.frames.length - 1
-    ? Math.max(currentFrame.value.t, currentRun.value.endedAt - 1)
-    : currentFrame.value.t,
-)
+export const injectionTime = computed(() => {
+  if (sandbox.value === undefined) return currentFrame.value.t
+  const { frames, stops } = playback.value
+  const rest = isPlaying.value ? frames[stops[stepIndex.value]?.last ?? -1] : undefined
+  return Math.min((rest ?? currentFrame.value).t, currentRun.value.endedAt - 1)
+})
 
 /** Formats a time with its unit, for use in a sentence: `4.974 s`. */
 export const formatTime = (t: number): string =>

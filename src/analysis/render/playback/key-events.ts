@@ -7,8 +7,13 @@ import { truncate } from '../../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
-import { isFault, isPowerCut, isRequestAction } from '../../../world/actions/action-properties.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import {
+  erasesDisk,
+  isFault,
+  isPowerCut,
+  isRequestAction,
+} from '../../../world/actions/action-properties.ts'
+import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
@@ -94,7 +99,7 @@ export function findKeyEvents(
     outcomes: collectOutcomes(events),
     sent: new Map(),
     faults: [],
-    isOn: new Map(),
+    isOn: new Map(DISCOVERY_HOSTS.map((host) => [host, true])),
     isV04: false,
   }
   const tracker = new RegistryTracker()
@@ -113,7 +118,8 @@ export function findKeyEvents(
       keyEvents.push({ ...own, text, shownAs: 'step' })
     }
     const isResult = /^(client\.(responded|failed)|etcdctl\.exited)$/.test(event.kind)
-    if (machine !== null && !machines.has(machine) && !isResult) continue
+    const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
+    if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
     if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
     if (event.kind === 'action.applied' && isRequestAction(event.action))
       state.sent.set(event.action.id, recorded)
@@ -289,6 +295,8 @@ function describeMemberEvent(
     case 'backend.blocked':
     case 'backend.unblocked':
       return `${machine} ${formatEvent(event)}.`
+    case 'proxy.started':
+      return `${machine} becomes a proxy.`
     case 'standby.started':
       return `${machine} becomes a standby because the cluster is full.`
     case 'client.responded':
@@ -402,6 +410,7 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean 
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
 
 function describeHealing(fault: Fault): string {
+  if (isPowerCut(fault)) return `${fault.machine} is powered on again.`
   if (fault.kind === 'pause') return `${fault.machine} resumes.`
   if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
   return `The partition heals: ${formatSides(fault.groups)}.`
@@ -414,7 +423,7 @@ const formatSides = (groups: readonly (readonly string[])[]): string =>
 function describeAction(action: AppliedAction): string {
   switch (action.kind) {
     case 'crash':
-      return `${action.machine} loses power${formatDurationSuffix(action.durationUs)}.`
+      return `${action.machine} loses power${formatDurationSuffix(action.durationUs)}${erasesDisk(action) ? ', and its data' : ''}.`
     case 'boot':
       return `${action.machine} is powered on.`
     case 'join':

@@ -37,6 +37,20 @@ export function memberAt(
   return isOutdated && next?.t === frame.t ? next : last
 }
 
+/** Returns the members of a frame, by machine. */
+export function membersAt(
+  raft: RaftHistory | null,
+  frame: FrameTime | undefined,
+): ReadonlyMap<string, ObservedMember> {
+  if (raft === null || frame === undefined) return new Map()
+  return new Map(
+    Object.keys(raft.members).flatMap((name) => {
+      const member = memberAt(raft, name, frame)
+      return member === undefined ? [] : [[name, member]]
+    }),
+  )
+}
+
 /**
  * Returns true if a message is in flight at time `t`. A dropped message also counts at the time of
  * the drop, so that the frame of the drop shows it.

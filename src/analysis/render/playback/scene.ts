@@ -1,7 +1,7 @@
 import type { SimTime } from '../../../base/time.ts'
 import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
-import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
@@ -38,9 +38,12 @@ export interface Scene {
   readonly message: PlaybackMessage | null
   /** The discovery registry, by key. */
   readonly registry: Readonly<Record<string, RegistryRow>>
+  /** True while the host at the discovery URL has lost power or is shut down. */
+  readonly isServiceOff: boolean
   readonly partitions: readonly ActivePartition[]
 }
 
+export const ETCD_EXITED = 'etcd exited'
 /** The status of a machine that runs only clients. */
 const CLIENT = 'client'
 const LEARNER = 'learner'
@@ -49,6 +52,16 @@ const BLOCKED = ', blocked'
 const OFF: Participant = { state: 'off', status: 'off', term: null }
 /** A message is hidden once the scene changes more than this long after it. */
 const STALE_US = 100_000
+
+const IS_OFF_AFTER: Partial<Record<TraceRecord['event']['kind'], boolean>> = {
+  'machine.crashed': true,
+  'machine.powered-off': true,
+  'machine.powered-on': false,
+}
+
+/** Returns true from the time that a machine is powered on until its etcd has a role or exits. */
+export const isStarting = ({ state, status }: Participant): boolean =>
+  state === 'running' ? !['proxy', 'standby', CLIENT].includes(status) : status === 'booting'
 
 /** Folds trace events into scenes. */
 export class SceneBuilder {
@@ -69,7 +82,7 @@ export class SceneBuilder {
   /** Returns the scene before the first event, with all machines off. */
   static first(machines: readonly PlaybackMachine[]): Scene {
     const actors = Object.fromEntries(machines.map(({ name }) => [name, OFF]))
-    return { t: 0, actors, message: null, registry: {}, partitions: [] }
+    return { t: 0, actors, message: null, registry: {}, isServiceOff: false, partitions: [] }
   }
 
   /** Returns the scene after an event, or the same object if nothing visible changed. */
@@ -85,8 +98,13 @@ export class SceneBuilder {
       actor && machine !== null ? this.updateWithBlockage(machine, actor, recorded) : actor
     const registry = this.registryTracker.next(before.registry, recorded)
     const partitions = updatePartitions(before.partitions, recorded.event)
+    const isServiceOff =
+      (machine === DISCOVERY_HOST ? IS_OFF_AFTER[event.kind] : undefined) ?? before.isServiceOff
     const isSame =
-      updated === actor && registry === before.registry && partitions === before.partitions
+      updated === actor &&
+      registry === before.registry &&
+      isServiceOff === before.isServiceOff &&
+      partitions === before.partitions
     if (isSame && message === undefined) return before
     // A machine that becomes the leader is no longer trying the peer that it failed to reach.
     const isOvertaken =
@@ -98,7 +116,7 @@ export class SceneBuilder {
       machine === null || updated === undefined || updated === actor
         ? before.actors
         : { ...before.actors, [machine]: updated }
-    return { t, actors, registry, partitions, message: message ?? kept }
+    return { t, actors, registry, isServiceOff, partitions, message: message ?? kept }
   }
 
   /** Updates a participant, and keeps the mark of a blocked backend on a member whose role changes. */
@@ -192,7 +210,7 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
         ? runs(CLIENT)
         : current
     case 'process.exited':
-      return isEtcd(event.program) ? off('etcd exited') : current
+      return isEtcd(event.program) ? off(ETCD_EXITED) : current
     case 'discovery.failed':
       return runs(formatDiscoveryFailure(event.reason))
     case 'http.requested':

@@ -1,17 +1,25 @@
 import { signal } from '@preact/signals'
 import { ms, seconds } from '../../../base/time.ts'
 import { ETCD_VERSIONS, parseEtcdVersion } from '../../../base/version.ts'
-import { formatStep, stepsUpTo, timeOf, type UntimedStep } from '../added-step.ts'
-import { load, saveRun, withStep } from '../player/player.ts'
+import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
+import {
+  appendStep,
+  formatStep,
+  SERVICE_LOSES_DATA,
+  timeOf,
+  type UntimedStep,
+} from '../added-step.ts'
+import { canSkipWeek } from '../player/fault-menu.ts'
+import { injectFault, load, playAction, saveRun } from '../player/player.ts'
 import { lastFrameOf } from '../report/failures.ts'
 import {
   createRemovalStep,
   formatSandboxName,
-  MAX_SANDBOX_MACHINES,
-  SANDBOX_BOOTSTRAPS,
+  listSandboxBootstraps,
   SANDBOX_SIZES,
   type Sandbox,
 } from '../sandbox.ts'
+import { members } from '../stage/raft/state.ts'
 import {
   currentFrame,
   currentRun,
@@ -19,8 +27,8 @@ import {
   formatTimestamp,
   injectionTime,
   isBusy,
-  isDockOpen,
   issues,
+  playback,
   runSpec,
   sandbox,
   showTab,
@@ -34,17 +42,18 @@ const VALUES = ['blue', 'green', 'red', 'pink', 'gold']
 const chosenMember = signal('')
 
 /**
- * Adds a step and seeks to the end of the run, where its result is visible. The controls stay
- * enabled while the run loads, because a disabled control loses the keyboard focus.
- *
- * @param t - The time that the step follows.
+ * Adds the steps of an action, a millisecond apart, and plays it. The controls stay enabled while the
+ * run loads, because a disabled control loses the keyboard focus.
  */
-export async function act(step: UntimedStep, t = injectionTime.value): Promise<void> {
+export async function act(...action: readonly UntimedStep[]): Promise<void> {
   if (isBusy.value) return
-  const used = VALUES.indexOf(String(step.put?.value))
-  if (used >= 0) value.value = VALUES[(used + 1) % VALUES.length] ?? ''
-  await load(withStep(step, t), lastFrameOf)
-  if (issues.value.length === 0) isDockOpen.value = false
+  let { steps } = runSpec.value
+  for (const [position, step] of action.entries()) {
+    const used = VALUES.indexOf(String(step.put?.value))
+    if (used >= 0) value.value = VALUES[(used + 1) % VALUES.length] ?? ''
+    steps = appendStep(steps, injectionTime.value + ms(position), step)
+  }
+  await playAction({ ...runSpec.value, steps })
 }
 
 /**
@@ -58,18 +67,8 @@ async function removeMember(name: string, via: string): Promise<void> {
   await act(createRemovalStep(name, receiver, etcdVersion))
   const { isOk = false, endedAt = null } = currentRun.value.commandResults.at(-1) ?? {}
   if (isOk && endedAt !== null && issues.value.length === 0)
-    await act({ stop: name }, seconds(Math.ceil(endedAt / seconds(1)) + 1) - 1)
+    await injectFault({ stop: name }, seconds(Math.ceil(endedAt / seconds(1)) + 1) - 1)
 }
-
-/** Lists the initial members and the spares that have joined so far. */
-function listJoinedMachines({ size }: Sandbox): readonly string[] {
-  const { machines, commandResults } = currentRun.value
-  const hasJoined = (name: string): boolean =>
-    pastSteps().some(({ join }, position) => join === name && commandResults[position]?.isOk)
-  return machines.map(({ name }) => name).filter((name, index) => index < size || hasJoined(name))
-}
-
-const pastSteps = () => stepsUpTo(runSpec.value.steps, injectionTime.value)
 
 /**
  * Heals the partitions by their name, so that machines that are off stay off. If the partitions
@@ -82,38 +81,61 @@ function healNetwork(): Promise<void> {
 
 const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status === 'off'
 
-const isRemoved = (name: string): boolean => pastSteps().some(({ stop }) => stop === name)
+/** Whether a member list has this machine. */
+const isListed = (name: string): boolean =>
+  [...members.value.values()].some(({ isRunning, voters }) => isRunning && voters.includes(name))
+
+const hasBooted = (name: string): boolean =>
+  playback.value.boots[name]?.some((t) => t <= currentFrame.value.t) === true
 
 /** Returns the running members, and the one of them that receives the requests of the form. */
-function listRunning(options: Sandbox) {
-  const running = listJoinedMachines(options).filter((name) => !isRemoved(name) && !isOff(name))
+function listRunning() {
+  const running = [...members.value]
+    .flatMap(([name, { isRunning }]) => (isRunning ? name : []))
+    .sort()
   return { running, via: running.find((name) => name === chosenMember.value) ?? running[0] }
 }
 
-/** Returns what can be done to a machine of a sandbox, by label. An action that does not apply is false. */
-export function listMachineActions(name: string): Record<string, false | (() => Promise<void>)> {
-  const options = sandbox.value
-  if (options === undefined || !currentRun.value.canRerun) return {}
-  if (isRemoved(name) || !listJoinedMachines(options).includes(name)) return {}
+/** What can be done, by label. An action that does not apply is false. */
+type Actions = Record<string, false | (() => Promise<void>)>
+
+function listServiceActions(): Actions {
+  const frame = currentFrame.value
+  return {
+    Crash: !frame.isServiceOff && (() => act({ crash: DISCOVERY_HOST })),
+    Boot: frame.isServiceOff && (() => act({ boot: DISCOVERY_HOST })),
+    'Lose its data': !frame.isServiceOff && (() => act(SERVICE_LOSES_DATA)),
+    'Let 7 days pass': canSkipWeek(playback.value, frame) && (() => act({ 'skip-week': true })),
+  }
+}
+
+/** Returns what can be done to a machine of a sandbox, or to the host of its discovery service. */
+export function listMachineActions(name: string): Actions {
+  if (sandbox.value === undefined || !currentRun.value.canRerun) return {}
+  if (name === DISCOVERY_HOST) return listServiceActions()
   const { actors, isolatedGroups, partitions } = currentFrame.value
-  const { running, via } = listRunning(options)
+  const { running, via } = listRunning()
   const other = [via, ...running].find((one) => one !== name)
   const isConnected = !isolatedGroups.some((group) => group.join() === name)
-  const canWrite = !isOff(name) && key.value !== ''
+  const canWrite = running.includes(name) && key.value !== ''
   const isolate = { isolate: name, as: 'network' }
+  const peers = Object.keys(actors).filter((one) => one !== name)
   const put = { put: { key: key.value, value: value.value, from: name } }
-  // An isolated leader soon steps down, so only a write that follows at once reaches its log.
-  const isolateAndWrite = (t = injectionTime.value) =>
-    act(isolate, t).then(() => act(put, t + ms(1)))
   return {
     Crash: !isOff(name) && (() => act({ crash: name })),
     Boot: isOff(name) && (() => act({ boot: name })),
-    Isolate: isConnected && (() => act(isolate)),
+    'Add as a member': !isListed(name) && other !== undefined && (() => act({ join: name })),
+    Isolate: isConnected && hasBooted(name) && (() => act(isolate)),
+    // It still reaches the discovery service.
+    'Cut off from its peers':
+      isConnected && !hasBooted(name) && (() => act({ partition: [[name], peers], as: 'network' })),
+    // An isolated leader soon steps down, so only a write that follows at once reaches its log.
     'Isolate and write at once':
-      isConnected && canWrite && actors[name]?.state === 'leader' && isolateAndWrite,
+      isConnected && canWrite && actors[name]?.state === 'leader' && (() => act(isolate, put)),
     'Heal the network': partitions.length > 0 && healNetwork,
     [`Write ${key.value}: ${value.value}`]: canWrite && (() => act(put)),
-    'Remove from the cluster': other !== undefined && (() => removeMember(name, other)),
+    'Remove from the cluster':
+      isListed(name) && other !== undefined && (() => removeMember(name, other)),
   }
 }
 
@@ -121,18 +143,26 @@ export function listMachineActions(name: string): Record<string, false | (() => 
 export function SandboxPanel() {
   const options = sandbox.value
   if (options === undefined) return <p class="quiet">This run is not a sandbox.</p>
-  const count = listJoinedMachines(options).length
-  const { running, via } = listRunning(options)
+  const { machines, service } = currentRun.value
+  const waiting = machines.find(({ name }) => !hasBooted(name))?.name
+  const { running, via } = listRunning()
   return (
     <div class="sandbox">
       <ClusterOptions options={options} />
-      <h2>Members</h2>
-      <p>Click a machine to crash, isolate, remove or inspect it.</p>
+      <h2>Machines</h2>
+      <p>Click a machine{service !== null && ' or the registry'} to act on it.</p>
       <p class="buttons">
         <button
           type="button"
-          disabled={via === undefined || count >= MAX_SANDBOX_MACHINES}
-          onClick={() => void act({ join: `m${count + 1}` })}
+          disabled={waiting === undefined}
+          onClick={() => waiting && void act({ boot: waiting })}
+        >
+          Boot {waiting}
+        </button>
+        <button
+          type="button"
+          disabled={waiting === undefined || via === undefined}
+          onClick={() => waiting && void act({ join: waiting })}
         >
           Add a member
         </button>
@@ -169,8 +199,12 @@ export function SandboxOpener() {
 }
 
 function ClusterOptions({ options }: { options: Sandbox }) {
-  const restart = (changes: Partial<Sandbox>): void =>
-    void load(defaultRunSpec(formatSandboxName({ ...options, ...changes })), lastFrameOf)
+  const bootstraps = listSandboxBootstraps(options.version)
+  const restart = (changes: Partial<Sandbox>): void => {
+    const { version, size, bootstrap } = { ...options, ...changes }
+    const offered = listSandboxBootstraps(version).includes(bootstrap) ? bootstrap : 'discovery'
+    void load(defaultRunSpec(formatSandboxName({ version, size, bootstrap: offered })), lastFrameOf)
+  }
   return (
     <>
       <div class="fields">
@@ -203,16 +237,20 @@ function ClusterOptions({ options }: { options: Sandbox }) {
           <select
             value={options.bootstrap}
             onChange={({ currentTarget }) =>
-              restart({ bootstrap: SANDBOX_BOOTSTRAPS[currentTarget.selectedIndex] ?? 'static' })
+              restart({ bootstrap: bootstraps[currentTarget.selectedIndex] ?? 'static' })
             }
           >
-            {SANDBOX_BOOTSTRAPS.map((bootstrap) => (
+            {bootstraps.map((bootstrap) => (
               <option key={bootstrap}>{bootstrap}</option>
             ))}
           </select>
         </label>
       </div>
-      {runSpec.value.steps.length > 0 && <p class="hint">Changing these starts a new sandbox.</p>}
+      <p class="hint">
+        {options.bootstrap !== 'static' &&
+          'A later machine joins on 0.4, becomes a proxy on 3.4 and 3.5, and exits from 3.6 on. Only the registrations of 0.4 expire. '}
+        {runSpec.value.steps.length > 0 && 'Changing these starts a new sandbox.'}
+      </p>
     </>
   )
 }

@@ -1,4 +1,6 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import type { Playback } from '../../../analysis/render/playback/playback.ts'
+import type { ParticipantState } from '../../../analysis/render/playback/scene.ts'
 import { hours } from '../../../base/time.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { UntimedStep } from '../added-step.ts'
@@ -45,19 +47,26 @@ export function suggestFaults(
     leader !== undefined && { isolate: leader },
   ]
   const fitting = choices.filter((choice) => choice !== false)
-  // Only a periodic world is fast-forwarded: an idle cluster, or machines that restart without
-  // one. Elections, partitions and a mixture of the two would stop at the event limit, and so can a
-  // restart loop while another machine has yet to boot.
-  const members = running.filter((name) => ['leader', 'follower'].includes(stateOf(name)))
-  const isPeriodic =
-    members.length === 0
-      ? !running.some((name) => stateOf(name) === 'candidate') &&
-        (names.every((name) => actors[name]?.status === 'off') || names.every(hasBooted))
-      : members.length === running.length &&
-        partitions.length === 0 &&
-        (leader !== undefined || members.length > 1)
   return [
     ...fitting.slice(0, MAX_CHOICES - 1),
-    ...(isPeriodic && service !== null ? [{ 'skip-week': true } as const] : []),
+    ...(service !== null && canSkipWeek(playback, frame) ? [{ 'skip-week': true } as const] : []),
   ]
+}
+
+/**
+ * Whether a week can be skipped after a frame, to let registrations expire. Only a periodic world is
+ * fast-forwarded: an idle cluster, or machines that restart without one. Elections, partitions and a
+ * mixture of the two would stop at the event limit, and so can a restart loop before a scheduled boot.
+ */
+export function canSkipWeek({ boots }: Playback, { t, actors, partitions }: Frame): boolean {
+  const on = Object.values(actors).filter(({ status }) => status !== 'off')
+  const count = (...states: ParticipantState[]) =>
+    on.filter(({ state }) => states.includes(state)).length
+  const members = count('leader', 'follower')
+  const isBootDue = Object.values(boots).some(([first = t]) => first > t)
+  return members === 0
+    ? count('candidate') === 0 && (on.length === 0 || !isBootDue)
+    : members === count('leader', 'follower', 'candidate', 'running') &&
+        partitions.length === 0 &&
+        (count('leader') > 0 || members > 1)
 }

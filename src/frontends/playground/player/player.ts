@@ -41,6 +41,7 @@ import {
   playback,
   questions,
   runSpec,
+  sandbox,
   selectedMachine,
   selectedSeq,
   speed,
@@ -343,6 +344,7 @@ export function rerunWithSeed(seed?: string): void {
  * @param t - Default: the time of the current frame.
  */
 export async function injectFault(step: UntimedStep, t = injectionTime.value): Promise<void> {
+  if (sandbox.value !== undefined) return playAction(withStep(step, t))
   isDockOpen.value = false
   await load(withStep(step, t), (run) => {
     const { frames, stops } = run.playback
@@ -350,6 +352,14 @@ export async function injectFault(step: UntimedStep, t = injectionTime.value): P
     // A picture shows what its caption names only at the stop.
     return stops.at(-1)?.show ? findStopFrom(run, t + 1) : frames.findIndex((frame) => frame.t > t)
   })
+}
+
+/** Loads a sandbox, and plays its last action until that has settled. */
+export async function playAction(spec: RunSpec): Promise<void> {
+  await load(spec, ({ playback: { stops } }) => (stops.at(-1)?.first ?? 0) - 1)
+  if (runSpec.value !== spec) return
+  isDockOpen.value = false
+  nextStep()
 }
 
 /** Returns the frame of the first stop at or after time `t`, or else the last frame. */
@@ -363,7 +373,7 @@ export async function runWhatIf({ do: step }: WhatIf): Promise<void> {
 }
 
 /** Returns the current spec with one more step, which follows time `t`, and without later steps. */
-export const withStep = (step: UntimedStep, t = injectionTime.value): RunSpec => ({
+const withStep = (step: UntimedStep, t = injectionTime.value): RunSpec => ({
   ...runSpec.value,
   steps: appendStep(runSpec.value.steps, t, step),
 })
@@ -394,7 +404,7 @@ export async function runCommand(machine: string, line: string): Promise<boolean
   if (response.kind !== 'step') return false
   const spec = withStep(response.step, t)
   await load(spec, ({ playback: { frames }, lastResponseSeq }) =>
-    frameIndexOf(frames, lastResponseSeq ?? 0),
+    sandbox.value === undefined ? frameIndexOf(frames, lastResponseSeq ?? 0) : frames.length - 1,
   )
   if (runSpec.value !== spec) return false
   selectedMachine.value = machine
@@ -412,5 +422,6 @@ export function undoStep(position: number): void {
   const { steps } = runSpec.value
   const step = steps[position]
   if (step === undefined) return
-  void load({ ...runSpec.value, steps: steps.slice(0, position) }, positionAt(timeOf(step) - 1))
+  const t = sandbox.value === undefined ? timeOf(step) - 1 : Number.POSITIVE_INFINITY
+  void load({ ...runSpec.value, steps: steps.slice(0, position) }, positionAt(t))
 }

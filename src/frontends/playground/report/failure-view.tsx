@@ -114,12 +114,7 @@ export function FailureCaption({ failure }: { failure: ShownFailure }) {
 export function Verdict() {
   const { isLesson, result } = currentRun.value
   const [first] = highlightedFailures.value
-  if (
-    isLesson ||
-    nextQuestion.value !== undefined ||
-    (sandbox.value !== undefined && first === undefined)
-  )
-    return null
+  if (isLesson || nextQuestion.value !== undefined || sandbox.value !== undefined) return null
   return (
     <button
       type="button"

@@ -1,12 +1,12 @@
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { listMachineActions } from '../dock/sandbox-panel.tsx'
-import { machineMenu, showTab } from '../state.ts'
+import { currentFrame, machineMenu, showTab } from '../state.ts'
 import { inspect } from './raft/inspector.tsx'
 import { hasRaftView } from './raft/state.ts'
 
 const GAP = 12
 
-/** Offers what can be done to a machine, beside its box or else below it. */
+/** Offers what can be done to a machine or to the discovery service, beside its box or else below it. */
 export function MachineMenu({ name, box }: { name: string; box: DOMRect }) {
   const element = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
@@ -21,10 +21,11 @@ export function MachineMenu({ name, box }: { name: string; box: DOMRect }) {
     menu.style.top = `${Math.min(maxTop - GAP, beside ? box.top : box.bottom + GAP)}px`
     menu.querySelector('button')?.focus()
   }, [box])
+  const isMachine = name in currentFrame.value.actors
   const actions = {
     ...listMachineActions(name),
-    Inspect: hasRaftView.value && (() => inspect(name)),
-    'Show the journal': () => showTab('journal'),
+    Inspect: isMachine && hasRaftView.value && (() => inspect(name)),
+    'Show the journal': isMachine && (() => showTab('journal')),
   }
   const choose = (action: () => unknown): void => {
     element.current?.hidePopover()

@@ -3,7 +3,9 @@
 import type { ComponentChildren } from 'preact'
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import { findPartitionBetween } from '../../../analysis/render/playback/partitions.ts'
-import type { Participant } from '../../../analysis/render/playback/scene.ts'
+import { ETCD_EXITED, type Participant } from '../../../analysis/render/playback/scene.ts'
+import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
+import { nextStep } from '../player/player.ts'
 import {
   activeTab,
   currentFrame,
@@ -11,6 +13,7 @@ import {
   focusedMachine,
   isDockOpen,
   isInCourse,
+  isPlaying,
   machineMenu,
   playback,
   sandbox,
@@ -30,6 +33,30 @@ interface MachineButtonProps {
   readonly children: ComponentChildren
 }
 
+/** An action of a sandbox that is still playing comes to rest first, because the menu depends on the frame. */
+function openMenu(name: string, anchor: Element | null): void {
+  if (sandbox.value !== undefined && isPlaying.value) nextStep()
+  if (anchor !== null) machineMenu.value = { name, box: anchor.getBoundingClientRect() }
+}
+
+/** Wraps the drawing of the registry. In a sandbox, it opens the menu of the discovery service. */
+export function RegistryButton({ children }: { children: ComponentChildren }) {
+  if (sandbox.value === undefined) return <g>{children}</g>
+  return (
+    <g
+      class="registry-button"
+      data-testid={DISCOVERY_HOST}
+      role="button"
+      tabindex={0}
+      aria-haspopup="dialog"
+      onClick={({ currentTarget }) => openMenu(DISCOVERY_HOST, currentTarget.querySelector('text'))}
+      onKeyDown={clickByKey}
+    >
+      {children}
+    </g>
+  )
+}
+
 /** Wraps the drawing of a machine in a button that shows its journal or opens its menu. */
 export function MachineButton({
   name,
@@ -41,12 +68,11 @@ export function MachineButton({
 }: MachineButtonProps) {
   const hasMenu = sandbox.value !== undefined || stageView.value === 'raft'
   const choose = ({ currentTarget }: { currentTarget: Element }): void => {
-    const box = currentTarget.querySelector('.box')?.getBoundingClientRect()
-    selectedMachine.value = name
-    if (sandbox.value === undefined) activeTab.value = 'journal'
-    if (hasMenu && box) machineMenu.value = { name, box }
+    if (hasMenu) openMenu(name, currentTarget.querySelector('.box'))
     // In a narrow window, a lesson has no journal strip that opens the dock.
     else if (isInCourse.value) isDockOpen.value = true
+    selectedMachine.value = name
+    if (sandbox.value === undefined) activeTab.value = 'journal'
   }
   return (
     <g
@@ -106,7 +132,7 @@ export function ArrowLine({ points, isLost }: { points: readonly Point[]; isLost
 
 /** Says why a machine runs no etcd, unless it is booting or paused. */
 export function findAbsence(name: string, { status }: Participant) {
-  if (status === 'etcd exited') return 'exited'
+  if (status === ETCD_EXITED) return 'exited'
   if (status !== 'off' && status !== 'no power') return undefined
   const hasBooted = playback.value.boots[name]?.some((t) => t < currentFrame.value.t)
   return hasBooted ? 'dead' : 'not-booted'

@@ -39,6 +39,7 @@ import {
   MachineBox,
   MachineButton,
   participantWithPreview,
+  RegistryButton,
 } from './stage-parts.tsx'
 
 /** Draws the current frame as the picture of its step, or else in the cluster view or the Raft view. */
@@ -101,13 +102,15 @@ export function ClusterPicture(props: ClusterPictureProps) {
     <svg width={width} height={height} role="group" aria-label={describeFrame(shown)}>
       <HatchPattern />
       {layout.card !== null && (
-        <RegistryCard
-          card={layout.card}
-          registry={shown.registry}
-          t={shown.t}
-          service={service ?? ''}
-          size={props.clusterSize ?? null}
-        />
+        <RegistryButton>
+          <RegistryCard
+            card={layout.card}
+            registry={shown.registry}
+            t={shown.t}
+            service={service ?? ''}
+            size={props.clusterSize ?? null}
+          />
+        </RegistryButton>
       )}
       {isolatedGroupsWithPreview(shown).map((group) => (
         <Outline

@@ -3,6 +3,7 @@
 import { formatLastEntry, hasPart } from '../../../../analysis/render/picture-parts.ts'
 import { entryAt, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
 import { findElectorate, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { ETCD_EXITED } from '../../../../analysis/render/playback/scene.ts'
 import { formatCount } from '../../../../base/text/format-count.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
@@ -25,7 +26,7 @@ interface MemberProps extends ColumnProps {
   readonly member: ObservedMember
 }
 
-const ABSENCES = { 'not-booted': 'not booted', dead: 'no power', exited: 'etcd exited' }
+const ABSENCES = { 'not-booted': 'not booted', dead: 'no power', exited: ETCD_EXITED }
 
 export function Column(props: ColumnProps) {
   const { name, layout, content } = props
@@ -173,11 +174,12 @@ function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
 /** Draws the newest entries from top to bottom, so that equal indexes are side by side. */
 function Log({ layout: { top, cell }, content, name, member }: MemberProps) {
   const width = Math.min(280, cell - 26)
-  const peers = [...content.members.values()]
+  const { peers = [], columns = [] } =
+    content.logs.find(({ cluster }) => cluster.includes(name)) ?? {}
   const old = membersBeforeStep.value.get(name)
   return (
     <g class={member.isRunning ? 'log' : 'log stopped'} role="group" aria-label={`Log of ${name}`}>
-      {content.columns.map((column, position) => (
+      {columns.map((column, position) => (
         <g key={column.first} transform={`translate(0 ${top.logs + (position + 0.5) * ENTRY - 1})`}>
           <LogEntry
             {...{ member, peers, column, width }}

@@ -17,11 +17,10 @@ import {
   entryAt,
   listClusters,
 } from '../../../../analysis/render/playback/raft-logs.ts'
-import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { membersAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { PlaygroundRun } from '../../play.ts'
-import { membersIn } from '../raft/state.ts'
 import { findBlockedLinks } from '../stage-parts.tsx'
 import { stackArrows } from './layout.ts'
 
@@ -36,7 +35,7 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
   const { playback, documents } = run
   const show = step.show ?? []
   const machines = run.machines.map(({ name }) => name)
-  const members = membersIn(frame, playback)
+  const members = membersAt(playback.raft, frame)
   const before = playback.frames[step.first - 1]
   const changes = playback.raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
   const clusters = listClusters(machines, members, changes)
@@ -71,7 +70,10 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     config: { lines: selectConfigLines(show, userData?.text ?? ''), users: userData?.machines },
     requests,
     key: listParts(show, 'value').find(({ value }) => isWritten(value))?.value,
-    columns: hasPart(show, 'logs') ? listColumns([...members.values()]) : [],
+    logs: (hasPart(show, 'logs') ? clusters : []).map((cluster) => {
+      const peers = cluster.flatMap((name) => members.get(name) ?? [])
+      return { cluster, peers, columns: listColumns(peers) }
+    }),
     comparison: refusal && {
       ...refusal,
       text: voter && candidate && describeStaleLog(candidate, voter),

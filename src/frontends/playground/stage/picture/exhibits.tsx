@@ -7,7 +7,7 @@ import { addressOf, formatTtl } from '../../dock/registry-card.tsx'
 import { currentRun } from '../../state.ts'
 import type { Point } from '../layout.ts'
 import { truncate } from '../raft/layout.ts'
-import { ArrowLine } from '../stage-parts.tsx'
+import { ArrowLine, RegistryButton } from '../stage-parts.tsx'
 import type { Content } from './content.ts'
 import { LEVEL, type PictureLayout } from './layout.ts'
 import { named } from './mark.ts'
@@ -110,11 +110,23 @@ export function Registry(props: PartProps) {
   const isAligned = new Set(rows.flatMap(({ owner }) => owner ?? [])).size === rows.length
   const pitch = isAligned ? cell : width / rows.length
   const [room, height] = [Math.min(220, pitch - 28), top.requests - top.registry]
-  const title = `${isNarrow ? 'Registry' : 'Discovery registry'}${clusterSize === null ? '' : `, size ${clusterSize}`}`
+  const note = frame.isServiceOff
+    ? ': no power'
+    : clusterSize === null
+      ? ''
+      : `, size ${clusterSize}`
+  const title = `${isNarrow ? 'Registry' : 'Discovery registry'}${note}`
   const indent = 44 + title.length * CHAR
   return (
-    <g>
-      <rect class="registry-card" x={x} y={top.registry} width={width} height={height} rx="12" />
+    <RegistryButton>
+      <rect
+        class={frame.isServiceOff ? 'registry-card off' : 'registry-card'}
+        x={x}
+        y={top.registry}
+        width={width}
+        height={height}
+        rx="12"
+      />
       <text class="start role" x={x + 16} y={top.registry + 32}>
         {title}
       </text>
@@ -149,7 +161,7 @@ export function Registry(props: PartProps) {
         )
       })}
       <RegistryRequest {...props} />
-    </g>
+    </RegistryButton>
   )
 }
 

@@ -26,8 +26,39 @@ import { named, useMark } from './mark.ts'
 /** Below this distance between two machines, a long label needs two lines. */
 const NARROW_CELL = 220
 
-/** The room that a sandbox keeps for what its user may do. */
-const ROOM = { requests: 80, logs: MAX_ENTRIES * ENTRY, partitions: 34 }
+/**
+ * The bands of a sandbox, which keep room for what its user may do. Above the machines are the
+ * registry, or else more levels of arrows.
+ */
+function reserveRoom(content: Content, isNarrow: boolean): BandHeights {
+  const { registry, ...heights } = measure(content, isNarrow)
+  return {
+    ...heights,
+    registry: registry ?? false,
+    arrows: 32 + countFreeLevels(content) * LEVEL,
+    votes: !registry && (heights.votes ?? false),
+    logs: MAX_ENTRIES * ENTRY,
+    outlines: registry ? measureOutlines(isNarrow) : false,
+    partitions: 34,
+  }
+}
+
+/** Returns the number of levels of arrows that fit into the picture of a sandbox. */
+const countFreeLevels = ({ show, requests }: Content): number =>
+  (hasPart(show, 'registry') ? 2 : 6) - (requests.length > 0 ? REQUEST / LEVEL : 0)
+
+/** Keeps the arrows that fit. At rest, only those remain that explain why something has not happened. */
+const withFewerArrows = (content: Content, isAtRest: boolean): Content => ({
+  ...content,
+  arrows: content.arrows.filter(
+    ({ level, isLost }) => level < countFreeLevels(content) && (isLost || !isAtRest),
+  ),
+})
+
+/** The height of a client's request. */
+const REQUEST = 2 * LEVEL
+
+const measureOutlines = (isNarrow: boolean): number => (isNarrow ? 62 : 40)
 
 /** The picture's content at each stop and at the end. A changed run also has room for the original. */
 const allContents = computed(() =>
@@ -43,14 +74,15 @@ const allContents = computed(() =>
 
 export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep }) {
   const run = currentRun.value
-  const content = readContent(run, step, cursor.value, currentFrame.value)
+  const whole = readContent(run, step, cursor.value, currentFrame.value)
+  const content = sandbox.value ? withFewerArrows(whole, cursor.value === step.last) : whole
   const { show, machines, banner, frame } = content
   const all = allContents.value
   const isDetailed = all.some((one) => hasPart(one.show, 'logs', 'last-entries', 'votes'))
-  const minCell = isDetailed ? (machines.length > 3 ? 168 : 196) : 128
+  const minCell = isDetailed && !sandbox.value ? (machines.length > 3 ? 168 : 196) : 128
   const place = (isNarrow: boolean) => {
-    const heights = all.map((one) => ({ ...measure(one, isNarrow), ...(sandbox.value && ROOM) }))
-    const current = measure(content, isNarrow)
+    const measureBands = (one: Content) => (sandbox.value ? reserveRoom : measure)(one, isNarrow)
+    const [heights, current] = [all.map(measureBands), measureBands(content)]
     return { ...layoutPicture(size, machines, minCell, heights, current), isNarrow }
   }
   const layout = place(place(false).cell < NARROW_CELL)
@@ -93,14 +125,14 @@ export function Picture({ step, ...size }: Size & { readonly step: PlaybackStep 
 }
 
 function measure(content: Content, isNarrow: boolean): BandHeights {
-  const { show, arrows, config, columns, outlines, cut } = content
+  const { show, arrows, config, logs, outlines, cut } = content
   const levels = Math.max(0, ...arrows.map(({ level }) => level + 1))
   const hasCard = config.lines.length > 0 || hasPart(show, 'registry')
   return {
     banner: content.banner !== undefined && 44,
     config: config.lines.length > 0 && 52 + 30 * config.lines.length,
     registry: hasPart(show, 'registry') && (hasPart(show, 'ttls') ? 124 : 102),
-    requests: content.requests.length > 0 && 80,
+    requests: content.requests.length > 0 && REQUEST,
     arrows:
       Math.max(hasCard && content.requests.length === 0 ? 2 : 0, levels) * LEVEL +
       (hasPart(show, 'exits') && !hasCard ? 64 : 32),
@@ -111,10 +143,10 @@ function measure(content: Content, isNarrow: boolean): BandHeights {
     votes: hasPart(show, 'votes') && !hasPart(show, 'last-entries') && 54,
     exits: hasPart(show, 'exits') && 30,
     members: hasPart(show, 'members') && 48,
-    logs: columns.length * ENTRY,
+    logs: Math.max(0, ...logs.map(({ columns }) => columns.length)) * ENTRY,
     'last-entries': hasPart(show, 'last-entries') && (content.comparison ? 96 : 54),
     value: content.key !== undefined && 84,
-    outlines: outlines.length > 0 && (isNarrow ? 62 : 40),
+    outlines: outlines.length > 0 && measureOutlines(isNarrow),
     partitions: cut.isolatedGroups.length > 0 && 34,
   }
 }

@@ -1,7 +1,6 @@
 import { computed, signal } from '@preact/signals'
-import type { Frame } from '../../../../analysis/render/playback/frames.ts'
 import { groupByCluster } from '../../../../analysis/render/playback/raft-logs.ts'
-import { isInFlight, memberAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { isInFlight, membersAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
 import type { StageView } from '../../../../analysis/render/playback/steps.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
 import { currentFrame, currentRun, cursor, playback, sandbox, stepIndex } from '../../state.ts'
@@ -13,7 +12,7 @@ export const chosenView = signal<StageView | null>(null)
 export const inspected = signal<ObservedMessage | string>('')
 
 /** The number of machines whose logs are legible side by side. A larger sandbox has a row for each. */
-const MAX_COLUMNS = innerWidth < PHONE_WIDTH ? 3 : 6
+const MAX_COLUMNS = innerWidth < PHONE_WIDTH ? 5 : 7
 
 const currentStep = computed(() => {
   const step = playback.value.stops[stepIndex.value]
@@ -66,22 +65,11 @@ export const frameBeforeStep = computed(() => {
   return step === undefined || step.isCollapsed ? undefined : playback.value.frames[step.first - 1]
 })
 
-export function membersIn(
-  frame: Frame | undefined,
-  { raft } = playback.value,
-): ReadonlyMap<string, ObservedMember> {
-  if (raft === null || frame === undefined) return new Map()
-  return new Map(
-    Object.keys(raft.members).flatMap((name) => {
-      const member = memberAt(raft, name, frame)
-      return member === undefined ? [] : [[name, member]]
-    }),
-  )
-}
-
 /** The members in the current frame and before the current step, by machine. */
-export const members = computed(() => membersIn(currentFrame.value))
-export const membersBeforeStep = computed(() => membersIn(frameBeforeStep.value))
+export const members = computed(() => membersAt(playback.value.raft, currentFrame.value))
+export const membersBeforeStep = computed(() =>
+  membersAt(playback.value.raft, frameBeforeStep.value),
+)
 
 /** The machines of each cluster in the current frame. */
 export const groups = computed(() => {

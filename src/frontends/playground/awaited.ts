@@ -1,0 +1,93 @@
+// What a frame of the sandbox is still waiting for. It is read from the same state as the picture, so
+// that the two agree.
+
+import { isTaught } from '../../analysis/render/playback/arrows.ts'
+import { type Frame, frameIndexOf } from '../../analysis/render/playback/frames.ts'
+import type { Playback } from '../../analysis/render/playback/playback.ts'
+import { listClusters } from '../../analysis/render/playback/raft-logs.ts'
+import { membersAt } from '../../analysis/render/playback/raft-state.ts'
+import { ETCD_EXITED, isStarting } from '../../analysis/render/playback/scene.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { findLeader } from '../../sim/host/cluster-status.ts'
+import { describeQuorum } from './quorum.ts'
+
+/** Returns a sentence about some machines, or none if there are no machines. */
+const say = (names: readonly string[], singular: string, plural: string, rest: string) =>
+  names.length === 0
+    ? []
+    : [`${formatNameList(names)} ${names.length === 1 ? singular : plural} ${rest}.`]
+
+/** Returns the running members of each cluster. */
+function listRunningMembers({ raft }: Playback, frame: Frame) {
+  const members = membersAt(raft, frame)
+  const changes = raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
+  return listClusters(Object.keys(frame.actors), members, changes).map((cluster) =>
+    cluster.flatMap((name) => {
+      const view = members.get(name)
+      return view?.isRunning && frame.actors[name]?.term !== null ? { name, view } : []
+    }),
+  )
+}
+
+type Members = ReturnType<typeof listRunningMembers>[number]
+
+/** Returns the members that lack their leader's term, or an entry that it has committed and the picture shows. */
+function listBehind(members: Members): readonly string[] {
+  const { log = [], commitIndex = 0, term = 0 } = findLeader(members)?.view ?? {}
+  const { index = 0 } = log.findLast((entry) => isTaught(entry) && entry.index <= commitIndex) ?? {}
+  return members
+    .filter(({ view }) => view.commitIndex < index || view.term < term)
+    .map(({ name }) => name)
+}
+
+/** Describes what the members of a cluster on one side of the partitions wait for. */
+function describeSide(playback: Playback, frame: Frame, side: Members): readonly string[] {
+  const names = side.map(({ name }) => name)
+  const quorum = describeQuorum(playback, frame, names)
+  if (quorum === undefined) return []
+  if (!quorum.hasQuorum) return say(names, 'waits', 'wait', `for a quorum (${quorum.count})`)
+  if (findLeader(side) === undefined) return say(names, 'has', 'have', 'yet to elect a leader')
+  return say(listBehind(side), 'has', 'have', 'yet to catch up')
+}
+
+/** Returns a sentence for each thing that is under way or blocked in a frame. */
+export function describeAwaited(playback: Playback, frame: Frame): readonly string[] {
+  const { actors, isolatedGroups } = frame
+  const sideOf = (name: string) => isolatedGroups.findIndex((group) => group.includes(name))
+  const sides = listRunningMembers(playback, frame).flatMap((cluster) =>
+    [...new Set(cluster.map(({ name }) => sideOf(name)))].map((side) =>
+      cluster.filter(({ name }) => sideOf(name) === side),
+    ),
+  )
+  const starting = Object.entries(actors).flatMap(([name, one]) => (isStarting(one) ? name : []))
+  const looping = Object.keys(actors).filter((name) => isInRestartLoop(playback, frame, name))
+  const fresh = starting.filter((name) => !looping.includes(name))
+  return [
+    ...sides.flatMap((side) => describeSide(playback, frame, side)),
+    ...say(fresh, 'is', 'are', 'still starting'),
+    ...say(looping, 'keeps', 'keep', 'trying to start'),
+  ]
+}
+
+/** Whether the etcd of a machine has exited, and has had no role since. systemd always restarts it. */
+function isInRestartLoop({ frames }: Playback, { seq }: Frame, name: string): boolean {
+  for (let at = frameIndexOf(frames, seq); at >= 0; at -= 1) {
+    const actor = frames[at]?.actors[name]
+    if (actor === undefined || !isStarting(actor)) return actor?.status === ETCD_EXITED
+  }
+  return false
+}
+
+/** Says which members have caught up between two frames, and whether there are now several clusters. */
+export function describeProgress(playback: Playback, before: Frame, now: Frame): readonly string[] {
+  const clusters = listRunningMembers(playback, now)
+  const wereBehind = listRunningMembers(playback, before).flatMap(listBehind)
+  const caughtUp = clusters
+    .filter((cluster) => findLeader(cluster) !== undefined)
+    .flatMap((cluster) => cluster.filter(({ name }) => !listBehind(cluster).includes(name)))
+    .flatMap(({ name }) => (wereBehind.includes(name) ? name : []))
+  return [
+    ...say(caughtUp, 'has', 'have', 'caught up'),
+    ...(clusters.length > 1 ? [`There are ${clusters.length} clusters: a split-brain.`] : []),
+  ]
+}
