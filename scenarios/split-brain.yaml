@@ -36,18 +36,19 @@ narration:
     collapse: true
     show: [clusters]
   - step: 2
-    text: m4 boots with the same discovery URL. Behind the partition, its requests time out, exactly as if all members were down.
+    text: m4 boots, and still reaches the same discovery URL. Its requests across the partition time out, exactly as if all members were down.
     when: { kind: machine.powered-on, machine: m4 }
-    show: [clusters, peers]
+    show: [registry, clusters, peers]
     clauses:
-      - { text: its requests time out, when: { kind: http.failed, machine: m4 } }
+      - { text: still reaches the same discovery URL, when: { kind: discovery.registered, machine: m4 } }
+      - { text: Its requests across the partition time out, when: { kind: http.failed, machine: m4 } }
     what-ifs:
       - label: The partition heals early
         do: { at: 50s, heal: split }
         text: m4 reaches a member and joins the first cluster, and so does m5. The bug needs peers that do not answer.
         clauses:
           - { text: joins the first cluster, when: { kind: cluster.join-accepted, machine: m4 } }
-          - { text: so does m5, when: { kind: member.added, machine: m1, peerMachine: m5 } }
+          - { text: so does m5, when: { kind: raft.became-follower, machine: m5 } }
   - step: 3
     text: etcd on m4 exits, which is correct, because the members are running.
     when: { kind: discovery.failed, machine: m4 }

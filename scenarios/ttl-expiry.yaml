@@ -31,7 +31,7 @@ narration:
         text: m3 is still a member, and follows again. It refreshes its address every 21 hours, so that does not expire.
         clauses:
           - { text: follows again, when: { kind: raft.became-follower, machine: m3 } }
-          - { text: refreshes its address, when: { kind: discovery.heartbeat-sent, machine: m3 } }
+          - { text: refreshes its address, when: { kind: http.responded, machine: m3, from: discovery } }
   - step: 3
     ask: The leader will remove m3 from the member list. Will it delete m3's address from the registry?
     choices:

@@ -86,9 +86,10 @@ function groupByLesson({ scenarios, files }: ScenarioLibrary): readonly Lesson[]
   const titled = (names: readonly string[]) =>
     names.map((name) => {
       const source = { file: name, read: (path: string) => files[path] }
-      const { title, etcdVersion } =
-        name === TWO_WORLDS.name ? TWO_WORLDS : parseScenario(scenarios[name] ?? '', source)
-      return { name, title, etcdVersion }
+      if (name === TWO_WORLDS.name)
+        return { name, title: TWO_WORLDS.title, etcdVersion: TWO_WORLDS.etcdVersion }
+      const { title, etcdVersion, narration } = parseScenario(scenarios[name] ?? '', source)
+      return { name, title, etcdVersion, description: narration.description }
     })
   const inLessons = LESSONS.flatMap((lesson) => lesson.scenarios)
   const others = Object.keys(scenarios).filter((name) => !inLessons.includes(name))

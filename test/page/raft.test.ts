@@ -175,12 +175,13 @@ const HOLD_WORKER = `{
   Worker.prototype.postMessage = function (data) { released.then(() => postMessage.call(this, data)) }
 }`
 
-test('shows nothing of another scenario while one loads, and keeps the steps asked for', async () => {
+test('shows only the opening question while a scenario loads, and keeps the steps asked for', async () => {
   const page = await (await browser.newContext({ reducedMotion: 'reduce' })).newPage()
   await page.addInitScript(HOLD_WORKER)
   await page.goto(`${PAGE}#s=stale-token`)
 
-  expect(await page.getByTestId('caption').textContent()).toBe('Simulating stale-token …')
+  const question = await page.getByTestId('caption').textContent()
+  expect(await page.locator('.stage').textContent()).toBe('Simulating stale-token …')
   expect(await page.locator('main').innerText()).not.toMatch(/Three machines|journalctl|m1/)
   expect(await findAxeViolations(page)).toEqual([])
   await page.getByRole('button', { name: 'Next step' }).click()
@@ -188,6 +189,7 @@ test('shows nothing of another scenario while one loads, and keeps the steps ask
   await page.evaluate('release()')
   await settled(page)
 
+  expect(question).toBe(await page.evaluate('etcdsim.currentRun.value.description'))
   expect(await page.locator('.steps [aria-current=step]').textContent()).toBe('2')
 })
 

@@ -111,7 +111,9 @@ test.each(COURSE)('%s keeps still, is legible and marks what it highlights', asy
       expect.soft(Math.min(...sizes), where).toBeGreaterThanOrEqual(viewport === PHONE ? 10 : 14)
       // A mark may cover several things of one kind, such as "both writes".
       expect.soft(new Set(marks.map((one) => one.split(':')[0])).size, where).toBe(highlights)
-      if (name !== TWO_WORLDS.name) expect.soft(sizes.length, where).toBeLessThanOrEqual(MAX_LABELS)
+      // split-brain draws the registry above five machines, each of which has two labels.
+      const maxLabels = MAX_LABELS + (name === 'split-brain' ? 2 : 0)
+      if (name !== TWO_WORLDS.name) expect.soft(sizes.length, where).toBeLessThanOrEqual(maxLabels)
     }
     expect(screens.at(-1)?.caption).toContain('Next lesson')
     expect(boxes.size).toBeGreaterThan(2)

@@ -61,6 +61,7 @@ function rolesOf(simulation: Simulation, hasTerms: boolean): readonly string[] {
 const STATUS_ALIASES: Readonly<Record<string, string>> = {
   starting: 'no member',
   'discovering peers': 'no member',
+  joining: 'no member',
 }
 
 async function rolesShown(page: Page): Promise<readonly string[]> {

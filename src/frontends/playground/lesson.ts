@@ -4,6 +4,8 @@ export interface Lesson {
   readonly scenarios: readonly {
     readonly name: string
     readonly title: string
+    /** Its opening question, which the page shows while it simulates. */
+    readonly description?: string | undefined
     readonly etcdVersion?: string
   }[]
 }

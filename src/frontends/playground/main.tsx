@@ -58,7 +58,7 @@ import {
   violations,
 } from './state.ts'
 import { isTwoWorlds, TwoWorldsLesson } from './two-worlds.tsx'
-import { parseUrlState, type UrlState, updateAddressBar } from './url-state.ts'
+import { addHistoryEntry, parseUrlState, type UrlState, updateAddressBar } from './url-state.ts'
 
 function Page() {
   if (isReportShown.value && embedded.report !== undefined)
@@ -129,6 +129,7 @@ function open(hash: string): boolean {
   const { scenarioName, seed, steps, file, bugs } = urlState.runSpec
   const { value: now } = runSpec
   const isShown =
+    loadingScenario.value === null &&
     scenarioName === now.scenarioName &&
     seed === now.seed &&
     file === now.file &&
@@ -189,6 +190,7 @@ addEventListener('DOMContentLoaded', () => {
   }
   // The page may have rewritten the address by the time that it handles this event.
   addEventListener('hashchange', ({ newURL }) => open(new URL(newURL).hash))
+  loadingScenario.subscribe(addHistoryEntry)
   let timer = 0
   effect(() => {
     void [cursor.value, runSpec.value, activeTab.value, selectedMachine.value, viewpoint.value]

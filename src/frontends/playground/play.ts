@@ -241,6 +241,8 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
   // has dropped that narration because of a fault.
   const source = { scenario: (simulation ?? run).scenario, trace: run.trace }
+  const lastStepAt = findLastStepTime(simulation, steps)
+  const reason = findReason(source, steps)
   const playback = createRunPlayback(
     { ...source, violations: run.violations, raft: simulation?.raftHistory },
     {
@@ -249,6 +251,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
         ? []
         : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
       ...narrationEnd,
+      whatIf: reason && { ...reason, at: lastStepAt },
       skipped: original?.ended && ended ? listSkippedSteps(original.ended, ended) : [],
       pauses: steps
         .filter(isWeekSkip)
@@ -266,7 +269,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       changedAt === 0 && source.scenario.narration.steps.length > 0 ? '' : narration.description,
     takeaway: changedAt === null && result.outcome !== 'failed' ? narration.takeaway : '',
     differences,
-    reason: findReason(source, steps),
+    reason: reason?.text ?? null,
     etcdVersion,
     seed,
     fingerprint,
@@ -285,7 +288,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     playback: withJournalRows(sandboxOf(spec) ? withSandboxPictures(playback) : playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
-    lastStepAt: findLastStepTime(simulation, steps),
+    lastStepAt,
     checks: INVARIANTS.map(({ name, description }) => ({
       name,
       description,
@@ -316,7 +319,7 @@ function findReason({ scenario, trace }: Pick<Run, 'scenario' | 'trace'>, steps:
     .flatMap(({ whatIfs = [] }) => whatIfs)
     .find((one) => isSameJson([one.do], steps))
   const { bound = [], unbound = [] } = whatIf ? bindWhatIf(whatIf, trace.unrepeated()) : {}
-  return (unbound.length === 0 && bound[0]?.text) || null
+  return unbound.length === 0 ? bound[0] : undefined
 }
 
 function findClusterSize({ registry, trace, scenario }: Run): string | null {

@@ -62,6 +62,14 @@ export function updateAddressBar(): void {
   history.replaceState(null, '', `#${currentHash()}`)
 }
 
+/** Adds a history entry for a scenario that starts to load, unless the address has asked for it. */
+export function addHistoryEntry(scenarioName: string | null): void {
+  const named = new URLSearchParams(location.hash.slice(1)).get('s')
+  if (scenarioName === null || named === null || named === scenarioName) return
+  updateAddressBar()
+  history.pushState(null, '', `#s=${encodeURIComponent(scenarioName)}`)
+}
+
 /**
  * Parses a URL fragment. Returns undefined if it names no scenario.
  *

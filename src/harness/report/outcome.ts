@@ -4,6 +4,7 @@ import { formatAction } from '../../analysis/render/format-action.ts'
 import { describeMemberRequest } from '../../analysis/render/format-etcdctl.ts'
 import { truncateValue } from '../../analysis/render/format-rpc.ts'
 import { findClientOperations } from '../../analysis/render/playback/client-operations.ts'
+import { findClusterChanges } from '../../analysis/render/playback/raft-logs.ts'
 import {
   collectOutcomes,
   hasFailed,
@@ -11,6 +12,7 @@ import {
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
 } from '../../analysis/requests/outcome.ts'
+import { isSameJson } from '../../base/json.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
@@ -22,6 +24,7 @@ import type { Outage } from '../../world/availability.ts'
 import { addressOf } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { RunningMember } from '../../world/view.ts'
+import { formMajority, raftVoters } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { listActiveMembers, type RunView } from '../engine/run-view.ts'
@@ -36,6 +39,8 @@ export interface RunOutcome {
   readonly requests: readonly RequestSummary[]
   /** The members that run at the end, grouped by their leader. The largest cluster comes first. */
   readonly clusters: readonly ClusterSummary[]
+  /** The machines by the cluster that they were last in, whether or not they run at the end. */
+  readonly quorums: ReturnType<typeof listQuorums>
   /** The machines on the member list at the end. */
   readonly listed: readonly string[]
   /** The machines that have taken part in Raft at some time. */
@@ -92,12 +97,36 @@ export function readOutcome(simulation: Simulation): RunOutcome {
     endedAt: simulation.now,
     requests: listRequests(simulation),
     clusters: listClusters(simulation),
+    quorums: listQuorums(simulation),
     listed: simulation.world.membership.current.members,
     joined: [...new Set(joins.flatMap(({ machine }) => machine ?? []))].sort(),
     firstElectedAt: joins.find(({ event }) => event.kind === 'raft.became-leader')?.t ?? null,
     exits: listErrorExits(simulation),
     outages: simulation.world.availability.outages,
   }
+}
+
+const CLUSTER_KINDS = new Set([
+  'cluster.created',
+  'cluster.bootstrapped',
+  'cluster.id-learned',
+  ...JOIN_KINDS,
+])
+
+function listQuorums(run: Simulation) {
+  const { connectivity, membership } = run.world
+  const changes = findClusterChanges([...run.eventsOfKind(CLUSTER_KINDS, 'unrepeated')])
+  const ids = new Map(changes.map(({ machine, clusterId }) => [machine, clusterId]))
+  const names = run.scenario.machines.map(({ name }) => name).filter((name) => ids.get(name))
+  return [...new Set(names.map((name) => ids.get(name)))].map((id) => {
+    const machines = names.filter((name) => ids.get(name) === id)
+    const running = listActiveMembers(run).filter(({ machine }) => machines.includes(machine))
+    const hasQuorum = running.some(({ machine, view }) => {
+      const heard = running.filter((other) => connectivity.canHear(machine, other.machine))
+      return formMajority(heard, raftVoters(view, membership))
+    })
+    return { machines, hasQuorum, off: machines.filter((one) => run.machine(one)?.power === 'off') }
+  })
 }
 
 export function listRequests(simulation: Simulation): readonly RequestSummary[] {
@@ -175,13 +204,8 @@ function groupByLeader(members: readonly RunningMember[]): readonly ClusterSumma
   return [cluster, ...groupByLeader(notFollowing.filter((member) => !group.includes(member)))]
 }
 
-/** Sentences by their topic. Each says what happened, and then what happened in the original run. */
-type Difference = Readonly<
-  Record<
-    'requests' | 'joins' | 'election' | 'keys' | 'listed' | 'clusters' | 'exits' | 'outages',
-    readonly string[]
-  >
->
+/** Sentences about quorum, membership and clusters, about the results of requests, and about the rest. */
+type Difference = Readonly<Record<'cluster' | 'requests' | 'details', readonly string[]>>
 
 /** Describes how `outcome` differs from `original`. It compares the requests that both runs have sent. */
 export function describeDifference(original: RunOutcome, outcome: RunOutcome): Difference {
@@ -193,38 +217,52 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): D
   const keys = [original, outcome].flatMap(({ clusters }) => Object.keys(clusters[0]?.keys ?? {}))
   const hasStores = original.clusters.length > 0 && outcome.clusters.length > 0
   const unjoined = formatNameList(original.joined.filter((one) => !outcome.joined.includes(one)))
+  // The outages and the member list follow whichever cluster is the largest, so they describe only one.
+  const isSplit = [original, outcome].some(({ quorums }) => quorums.length > 1)
+  const compareOutages = (lacks: Outage['lacks']) =>
+    isSplit ||
+    Math.abs(sumOutages(outcome, lacks) - sumOutages(original, lacks)) < MIN_OUTAGE_DIFFERENCE_US
+      ? []
+      : compare('The cluster ', (one) => formatOutages(one, lacks), 'it ')
+  const formatListed = ({ listed }: RunOutcome) => formatNameList(listed) || 'nobody'
+  const clusters = compare('At the end, ', formatClusters)
+  const groupsOf = (one: RunOutcome) => one.clusters.map(({ members }) => members)
+  const hasSameGroups = isSameJson(groupsOf(original), groupsOf(outcome))
   return {
+    cluster: [
+      ...(isSplit ? describeLostQuorums(original, outcome) : compareOutages('quorum')),
+      ...(hasSameGroups ? [] : clusters),
+      ...(unjoined ? [`Unlike in the original run, ${unjoined} never joined a cluster.`] : []),
+      ...(isSplit ? [] : compare('At the end, the member list has ', formatListed, 'it has ')),
+    ],
     requests: outcome.requests.flatMap((request) => {
       const before = sent.get(request.id)
       if (before === undefined || isAlike(before, request)) return []
       return `${describeRequest(request)} In the original run, it ${explainResult(before)}.`
     }),
-    joins: unjoined ? [`Unlike in the original run, ${unjoined} never joined the cluster.`] : [],
-    keys: (hasStores ? [...new Set(keys)].sort() : [])
-      .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
-      .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
-    // Each of several clusters has its own member list.
-    listed:
-      Math.max(countLeaders(original), countLeaders(outcome)) > 1
-        ? []
-        : compare(
-            'At the end, the member list has ',
-            ({ listed }) => formatNameList(listed) || 'nobody',
-            'it has ',
-          ),
-    clusters: compare('At the end, ', formatClusters),
-    exits: [
+    details: [
+      ...(hasStores ? [...new Set(keys)].sort() : [])
+        .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
+        .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
       ...describeOwnExits(outcome, original, 'exited'),
       ...describeOwnExits(original, outcome, 'did not exit'),
+      ...(hasSameGroups ? clusters : []),
+      ...compareFirstElections(original.firstElectedAt, outcome.firstElectedAt),
+      ...compareOutages('leader'),
     ],
-    election: compareFirstElections(original.firstElectedAt, outcome.firstElectedAt),
-    outages: (['quorum', 'leader'] as const).flatMap((lacks) => {
-      const difference = sumOutages(outcome, lacks) - sumOutages(original, lacks)
-      if (Math.abs(difference) < MIN_OUTAGE_DIFFERENCE_US) return []
-      return compare('The cluster ', (one) => formatOutages(one, lacks), 'it ')
-    }),
   }
 }
+
+const describeLostQuorums = (original: RunOutcome, { quorums }: RunOutcome): readonly string[] =>
+  quorums
+    .filter((one) => !one.hasQuorum && !original.quorums.some((other) => isSameJson(one, other)))
+    .map(({ machines, off }) => {
+      const cause =
+        off.length === 0
+          ? ''
+          : ` At the end, ${formatNameList(off)} ${off.length > 1 ? 'are' : 'is'} off.`
+      return `The cluster of ${formatNameList(machines)} lost its quorum, and never regained it.${cause}`
+    })
 
 /** The wait for the first leader is not among the outages. */
 function compareFirstElections(original: SimTime | null, at: SimTime | null): readonly string[] {
@@ -245,9 +283,6 @@ function explainResult(request: RequestSummary): string {
   const when = isCommitted ? `; at ${formatTimeMs(obstacle.at)},` : ', at a time when'
   return `${formatResult(request)}${when} ${obstacle.text}`
 }
-
-export const countLeaders = ({ clusters }: RunOutcome): number =>
-  clusters.filter(({ leader }) => leader !== null).length
 
 /** That the trace can rule out a commit in only one of the runs is no difference. */
 const isAlike = (a: RequestSummary, b: RequestSummary): boolean =>

@@ -2,6 +2,7 @@
 
 import { formatAction } from '../../analysis/render/format-action.ts'
 import { formatEventVerb } from '../../analysis/render/format-event.ts'
+import { isSameJson } from '../../base/json.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
@@ -96,10 +97,11 @@ function listSkippedActions(run: Simulation): readonly SkippedAction[] {
   )
 }
 
-/** Returns a sentence for each step that has run without an effect, unless it only ends a fault. */
-export const describeIdleSteps = ({ world, steps }: Simulation): readonly string[] =>
+/** Returns a sentence for each added step that has run without an effect, unless it only ends a fault. */
+export const describeIdleSteps = (original: Simulation, { world, steps }: Simulation) =>
   groupEffects(world.effects.all, steps).flatMap(({ step, effects }) =>
     step === undefined ||
+    original.steps.some(({ at, actions }) => at === step.at && isSameJson(actions, step.actions)) ||
     ['select', 'heal'].includes(effects[0].action.kind) ||
     effects.some(isEffective)
       ? []

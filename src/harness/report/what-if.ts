@@ -12,13 +12,7 @@ import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { rewind } from '../engine/rewind.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import {
-  countLeaders,
-  describeDifference,
-  describeRequest,
-  type RunOutcome,
-  readOutcome,
-} from './outcome.ts'
+import { describeDifference, describeRequest, type RunOutcome, readOutcome } from './outcome.ts'
 import { describeIdleSteps, listSkippedSteps } from './skipped-steps.ts'
 import { isUncommittedWrite, type KeyChange, listKeyChanges, type Write } from './writes.ts'
 
@@ -31,7 +25,7 @@ const PROMPT_US = ms(100)
 export const NO_DIFFERENCE =
   "The results of the scenario's requests, the stored values and the members are as in the original run."
 
-/** Returns the differences between two runs that have ended, the most important first. Never empty. */
+/** Returns the differences between two runs that have ended, first those of the cluster. Never empty. */
 export function describeWhatIf(original: Simulation, changed: Simulation): readonly string[] {
   const outcome = readWithObstacles(changed)
   // An added step prolongs the run, which by itself must not count as a longer outage.
@@ -39,25 +33,14 @@ export function describeWhatIf(original: Simulation, changed: Simulation): reado
   const difference = describeDifference(before, outcome)
   const skipped = listSkippedSteps(original, changed)
   const unskipped = before.requests.filter(({ id }) => !skipped.some(({ ids }) => ids.includes(id)))
-  const [led, ledBefore] = [countLeaders(outcome), countLeaders(before)]
-  const isSplitChanged = led !== ledBefore && Math.max(led, ledBefore) > 1
   const [listed, listedBefore] = [formatRegistry(changed), formatRegistry(original)]
   const kept = listStepIds(changed)
   const removed = listStepIds(original).filter((id) => !kept.includes(id))
   const sentences = [
-    ...(isSplitChanged ? difference.clusters : []),
-    // The page shows only the first sentences, so skipped steps must not displace all results.
-    ...skipped.slice(0, 1).map(({ text }) => text),
+    ...skipped.map(({ text }) => text),
     ...difference.requests,
-    ...skipped.slice(1).map(({ text }) => text),
     ...describeOtherRequests({ ...before, requests: unskipped }, outcome, removed),
-    ...difference.joins,
-    ...difference.keys,
-    ...difference.exits,
-    ...difference.listed,
-    ...(isSplitChanged ? [] : difference.clusters),
-    ...difference.election,
-    ...difference.outages,
+    ...difference.details,
     ...(listed === listedBefore
       ? []
       : [
@@ -68,18 +51,18 @@ export function describeWhatIf(original: Simulation, changed: Simulation): reado
   const writers = listKeyChanges(changed).flatMap(({ sources }) =>
     sources.map((one) => one.outcome.action.id),
   )
+  const isSame = difference.cluster.length + sentences.length === 0
   // A request that waits or writes changes the course of a run, even if the run ends as usual.
   const notable = added.filter(
     ({ id, obstacle, sentAt, endedAt }) =>
       obstacle !== undefined ||
-      (sentences.length === 0 &&
-        (writers.includes(id) || (endedAt ?? Infinity) - sentAt > PROMPT_US)),
+      (isSame && (writers.includes(id) || (endedAt ?? Infinity) - sentAt > PROMPT_US)),
   )
-  const usuallyIdle = describeIdleSteps(original)
   return [
+    ...difference.cluster,
     ...notable.map(describeRequest),
-    ...(sentences.length > 0 ? sentences : [NO_DIFFERENCE]),
-    ...describeIdleSteps(changed).filter((text) => !usuallyIdle.includes(text)),
+    ...(isSame ? [NO_DIFFERENCE] : sentences),
+    ...describeIdleSteps(original, changed),
   ]
 }
 

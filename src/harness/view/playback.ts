@@ -9,7 +9,7 @@ import type { Run } from '../run/run.ts'
 /** User interactions that the scenario's narration does not cover. */
 export type UserChanges = Pick<
   PlaybackSource,
-  'changedAt' | 'narratedSeq' | 'skipped' | 'pauses' | 'frameStarts' | 'checkTimes'
+  'changedAt' | 'narratedSeq' | 'whatIf' | 'skipped' | 'pauses' | 'frameStarts' | 'checkTimes'
 >
 
 /** Creates the playback of a run. With `raft`, it includes the Raft view. */

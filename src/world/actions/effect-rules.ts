@@ -223,7 +223,7 @@ function isUnused(core: Core, name: string): boolean {
 }
 
 /**
- * Returns the suffix for an effect's `reason`. It names those hosts that are powered off or paused.
+ * Returns the suffix for an effect's `reason`. It names the hosts that are off or paused at the start.
  */
 function whileActive(core: Core, hosts: readonly string[]): string {
   const notes = hosts.flatMap((host) => {
@@ -231,7 +231,7 @@ function whileActive(core: Core, hosts: readonly string[]): string {
     if (isOff(core, host)) return `${host} was powered off`
     return core.machineByName(host).paused ? `${host} was paused` : []
   })
-  return ` while the fault was active${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`
+  return ` while the fault was active${notes.length === 0 ? '' : ` (${notes.join(', ')} when it began)`}`
 }
 
 function onLink(core: Core, { from, to }: { from: string; to: string }): InitialEffect {

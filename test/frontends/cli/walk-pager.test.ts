@@ -86,7 +86,9 @@ longTest('--without gives a lesson captions and an answer, and no verdict', asyn
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out).toMatch(/\d {2}The write of \/owner: alice times out\./)
-  expect(out.replace(/\s+/g, ' ')).toMatch(/what changed The write .* when only 2 of the 4 members/)
+  expect(out.replace(/\s+/g, ' ')).toMatch(
+    /what changed .*The write .* when only 2 of the 4 members/,
+  )
 })
 
 test('b goes back one step and k goes back one line', async () => {

@@ -145,3 +145,25 @@ test('leader-partition stops on its two leaders', () => {
     m2: { state: 'leader', term: 3 },
   })
 })
+
+test('split-brain shows that m4 reaches the registry from behind the partition', () => {
+  const stop = playValid({ scenarioName: 'split-brain' }).playback.stops[1]
+
+  expect(stop?.show).toContain('registry')
+  expect(stop?.clauses[0]).toMatchObject({
+    text: 'still reaches the same discovery URL',
+    subjects: expect.arrayContaining([['address:m4']]),
+  })
+})
+
+test.each(['new-cluster', 'split-brain'])(
+  'in %s, a machine that asks to join is joining',
+  (scenarioName) => {
+    const statuses = playValid({ scenarioName }).playback.frames.flatMap(({ message, actors }) =>
+      message?.label[0] === 'joined' ? actors[message.to]?.status : [],
+    )
+
+    expect(statuses).toContain('joining')
+    expect(statuses).not.toContain('discovering peers')
+  },
+)

@@ -100,6 +100,75 @@ test('captions a late result as the end of its request', () => {
   expect(captionsOf(run).join(' ')).toContain('The write of /owner: bob times out.')
 })
 
+const OFFERING = Object.keys(LIBRARY.scenarios).filter((name) =>
+  LIBRARY.scenarios[name]?.includes('what-ifs:'),
+)
+
+test.each(OFFERING)(
+  'each what-if of %s stops at its change and its clauses, at most five times',
+  (name) => {
+    for (const offer of playValid({ scenarioName: name }).playback.stops.flatMap(
+      (one) => one.whatIfs,
+    )) {
+      const { playback, lastStepAt, reason } = whatIf(name, offer.do)
+      const { stops, frames } = playback
+      const later = stops.filter(({ last }) => (frames[last]?.t ?? 0) >= lastStepAt)
+      const [change, ...others] = later
+      const conclusion = 1
+
+      expect.soft(later.length + conclusion, offer.label).toBeLessThanOrEqual(5)
+      expect.soft(frames[change?.last ?? 0]?.t, offer.label).toBe(lastStepAt)
+      expect.soft(others.map(({ text }) => text)).toEqual(offer.clauses.map(() => reason))
+      for (const { clauses, last } of others)
+        expect
+          .soft(frames[last]?.seq, offer.label)
+          .toBeGreaterThanOrEqual(clauses[0]?.seq ?? Infinity)
+    }
+  },
+)
+
+test.each<[string, AddedStep, RegExp]>([
+  [
+    'new-cluster',
+    { at: '6s', crash: 'm2' },
+    /^The cluster had no quorum from 6s on\..*\nAt the end, m1 leads alone\..*\n.*m3 never joined.*\n.*member list/,
+  ],
+  ['new-cluster', { at: '13s', crash: 'm2' }, /^At the end, m1 leads m3\./],
+  [
+    'split-brain',
+    { at: '100s', heal: 'split' },
+    /^At the end, m1 leads m2, m3 and m5, and m4 leads alone\./,
+  ],
+  [
+    'split-brain',
+    { at: '125s', crash: 'm4' },
+    /^The cluster of m4 and m5 lost its quorum.* m4 is off\./,
+  ],
+  ['service-loses-data', { at: '10s', crash: 'm2' }, /^The cluster of m1 and m2 lost its quorum/],
+])('the conclusion in %s with %j starts with the cluster', (name, step, start) => {
+  expect(whatIf(name, step).differences?.join('\n')).toMatch(start)
+})
+
+test('says which of two clusters is off, and does not end its outage with the other', () => {
+  const crashes = ['m1', 'm2', 'm3'].map((crash, index) => ({ at: `${25 + index}s`, crash }))
+  const { differences } = whatIf('split-brain', ...crashes)
+
+  expect(differences?.[0]).toBe(
+    'The cluster of m1 to m3 lost its quorum, and never regained it. At the end, m1 to m3 are off.',
+  )
+  expect(differences?.join()).not.toMatch(/no quorum for|m4 was powered off/)
+})
+
+test('keeps the pictures of a lesson in which no member ever runs', () => {
+  const { stops, raft } = whatIf('new-cluster-v2-discovery', {
+    at: '7s',
+    discovery: 'refusing',
+  }).playback
+
+  expect(raft?.members).toEqual({})
+  expect(stops.filter(({ show }) => show === null)).toEqual([])
+})
+
 test('names a prevented split brain first', () => {
   expect(whatIf('split-brain', { at: '25s', heal: true }).differences?.[0]).toMatch(
     /^At the end, m1 leads .* In the original run, .*m4 leads m5/,
@@ -111,7 +180,7 @@ test('stops at a skipped step, and names it before the key that it would have wr
   const text =
     'The scenario skipped the write of /owner: carol at 14s, because it looked for the leader at 14s, and there was none.'
 
-  expect(run.differences?.[0]).toBe(text)
+  expect(run.differences?.find((one) => one.includes('/owner'))).toBe(text)
   expect(run.differences?.join()).not.toContain('never sent')
   expect(captionsOf(run)).toContain(text)
 })
@@ -130,7 +199,7 @@ test.each<[string, AddedStep, RegExp]>([
   ['one-write', { at: '9.5s', pause: 'm1' }, /alice .* when m1 was paused/],
   ['leader-partition', { at: '16s', etcdctl: { run: 'put /a x', to: 'm1' } }, /\/a: x .* cut off/],
 ])('names the obstacle of a request in %s', (name, step, obstacle) => {
-  expect(whatIf(name, step).differences?.[0]).toMatch(obstacle)
+  expect(whatIf(name, step).differences?.join('\n')).toMatch(obstacle)
 })
 
 const PAUSE_M2: AddedStep = { at: '10.5s', pause: 'm2', duration: '4s' }
@@ -144,7 +213,7 @@ test.each<[string, string, AddedStep, RegExp]>([
     'counts only members that run Raft',
     'add-a-member',
     { at: '13s', crash: 'm3' },
-    /only 1 of the 4 .* m4 never joined/,
+    /m4 never joined .* only 1 of the 4 /,
   ],
   ['dates a late commit', 'stale-log', PAUSE_M2, /committed at 27\.4.*; at 11\.1s, only 1 of/],
   [
@@ -298,7 +367,7 @@ describe('the first captions of a changed lesson', () => {
       'stale-log',
       { at: '13.5s', when: { kind: 'machine.powered-on', machine: 'm3' }, crash: 'm2' },
       'm1 loses power for good',
-      'm3 is powered on.',
+      'm2 loses power.',
     ],
   ])('are the finished paragraphs, and then events, if %s', (_, scenarioName, step, last, next) => {
     const original = listStops(playValid({ scenarioName }))
@@ -337,7 +406,7 @@ describe('a what-if in one-write', () => {
     const run = whatIf('one-write', { at: afterStop(2), crash: 'm1' })
     const election = run.playback.stops.find(({ text }) => text.includes('becomes leader'))
 
-    expect(run.differences?.[0]).toMatch(
+    expect(run.differences?.[1]).toMatch(
       /alice at 10s was committed at .*; at 10\S+, m1 had no power\./,
     )
     expect(run.differences?.join()).not.toContain('no quorum')
@@ -349,7 +418,7 @@ describe('a what-if in one-write', () => {
   test('says that a write goes to another member', () => {
     const { differences } = whatIf('one-write', { at: afterStop(0), partition: [['m1'], ['m2']] })
 
-    expect(differences?.[0]).toMatch(/^The write of \/owner: carol went to m3 instead of m2/)
+    expect(differences?.[1]).toMatch(/^The write of \/owner: carol went to m3 instead of m2/)
   })
 })
 
@@ -363,7 +432,7 @@ test('never pairs the term of a member with its vote of an earlier term', () => 
 })
 
 test.each<[string, AddedStep, string, string]>([
-  ['stale-token', { at: '25s', boot: 'm1' }, 'm4 is powered on.', 'booting'],
+  ['stale-token', { at: '26s', boot: 'm1' }, 'm4 is powered on.', 'booting'],
   ['new-cluster-v3-discovery', { at: '6s', crash: ['m1', 'm2'] }, 'm1 loses power.', 'off'],
 ])('stops after the effect of an action in %s', (name, step, caption, status) => {
   const { stops, frames } = whatIf(name, step).playback
@@ -380,7 +449,7 @@ test('keeps the kind of picture that its lesson has', () => {
 })
 
 test('does not say that a follower becomes one', () => {
-  const captions = captionsOf(whatIf('lost-write', { at: '12s', boot: 'm1' }))
+  const captions = captionsOf(whatIf('lost-write', { at: '12.1s', boot: 'm1' }))
 
   expect(captions).toContain('m1 becomes a follower.')
   expect(captions).not.toContain('m2 becomes a follower.')
@@ -389,7 +458,7 @@ test('does not say that a follower becomes one', () => {
 test('knows that a write was discarded, although another one changed its key', () => {
   const { differences } = whatIf('leader-partition', { at: '15.5s', crash: 'm3' })
 
-  expect(differences?.[1]).toMatch(/bob .* In the original run, it was not committed/)
+  expect(differences?.join('\n')).toMatch(/bob .* In the original run, it was not committed/)
 })
 
 test('the read in the what-if of stale-log fails for the lack of a quorum', () => {
@@ -397,13 +466,17 @@ test('the read in the what-if of stale-log fails for the lack of a quorum', () =
   const steps = stops.flatMap(({ whatIfs }) => whatIfs.map((one) => one.do))
   const { differences, lastStepAt } = whatIf('stale-log', ...steps)
 
-  expect(differences?.[0]).toContain('only 1 of the 3 members')
+  expect(differences?.join()).toContain('only 1 of the 3 members')
   expect(lastStepAt).toBeGreaterThan(19_000_000)
 })
 
 test.each([
   ['add-a-member --without 4', /add m4 was sent at 15.* instead of 12s/, /never sent/],
-  ['stale-log --without 3', /what changed The scenario skipped .*m3.*pre-candidate/s, /never sent/],
+  [
+    'stale-log --without 3',
+    /what changed .*The scenario skipped .*m3.*pre-candidate/s,
+    /never sent/,
+  ],
   ['leader-partition --without 5', /This run leaves out the write of \/owner: bob/, /never sent/],
   ['split-brain --without 1', /what changed/, /healed/],
   ['reboot-leader', /Can the other.*\(ignored\)/s, /\(ignored\).*Can the other/s],

@@ -27,10 +27,10 @@ duration: 20s
 
   test('names the requests, clusters, outages and keys', () => {
     expect(listDifferences(outcomeWith('heal: true'), outcomeWith('crash: [m2, m3]'))).toEqual([
+      'The cluster had no quorum from 7s on. In the original run, it always had a quorum.',
+      'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
       'The write of "a": 1 at 8s was not committed, and its client got only an error (timeout). In the original run, it succeeded.',
       'At the end, the key a is missing on m1. In the original run, a is "1" on m1 to m3.',
-      'At the end, m1 has no leader. In the original run, m2 leads m1 and m3.',
-      'The cluster had no quorum from 7s on. In the original run, it always had a quorum.',
     ])
   })
 
@@ -113,7 +113,7 @@ duration: 20s
   const lostLeader = 'when: { kind: raft.appended }, nth: 3, crash: old'
   const differences = listDifferences(outcomeWith('heal: true'), outcomeWith(lostLeader))
 
-  expect(differences[0]).toMatch(
+  expect(differences[1]).toMatch(
     /^The write of "a": 1 at 10s was committed at \S+, but its client got only an error/,
   )
   expect(differences.at(-1)).toMatch(/^The cluster had a quorum but no leader for /)
@@ -156,7 +156,7 @@ duration: 80s
   const requests = outcome.requests.map((one) => ({ ...one, result: 'no connection in time' }))
 
   expect(outcome.requests).toMatchObject([{ result: 'dial timeout' }])
-  expect(listDifferences(outcomeWith('heal: true'), { ...outcome, requests })[0]).toContain(
+  expect(listDifferences(outcomeWith('heal: true'), { ...outcome, requests }).join()).toContain(
     'failed (no connection in time)',
   )
 })

@@ -102,11 +102,12 @@ export function listArrows(
 }
 
 function listRaftExchanges(
-  { messages, ignoredVotes }: RaftPlayback,
+  { messages, ignoredVotes, joins }: RaftPlayback,
   show: readonly PicturePart[],
   frame: Frame,
   since: SimTime,
 ): readonly Exchange[] {
+  const newest = joins.findLast(({ seq }) => seq <= frame.seq)?.from
   const isShown = (message: ObservedMessage) => {
     const { type, from, to, sentAt, arrivesAt, response } = message
     const part = findPartOf(message)
@@ -117,7 +118,7 @@ function listRaftExchanges(
     const shownAt = response === 'accepted' ? arrivesAt : sentAt - (isAsking ? RECENT_US : 0)
     const isNamed =
       (part !== undefined && hasPart(show, part)) ||
-      (hasPart(show, 'last-join') && hasMemberList(message))
+      (hasPart(show, 'last-join') && to === newest && hasMemberList(message))
     const isCurrent = shownAt <= frame.t && (arrivesAt > since || arrivesAt === frame.t)
     return isCurrent && isNamed && frame.actors[to]?.state !== 'off'
   }

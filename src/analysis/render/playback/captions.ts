@@ -1,4 +1,5 @@
 import { isSameJson } from '../../../base/json.ts'
+import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import {
@@ -10,7 +11,7 @@ import {
 } from '../narration.ts'
 import { hasPart, listParts, type PicturePart } from '../picture-parts.ts'
 import { joinKeyEvents, type KeyEvent } from './key-events.ts'
-import { listSubjects, type Subject } from './subjects.ts'
+import { listPartsFor, listSubjects, type Subject } from './subjects.ts'
 
 /** A playback caption. `seq` is the event at which it appears. */
 export interface Caption {
@@ -49,16 +50,20 @@ export interface CaptionSource {
   readonly violations: readonly Violation[]
   /** The first event that the narration does not cover, or null if it covers all of them. */
   readonly changedSeq: number | null
+  readonly whatIf?: BoundWhatIf | undefined
 }
+
+/** The reason of an offered what-if, all of whose clauses hold, and the time at which its step ran. */
+export type BoundWhatIf = BoundStep & { readonly at: SimTime }
 
 /**
  * Creates the captions: narration steps until `changedSeq`, then key events. No caption announces a
  * difference from the original run at `changedSeq`, because the narration can end before the change
- * takes effect. The change is a key event of its own.
+ * takes effect. The change is a key event of its own. In an offered what-if, only its clauses follow.
  */
 export function createCaptions(
   events: readonly TraceRecord[],
-  { narration, keyEvents, violations, changedSeq }: CaptionSource,
+  { narration, keyEvents, violations, changedSeq, whatIf }: CaptionSource,
 ): readonly Caption[] {
   const hasNarration = narration.steps.length > 0
   const isNarrated = ({ seq }: { readonly seq: number }): boolean =>
@@ -68,12 +73,15 @@ export function createCaptions(
   const later = keyEvents
     .filter(({ endSeq }) => !isNarrated({ seq: endSeq }))
     .map((one) => (isNarrated(one) ? { ...one, seq: changedSeq ?? one.seq } : one))
-  const rest = mergeKeyEvents(later, hasNarration ? MAX_WHAT_IF_CAPTIONS : MAX_CAPTIONS)
+  const states = chooseStates(narration, violations)
+  const rest = whatIf
+    ? captionWhatIf(whatIf, later, events, states)
+    : mergeKeyEvents(later, hasNarration ? MAX_WHAT_IF_CAPTIONS : MAX_CAPTIONS)
   // The last narration step must not stay on screen while the changed run plays.
   const isCut = steps.length > 0 && changedSeq !== null && rest.length === 0
   const cut = isCut ? [{ seq: changedSeq, endSeq: changedSeq, text: NO_NARRATION }] : []
   const first = (steps.at(-1)?.step ?? 0) + 1
-  const plain = { ...PLAIN_CAPTION, show: chooseParts(narration, violations) }
+  const plain = { ...PLAIN_CAPTION, show: states && ([...states, 'requests', 'bug'] as const) }
   return [
     ...steps.map((step) => {
       const clauses = toCaptionClauses(step, events)
@@ -94,13 +102,32 @@ export function createCaptions(
   ]
 }
 
+/** Returns one caption for the change, and one for each clause, whose picture also has its event. */
+function captionWhatIf(
+  whatIf: BoundWhatIf,
+  keyEvents: readonly KeyEvent[],
+  events: readonly TraceRecord[],
+  states: Caption['show'],
+) {
+  const change = keyEvents.filter(({ t, endSeq }) => t === whatIf.at && endSeq < whatIf.seq)
+  const clauses = toCaptionClauses(whatIf, events).map((clause) => {
+    const { seq } = clause
+    const show = states && [
+      ...states,
+      ...events.filter((one) => one.seq === seq).flatMap(listPartsFor),
+    ]
+    return { seq, endSeq: seq, text: whatIf.text, clauses: [clause], show }
+  })
+  return [...mergeKeyEvents(change, 1), ...clauses]
+}
+
 const NO_NARRATION = 'The lesson does not describe the rest of this run.'
 
 /**
- * Returns the picture for the key events of a changed lesson: the kinds of state that the lesson
- * draws, the requests, and what goes wrong. Null if any paragraph has the whole state.
+ * Returns what every picture of a changed lesson has: the kinds of state that the lesson
+ * draws, and what goes wrong. Null if any paragraph has the whole state.
  */
-function chooseParts({ steps }: Narration, violations: readonly Violation[]): Caption['show'] {
+function chooseStates({ steps }: Narration, violations: readonly Violation[]): Caption['show'] {
   if (steps.length === 0 || steps.some(({ show }) => show === undefined)) return null
   const taught = steps.flatMap(({ show = [] }) => show)
   // There is no room for both.
@@ -111,8 +138,6 @@ function chooseParts({ steps }: Narration, violations: readonly Violation[]): Ca
   return [
     ...states.filter((part) => hasPart(taught, part)),
     ...(detail === 'logs' ? [] : listParts(taught, 'value')),
-    'requests',
-    'bug',
     ...(named.length > 0 ? named : found),
   ]
 }

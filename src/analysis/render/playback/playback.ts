@@ -20,7 +20,7 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { collectJournalUnits, type JournalUnits, unitOfSystemdLine } from '../journal-units.ts'
 import type { Narration } from '../narration.ts'
-import { createCaptions } from './captions.ts'
+import { type BoundWhatIf, createCaptions } from './captions.ts'
 import { type ClientOperation, findClientOperations } from './client-operations.ts'
 import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
 import { findKeyEvents, type KeyEvent } from './key-events.ts'
@@ -53,7 +53,8 @@ export interface Playback {
   /** The bugs that a step injects during the run. */
   readonly bugs: readonly { readonly seq: number; readonly name: string }[]
   /**
-   * The data for the Raft view. Null if no `RaftObserver` recorded the run, or no member ever ran.
+   * The data for the Raft view and the pictures. Null if no `RaftObserver` recorded the run, or if it
+   * has neither a member nor a picture.
    */
   readonly raft: RaftPlayback | null
 }
@@ -98,6 +99,8 @@ export interface PlaybackSource {
    * happens at `changedAt`. Default: 0.
    */
   readonly narratedSeq?: number | undefined
+  /** The offered what-if that the change is. Default: none. */
+  readonly whatIf?: BoundWhatIf | undefined
   /** Captions for the steps that a change has made the scenario skip, by their events. Default: none. */
   readonly skipped?: readonly { readonly seq: number | null; readonly text: string }[] | undefined
   /** Times at which a skip of seven days was completed. The trace has no event for this. */
@@ -111,7 +114,7 @@ export interface PlaybackSource {
 }
 
 export function createPlayback(source: PlaybackSource): Playback {
-  const { events, machines, narration, violations, pauses, frameStarts } = source
+  const { events, machines, narration, violations, pauses, frameStarts, whatIf } = source
   const all = [...events]
   const names = new Set(machines.map(({ name }) => name))
   const keyEvents = [
@@ -126,7 +129,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     ),
   ].sort((a, b) => a.seq - b.seq)
   const changedSeq = findChangedSeq(all, source)
-  const captions = createCaptions(all, { narration, keyEvents, violations, changedSeq })
+  const captions = createCaptions(all, { narration, keyEvents, violations, changedSeq, whatIf })
   const narrationEndSeq = narration.steps.length > 0 ? changedSeq : null
   const boundaries = new Set([
     ...frameStarts,
@@ -135,7 +138,8 @@ export function createPlayback(source: PlaybackSource): Playback {
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
   const traced = buildFrames(all, machines, boundaries, [...(source.checkTimes ?? []), ...pauses])
-  const raft = Object.keys(source.raft?.members ?? {}).length > 0 ? source.raft : undefined
+  const hasMember = Object.keys(source.raft?.members ?? {}).length > 0
+  const raft = hasMember || captions.some(({ show }) => show) ? source.raft : undefined
   const { stops, frames } = createSteps({
     captions,
     frames: raft === undefined ? traced : addRaftFrames(traced, raft, all),

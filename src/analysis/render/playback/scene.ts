@@ -6,6 +6,7 @@ import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'
+import { classifyExchange } from '../format-http.ts'
 import { MessageTracker, type PlaybackMachine, type PlaybackMessage } from './messages.ts'
 import { type ActivePartition, updatePartitions } from './partitions.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
@@ -43,6 +44,7 @@ export interface Scene {
 
 /** The status of a machine that runs only clients. */
 const CLIENT = 'client'
+const DISCOVERING = 'discovering peers'
 const LEARNER = 'learner'
 /** Follows the status of a member whose backend is blocked. */
 const BLOCKED = ', blocked'
@@ -196,9 +198,9 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
     case 'discovery.failed':
       return runs(formatDiscoveryFailure(event.reason))
     case 'http.requested':
-      return current.status === 'starting' && isDiscoveryHost(event.to)
-        ? runs('discovering peers')
-        : current
+      if (current.status !== 'starting' && current.status !== DISCOVERING) return current
+      if (classifyExchange(event) === 'join') return runs('joining')
+      return isDiscoveryHost(event.to) ? runs(DISCOVERING) : current
     case 'proxy.started':
       return runs('proxy')
     case 'standby.started':

@@ -1,6 +1,7 @@
 // Names what the event of a clause is about, so that a picture can mark what its caption highlights.
 
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { PartName } from '../picture-parts.ts'
 
 /** The name of a thing that a picture may draw. A thing can have several. */
 export type Subject =
@@ -40,6 +41,16 @@ export function listSubjects(
     isResult(record) ? ['value'] : [],
     [`machine:${record.machine}`],
   ]
+}
+
+/** Returns the parts without which a picture does not show an event. */
+export function listPartsFor({ event: { kind } }: TraceRecord): readonly PartName[] {
+  if (/^(client|etcdctl)\./.test(kind)) return ['requests']
+  if (kind.startsWith('http.')) return ['peers']
+  if (kind === 'cluster.join-accepted') return ['last-join']
+  if (/^raft\.(appended|applied|truncated)/.test(kind)) return ['logs']
+  if (kind.startsWith('discovery.')) return ['registry']
+  return kind.startsWith('member.') ? ['members'] : []
 }
 
 /** Returns true if `record` is about the list of a member that `other` has added to an existing list. */

@@ -17,6 +17,7 @@ import {
   cursor,
   defaultRunSpec,
   faultPreview,
+  findScenario,
   focusedMachine,
   formatTime,
   isBusy,
@@ -121,7 +122,8 @@ export function closeFaultMenu(): void {
 
 function Caption() {
   if (loadingScenario.value !== null) {
-    return <CaptionText text={`Simulating ${loadingScenario.value} …`} />
+    const { description, title = '' } = findScenario(loadingScenario.value) ?? {}
+    return <CaptionText text={description || title} />
   }
   const { title, description } = currentRun.value
   const stop = playback.value.stops[stepIndex.value]

@@ -48,9 +48,13 @@ export function Stage() {
   const step = pictureStep.value
   return (
     <div class="stage" ref={element}>
-      {size.value !== null &&
-        loadingScenario.value === null &&
-        (step ? <Picture {...size.value} step={step} /> : <View {...size.value} />)}
+      {loadingScenario.value !== null ? (
+        <p class="quiet" role="status">
+          Simulating {loadingScenario.value} …
+        </p>
+      ) : (
+        size.value && (step ? <Picture {...size.value} step={step} /> : <View {...size.value} />)
+      )}
     </div>
   )
 }

@@ -107,6 +107,8 @@ function listColumns(members: readonly ObservedMember[]) {
 interface Outline {
   readonly machines: readonly string[]
   readonly label: string
+  /** The label of its further boxes, if its machines do not all stand side by side. */
+  readonly name?: string
   /** Outlines of different layers may overlap. */
   readonly layer: number
   readonly look: 'cluster' | 'split' | 'majority'
@@ -124,9 +126,9 @@ function listOutlines(
       .flatMap((machine) => members.get(machine) ?? [])
       .sort((a, b) => b.commitIndex - a.commitIndex)
     if (!hasPart(show, 'members') || newest === undefined)
-      return hasPart(show, 'clusters') ? { machines, label: name, layer: 0, look } : []
+      return hasPart(show, 'clusters') ? { machines, label: name, name, layer: 0, look } : []
     const label = `${name}: quorum ${quorumOf(newest)} of ${newest.voters.length}`
-    return { machines: [...newest.voters, ...newest.learners], label, layer: 0, look }
+    return { machines: [...newest.voters, ...newest.learners], label, name, layer: 0, look }
   })
   const majorities = listParts(show, 'majority').map(
     ({ majority: machines, label }, layer): Outline => ({

@@ -123,11 +123,18 @@ function measure(content: Content, isNarrow: boolean): BandHeights {
 function Outlines({ layout, content }: { layout: PictureLayout; content: Content }) {
   const { xOf, cell, top, bottom } = layout
   const partitions = isolatedGroupsWithPreview(content.cut).map(
-    (machines) => ({ machines, label: 'partitioned', layer: 1, look: 'partition' }) as const,
+    (machines) =>
+      ({
+        machines,
+        label: 'partitioned',
+        name: 'partitioned',
+        layer: 1,
+        look: 'partition',
+      }) as const,
   )
   return (
     <>
-      {[...partitions, ...content.outlines].flatMap(({ machines, label, layer, look }) =>
+      {[...partitions, ...content.outlines].flatMap(({ machines, label, name = '', layer, look }) =>
         listAdjacent(machines, content.machines).map((run, position) => {
           const reach = Math.min(cell / 2 - 9, 180) + 6 * layer
           const [left, right] = [xOf(run[0] ?? '') - reach, xOf(run.at(-1) ?? '') + reach]
@@ -135,7 +142,8 @@ function Outlines({ layout, content }: { layout: PictureLayout; content: Content
           // A majority has its label under the machine that it does not share.
           const x = look === 'majority' ? xOf(run.at(-layer) ?? '') : (left + right) / 2
           const end = look === 'partition' ? bottom : top.partitions
-          const lines = wrapLabel(layout, label, look === 'majority' ? cell : right - left)
+          const text = position === 0 ? label : name
+          const lines = wrapLabel(layout, text, look === 'majority' ? cell : right - left)
           // The label of a lone cluster interrupts its outline at a corner, where it belongs to no machine.
           const isLegend = look === 'cluster'
           const baseline = end - (look === 'partition' ? 12 : 18) - LINE * (lines.length - 1)
@@ -151,7 +159,7 @@ function Outlines({ layout, content }: { layout: PictureLayout; content: Content
             >
               <rect class="halo" {...box} />
               <rect class={look} {...box} />
-              {position === 0 && (
+              {text !== '' && (
                 <text
                   class={isLegend ? 'start quiet aside' : look === 'split' ? 'fault' : 'role'}
                   y={baseline}
