@@ -246,12 +246,15 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   const checkTimes = isLesson
     ? []
     : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : []))
+  const lastStepAt = findLastStepTime(simulation, steps)
+  const reason = findReason(source, steps)
   const playback = createRunPlayback(
     { ...source, violations: run.violations, raft: simulation?.raftHistory },
     {
       frameStarts: responseSeqs,
       checkTimes: [...checkTimes, ...(isSandbox ? [...listRestTimes(steps), run.end.at] : [])],
       ...narrationEnd,
+      whatIf: reason && { ...reason, at: lastStepAt },
       skipped: original?.ended && ended ? listSkippedSteps(original.ended, ended) : [],
       pauses: steps
         .filter(isWeekSkip)
@@ -269,7 +272,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       changedAt === 0 && source.scenario.narration.steps.length > 0 ? '' : narration.description,
     takeaway: changedAt === null && result.outcome !== 'failed' ? narration.takeaway : '',
     differences,
-    reason: findReason(source, steps),
+    reason: reason?.text ?? null,
     etcdVersion,
     seed,
     fingerprint,
@@ -288,7 +291,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     playback: withJournalRows(isSandbox ? withSandboxStops(playback, run, steps) : playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
-    lastStepAt: findLastStepTime(simulation, steps),
+    lastStepAt,
     checks: INVARIANTS.map(({ name, description }) => ({
       name,
       description,
@@ -319,7 +322,7 @@ function findReason({ scenario, trace }: Pick<Run, 'scenario' | 'trace'>, steps:
     .flatMap(({ whatIfs = [] }) => whatIfs)
     .find((one) => isSameJson([one.do], steps))
   const { bound = [], unbound = [] } = whatIf ? bindWhatIf(whatIf, trace.unrepeated()) : {}
-  return (unbound.length === 0 && bound[0]?.text) || null
+  return unbound.length === 0 ? bound[0] : undefined
 }
 
 function findClusterSize({ registry, trace, scenario }: Run): string | null {
