@@ -4,8 +4,8 @@
 
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { Browser } from 'playwright-core'
-import sharp from 'sharp'
+import type { Browser } from './tools/playwright.ts'
+import { sharp } from './tools/sharp.ts'
 import { openPage, pickFile, startBrowser } from '../test/page/browser.ts'
 
 const FOLDER = resolve(import.meta.dirname, '../docs/images')

@@ -20,7 +20,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { PACKAGE_FOLDER, packageVersion } from '../src/harness/files/package.ts'
-import { findDisclosures } from './docs/disclosures.ts'
+import { findDisclosures, hasPrivateReports } from './docs/disclosures.ts'
 import { PAGES, PAGES_FOR_NODE } from './docs/followed-pages.ts'
 import { findDeadLinks } from './docs/links.ts'
 import { runPage, writeTypeScriptFiles } from './docs/run-page.ts'
@@ -323,7 +323,7 @@ await step('install into an empty project', () => {
   install(emptyProject, tarball)
 })
 await step('no page has a dead link', () => checkLinks(emptyProject))
-await step('no file discloses a private report', () =>
+if (hasPrivateReports) await step('no file discloses a private report', () =>
   assert.deepEqual(findDisclosures(join(emptyProject, 'node_modules/etcdsim')), []),
 )
 await step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))

@@ -5,11 +5,5 @@
  */
 
 export { loadScenario } from './harness/files/load-scenario.ts'
-export type { ScenarioArgument } from './harness/scenario/build.ts'
 export { serve } from './interop/serve/serve.ts'
-export type {
-  ServedCluster,
-  ServedMachine,
-  ServeOptions,
-  TlsOptions,
-} from './interop/serve/served-cluster.ts'
+export type { ServedCluster, ServeOptions } from './interop/serve/served-cluster.ts'

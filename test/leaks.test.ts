@@ -1,3 +1,4 @@
+import { builtinPath } from '../src/harness/files/package.ts'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { ms } from '../src/base/time.ts'
 import { runScenario } from '../src/index.ts'
@@ -37,7 +38,7 @@ describe('with real clocks and Math.random disabled', () => {
   test.each(sampleCases(['new-cluster', 'leader-partition', 'invalid-cloud-config']))(
     'the scenario %s passes',
     (name) => {
-      const scenario = loadScenario(`scenarios/${name}.yaml`)
+      const scenario = loadScenario(builtinPath(name))
       forbidNondeterminism()
 
       const run = runScenario(scenario)

@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
-import { builtinScenarios } from '../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../src/harness/files/package.ts'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
 import { type Scenario, Simulation } from '../src/index.ts'
@@ -57,7 +57,7 @@ const MISCONFIGURED: Readonly<Record<string, readonly string[]>> = {
 
 type Mutant = readonly [name: string, scenario: Scenario]
 
-const loadBuiltin = (name: string): Scenario => loadScenario(`scenarios/${name}.yaml`, name)
+const loadBuiltin = (name: string): Scenario => loadScenario(builtinPath(name), name)
 
 /** Returns true if the action ends a fault, or restarts what an earlier step took down. */
 function isRecovery(action: Action, earlier: readonly Action[]): boolean {

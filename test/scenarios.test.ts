@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { suggestNextCommands } from '../src/frontends/cli/walk/print.ts'
-import { builtinScenarios } from '../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../src/harness/files/package.ts'
 import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/view/walk.ts'
 import { runScenario, Simulation } from '../src/index.ts'
@@ -33,7 +33,7 @@ const SCENARIOS = sampleCases(builtinScenarios(), [
 const FORKED_SCENARIOS = sampleCases(SCENARIOS)
 
 describe.each(SCENARIOS)('%s', (name) => {
-  const scenario = loadScenario(`scenarios/${name}.yaml`, name)
+  const scenario = loadScenario(builtinPath(name), name)
   let received = 0
   const run = runScenario(scenario, {
     listener: () => {
@@ -151,7 +151,7 @@ test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of
 })
 
 longTest('a fixed-seed scenario that fails with another seed says so', () => {
-  const { failures } = runScenario(loadScenario('scenarios/late-joiner.yaml'), { seed: '2' })
+  const { failures } = runScenario(loadScenario('scenarios/discovery/late-joiner.yaml'), { seed: '2' })
 
   expect(failures[0]?.hint).toMatch(/`fixed-seed: true`: it is written for seed \d+ only/)
 })

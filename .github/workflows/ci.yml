@@ -19,8 +19,8 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     # .ci/run installs packages of Debian 12.
-    container: { image: "node:20-bookworm", options: --init }
-    timeout-minutes: 45
+    container: { image: "node:24-bookworm", options: --init }
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with: { path: etcdsim }
@@ -33,8 +33,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
+          - { os: ubuntu-latest, node: "20" }
           - { os: ubuntu-latest, node: "22" }
-          - { os: ubuntu-latest, node: "24" }
           - { os: ubuntu-latest, node: latest }
           - { os: macos-latest, node: "24" }
           - { os: windows-latest, node: "24" }
@@ -54,8 +54,8 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     # The full tier installs packages of Debian 12, and runs real etcd in network namespaces.
-    container: { image: "node:20-bookworm", options: --privileged --init }
-    timeout-minutes: 120
+    container: { image: "node:24-bookworm", options: --privileged --init }
+    timeout-minutes: 180
     env:
       ETCDSIM_PROPERTY_SEED: random
       ETCDSIM_PROPERTY_SCALE: 1

@@ -3,7 +3,7 @@
 import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type DefaultTheme, defineConfig, type HeadConfig, type MarkdownRenderer } from 'vitepress'
+import type { DefaultTheme, HeadConfig, MarkdownRenderer, UserConfig } from '../../scripts/tools/vitepress.ts'
 import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
 import { LINK_PREVIEW } from '../../src/frontends/playground/embedded.ts'
 import { COURSE } from '../../src/harness/scenario/lessons.ts'
@@ -71,7 +71,7 @@ function adaptLinks(markdown: MarkdownRenderer): void {
   })
 }
 
-export default defineConfig({
+export default {
   title: 'etcdsim',
   description: 'A deterministic discrete-event simulator of etcd clusters.',
   base: BASE,
@@ -114,4 +114,4 @@ export default defineConfig({
     writeFileSync(join(outDir, 'playground.html'), page.replace(HELP_LINK, helpLink))
     for (const file of linkedFiles) cpSync(file, join(outDir, publishedPathOf(file)))
   },
-})
+} satisfies UserConfig<DefaultTheme.Config>

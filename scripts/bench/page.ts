@@ -1,4 +1,4 @@
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Page } from '../tools/playwright.ts'
 import { openPage, PAGE, settled, startBrowser } from '../../test/page/browser.ts'
 import {
   LOAD_HUNDRED_MACHINES,

@@ -1,14 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { HELP_LINK, LINK_PREVIEW } from '../../src/frontends/playground/embedded.ts'
 import type { Lesson } from '../../src/frontends/playground/lesson.ts'
 import { play } from '../../src/frontends/playground/play.ts'
 import type { ScenarioLibrary } from '../../src/frontends/playground/run-spec.ts'
-import { PACKAGE_FOLDER, packageVersion } from '../../src/harness/files/package.ts'
+import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 import { LESSONS, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { readLibrary } from './library.ts'
 import { thirdPartyNotices } from './notices.ts'
 
 const FIRST_RUN = { scenarioName: 'new-cluster', steps: [], edits: {} }
@@ -21,7 +20,7 @@ const FIRST_RUN = { scenarioName: 'new-cluster', steps: [], edits: {} }
  * It is compressed, because otherwise most of the page's loading time goes into scanning it as HTML.
  */
 export async function buildPage(): Promise<string> {
-  const library = readLibrary(join(PACKAGE_FOLDER, 'scenarios'))
+  const library = readLibrary()
   const played = play(FIRST_RUN, library)
   if (played.kind !== 'run') throw new Error(`The scenario ${FIRST_RUN.scenarioName} is invalid.`)
   const pageData = { runSpec: FIRST_RUN, currentRun: played.run, lessons: groupByLesson(library) }
@@ -65,21 +64,6 @@ async function bundleForBrowser(entry: string, define: Record<string, string> = 
 
 /** Escapes the sequences that would end or nest a `<script>` element. */
 const inScript = (text: string): string => text.replace(/<(?=\/script|!--|script)/gi, '\\x3c')
-
-function readLibrary(folder: string): ScenarioLibrary {
-  const textsIn = (path: string): readonly (readonly [string, string])[] =>
-    readdirSync(join(folder, path), { withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ name }) => name)
-      .sort()
-      .map((name) => [posix.join(path, name), readFileSync(join(folder, path, name), 'utf8')])
-  const scenarios = textsIn('').map(([name, text]) => [name.replace(/\.ya?ml$/, ''), text])
-  return {
-    scenarios: Object.fromEntries(scenarios),
-    files: Object.fromEntries(textsIn('user-data')),
-    version: packageVersion(),
-  }
-}
 
 /** Groups the scenarios by lesson. Scenarios that belong to no lesson form a last group. */
 function groupByLesson({ scenarios, files }: ScenarioLibrary): readonly Lesson[] {

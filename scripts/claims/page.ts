@@ -7,7 +7,7 @@ import {
   type GuideName,
 } from '../../src/analysis/render/claims.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
-import { builtinScenarios } from '../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../src/harness/files/package.ts'
 import { LESSONS, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../src/node.ts'
 import { EXPERIMENTS, type Experiment } from './experiments.ts'
@@ -99,7 +99,7 @@ function findCitingScenarios(): ReadonlyMap<string, string> {
     ...builtinScenarios(),
   ])) {
     if (name === TWO_WORLDS.name) continue
-    const { steps } = loadScenario(`scenarios/${name}.yaml`).narration
+    const { steps } = loadScenario(builtinPath(name)).narration
     for (const id of steps.flatMap(({ claims = [] }) => claims)) {
       if (!citing.has(id)) citing.set(id, name)
     }

@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs'
+import { assertDefined } from '../../src/base/assert.ts'
+import { readLibrary } from '../build/library.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../src/base/version.ts'
 import type { ScenarioInput } from '../../src/index.ts'
 
@@ -20,8 +21,10 @@ export const COREOS_URL = 'https://discovery.etcd.io/506f6c1bc729377252232a01212
 export const FLATCAR_URL = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
 const V3_ENDPOINT = 'http://discovery.example.com:2379'
 
+const { files } = readLibrary()
+
 export const readUserData = (name: string): string =>
-  readFileSync(new URL(`../../scenarios/user-data/${name}.yaml`, import.meta.url), 'utf8')
+  assertDefined(files[`user-data/${name}.yaml`], `a built-in scenario uses ${name}`)
 
 export function createPlatform(version: EtcdVersion): Platform {
   const { hasV3Api, hasV2Discovery, clientPort, peerPort } = capabilitiesOf(version)

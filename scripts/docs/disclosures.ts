@@ -1,10 +1,15 @@
 // Finds text that discloses a report in the folder `private`, whose README has the rules.
 
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
-const PATTERNS = readFileSync(join(PACKAGE_FOLDER, '.private/patterns.txt'), 'utf8')
+export const PRIVATE_FOLDER = join(PACKAGE_FOLDER, '.private')
+
+/** False in an export of the repository, where the checks for a disclosure are skipped. */
+export const hasPrivateReports = existsSync(PRIVATE_FOLDER)
+
+const PATTERNS = (hasPrivateReports ? readFileSync(join(PRIVATE_FOLDER, 'patterns.txt'), 'utf8') : '')
   .split('\n')
   .filter((line) => line !== '')
   .map((line) => new RegExp(line, 'i'))

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { Instrumenter } from '@stryker-mutator/instrumenter'
+import { Instrumenter } from '../tools/stryker.ts'
 import { Random } from '../../src/base/random.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { toPortablePath } from '../../src/harness/files/platform.ts'

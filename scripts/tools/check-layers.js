@@ -1,7 +1,7 @@
 // Checks src/ against .dependency-cruiser.cjs.
 //
-// dependency-cruiser must be installed inside this workspace, next to TypeScript 5. If npm hoists it
-// next to TypeScript 7, it reads no TypeScript file and reports success; hence the module count.
+// dependency-cruiser needs the TypeScript 5 of this folder. With TypeScript 7, it reads no TypeScript
+// file and reports success; hence the check of the modules.
 
 import { resolve } from 'node:path'
 import { cruise, format } from 'dependency-cruiser'

@@ -40,6 +40,7 @@ export interface Issue {
  * Invalid user input, with all of its issues in file order. This is the only error that the public API
  * throws deliberately; the CLI exits with code 2 for it.
  *
+ * @experimental
  * @example
  * ```ts
  * import { scenario, SimError } from 'etcdsim'

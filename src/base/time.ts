@@ -18,6 +18,7 @@ export type SimTime = Micros
 export const ms = (count: number): Micros => Math.round(count * 1000)
 /**
  * Converts seconds to microseconds, rounded to an integer, for the timers of a `Program`.
+ * @experimental
  * @throws {SimError} BAD_ARGUMENT if `count` is not a number.
  * @example `system.setTimer('retry', 0, seconds(0.5))`
  */

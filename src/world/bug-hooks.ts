@@ -23,7 +23,11 @@ export interface WorldHooks {
   readonly limits: InternalLimits
 }
 
-/** The hooks that match the behaviour of the real software. A faulty hook can delegate to them. */
+/**
+ * The hooks that match the behaviour of the real software. A faulty hook can delegate to them.
+ *
+ * @experimental
+ */
 export const CORRECT_HOOKS: WorldHooks = {
   goraft: REAL_GORAFT_RULES,
   raft: CORRECT_RAFT_HOOKS,
@@ -37,6 +41,7 @@ export const CORRECT_HOOKS: WorldHooks = {
  * A deliberate bug that replaces correct hooks with faulty ones. Pass custom bugs to a run in its
  * `bugs` option.
  *
+ * @experimental
  * @example
  * ```ts
  * import { type InjectedBug, runScenario } from 'etcdsim'

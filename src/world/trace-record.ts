@@ -6,7 +6,11 @@ import type { WorldEvent } from './event.ts'
 /** Any event that can appear in a trace, discriminated by `kind`. */
 export type TraceEvent = WorldEvent
 
-/** One entry of a trace: an event with its sequence number, time, machine and cause. */
+/**
+ * One entry of a trace: an event with its sequence number, time, machine and cause.
+ *
+ * @experimental
+ */
 export interface TraceRecord<E extends DomainEvent = TraceEvent> {
   /**
    * Sequence number, starting at 1, without gaps. A transient event has the number of the last

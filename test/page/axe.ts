@@ -1,5 +1,5 @@
-import { AxeBuilder } from '@axe-core/playwright'
-import type { Page } from 'playwright-core'
+import { AxeBuilder } from '../../scripts/tools/axe.ts'
+import type { Page } from '../../scripts/tools/playwright.ts'
 
 /** Returns the page's accessibility violations, one line per element. */
 export async function findAxeViolations(page: Page): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
 import { accessSync, constants, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import { type Browser, type BrowserContextOptions, loadPlaywright, type Page } from '../../scripts/tools/playwright.ts'
 import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
@@ -10,8 +10,7 @@ export const PAGE = pathToFileURL(resolve(PACKAGE_FOLDER, 'dist/playground.html'
 
 /** Launches the system's Chromium with background networking disabled. */
 export async function startBrowser(extraFlags: readonly string[] = []): Promise<Browser> {
-  // Imported on demand: the benchmarks bundle this file, and Playwright's heap slows their other cases.
-  const { chromium } = await import('playwright-core')
+  const { chromium } = loadPlaywright()
   const isRoot = process.getuid?.() === 0
   return chromium.launch({
     executablePath: findBrowser(),

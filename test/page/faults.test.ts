@@ -1,4 +1,4 @@
-import type { Browser } from 'playwright-core'
+import type { Browser } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { goToEnd, goToStep, openPage, settled, shownRun, startBrowser } from './browser.ts'
 

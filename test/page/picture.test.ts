@@ -1,6 +1,6 @@
 // The page on a projector or a small laptop, and on a phone.
 
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { goToEnd, openPage, startBrowser } from './browser.ts'
 

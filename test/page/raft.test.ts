@@ -1,4 +1,4 @@
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'

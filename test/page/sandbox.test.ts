@@ -1,4 +1,4 @@
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { findAxeViolations } from './axe.ts'
 import { actOn, FOCUSED, goToEnd, openPage, settled, showOptions, startBrowser } from './browser.ts'

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { findDisclosures } from '../../scripts/docs/disclosures.ts'
+import { findDisclosures, hasPrivateReports } from '../../scripts/docs/disclosures.ts'
 import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 import { requireInput } from '../support/required-input.ts'
 import { startBrowser } from './browser.ts'
@@ -50,7 +50,7 @@ describe.runIf(hasSite)('the documentation site', () => {
     expect([...new Set(targets)].filter((file) => !existsSync(file))).toEqual([])
   })
 
-  test('discloses no private report', () => {
+  test.runIf(hasPrivateReports)('discloses no private report', () => {
     expect(findDisclosures(SITE)).toEqual([])
   })
 

@@ -1,6 +1,7 @@
+import { builtinPath } from '../../src/harness/files/package.ts'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { firstDivergence } from '../../src/analysis/render/divergence.ts'
 import { journalEntries } from '../../src/analysis/render/journal.ts'
@@ -24,7 +25,7 @@ beforeAll(async () => {
 })
 afterAll(() => browser.close())
 
-const scenarioOf = (name: string) => loadScenario(`scenarios/${name}.yaml`)
+const scenarioOf = (name: string) => loadScenario(builtinPath(name))
 
 interface FrameInfo {
   readonly t: number

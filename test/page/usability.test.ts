@@ -1,5 +1,5 @@
-import type { Browser, Locator, Page } from 'playwright-core'
-import sharp from 'sharp'
+import type { Browser, Locator, Page } from '../../scripts/tools/playwright.ts'
+import { sharp } from '../../scripts/tools/sharp.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'

@@ -3,7 +3,7 @@
 
 import { expect, test } from 'vitest'
 import { simulate } from '../../src/frontends/testing/testing.ts'
-import { builtinScenarios } from '../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../src/harness/files/package.ts'
 import type { ScenarioArgument } from '../../src/harness/scenario/build.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
@@ -17,7 +17,7 @@ const SEEDS = Array.from({ length: IS_FULL_SUITE ? propertyRuns(100) : 3 }, (_, 
 )
 
 const SCENARIOS = [
-  ...builtinScenarios().map((name) => loadScenario(`scenarios/${name}.yaml`, name)),
+  ...builtinScenarios().map((name) => loadScenario(builtinPath(name), name)),
   ...listDocumentedScenarios().map(({ name, text }) =>
     parseScenario(text, { file: name, read: () => undefined }),
   ),

@@ -1,7 +1,7 @@
 // Repeats runs up to the start and the end of each diagnosis, and checks its sentence against the
 // world and the trace of that moment, with no code of the predicates.
 
-import { readdirSync, readFileSync } from 'node:fs'
+import { readLibrary } from '../../scripts/build/library.ts'
 import { expect, test } from 'vitest'
 import { seconds } from '../../src/base/time.ts'
 import { ETCD_VERSIONS } from '../../src/base/version.ts'
@@ -157,10 +157,11 @@ test.each(ETCD_VERSIONS)('the diagnoses of generated runs on etcd %s are true', 
 })
 
 test('the diagnoses of the built-in scenarios are true, and include every name', () => {
-  const read = (file: string) => readFileSync(`scenarios/${file}`, 'utf8')
-  const names = readdirSync('scenarios')
-    .filter((file) => file.endsWith('.yaml') && read(file).includes('diagnosis:'))
-    .flatMap((file) => checkRun(parseScenario(read(file), { file, read }), file))
+  const { scenarios, files } = readLibrary()
+  const read = (file: string) => files[file]
+  const names = Object.entries(scenarios)
+    .filter(([, text]) => text.includes('diagnosis:'))
+    .flatMap(([file, text]) => checkRun(parseScenario(text, { file, read }), file))
 
   expect(new Set(names)).toEqual(new Set(Object.keys(DIAGNOSES)))
 })

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { beforeAll, expect, test } from 'vitest'
-import { builtinScenarios } from '../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../src/harness/files/package.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
 import { scenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
@@ -41,7 +41,7 @@ function expectSameFacts(input: Scenario) {
 }
 
 test.each(builtinScenarios())('rewording does not change the results of %s', (name) => {
-  expectSameFacts(loadScenario(`scenarios/${name}.yaml`, name))
+  expectSameFacts(loadScenario(builtinPath(name), name))
 })
 
 const TOKEN = '506f6c1bc729377252232a0121247119'

@@ -171,7 +171,7 @@ describe.runIf(ETCD_35)(
     })
 
     test('defragmenting the leader ends a lease that is being renewed', async () => {
-      const out = await confirmOn35('scenarios/defragmented-leader.yaml')
+      const out = await confirmOn35('scenarios/applications/defragmented-leader.yaml')
 
       expect(out).toMatch(/same .* lease keep-alive \$first .*expired or revoked/)
       expect(out).toContain(': confirmed on')

@@ -1,11 +1,16 @@
 import { readdirSync } from 'node:fs'
-import { expect, test } from 'vitest'
-import { findDisclosures } from '../../scripts/docs/disclosures.ts'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { findDisclosures, hasPrivateReports, PRIVATE_FOLDER } from '../../scripts/docs/disclosures.ts'
 
-test('no source of the package or the site discloses a private report', () => {
-  expect(['README.md', 'docs', 'scenarios', 'src'].flatMap(findDisclosures)).toEqual([])
-})
+describe.runIf(hasPrivateReports)('private reports', () => {
+  test('no source of the package or the site discloses one', () => {
+    expect(['README.md', 'docs', 'scenarios', 'src'].flatMap(findDisclosures)).toEqual([])
+  })
 
-test.each(readdirSync('.private'))('a copy of the private file %s would be found', (name) => {
-  expect(findDisclosures(`.private/${name}`)).not.toEqual([])
+  test('a copy of any private file would be found', () => {
+    const files = readdirSync(PRIVATE_FOLDER).map((name) => join(PRIVATE_FOLDER, name))
+
+    expect(files.filter((file) => findDisclosures(file).length === 0)).toEqual([])
+  })
 })

@@ -1,3 +1,4 @@
+import { builtinPath } from '../../src/harness/files/package.ts'
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { detectBug } from '../../scripts/bench/bug-detection.ts'
@@ -19,7 +20,7 @@ test('names only scenarios and invariants that exist', () => {
   const invariants = INVARIANTS.map(({ name }) => name)
 
   expect(scenarios.length).toBeGreaterThanOrEqual(tracked.length)
-  expect(scenarios.filter((name) => !existsSync(`scenarios/${name}.yaml`))).toEqual([])
+  expect(scenarios.filter((name) => !existsSync(builtinPath(name)))).toEqual([])
   expect(tracked.filter(({ invariant }) => !invariants.includes(invariant))).toEqual([])
 })
 

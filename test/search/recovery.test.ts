@@ -259,7 +259,7 @@ longTest('a search says so if it cannot check recovery, because no member ever s
 })
 
 longTest('a second start that meets a running etcd is a failure of the step, not of etcd', () => {
-  const { run } = createSubject(readFileSync('scenarios/one-bad-url.yaml', 'utf8')).run(0, [
+  const { run } = createSubject(readFileSync('scenarios/operations/one-bad-url.yaml', 'utf8')).run(0, [
     { at: '14s', pause: 'm1', duration: '10s' },
   ])
 

@@ -11,6 +11,8 @@ import type { KnownBug } from './known-bugs.ts'
 /**
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers
  * see.
+ *
+ * @experimental
  */
 export type CheckerEvent =
   | TraceRecord
@@ -77,6 +79,7 @@ export interface Violation {
  * A safety property that is checked on every event of a run. Its state `S` should be plain data of
  * bounded size. `H` is the type of the events it receives; use `TraceRecord<MyEvent>` for events of
  * a custom program.
+ * @experimental
  * @example
  * ```ts
  * import { type Invariant, type TraceRecord, runScenario } from 'etcdsim'

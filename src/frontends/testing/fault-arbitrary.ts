@@ -57,6 +57,7 @@ class FunctionArbitrary<T> extends fc.Arbitrary<T> {
  * Put this arbitrary before the seed in a property: `fast-check` shrinks arguments in order, and a
  * different seed gives a different run.
  *
+ * @experimental
  * @param hosts The number of machines (m1, m2, ...), or a list of host names. `leader` and
  *   `follower` are resolved when a fault is injected. `discovery` and `operator` get only network
  *   faults.

@@ -10,44 +10,16 @@
  * @module etcdsim/testing
  */
 
-export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
-export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export { always, eventually, sometimes } from '../../harness/engine/properties.ts'
-export type { RequestStep } from '../../harness/run/step-runner.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
-export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
-export type { Exemption, WaivedState } from '../../harness/verdict/exemption.ts'
-export type {
-  App,
-  AppContext,
-  RunAppOptions,
-  Service,
-  ServiceOptions,
-} from '../../interop/apps/app.ts'
+export type { App, AppContext, Service } from '../../interop/apps/app.ts'
 export { type Condition, passes } from '../../interop/apps/condition.ts'
-export {
-  type Compare,
-  type Operation,
-  RpcError,
-  type Transaction,
-  type V3Client,
-  type V3Options,
-  type WatchEvent,
-} from '../../interop/apps/v3.ts'
-export type { FaultKind } from '../../search/faults/catalogue.ts'
+export { RpcError, type V3Client } from '../../interop/apps/v3.ts'
 export type { FaultOptions } from '../../search/faults/space.ts'
-export type { ExemptionCount } from '../../search/tally.ts'
-export type { Untested } from '../../search/untested.ts'
-export type { EventKindPattern, FlatEvent } from '../../world/trace/emitter.ts'
-export type { AppEvidence } from './app-evidence.ts'
-export { type CheckOptions, check, type Example, type ScenarioCheckOptions } from './check.ts'
+export { type CheckOptions, check, type ScenarioCheckOptions } from './check.ts'
 export { RunFailedError } from './failure.ts'
 export { faults } from './fault-arbitrary.ts'
-export {
-  type FuzzSearchOptions,
-  fuzz,
-  type ScenarioSearchOptions,
-} from './fuzz.ts'
-export type { SearchOptions, SearchResult } from './search.ts'
+export { fuzz } from './fuzz.ts'
+export type { SearchResult } from './search.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export type { TestResult, World } from './world.ts'

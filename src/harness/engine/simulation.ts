@@ -111,6 +111,7 @@ interface Parts {
  *
  * Run it to a time or until a predicate holds, inspect it, apply steps to it and fork it. It takes
  * times as strings, such as `'30s'`, and reports them in microseconds since the start.
+ * @experimental
  * @example
  * ```ts
  * import { Simulation } from 'etcdsim'

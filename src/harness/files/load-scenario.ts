@@ -25,6 +25,7 @@ const LIBRARY_HINT =
  * They must be in its directory or the working directory, and not hidden, unless the environment
  * variable ETCDSIM_ALLOW_READ lists a directory that contains them.
  *
+ * @experimental
  * @param path - Absolute, or relative to the working directory.
  * @param displayName - The file name to show in messages and commands. Default: `path`.
  * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE, or all

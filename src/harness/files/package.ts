@@ -34,12 +34,23 @@ export function locateTroubleshootingPage(): string {
   return toPortablePath(near.length < path.length ? near : path)
 }
 
-export const builtinPath = (name: string): string =>
-  join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
+/**
+ * The folders of the built-in scenarios, whose names are unique. The lessons of the course are at the
+ * top. A folder has its own copy of the user-data, because a scenario includes no file from above it.
+ */
+const SCENARIO_FOLDERS = ['', 'applications', 'boot', 'discovery', 'operations', 'raft'].map((name) =>
+  join(PACKAGE_FOLDER, 'scenarios', name),
+)
+
+/** Returns the path of a built-in scenario, or of one such as `bugs/NAME`. The file may not exist. */
+export function builtinPath(name: string): string {
+  const paths = SCENARIO_FOLDERS.map((folder) => join(folder, `${name}.yaml`))
+  return paths.find(existsSync) ?? join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
+}
 
 /** Returns the names of the built-in scenarios, sorted. */
 export function builtinScenarios(): readonly string[] {
-  return readdirSync(join(PACKAGE_FOLDER, 'scenarios'))
+  return SCENARIO_FOLDERS.flatMap((folder) => readdirSync(folder))
     .filter((file) => file.endsWith('.yaml'))
     .map((file) => basename(file, '.yaml'))
     .sort()

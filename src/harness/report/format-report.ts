@@ -40,6 +40,7 @@ const REPORT = objectWith({ outcome: STRING, events: listOf(OBJECT), clusters: l
 
 /**
  * Formats a report as lines without trailing newlines.
+ * @experimental
  * @throws {SimError} BAD_ARGUMENT.
  */
 export function formatReport(report: Report, style: ReportStyle = {}): readonly string[] {

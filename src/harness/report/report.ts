@@ -31,7 +31,11 @@ import { listSettings, type ReportSetting } from './settings.ts'
 import { findSubject } from './subject.ts'
 import { chooseLinks, type TroubleshootingEntry } from './troubleshooting.ts'
 
-/** The facts of a run at its first failure, or else at its end. Plain JSON data. */
+/**
+ * The facts of a run at its first failure, or else at its end. Plain JSON data.
+ *
+ * @experimental
+ */
 export interface Report {
   /** The time that the report describes, in microseconds since the start of the run. */
   readonly at: SimTime
@@ -75,6 +79,7 @@ const SIMULATION: Rule = {
 
 /**
  * Returns the report of a simulation at its current time. Does not change the simulation.
+ * @experimental
  * @throws {SimError} BAD_ARGUMENT.
  * @example
  * ```ts

@@ -63,7 +63,11 @@ const RUN_OPTIONS: OptionRules<RunOptions> = {
   listener: FUNCTION,
 }
 
-/** A finished run and its results. */
+/**
+ * A finished run and its results.
+ *
+ * @experimental
+ */
 export interface Run {
   /** The scenario that ran. */
   readonly scenario: Scenario
@@ -148,6 +152,7 @@ export interface RunCheck {
 /**
  * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
  * same events.
+ * @experimental
  * @throws {SimError} SCENARIO_NEEDS_CODE and the codes of `Simulation.start`. Failures inside the
  *   simulation are not thrown; see `verdict`.
  * @example

@@ -38,6 +38,7 @@ export interface BuildOptions {
 /**
  * Builds and validates a scenario from an object with the same structure as a scenario file.
  *
+ * @experimental
  * @throws {SimError} with all `SCENARIO_*` issues found. Each message starts with a path such as
  * `steps[2].put.key`.
  *

@@ -18,7 +18,11 @@ import type { SourceLocation } from './errors/issues.ts'
 import type { FuzzOptions } from './fuzz-options.ts'
 import type { PropertyShape, Step } from './schema.ts'
 
-/** A validated scenario. It is plain data, and all times are in whole microseconds. */
+/**
+ * A validated scenario. It is plain data, and all times are in whole microseconds.
+ *
+ * @experimental
+ */
 export interface Scenario {
   /** The file name without directory and extension, or the title if there is no file. */
   readonly name: string

@@ -41,6 +41,8 @@ export interface V3Options {
 /**
  * An RPC that was rejected or got no response. Without a response, the request may still have been
  * applied.
+ *
+ * @experimental
  */
 export class RpcError extends Error {
   /** The gRPC status code, such as 14 (UNAVAILABLE) or 4 (DEADLINE_EXCEEDED). */

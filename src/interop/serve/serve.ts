@@ -9,6 +9,7 @@ import type { ServedCluster, ServeOptions } from './served-cluster.ts'
  * The cluster shares the event loop with the caller: a synchronous call to a client, such as
  * `execFileSync`, blocks it.
  *
+ * @experimental
  * @param cluster A scenario, or a number N for `{ cluster: N }`, as for `simulate`. `close` checks
  *   its steps and expectations. Default: 3.
  * @throws {SimError} A `SCENARIO_*` code, SERVE_ADDRESS_IN_USE, SERVE_BAD_TLS or another

@@ -5,7 +5,11 @@ import type { Simulation } from '../../harness/engine/simulation.ts'
 import type { ApplyArgument, ApplyResult } from '../../harness/run/step-runner.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 
-/** Options for {@link serve}. */
+/**
+ * Options for {@link serve}.
+ *
+ * @experimental
+ */
 export interface ServeOptions {
   /**
    * Virtual seconds per real second, or `manual`: time then advances only to serve a request or a step, and
@@ -80,7 +84,11 @@ export interface ServedMachine {
   readonly isListening: boolean
 }
 
-/** A simulated cluster on real ports. Close it, or declare it with `await using`. */
+/**
+ * A simulated cluster on real ports. Close it, or declare it with `await using`.
+ *
+ * @experimental
+ */
 export interface ServedCluster extends AsyncDisposable {
   /** The client URLs of the machines that were listening when serving started. */
   readonly endpoints: string[]

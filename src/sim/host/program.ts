@@ -23,6 +23,7 @@ export type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
  * plain data owned by the world: no closures, promises or iterators. Register a custom program with
  * the `programs` option of a simulation and launch it with a `start` action.
  *
+ * @experimental
  * @example
  * ```ts
  * import { type Program, scenario, Simulation } from 'etcdsim'
@@ -99,7 +100,11 @@ export interface Program<S, O = StartOptions, H extends System = System> {
   clone(state: S): S
 }
 
-/** An input to a program from the network, a timer, the disk or the operating system. */
+/**
+ * An input to a program from the network, a timer, the disk or the operating system.
+ *
+ * @experimental
+ */
 export type ProgramInput =
   | NetworkInput
   | RejectedHandshake

@@ -25,6 +25,8 @@ export type ListenResult = 'listening' | 'address-in-use'
 /**
  * The operating system interface of a process. All of a program's I/O, time and randomness goes
  * through it.
+ *
+ * @experimental
  */
 export interface System {
   /** The ID of this process. */

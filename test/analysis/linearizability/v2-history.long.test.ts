@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../../src/analysis/linearizability/v2-history.ts'
@@ -7,7 +8,7 @@ import { loadScenario } from '../../../src/node.ts'
 test.each(['new-cluster', 'new-cluster-v2-discovery'])(
   "excludes the discovery service's requests in %s",
   (name) => {
-    const run = Simulation.start(loadScenario(`scenarios/${name}.yaml`))
+    const run = Simulation.start(loadScenario(builtinPath(name)))
     run.runUntil(seconds(45))
 
     const history = clientHistory(run.trace)

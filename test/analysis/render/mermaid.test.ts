@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { formatMermaid } from '../../../src/analysis/render/mermaid.ts'
 import type { WalkRow } from '../../../src/analysis/render/walk/row.ts'
@@ -51,7 +52,7 @@ test('truncates a long run and reports the number of omitted rows', () => {
 longTest.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])(
   'renders %s as valid Mermaid',
   (name) => {
-    const lines = renderMermaid(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
+    const lines = renderMermaid(runScenario(loadScenario(builtinPath(name))), {})
 
     expect(lines.filter((line) => !LINE.test(line))).toEqual([])
   },

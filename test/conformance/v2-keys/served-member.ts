@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { loadScenario } from '../../../src/node.ts'
 import type { ServedWorld } from '../../real/served-world.ts'
 import { WireCall } from '../../real/wire-call.ts'
@@ -81,7 +82,7 @@ export class ServedMember implements TargetMember {
   }
 
   private async startWith(flags: readonly string[]): Promise<void> {
-    const scenario = loadScenario(`scenarios/${SCENARIO_NAME}.yaml`, SCENARIO_NAME)
+    const scenario = loadScenario(builtinPath(SCENARIO_NAME), SCENARIO_NAME)
     const [machine] = scenario.machines
     const first = scenario.steps
       .flatMap(({ actions }) => actions)

@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { describe, expect, test } from 'vitest'
 import { listParts } from '../../../src/analysis/render/picture-parts.ts'
 import { listArrows } from '../../../src/analysis/render/playback/arrows.ts'
@@ -81,7 +82,7 @@ describe.each(SCENARIOS)('%s', (scenarioName) => {
 
 test('the right answer follows neither from its position nor from being yes or no', () => {
   const questions = SCENARIOS.flatMap((name) =>
-    loadScenario(`scenarios/${name}.yaml`).narration.steps.flatMap(({ choices }) =>
+    loadScenario(builtinPath(name)).narration.steps.flatMap(({ choices }) =>
       choices ? [choices] : [],
     ),
   )

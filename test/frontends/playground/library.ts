@@ -1,23 +1,11 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readLibrary } from '../../../scripts/build/library.ts'
 import { type PlaygroundRun, play } from '../../../src/frontends/playground/play.ts'
 import type { RunSpec, ScenarioLibrary } from '../../../src/frontends/playground/run-spec.ts'
 import { exportRun } from '../../../src/frontends/playground/save.ts'
-import { builtinScenarios } from '../../../src/harness/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import type { Scenario } from '../../../src/index.ts'
 
-const read = (path: string): string => readFileSync(`scenarios/${path}`, 'utf8')
-
-export const LIBRARY: ScenarioLibrary = {
-  scenarios: Object.fromEntries(builtinScenarios().map((name) => [name, read(`${name}.yaml`)])),
-  files: Object.fromEntries(
-    readdirSync('scenarios/user-data').map((name) => [
-      `user-data/${name}`,
-      read(`user-data/${name}`),
-    ]),
-  ),
-  version: '1.2.3',
-}
+export const LIBRARY: ScenarioLibrary = { ...readLibrary(), version: '1.2.3' }
 
 /** Fails on line 7, because the new leader extends the lease. */
 export const FAILING_SCENARIO = `cluster: 3

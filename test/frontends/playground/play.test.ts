@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import {
@@ -23,7 +24,7 @@ import { longTest } from '../../support/long-suite.ts'
 
 const NAME = 'new-cluster'
 const CONFIG = 'user-data/new-cluster.cloud-config.yaml'
-const text = readFileSync(`scenarios/${NAME}.yaml`, 'utf8')
+const text = readFileSync(builtinPath(NAME), 'utf8')
 const library = {
   scenarios: { [NAME]: text },
   files: { [CONFIG]: readFileSync(`scenarios/${CONFIG}`, 'utf8') },

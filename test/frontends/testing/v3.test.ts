@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { RpcError, simulate, type WatchEvent } from '../../../src/frontends/testing/testing.ts'
+import { RpcError, simulate } from '../../../src/frontends/testing/testing.ts'
+import type { WatchEvent } from '../../../src/interop/apps/v3.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 longTest(

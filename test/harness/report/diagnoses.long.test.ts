@@ -1,6 +1,6 @@
 // Each condition holds in a built-in scenario, and does not hold after one change to that scenario.
 
-import { readFileSync } from 'node:fs'
+import { readLibrary } from '../../../scripts/build/library.ts'
 import { expect, test } from 'vitest'
 import { findDiagnoses } from '../../../src/harness/engine/diagnoses/diagnoses.ts'
 import type { DiagnosisName } from '../../../src/harness/scenario/diagnoses.ts'
@@ -50,11 +50,13 @@ const CASES: Readonly<Record<DiagnosisName, Case>> = {
   'unreachable-peer-address': ['wrong-peer-address', 'm2', /region: there/, 'region: here'],
 }
 
+const { scenarios, files } = readLibrary()
+const read = (file: string) => files[file]
+
 /** Returns the machines on which a condition holds. The assertions and the narration are left out. */
 function findMachines(name: string, text: string): string | undefined {
   const [setup = '', rest = ''] = text.split(/^(?=expect:)/m)
   const duration = /^duration:.*/m.exec(rest)?.[0] ?? ''
-  const read = (file: string) => readFileSync(`scenarios/${file}`, 'utf8')
   const simulation = Simulation.start(
     parseScenario(`${setup}\n${duration}`, { file: 'a.yaml', read }),
   )
@@ -64,7 +66,7 @@ function findMachines(name: string, text: string): string | undefined {
 }
 
 test.each(Object.entries(CASES))('%s', (name, [scenario, machines, replaced, replacement]) => {
-  const text = readFileSync(`scenarios/${scenario}.yaml`, 'utf8')
+  const text = scenarios[scenario] ?? ''
 
   expect(findMachines(name, text)).toBe(machines)
   expect(findMachines(name, text.replace(replaced, replacement))).toBeUndefined()

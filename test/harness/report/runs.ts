@@ -1,5 +1,6 @@
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { formatReport, type ReportStyle, runScenario, Simulation } from '../../../src/index.ts'
+import { formatReport, runScenario, Simulation } from '../../../src/index.ts'
+import type { ReportStyle } from '../../../src/harness/report/format-report.ts'
 
 export const parse = (text: string) =>
   parseScenario(text, { file: 'a.yaml', read: () => undefined })

@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -12,7 +13,7 @@ const SCENARIO_TEXTS = [
   'leader-partition',
   'new-name-same-address',
   'split-brain',
-].map((name) => readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), 'utf8'))
+].map((name) => readFileSync(builtinPath(name), 'utf8'))
 
 /**
  * Asserts that the text either parses, or is rejected with issues that have a message and a hint.

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readLibrary } from '../../../scripts/build/library.ts'
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { seconds } from '../../../src/base/time.ts'
@@ -9,8 +9,8 @@ import { runScenario, Simulation } from '../../../src/index.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
-const read = (name: string) =>
-  name === 'missing.yaml' ? undefined : readFileSync(`scenarios/user-data/${name}`, 'utf8')
+const { files } = readLibrary()
+const read = (name: string) => files[`user-data/${name}`]
 
 const parse = (text: string) => parseScenario(text, { file: 'a.yaml', read })
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { builtinScenarios } from '../../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../../src/harness/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
 import { scenario } from '../../../src/index.ts'
@@ -19,7 +19,7 @@ function findInvalidPaths(yaml: string): readonly string[] {
 }
 
 test.each(sampleCases(builtinScenarios()))('the JSON Schema accepts %s', (name) => {
-  const file = new URL(`../../../scenarios/${name}.yaml`, import.meta.url)
+  const file = builtinPath(name)
 
   expect(findInvalidPaths(readFileSync(file, 'utf8'))).toEqual([])
 })

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs'
+import { listUserData } from '../../../scripts/build/library.ts'
+import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
-import { builtinScenarios } from '../../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../../src/harness/files/package.ts'
 import {
   COURSE,
   findNextScenario,
@@ -50,7 +51,7 @@ test('the tutorial numbers the lessons as the course does, and the lab sheet has
   )
 })
 
-const scenarios = builtinScenarios().map((name) => loadScenario(`scenarios/${name}.yaml`, name))
+const scenarios = builtinScenarios().map((name) => loadScenario(builtinPath(name), name))
 
 test.each(scenarios)('$name has a description and a takeaway of its own', (scenario) => {
   const { description, takeaway } = scenario.narration
@@ -68,7 +69,7 @@ test.each(courseScenarios)('$name asks a question', ({ narration }) => {
 // The playground shows the term of a log entry as a colour.
 test('no scenario uses a colour as a key or value', () => {
   const hasColour = (name: string): boolean =>
-    /\b(colou?r|red|green|blue|yellow)\b/i.test(readFileSync(`scenarios/${name}.yaml`, 'utf8'))
+    /\b(colou?r|red|green|blue|yellow)\b/i.test(readFileSync(builtinPath(name), 'utf8'))
 
   expect(builtinScenarios().filter(hasColour)).toEqual([])
 })
@@ -90,4 +91,18 @@ test('every scenario that follows the Flatcar guide cites one of its claims', ()
   )
 
   expect(uncited.map(({ name }) => name)).toEqual([])
+})
+
+test('only the lessons of the course are directly in scenarios/', () => {
+  const files = readdirSync('scenarios').filter((name) => name.endsWith('.yaml'))
+  const lessons = COURSE.filter((name) => name !== TWO_WORLDS.name)
+
+  expect(files.toSorted()).toEqual(lessons.map((name) => `${name}.yaml`).sort())
+})
+
+test('a name stands for one scenario, and for one user-data, in all folders', () => {
+  const byName = new Map(listUserData())
+
+  expect([...new Set(builtinScenarios())]).toEqual(builtinScenarios())
+  expect(listUserData().filter(([name, text]) => byName.get(name) !== text)).toEqual([])
 })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { builtinScenarios } from '../../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../../src/harness/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
@@ -9,7 +9,7 @@ import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 describe('serializeScenario', () => {
   test.each(sampleCases(builtinScenarios()))('round-trips %s', (name) => {
-    const scenario = loadScenario(`scenarios/${name}.yaml`)
+    const scenario = loadScenario(builtinPath(name))
 
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
   })
@@ -93,7 +93,7 @@ describe('serializeScenario', () => {
   })
 
   longTest('keeps a scenario with hundreds of machines small enough to parse', () => {
-    const scenario = loadScenario('scenarios/thirty-machines.yaml')
+    const scenario = loadScenario('scenarios/discovery/thirty-machines.yaml')
     const [machine] = scenario.machines
     const userData = `#cloud-config\n${'# filler\n'.repeat(400)}`
     const machines = Array.from({ length: 240 }, (_, index) => ({

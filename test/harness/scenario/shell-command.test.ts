@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
@@ -6,7 +7,7 @@ import { loadScenario } from '../../../src/node.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 
 function read(scenarioName: string, line: string) {
-  const scenario = loadScenario(`scenarios/${scenarioName}.yaml`)
+  const scenario = loadScenario(builtinPath(scenarioName))
   const step = shellCommandToStep({ line, machine: 'm1', etcdVersion: scenario.etcdVersion })
   return parseSteps({ ...step, as: 'typed' }, { scenario }).flatMap(({ actions }) => actions)
 }

@@ -1,5 +1,6 @@
 // The checks of patterns must not reject an event that does occur.
 
+import { dirname } from 'node:path'
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { Vocabulary } from '../../../src/harness/scenario/vocabulary.ts'
@@ -9,7 +10,7 @@ import { isDiscoveryHost } from '../../../src/world/host-roles.ts'
 import { eventDomainsOf } from '../../../src/world/trace/event-schema.ts'
 
 const FILES = readdirSync('scenarios', { recursive: true, encoding: 'utf8' })
-  .filter((file) => /^(bugs\/)?[^/]+\.yaml$/.test(file))
+  .filter((file) => file.endsWith('.yaml') && !/user-data|upstream/.test(dirname(file)))
   .map((file) => `scenarios/${file}`)
 
 test.each(FILES)('every event of %s is in its vocabulary', (file) => {

@@ -8,13 +8,8 @@ import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import { observeBaseline } from '../../../src/harness/verdict/baseline.ts'
 import { markGenerated } from '../../../src/harness/verdict/evidence/faults.ts'
 import { decideVerdict, type VerdictOptions } from '../../../src/harness/verdict/verdict.ts'
-import {
-  always,
-  eventually,
-  Simulation,
-  type SimulationOptions,
-  sometimes,
-} from '../../../src/index.ts'
+import { always, eventually, Simulation, sometimes } from '../../../src/index.ts'
+import type { SimulationOptions } from '../../../src/harness/engine/simulation-options.ts'
 import { createSubject, listSeeds, nameExemptions, parseText } from '../../search/subjects.ts'
 import { TOYS } from '../../world/toy.ts'
 

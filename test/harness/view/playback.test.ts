@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { Replay } from '../../../src/harness/run/replay.ts'
 import { createRunPlayback } from '../../../src/harness/view/playback.ts'
@@ -8,7 +9,7 @@ import { longTest, sampleCases } from '../../support/long-suite.ts'
 const UNCHANGED = { changedAt: null, pauses: [], frameStarts: [] }
 
 function playScenario(name: string, { isObserved = false } = {}) {
-  const simulation = Simulation.start(loadScenario(`scenarios/${name}.yaml`))
+  const simulation = Simulation.start(loadScenario(builtinPath(name)))
   if (isObserved) simulation.observeRaft()
   simulation.runUntil(simulation.scenario.endsAt)
   const { scenario, trace, raftHistory: raft } = simulation
@@ -57,7 +58,7 @@ test.each(sampleCases(['new-cluster', 'vote-lost-on-restart', 'reboot-leader', '
   'shows the same roles and terms as the simulation: %s',
   (name) => {
     const { frames } = playScenario(name, { isObserved: true })
-    const replay = new Replay(loadScenario(`scenarios/${name}.yaml`))
+    const replay = new Replay(loadScenario(builtinPath(name)))
     const drawn: string[] = []
     const simulated: string[] = []
 

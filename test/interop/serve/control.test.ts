@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { afterEach, describe, expect, test } from 'vitest'
-import type { SimTime } from '../../../src/index.ts'
+import type { SimTime } from '../../../src/base/time.ts'
 import { createReport } from '../../../src/index.ts'
 import type { ControlTarget } from '../../../src/interop/serve/controller.ts'
 import { type ControlHarness, ManualGateway, startControlServer } from './control-harness.ts'

@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { describe, expect, test } from 'vitest'
 import {
   runScenario,
@@ -69,7 +70,7 @@ function httpGet(run: Simulation, url: string) {
 
 describe('a relocated scenario', () => {
   longTest.each(SCENARIOS)('still meets its expectations: %s', (name) => {
-    const moved = relocateToLoopback(loadScenario(`scenarios/${name}.yaml`, name))
+    const moved = relocateToLoopback(loadScenario(builtinPath(name), name))
 
     expect(runScenario(moved).verdict).toEqual({ kind: 'passed' })
   })
@@ -86,7 +87,7 @@ describe('a relocated scenario', () => {
   })
 
   test('is unchanged by a second relocation', () => {
-    const moved = relocateToLoopback(loadScenario('scenarios/own-discovery-service.yaml'))
+    const moved = relocateToLoopback(loadScenario('scenarios/discovery/own-discovery-service.yaml'))
 
     expect(relocateToLoopback(moved)).toEqual(moved)
   })
@@ -129,7 +130,7 @@ describe('a relocated scenario', () => {
   test.each(sampleCases(['new-cluster', 'new-cluster-v2-discovery']))(
     'gets a reachable discovery URL from /new: %s',
     (name) => {
-      const moved = relocateToLoopback(loadScenario(`scenarios/${name}.yaml`))
+      const moved = relocateToLoopback(loadScenario(builtinPath(name)))
       const run = Simulation.start({ ...moved, steps: [], endsAt: 60_000_000 })
       run.runUntil(5_000_000)
 

@@ -1,3 +1,4 @@
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -32,7 +33,7 @@ function replay(session: Session) {
 }
 
 function startSession(name: string): Session {
-  const scenario = relocateToLoopback(loadScenario(`scenarios/${name}.yaml`))
+  const scenario = relocateToLoopback(loadScenario(builtinPath(name)))
   const session = new Session({ ...scenario, steps: [] }, { isRecording: true, onError })
   session.run.runUntil(seconds(20))
   return session
@@ -117,7 +118,7 @@ longTest('a recording includes an action that is scheduled but has not run yet',
 })
 
 test('a recording omits scenario steps after the end of the session', () => {
-  const scenario = relocateToLoopback(loadScenario('scenarios/datasource-order.yaml'))
+  const scenario = relocateToLoopback(loadScenario('scenarios/boot/datasource-order.yaml'))
   const session = new Session(scenario, { isRecording: true, onError })
   session.run.runUntil(1_500_000)
 

@@ -8,13 +8,8 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
 import { createSelfSignedCertificate } from '../../../src/interop/serve/certificate.ts'
-import {
-  loadScenario,
-  type ScenarioArgument,
-  type ServedCluster,
-  type ServeOptions,
-  serve,
-} from '../../../src/node.ts'
+import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
+import type { ScenarioArgument } from '../../../src/harness/scenario/build.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { loopbackRangeTest } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'

@@ -8,7 +8,7 @@ const HOST = 'Host: localhost\r\n'
 let serving: ServedCluster | undefined
 
 beforeAll(async () => {
-  const scenario = loadScenario('scenarios/one-member.yaml')
+  const scenario = loadScenario('scenarios/raft/one-member.yaml')
   serving = await serve(scenario, { speed: 'manual' })
 })
 afterAll(() => serving?.close())

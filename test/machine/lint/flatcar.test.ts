@@ -111,7 +111,7 @@ duration: 10s
 })
 
 test('does not warn about a discovery URL that names the third host of the service', () => {
-  const file = 'scenarios/own-discovery-service.yaml'
+  const file = 'scenarios/discovery/own-discovery-service.yaml'
 
   expect(findScenarioWarnings(file, loadScenario(file))).toEqual([])
 })

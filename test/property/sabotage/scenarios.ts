@@ -1,12 +1,13 @@
 // The scenarios that the sabotage property damages.
 
+import { dirname, relative } from 'node:path'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { parse } from 'yaml'
 import { EXAMPLES } from '../../../scripts/docs/reference.ts'
 import { formatDuration } from '../../../src/base/text/duration.ts'
 import { minutes, seconds } from '../../../src/base/time.ts'
-import { builtinScenarios } from '../../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../../src/harness/files/package.ts'
 import type { ASSERTION_KEYS } from '../../../src/harness/scenario/resolve/assertions.ts'
 import { listDocumentedScenarios } from '../../support/documented-scenarios.ts'
 import { type Document, type Fields, resolveDocument, type Subject, toUs } from './subject.ts'
@@ -18,8 +19,9 @@ function parseWithoutNarration(text: string): Document {
 }
 
 function readBuiltin(name: string): Subject {
-  const text = readFileSync(`scenarios/${name}.yaml`, 'utf8')
-  const scenario = parseWithoutNarration(text.replaceAll(' user-data/', ' scenarios/user-data/'))
+  const text = readFileSync(builtinPath(name), 'utf8')
+  const folder = relative('.', dirname(builtinPath(name)))
+  const scenario = parseWithoutNarration(text.replaceAll(' user-data/', ` ${folder}/user-data/`))
   return { origin: 'built-in', name, scenario }
 }
 

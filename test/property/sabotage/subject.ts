@@ -6,7 +6,8 @@ import { parseDuration } from '../../../src/base/text/duration.ts'
 import { check, simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import { loadScenarioArgument } from '../../../src/harness/files/load-scenario.ts'
 import type { ScenarioArgument } from '../../../src/harness/scenario/build.ts'
-import { type Run, type RunWarning, runScenario, SimError } from '../../../src/index.ts'
+import { type Run, runScenario, SimError } from '../../../src/index.ts'
+import type { RunWarning } from '../../../src/harness/engine/failure.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 

@@ -36,9 +36,9 @@ function expectSameRun(config: WorldConfig, until: number): TraceStore {
 
 test.each([
   ['scenarios/stale-token', 100],
-  ['scenarios/stale-token-v2-discovery', 35],
-  ['scenarios/stale-token-v3-discovery', 35],
-  ['scenarios/token-state-without-cluster', 50],
+  ['scenarios/discovery/stale-token-v2-discovery', 35],
+  ['scenarios/discovery/stale-token-v3-discovery', 35],
+  ['scenarios/discovery/token-state-without-cluster', 50],
   ['docs/troubleshooting/discovery-unreachable', 60],
   ['docs/troubleshooting/removed', 35],
 ])(

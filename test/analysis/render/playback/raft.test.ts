@@ -120,7 +120,7 @@ duration: 11s`),
 })
 
 longTest('labels the addition of a learner, and its promotion', () => {
-  const { members } = observe(loadScenario('scenarios/learner-too-early.yaml')).raft
+  const { members } = observe(loadScenario('scenarios/operations/learner-too-early.yaml')).raft
   const labels = members.m1?.flatMap(({ log }) => log.map(({ label }) => label))
 
   expect(labels).toEqual(expect.arrayContaining(['learner m4', 'promote m4']))

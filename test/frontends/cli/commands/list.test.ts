@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { builtinScenarios } from '../../../../src/harness/files/package.ts'
+import { builtinPath, builtinScenarios } from '../../../../src/harness/files/package.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { BUG_NAMES } from '../../../../src/world/bugs/registry.ts'
 import { longTest, sampleCases } from '../../../support/long-suite.ts'
@@ -18,7 +18,7 @@ longTest(
     expect(out).toMatch(/^ {2}two-worlds +0.4 {2}4\. Two worlds/m)
     expect(names.toSorted()).toEqual([...builtinScenarios(), 'two-worlds', ...BUG_SCENARIOS].sort())
     for (const name of sampleCases(names.filter((one) => one !== 'two-worlds'))) {
-      const { etcdVersion } = loadScenario(`scenarios/${name}.yaml`)
+      const { etcdVersion } = loadScenario(builtinPath(name))
       expect(out).toMatch(new RegExp(`^ {2}${name} +${etcdVersion} {2}\\S`, 'm'))
     }
   },

@@ -187,7 +187,7 @@ longTest('--json prints the machines, members, discovery registry and report', a
 })
 
 longTest('reading the state does not change the fingerprint', () => {
-  const scenario = loadScenario('scenarios/two-counters.yaml')
+  const scenario = loadScenario('scenarios/applications/two-counters.yaml')
   const [inspected, untouched] = [Simulation.start(scenario), Simulation.start(scenario)]
 
   inspected.runUntil(seconds(15))

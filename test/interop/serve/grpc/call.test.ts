@@ -9,13 +9,8 @@ import { createInterface } from 'node:readline'
 import { afterEach, expect, test } from 'vitest'
 import type { MethodName } from '../../../../src/etcd/api/methods.ts'
 import { runScenario } from '../../../../src/index.ts'
-import {
-  loadScenario,
-  type ScenarioArgument,
-  type ServedCluster,
-  type ServeOptions,
-  serve,
-} from '../../../../src/node.ts'
+import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../../src/node.ts'
+import type { ScenarioArgument } from '../../../../src/harness/scenario/build.ts'
 import { isFlowControl } from '../../../../src/sim/network/http.ts'
 import { GrpcCall } from '../../../support/grpc-client.ts'
 import { describeLong, longTest } from '../../../support/long-suite.ts'

@@ -1,0 +1,1 @@
+export type { DefaultTheme, HeadConfig, MarkdownRenderer, UserConfig } from 'vitepress'
