@@ -89,7 +89,7 @@ test('counts the votes of an election among the voters of that time', async () =
 const captionOf = (page: Page) => page.getByTestId('caption').textContent()
 
 const statusOf = async (page: Page, name: string) =>
-  (await page.getByTestId(name).getAttribute('aria-label'))?.split(', ')[1]
+  (await page.getByTestId(name).getAttribute('aria-label'))?.split(', ').at(-1)
 
 /** Opens the sandbox as a student does, from the lesson with which the page opens or from another. */
 async function openFromLesson(address = '', options = {}): Promise<Page> {
@@ -136,14 +136,14 @@ describe('the frame at rest shows', () => {
     expect(await captionOf(page)).toMatch(/m4 fails discovery.* m4 keeps trying to start\.$/)
   })
 
-  test('an expired registration, beside the logs of the members that run', async () => {
+  test('an expired registration, beside the cluster that still runs', async () => {
     const page = await openFromLesson()
     await actOn(page, 'm3', 'Crash')
     await actOn(page, 'discovery', 'Let 7 days pass')
 
     expect(await page.locator('.picture .row .expired').allTextContents()).toEqual(['10.10.10.3'])
     expect(await captionOf(page)).toContain('10.10.10.3 expires')
-    expect(await page.getByRole('group', { name: 'Log of m1' }).textContent()).toContain('m3')
+    expect(await page.locator('.outline text').allTextContents()).toEqual(['cluster'])
   })
 
   test('a split brain', async () => {
@@ -179,7 +179,7 @@ describe('the frame at rest shows', () => {
     await actOn(page, 'discovery', 'Crash')
 
     expect(await page.getByTestId('discovery').textContent()).toMatch(/no power.*10\.10\.10\.4/)
-    expect(await captionOf(page)).toBe('discovery loses power. m4 keeps trying to start.')
+    expect(await captionOf(page)).toMatch(/^discovery loses power\..* m4 keeps trying to start\.$/)
   })
 })
 
@@ -209,9 +209,12 @@ test('waits for a member whose connection is slow to recover', async () => {
   await goToEnd(page)
   expect(await log.textContent()).not.toContain('no-op')
   expect(await captionOf(page)).toContain('m2 has yet to catch up')
-  await page.getByRole('button', { name: 'Wait 30 s' }).click()
-  await settled(page)
+  for (let waits = 0; waits < 2; waits += 1) {
+    await page.getByRole('button', { name: 'Wait 30 s' }).click()
+    await settled(page)
+  }
   expect(await log.textContent()).toContain('no-op')
+  expect(await captionOf(page)).toBe('30 s pass. m2 has caught up.')
 })
 
 test.each([LAPTOP, PHONE])('keeps three machines still and in view: %o', async (viewport) => {

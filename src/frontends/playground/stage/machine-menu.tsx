@@ -1,12 +1,13 @@
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { listMachineActions } from '../dock/sandbox-panel.tsx'
 import { currentFrame, machineMenu, showTab } from '../state.ts'
+import { PHONE_WIDTH } from './layout.ts'
 import { inspect } from './raft/inspector.tsx'
 import { hasRaftView } from './raft/state.ts'
 
 const GAP = 12
 
-/** Offers what can be done to a machine or to the discovery service, beside its box or else below it. */
+/** Offers what can be done to a machine or to the discovery service, beside its box or, on a phone, below it. */
 export function MachineMenu({ name, box }: { name: string; box: DOMRect }) {
   const element = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
@@ -15,7 +16,7 @@ export function MachineMenu({ name, box }: { name: string; box: DOMRect }) {
     menu.showPopover()
     const [maxLeft, maxTop] = [innerWidth - menu.offsetWidth, innerHeight - menu.offsetHeight]
     const beside = [box.right + GAP, box.left - GAP - menu.offsetWidth].find(
-      (x) => x > 0 && x < maxLeft,
+      (x) => innerWidth >= PHONE_WIDTH && x > 0 && x < maxLeft,
     )
     menu.style.left = `${beside ?? maxLeft / 2}px`
     menu.style.top = `${Math.min(maxTop - GAP, beside ? box.top : box.bottom + GAP)}px`
