@@ -141,6 +141,13 @@ export function listMachines(core: Core): readonly MachineView[] {
   return core.machines.flatMap((machine) => toMachineView(core, machine) ?? [])
 }
 
+export type PowerState = Pick<MachineView, 'name' | 'power' | 'paused'>
+
+export const listPowerStates = (core: Core): readonly PowerState[] =>
+  core.machines.flatMap(({ config, name, power, paused }) =>
+    config === null ? [] : { name, power, paused },
+  )
+
 export function findMachine(core: Core, name: string): MachineView | undefined {
   const machine = core.machines.find((candidate) => candidate.name === name)
   return machine === undefined ? undefined : toMachineView(core, machine)

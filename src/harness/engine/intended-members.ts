@@ -128,7 +128,7 @@ export class IntendedMembers implements WorldSink {
    * machine is meant to be a member.
    */
   findProblems(view: RunView): readonly HealthProblem[] | null {
-    const states = new Map(view.machines().map((machine) => [machine.name, machine]))
+    const states = new Map(view.world.powerStates().map((machine) => [machine.name, machine]))
     const all = view.members()
     const running = all.filter(({ machine }) => states.get(machine)?.paused === false)
     const { membership } = view.world

@@ -22,6 +22,7 @@ export interface RunView {
     | 'availability'
     | 'effects'
     | 'network'
+    | 'powerStates'
   >
   readonly scenario: Scenario
   readonly now: SimTime

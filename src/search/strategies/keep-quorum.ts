@@ -81,7 +81,11 @@ function leavesMajority(
 const changesMembers = ({ isIrreversible, kind }: FaultSpec) =>
   isIrreversible || kind === 'replace-member'
 
-/** Even without `keepQuorum`, a run replaces, removes or wipes only one member, as an operator would. */
+/**
+ * Keeps only the first fault of each kind that changes the members, so a run has at most one
+ * replacement, one removal and one wipe. Together they may cost the quorum. `keepQuorum` prevents
+ * that, because it counts each of these members as lost for the rest of the run.
+ */
 export const limitMemberChanges = <Fault extends Choice>(faults: readonly Fault[]): Fault[] =>
   faults.filter(
     (one) => !changesMembers(one.spec) || one === faults.find(({ spec }) => spec === one.spec),

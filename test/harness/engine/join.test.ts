@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { ETCD_VERSIONS, hasV3Api } from '../../../src/base/version.ts'
+import { recordsOf } from '../../../src/harness/engine/run-view.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { listBootstraps } from '../../../src/harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
@@ -249,7 +250,7 @@ describe('join', () => {
   })
 
   longTest('asks another member if the leader keeps a peer marked inactive', () => {
-    const failures = check({
+    const simulation = run({
       'etcd-version': '3.4',
       seed: '0',
       cluster: 1,
@@ -259,7 +260,17 @@ describe('join', () => {
       ],
       duration: '45s',
     })
-    expect(failures).toEqual([])
+    const add = recordsOf(simulation, 'etcdctl.started').findLast(({ event }) =>
+      event.args.join(' ').includes('member add m3'),
+    )
+    const peerChanges = recordsOf(simulation, 'journal.line', 'm1')
+      .filter(({ t }) => t <= (add?.t ?? 0))
+      .flatMap(({ event }) => /peer \w+ became (\w+)/.exec(event.text)?.[1] ?? [])
+
+    expect(recordsOf(simulation, 'raft.became-leader').at(-1)?.machine).toBe('m1')
+    expect(peerChanges.at(-1)).toBe('inactive')
+    expect(add?.machine).toBe('m2')
+    expect(failuresOf(simulation)).toEqual([])
   })
 
   longTest('continues identically in a fork, and is reproduced by toScenario', () => {

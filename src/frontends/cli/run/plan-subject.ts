@@ -1,10 +1,11 @@
 // The runs of a plan, as a subject of the search. Each is a task for the worker pool.
 
 import { assertDefined } from '../../../base/assert.ts'
+import { excuseIdleFaults } from '../../../harness/verdict/idle-faults.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
 import type { Subject } from '../../../search/search.ts'
 import type { ReportedRun } from '../report-search.ts'
-import { failureKey, type RunReport } from '../reporters/run-report.ts'
+import { failureKey } from '../reporters/run-report.ts'
 import { TaskLostError, type TaskPool } from '../worker-pool.ts'
 import type { PlannedRun, RunPlan, RunTask } from './plan.ts'
 import type { ResumeFile } from './resume-file.ts'
@@ -59,7 +60,11 @@ export function createPlanSubject(
       const group = assertDefined(plan.groups[run.group], 'the run has a group')
       return { ...result, points, report, group, run }
     },
-    revise: excuseIdleFaults,
+    revise: (finished) =>
+      excuseIdleFaults(finished, {
+        groupOf: ({ run }) => run.group,
+        amend: (one, outcome) => ({ ...one, ...outcome, report: { ...one.report, ...outcome } }),
+      }),
     classify({ report }) {
       const { verdict, failures } = report
       // An expected failure, such as a known upstream bug, is shrunk only if the job is that single run.
@@ -75,35 +80,4 @@ export function createPlanSubject(
       return settings.search ? tally.listProblems() : tally.describeUnmetProperties()
     },
   }
-}
-
-/**
- * Passes the runs that `strict` failed only for idle faults, if each of those faults had an effect
- * with another seed. Such runs are held back until that is known.
- */
-async function* excuseIdleFaults(finished: AsyncIterable<FinishedRun>): AsyncIterable<FinishedRun> {
-  const held: FinishedRun[] = []
-  /** For each group, the faults that have been idle in all of its runs so far. */
-  const alwaysIdle = new Map<number, readonly string[]>()
-  const listIdle = ({ warnings }: RunReport) =>
-    warnings.flatMap(({ kind, subject }) => (kind === 'idle-fault' ? subject : []))
-  const isOnlyIdle = ({ verdict, failures, reasons }: RunReport): boolean =>
-    verdict === 'failed' &&
-    failures.length === reasons.length &&
-    failures.every(({ signature }) => signature === 'warning idle-fault')
-  for await (const next of finished) {
-    const { group } = next.run
-    if (held[0]?.run.group !== group) yield* held.splice(0)
-    const idle = listIdle(next.report).filter((one) => alwaysIdle.get(group)?.includes(one) ?? true)
-    alwaysIdle.set(group, idle)
-    held.push(next)
-    if (idle.length > 0 && isOnlyIdle((held[0] ?? next).report)) continue
-    for (const one of held.splice(0)) {
-      const passed = { verdict: 'passed', failures: [], reasons: [] } as const
-      yield isOnlyIdle(one.report)
-        ? { ...one, ...passed, report: { ...one.report, ...passed } }
-        : one
-    }
-  }
-  yield* held
 }

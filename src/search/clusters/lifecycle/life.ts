@@ -22,6 +22,8 @@ export interface Command {
   readonly isAbout?: (life: Life, member: Member) => boolean
   /** True if it can also happen to a cluster without a quorum. */
   readonly needsNoQuorum?: true
+  /** True if its turn ends with a write, which every running member must get. On etcd 0.4, every turn does. */
+  readonly endsWithWrite?: true
   readonly write: (life: Life, member: Member) => void
 }
 

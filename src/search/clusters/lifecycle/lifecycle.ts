@@ -196,12 +196,11 @@ function take(life: Life, { command, machine, machineCount, seed }: Turn): void 
   life.machineCount = Math.max(life.machineCount, machineCount)
   command.write(life, subject)
   if (!life.setup.hasV3Api) awaitRemovals(life)
-  life.settle(command === putKey || !life.setup.hasV3Api)
+  life.settle(command.endsWithWrite === true || !life.setup.hasV3Api)
   life.wait(life.random.pick([0, 0, 0, 2]))
 }
 
-/** The turn of this command ends with a write, which every running member must get. */
-const putKey: Command = { write() {} }
+const putKey: Command = { endsWithWrite: true, write() {} }
 
 /** Returns the time at which each of the first members boots, and whether a fault may delay them. */
 function bootstrap(life: Life, isDisturbed: boolean) {

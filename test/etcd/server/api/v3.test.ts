@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../../src/base/time.ts'
 import { v3Call, v3Send } from '../../../../src/etcd/client/v3-call.ts'
+import { recordsOf } from '../../../../src/harness/engine/run-view.ts'
 import type { Simulation } from '../../../../src/harness/engine/simulation.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
@@ -59,6 +60,7 @@ longTest(
       keys: true,
     })
 
+    expect(recordsOf(run, 'raft.snapshot-restored', 'm3')).not.toEqual([])
     expect(localRange.messages[0]?.count).toBe(100)
     expect(timeToLive.messages[0]?.keys).toHaveLength(100)
     const revisions = watch.received().messages.flatMap(({ events }) => events.map(({ kv }) => kv))

@@ -1,7 +1,8 @@
+import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { hashSync } from 'bcryptjs'
+import { decodeLatin1 } from '../../../../base/go/gunzip.ts'
 import { hashToHexId } from '../../../../base/hash.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
-import { encodeVarint } from '../../../../base/varint.ts'
 import type { AuthStore, Permission, User } from '../../../auth/store.ts'
 import type { Lessor } from '../../../lease/lessor.ts'
 import { encodeKeyValue, encodeRevision, encodeUint64BE } from '../../../mvcc/encoding.ts'
@@ -61,7 +62,7 @@ function compactionEntries({ compacted }: Mvcc): Entries {
 const leaseEntries = ({ byId }: Lessor): Entries =>
   [...byId.values()].map(({ id, ttlSeconds }) => [
     encodeLeaseId(id),
-    `\x08${encodeVarint(id)}\x10${encodeVarint(ttlSeconds)}`,
+    varintField(1, id) + varintField(2, ttlSeconds),
   ])
 
 function encodeLeaseId(id: Int64Text): string {
@@ -70,19 +71,31 @@ function encodeLeaseId(id: Int64Text): string {
 }
 
 const alarmBytes = ({ memberId, alarm }: Alarm): string =>
-  `${memberId === '0' ? '' : `\x08${encodeVarint(memberId)}`}\x10${encodeVarint(alarm)}`
+  (memberId === '0' ? '' : varintField(1, memberId)) + varintField(2, alarm)
 
 const userEntries = ({ users }: AuthStore): Entries =>
   [...users].map(([name, user]) => [name, userBytes(name, user)])
 
+/** Encodes a protobuf field of 64 bits, signed or not. The value may be a decimal string. */
+function varintField(number: number, value: number | string): string {
+  const writer = new BinaryWriter().tag(number, WireType.Varint)
+  return decodeLatin1(writer.uint64(BigInt.asUintN(64, BigInt(value))).finish())
+}
+
+/** Encodes a length-delimited protobuf field, even an empty one. */
+function delimitedField(number: number, bytes: string): string {
+  const writer = new BinaryWriter().tag(number, WireType.LengthDelimited)
+  return decodeLatin1(writer.bytes(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0))).finish())
+}
+
 /** Encodes a length-delimited protobuf field. An empty value is omitted. */
 const field = (number: number, bytes: string): string =>
-  bytes === '' ? '' : `${encodeVarint(number * 8 + 2)}${encodeVarint(bytes.length)}${bytes}`
+  bytes === '' ? '' : delimitedField(number, bytes)
 
 /** Source: etcd v3.4.23, auth/authpb/auth.proto, User. */
 function userBytes(name: string, { password, roles, isLocked }: User): string {
   const hash = password === null || isLocked ? '' : hashPassword(name, password)
-  const options = password === null ? '\x22\x02\x08\x01' : '\x22\0'
+  const options = delimitedField(4, password === null ? varintField(1, 1) : '')
   return `${field(1, name)}${field(2, hash)}${roles.map((role) => field(3, role)).join('')}${options}`
 }
 
@@ -99,7 +112,7 @@ const roleBytes = (name: string, permissions: readonly Permission[]): string =>
   `${field(1, name)}${permissions.map((permission) => field(2, permissionBytes(permission))).join('')}`
 
 const permissionBytes = ({ permType, key, rangeEnd }: Permission): string =>
-  `${permType === 0 ? '' : `\x08${encodeVarint(permType)}`}${field(2, key)}${field(3, rangeEnd)}`
+  (permType === 0 ? '' : varintField(1, permType)) + field(2, key) + field(3, rangeEnd)
 
 /** Source: etcd v3.4.23, etcdserver/api/membership/member.go, Member. */
 function memberJson({ id, peerUrls, isLearner, name, clientUrls }: Member): string {
