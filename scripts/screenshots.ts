@@ -4,9 +4,9 @@
 
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { openPage, pickFile, startBrowser } from '../test/page/browser.ts'
 import type { Browser } from './tools/playwright.ts'
 import { sharp } from './tools/sharp.ts'
-import { openPage, pickFile, startBrowser } from '../test/page/browser.ts'
 
 const FOLDER = resolve(import.meta.dirname, '../docs/images')
 

@@ -323,9 +323,10 @@ await step('install into an empty project', () => {
   install(emptyProject, tarball)
 })
 await step('no page has a dead link', () => checkLinks(emptyProject))
-if (hasPrivateReports) await step('no file discloses a private report', () =>
-  assert.deepEqual(findDisclosures(join(emptyProject, 'node_modules/etcdsim')), []),
-)
+if (hasPrivateReports)
+  await step('no file discloses a private report', () =>
+    assert.deepEqual(findDisclosures(join(emptyProject, 'node_modules/etcdsim')), []),
+  )
 await step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
 await (isReadmeOnly ? followDocumentation(['README.md']) : checkEveryUse())
 

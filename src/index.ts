@@ -15,7 +15,12 @@
  */
 
 export type { CheckerEvent, Invariant } from './analysis/invariants/invariant.ts'
-export type { ClusterView, MemberState, Property, StateProperty } from './analysis/invariants/property.ts'
+export type {
+  ClusterView,
+  MemberState,
+  Property,
+  StateProperty,
+} from './analysis/invariants/property.ts'
 export { SimError } from './base/errors.ts'
 export { seconds } from './base/time.ts'
 export type { EtcdVersion } from './base/version.ts'

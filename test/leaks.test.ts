@@ -1,6 +1,6 @@
-import { builtinPath } from '../src/harness/files/package.ts'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { ms } from '../src/base/time.ts'
+import { builtinPath } from '../src/harness/files/package.ts'
 import { runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { eraseProgramTypes } from '../src/world/processes/programs.ts'

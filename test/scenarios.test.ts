@@ -151,7 +151,9 @@ test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of
 })
 
 longTest('a fixed-seed scenario that fails with another seed says so', () => {
-  const { failures } = runScenario(loadScenario('scenarios/discovery/late-joiner.yaml'), { seed: '2' })
+  const { failures } = runScenario(loadScenario('scenarios/discovery/late-joiner.yaml'), {
+    seed: '2',
+  })
 
   expect(failures[0]?.hint).toMatch(/`fixed-seed: true`: it is written for seed \d+ only/)
 })

@@ -18,7 +18,8 @@ const listExports = (entry: string) =>
   )
 
 test('an exported name is either listed as stable, or marked as experimental', () => {
-  const [paragraph = ''] = /^The stable names are[\s\S]*?\n\n/m.exec(read('docs/stability.md')) ?? []
+  const [paragraph = ''] =
+    /^The stable names are[\s\S]*?\n\n/m.exec(read('docs/stability.md')) ?? []
   const listed = [...paragraph.matchAll(/`(\w+)`/g)].map(([, name]) => name)
   const unmarked = ENTRY_POINTS.flatMap(listExports).flatMap(({ name, docstring }) =>
     docstring.includes('@experimental') ? [] : name,

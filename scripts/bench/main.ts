@@ -1,6 +1,6 @@
 // Entry point of `npm run bench [NAME] [FLAGS]`. Each case runs in its own process, and costs are
 // CPU time. `users` compares whole operations with real etcd, and `detection` measures how soon
-// fuzzing finds each injected bug. docs/performance.md lists all of them, with their figures.
+// fuzzing finds each injected bug. docs/performance.md lists all of them.
 
 import { applyBenchmark } from './apply.ts'
 import { appsBenchmark } from './apps.ts'

@@ -1,4 +1,3 @@
-import type { Browser, Page } from '../tools/playwright.ts'
 import { openPage, PAGE, settled, startBrowser } from '../../test/page/browser.ts'
 import {
   LOAD_HUNDRED_MACHINES,
@@ -6,6 +5,7 @@ import {
   SEEK_50_TIMES,
   SEEK_THIRD_STEP,
 } from '../../test/page/large-runs.ts'
+import type { Browser, Page } from '../tools/playwright.ts'
 import type { Benchmark } from './benchmark.ts'
 import { medianOf } from './measure.ts'
 

@@ -1,7 +1,7 @@
 import { assertDefined } from '../../src/base/assert.ts'
-import { readLibrary } from '../build/library.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../src/base/version.ts'
 import type { ScenarioInput } from '../../src/index.ts'
+import { readLibrary } from '../build/library.ts'
 
 export type Machine = NonNullable<ScenarioInput['machines']>[number]
 

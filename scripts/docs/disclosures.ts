@@ -9,7 +9,9 @@ export const PRIVATE_FOLDER = join(PACKAGE_FOLDER, '.private')
 /** False in an export of the repository, where the checks for a disclosure are skipped. */
 export const hasPrivateReports = existsSync(PRIVATE_FOLDER)
 
-const PATTERNS = (hasPrivateReports ? readFileSync(join(PRIVATE_FOLDER, 'patterns.txt'), 'utf8') : '')
+const PATTERNS = (
+  hasPrivateReports ? readFileSync(join(PRIVATE_FOLDER, 'patterns.txt'), 'utf8') : ''
+)
   .split('\n')
   .filter((line) => line !== '')
   .map((line) => new RegExp(line, 'i'))

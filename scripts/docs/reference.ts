@@ -214,6 +214,7 @@ function eventsPage(): string {
   )
   return page(
     'Events',
+    '**[Experimental](../stability.md):** the fields of events may change in a minor release.',
     'The events of a [trace](../internals/trace-format.md). The `event` assertion, the `when` of a step, `etcdsim inspect trace --only` and `Simulation.on` select them by kind.',
     'Every event also has `machine`, where it happened. A field is a string unless noted, and one that ends in `Us` is in microseconds. It has [the same meaning](#fields) in every kind of event and in every version of etcd.',
     '`machine`, `name` and `memberId` identify the member that reports an event. If the event is about a second member, the **peer**, then `peerMachine`, `peerName` and `peerId` identify that one. For example, the member that was removed is the `peerId` of `member.removed`, and the one that was elected is the `memberId` of `raft.became-leader`.',
@@ -268,6 +269,7 @@ const invariantsPage = (): string =>
 const hooksPage = (): string =>
   page(
     'Hooks',
+    '**[Experimental](../stability.md):** hooks may change in a minor release.',
     'The decisions of the simulated etcd that an [injected bug](../guide/protocol.md#inject-a-bug) can replace. A hook is a constant or a synchronous function that keeps no state. A replacement may call the real hook in `CORRECT_HOOKS`. A bug can also set [`limits`](scenario.md#limits).',
     'A bug applies to every etcd of a run, including the one behind the discovery service. If no etcd of the cluster has its hooks, the run gets a [warning](verdict.md#bugs-that-cannot-act).',
     ...listHookSections(),

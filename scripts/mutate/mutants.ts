@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { Instrumenter } from '../tools/stryker.ts'
 import { Random } from '../../src/base/random.ts'
 import type { EtcdVersion } from '../../src/base/version.ts'
 import { toPortablePath } from '../../src/harness/files/platform.ts'
+import { Instrumenter } from '../tools/stryker.ts'
 
 export const SOURCE_DIR = fileURLToPath(new URL('../../src/etcd/', import.meta.url))
 

@@ -9,7 +9,7 @@ const root = resolve(packageJsonFullPath, '..')
 const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8'))
 const SILENT = { default: { logLevel: 'none' } }
 
-for (const { types } of Object.values(exports)) {
+for (const [entryPoint, { types }] of Object.entries(exports)) {
   const config = ExtractorConfig.prepare({
     packageJsonFullPath,
     configObjectFullPath: undefined,
@@ -23,14 +23,16 @@ for (const { types } of Object.values(exports)) {
         reportFileName: basename(types, '.d.ts'),
         reportFolder: resolve(import.meta.dirname, 'api'),
         reportTempFolder: resolve(root, 'node_modules/.cache/api'),
-        // A user can reach these through the exported names.
-        includeForgottenExports: true,
+        // The stable names are in this entry point, so its report also has the types that they use.
+        includeForgottenExports: entryPoint === './testing',
       },
       messages: { extractorMessageReporting: SILENT, tsdocMessageReporting: SILENT },
     },
   })
   const { succeeded } = Extractor.invoke(config, { localBuild: process.argv.includes('--update') })
   if (succeeded) continue
-  console.error('The public API has changed. Run `npm run api`, and review the diff of its reports.')
+  console.error(
+    'The public API has changed. Run `npm run api`, and review the diff of its reports.',
+  )
   process.exitCode = 1
 }

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
+import type { Duration } from '../../src/base/text/duration.ts'
 import { always, simulate, type World } from '../../src/frontends/testing/testing.ts'
 import { type ScenarioInput, SimError } from '../../src/index.ts'
-import type { Duration } from '../../src/base/text/duration.ts'
 import type { EventKind } from '../../src/world/trace/emitter.ts'
 import { EVENT_KINDS } from '../../src/world/trace/event-schema.ts'
 import { sampleCases } from '../support/long-suite.ts'

@@ -1,7 +1,12 @@
 import { accessSync, constants, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { type Browser, type BrowserContextOptions, loadPlaywright, type Page } from '../../scripts/tools/playwright.ts'
+import {
+  type Browser,
+  type BrowserContextOptions,
+  loadPlaywright,
+  type Page,
+} from '../../scripts/tools/playwright.ts'
 import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']

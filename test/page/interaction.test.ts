@@ -1,5 +1,5 @@
-import type { Browser } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser } from '../../scripts/tools/playwright.ts'
 import { choose, FOCUSED, openPage, settled, startBrowser } from './browser.ts'
 
 let browser: Browser

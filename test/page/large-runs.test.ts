@@ -1,5 +1,5 @@
-import type { Browser } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser } from '../../scripts/tools/playwright.ts'
 import { openPage, settled, shownRun, startBrowser } from './browser.ts'
 import {
   LOAD_HUNDRED_MACHINES,

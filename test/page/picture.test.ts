@@ -1,7 +1,7 @@
 // The page on a projector or a small laptop, and on a phone.
 
-import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { goToEnd, openPage, startBrowser } from './browser.ts'
 
 let browser: Browser

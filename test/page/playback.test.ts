@@ -1,5 +1,5 @@
-import type { Browser } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser } from '../../scripts/tools/playwright.ts'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import { goToStep, openPage, settled, shownRun, startBrowser } from './browser.ts'

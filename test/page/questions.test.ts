@@ -1,5 +1,5 @@
-import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import type { Playback } from '../../src/analysis/render/playback/playback.ts'
 import { goToEnd, goToStep, openPage, shownRun, showOptions, startBrowser } from './browser.ts'
 

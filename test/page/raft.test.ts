@@ -1,5 +1,5 @@
-import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { findAxeViolations } from './axe.ts'

@@ -1,5 +1,5 @@
-import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { findAxeViolations } from './axe.ts'
 import { actOn, FOCUSED, goToEnd, openPage, settled, showOptions, startBrowser } from './browser.ts'
 

@@ -1,11 +1,11 @@
-import { builtinPath } from '../../src/harness/files/package.ts'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
-import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { firstDivergence } from '../../src/analysis/render/divergence.ts'
 import { journalEntries } from '../../src/analysis/render/journal.ts'
 import { summarizeJsonLogLine } from '../../src/base/text/log-line.ts'
+import { builtinPath } from '../../src/harness/files/package.ts'
 import { runScenario, Simulation, seconds } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import {

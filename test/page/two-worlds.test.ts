@@ -1,5 +1,5 @@
-import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { findAxeViolations } from './axe.ts'
 import { openPage, settled, startBrowser } from './browser.ts'
 

@@ -1,6 +1,6 @@
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Browser, Locator, Page } from '../../scripts/tools/playwright.ts'
 import { sharp } from '../../scripts/tools/sharp.ts'
-import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import {

@@ -1,5 +1,5 @@
-import type { Browser } from '../../scripts/tools/playwright.ts'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Browser } from '../../scripts/tools/playwright.ts'
 import { COURSE, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { goToEnd, goToStep, openPage, settled, startBrowser } from './browser.ts'
 

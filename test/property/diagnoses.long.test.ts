@@ -1,8 +1,8 @@
 // Repeats runs up to the start and the end of each diagnosis, and checks its sentence against the
 // world and the trace of that moment, with no code of the predicates.
 
-import { readLibrary } from '../../scripts/build/library.ts'
 import { expect, test } from 'vitest'
+import { readLibrary } from '../../scripts/build/library.ts'
 import { seconds } from '../../src/base/time.ts'
 import { ETCD_VERSIONS } from '../../src/base/version.ts'
 import { findDiagnoses } from '../../src/harness/engine/diagnoses/diagnoses.ts'

@@ -4,6 +4,7 @@
 import { rmSync } from 'node:fs'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import type { FuzzSearchOptions } from '../../src/frontends/testing/fuzz.ts'
 import * as testing from '../../src/frontends/testing/testing.ts'
 import { STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
 import * as main from '../../src/index.ts'
@@ -253,7 +254,7 @@ test('the calls cover every exported function', () => {
 })
 
 /** Calls `fuzz`, with one seed where valid options would run the default of 100. */
-function fuzzFewSeeds(options: testing.FuzzSearchOptions = {}) {
+function fuzzFewSeeds(options: FuzzSearchOptions = {}) {
   const isObject = typeof options === 'object' && options !== null && !Array.isArray(options)
   const usesDefault = isObject && options.runs === undefined
   return testing.fuzz(usesDefault ? { ...options, runs: 1 } : options)

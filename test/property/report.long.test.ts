@@ -4,9 +4,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { expect, test } from 'vitest'
 import { ETCD_VERSIONS } from '../../src/base/version.ts'
+import type { ReportEvent } from '../../src/harness/report/events.ts'
 import { FUZZ_KINDS } from '../../src/harness/scenario/fuzz-options.ts'
 import { createReport, type Report, Simulation, type TraceRecord } from '../../src/index.ts'
-import type { ReportEvent } from '../../src/harness/report/events.ts'
 import { generateFuzzScenario } from '../../src/search/generated.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 

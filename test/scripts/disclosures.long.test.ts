@@ -1,7 +1,11 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { findDisclosures, hasPrivateReports, PRIVATE_FOLDER } from '../../scripts/docs/disclosures.ts'
+import {
+  findDisclosures,
+  hasPrivateReports,
+  PRIVATE_FOLDER,
+} from '../../scripts/docs/disclosures.ts'
 
 describe.runIf(hasPrivateReports)('private reports', () => {
   test('no source of the package or the site discloses one', () => {

@@ -1,9 +1,9 @@
-import { builtinPath } from '../../src/harness/files/package.ts'
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { detectBug } from '../../scripts/bench/bug-detection.ts'
 import { readTrackRecord, TRACK_RECORD_PAGE } from '../../scripts/bench/track-record.ts'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
+import { builtinPath } from '../../src/harness/files/package.ts'
 import { longTest } from '../support/long-suite.ts'
 
 const page = readFileSync(TRACK_RECORD_PAGE, 'utf8')

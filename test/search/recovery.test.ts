@@ -259,9 +259,10 @@ longTest('a search says so if it cannot check recovery, because no member ever s
 })
 
 longTest('a second start that meets a running etcd is a failure of the step, not of etcd', () => {
-  const { run } = createSubject(readFileSync('scenarios/operations/one-bad-url.yaml', 'utf8')).run(0, [
-    { at: '14s', pause: 'm1', duration: '10s' },
-  ])
+  const { run } = createSubject(readFileSync('scenarios/operations/one-bad-url.yaml', 'utf8')).run(
+    0,
+    [{ at: '14s', pause: 'm1', duration: '10s' }],
+  )
 
   expect(JSON.stringify([...run.trace.of(new Set(['etcd.failed']))])).toContain('in use')
   expect(run.verdict.kind).not.toBe('failed')

@@ -38,8 +38,8 @@ export function locateTroubleshootingPage(): string {
  * The folders of the built-in scenarios, whose names are unique. The lessons of the course are at the
  * top. A folder has its own copy of the user-data, because a scenario includes no file from above it.
  */
-const SCENARIO_FOLDERS = ['', 'applications', 'boot', 'discovery', 'operations', 'raft'].map((name) =>
-  join(PACKAGE_FOLDER, 'scenarios', name),
+const SCENARIO_FOLDERS = ['', 'applications', 'boot', 'discovery', 'operations', 'raft'].map(
+  (name) => join(PACKAGE_FOLDER, 'scenarios', name),
 )
 
 /** Returns the path of a built-in scenario, or of one such as `bugs/NAME`. The file may not exist. */

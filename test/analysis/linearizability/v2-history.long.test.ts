@@ -1,7 +1,7 @@
-import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../../src/analysis/linearizability/v2-history.ts'
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { Simulation, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 

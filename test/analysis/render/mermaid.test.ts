@@ -1,7 +1,7 @@
-import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { formatMermaid } from '../../../src/analysis/render/mermaid.ts'
 import type { WalkRow } from '../../../src/analysis/render/walk/row.ts'
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { renderMermaid } from '../../../src/harness/view/mermaid.ts'
 import { runScenario } from '../../../src/index.ts'

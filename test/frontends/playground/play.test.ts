@@ -1,4 +1,3 @@
-import { builtinPath } from '../../../src/harness/files/package.ts'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import {
@@ -17,6 +16,7 @@ import {
 import type { RunSpec } from '../../../src/frontends/playground/run-spec.ts'
 import { exportRun } from '../../../src/frontends/playground/save.ts'
 import { computeContactIntervals } from '../../../src/frontends/playground/stage/contact-intervals.ts'
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeTrace } from '../../../src/harness/view/trace.ts'
 import { runScenario } from '../../../src/index.ts'

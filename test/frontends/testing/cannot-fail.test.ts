@@ -6,7 +6,15 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { check, fuzz, simulate, type World } from '../../../src/frontends/testing/testing.ts'
-import { type InjectedBug, type Property, runScenario, type ScenarioInput, SimError, type Step, scenario } from '../../../src/index.ts'
+import {
+  type InjectedBug,
+  type Property,
+  runScenario,
+  type ScenarioInput,
+  SimError,
+  type Step,
+  scenario,
+} from '../../../src/index.ts'
 import type { WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 

@@ -10,7 +10,17 @@ import { inspect } from 'node:util'
 import { Etcd3 } from 'etcd3'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { type App, type CheckOptions, check, faults, passes, type ScenarioArgument, simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
+import {
+  type App,
+  type CheckOptions,
+  check,
+  faults,
+  passes,
+  type ScenarioArgument,
+  simulate,
+  type World,
+  type WorldOptions,
+} from '../../../src/frontends/testing/testing.ts'
 import type { ServiceOptions } from '../../../src/interop/apps/app.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 

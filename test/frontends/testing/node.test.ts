@@ -14,8 +14,8 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { getHeapStatistics } from 'node:v8'
 import { Etcd3 } from 'etcd3'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
 import type { Duration } from '../../../src/base/text/duration.ts'
+import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const inWorld = <T>(body: (world: World) => T | Promise<T>, options: WorldOptions = {}) =>

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import type { Duration } from '../../../src/base/text/duration.ts'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
 import { always, runScenario, Simulation, scenario } from '../../../src/index.ts'
-import type { Duration } from '../../../src/base/text/duration.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 const pause = (at: string, duration: string) => ({ at, pause: 'm1', duration })

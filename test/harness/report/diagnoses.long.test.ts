@@ -1,7 +1,7 @@
 // Each condition holds in a built-in scenario, and does not hold after one change to that scenario.
 
-import { readLibrary } from '../../../scripts/build/library.ts'
 import { expect, test } from 'vitest'
+import { readLibrary } from '../../../scripts/build/library.ts'
 import { findDiagnoses } from '../../../src/harness/engine/diagnoses/diagnoses.ts'
 import type { DiagnosisName } from '../../../src/harness/scenario/diagnoses.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'

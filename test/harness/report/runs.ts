@@ -1,6 +1,6 @@
+import type { ReportStyle } from '../../../src/harness/report/format-report.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { formatReport, runScenario, Simulation } from '../../../src/index.ts'
-import type { ReportStyle } from '../../../src/harness/report/format-report.ts'
 
 export const parse = (text: string) =>
   parseScenario(text, { file: 'a.yaml', read: () => undefined })

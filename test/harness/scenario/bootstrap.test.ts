@@ -1,5 +1,5 @@
-import { readLibrary } from '../../../scripts/build/library.ts'
 import { describe, expect, test } from 'vitest'
+import { readLibrary } from '../../../scripts/build/library.ts'
 import { SimError } from '../../../src/base/errors.ts'
 import { seconds } from '../../../src/base/time.ts'
 import { ETCD_VERSIONS } from '../../../src/base/version.ts'

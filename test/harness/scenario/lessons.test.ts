@@ -1,6 +1,6 @@
-import { listUserData } from '../../../scripts/build/library.ts'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { listUserData } from '../../../scripts/build/library.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
 import { builtinPath, builtinScenarios } from '../../../src/harness/files/package.ts'
 import {

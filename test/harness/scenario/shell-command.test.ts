@@ -1,6 +1,6 @@
-import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import { shellCommandToStep } from '../../../src/harness/scenario/shell-command.ts'
 import { loadScenario } from '../../../src/node.ts'

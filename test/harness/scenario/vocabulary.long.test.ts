@@ -1,7 +1,7 @@
 // The checks of patterns must not reject an event that does occur.
 
-import { dirname } from 'node:path'
 import { readdirSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { expect, test } from 'vitest'
 import { Vocabulary } from '../../../src/harness/scenario/vocabulary.ts'
 import { runScenario } from '../../../src/index.ts'

@@ -4,12 +4,12 @@
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
+import type { SimulationOptions } from '../../../src/harness/engine/simulation-options.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import { observeBaseline } from '../../../src/harness/verdict/baseline.ts'
 import { markGenerated } from '../../../src/harness/verdict/evidence/faults.ts'
 import { decideVerdict, type VerdictOptions } from '../../../src/harness/verdict/verdict.ts'
 import { always, eventually, Simulation, sometimes } from '../../../src/index.ts'
-import type { SimulationOptions } from '../../../src/harness/engine/simulation-options.ts'
 import { createSubject, listSeeds, nameExemptions, parseText } from '../../search/subjects.ts'
 import { TOYS } from '../../world/toy.ts'
 

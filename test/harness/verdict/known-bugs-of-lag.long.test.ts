@@ -4,9 +4,9 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { V3_VERSIONS } from '../../../src/base/version.ts'
+import type { RunOptions } from '../../../src/harness/run/run.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { type Run, runScenario } from '../../../src/index.ts'
-import type { RunOptions } from '../../../src/harness/run/run.ts'
 
 type Edit = readonly [from: string | RegExp, to: string]
 

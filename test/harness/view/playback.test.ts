@@ -1,5 +1,5 @@
-import { builtinPath } from '../../../src/harness/files/package.ts'
 import { expect, test } from 'vitest'
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import { Replay } from '../../../src/harness/run/replay.ts'
 import { createRunPlayback } from '../../../src/harness/view/playback.ts'
 import { Simulation } from '../../../src/index.ts'

@@ -1,5 +1,5 @@
-import { builtinPath } from '../../../src/harness/files/package.ts'
 import { describe, expect, test } from 'vitest'
+import { builtinPath } from '../../../src/harness/files/package.ts'
 import {
   runScenario,
   type Scenario,

@@ -1,7 +1,7 @@
 // The scenarios that the sabotage property damages.
 
-import { dirname, relative } from 'node:path'
 import { readFileSync } from 'node:fs'
+import { dirname, relative } from 'node:path'
 import fc from 'fast-check'
 import { parse } from 'yaml'
 import { EXAMPLES } from '../../../scripts/docs/reference.ts'

@@ -4,10 +4,10 @@ import fc from 'fast-check'
 import { AssertionError } from '../../../src/base/assert.ts'
 import { parseDuration } from '../../../src/base/text/duration.ts'
 import { check, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import type { RunWarning } from '../../../src/harness/engine/failure.ts'
 import { loadScenarioArgument } from '../../../src/harness/files/load-scenario.ts'
 import type { ScenarioArgument } from '../../../src/harness/scenario/build.ts'
 import { type Run, runScenario, SimError } from '../../../src/index.ts'
-import type { RunWarning } from '../../../src/harness/engine/failure.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 

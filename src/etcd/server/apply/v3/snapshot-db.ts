@@ -1,8 +1,7 @@
-import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { hashSync } from 'bcryptjs'
-import { decodeLatin1 } from '../../../../base/go/gunzip.ts'
 import { hashToHexId } from '../../../../base/hash.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
+import { encodeVarint } from '../../../../base/varint.ts'
 import type { AuthStore, Permission, User } from '../../../auth/store.ts'
 import type { Lessor } from '../../../lease/lessor.ts'
 import { encodeKeyValue, encodeRevision, encodeUint64BE } from '../../../mvcc/encoding.ts'
@@ -76,17 +75,21 @@ const alarmBytes = ({ memberId, alarm }: Alarm): string =>
 const userEntries = ({ users }: AuthStore): Entries =>
   [...users].map(([name, user]) => [name, userBytes(name, user)])
 
+/**
+ * The wire types of protobuf. The playground bundles this file, and cannot include @bufbuild/protobuf,
+ * which ships without the text of its licence.
+ */
+const [VARINT, LENGTH_DELIMITED] = [0, 2]
+
+const tag = (number: number, wireType: number): string => encodeVarint(number * 8 + wireType)
+
 /** Encodes a protobuf field of 64 bits, signed or not. The value may be a decimal string. */
-function varintField(number: number, value: number | string): string {
-  const writer = new BinaryWriter().tag(number, WireType.Varint)
-  return decodeLatin1(writer.uint64(BigInt.asUintN(64, BigInt(value))).finish())
-}
+const varintField = (number: number, value: number | string): string =>
+  tag(number, VARINT) + encodeVarint(value)
 
 /** Encodes a length-delimited protobuf field, even an empty one. */
-function delimitedField(number: number, bytes: string): string {
-  const writer = new BinaryWriter().tag(number, WireType.LengthDelimited)
-  return decodeLatin1(writer.bytes(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0))).finish())
-}
+const delimitedField = (number: number, bytes: string): string =>
+  tag(number, LENGTH_DELIMITED) + encodeVarint(bytes.length) + bytes
 
 /** Encodes a length-delimited protobuf field. An empty value is omitted. */
 const field = (number: number, bytes: string): string =>
