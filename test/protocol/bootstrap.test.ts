@@ -41,6 +41,9 @@ describe('the first registrations become the members', NO_TIMEOUT, () => {
     await check(tooMany, options, async (world) => {
       const bootstrapped: (string | null)[] = []
       world.on('cluster.bootstrapped', ({ machine }) => bootstrapped.push(machine))
+      // The member list may lack one of them, while a generated fault replaces that member.
+      const everListed = new Set<string>()
+      world.on('member.added', ({ peerMachine }) => everListed.add(peerMachine))
 
       // All machines have booted after 5 s. A generated fault may keep the service down for longer.
       await world.advance('10s')
@@ -50,9 +53,9 @@ describe('the first registrations become the members', NO_TIMEOUT, () => {
       )
 
       world.assert(
-        passes(({ registry, currentMembers }) => {
+        passes(({ registry }) => {
           const first = registry?.entries.slice(0, 3).map(({ name }) => name)
-          expect(currentMembers.toSorted()).toEqual(first?.toSorted())
+          expect(everListed).toEqual(new Set(first))
           expect(first).toEqual(expect.arrayContaining(bootstrapped))
         }),
       )

@@ -29,8 +29,10 @@ describe('a registration expires 7 days after its last refresh', NO_TIMEOUT, () 
     const refresh = { kind: 'discovery.registered', machine: 'm1' } as const
     const isRegistered = ({ registry }: ClusterView) =>
       registry?.entries.some(({ name }) => name === 'm1') === true
+    // Hours of failed elections cannot be fast-forwarded, and would take many minutes.
+    const faults = { maxDuration: '1m' } as const
 
-    await check(clusters('0.4', { min: 1, max: 3 }), SEARCH, async (world) => {
+    await check(clusters('0.4', { min: 1, max: 3 }), { ...SEARCH, faults }, async (world) => {
       // The generated faults may hit the first refresh, which comes after 21 hours.
       await world.advance('22h')
       await world.apply({ 'stop-faults': true })
