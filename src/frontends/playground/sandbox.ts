@@ -6,7 +6,6 @@
 import { capabilitiesOf, type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
 import type { Bootstrap } from '../../harness/scenario/schema.ts'
 import type { AddedStep, UntimedStep } from './added-step.ts'
-import type { PlaygroundRun } from './play.ts'
 import type { RunSpec } from './run-spec.ts'
 
 export interface Sandbox {
@@ -32,11 +31,12 @@ export function listSandboxBootstraps(version: EtcdVersion): readonly Bootstrap[
 }
 
 /** Returns the sandbox that has the version of a run, and bootstraps as the run does. */
-export function findSandboxFor({
-  etcdVersion: version,
-  service,
-  v3Prefix,
-}: PlaygroundRun): Sandbox {
+export function findSandboxFor(run: {
+  readonly etcdVersion: EtcdVersion
+  readonly service: string | null
+  readonly v3Prefix: string | null
+}): Sandbox {
+  const { etcdVersion: version, service, v3Prefix } = run
   const isOlder = v3Prefix === null && listSandboxBootstraps(version).includes('discovery-v2')
   const bootstrap = service === null ? 'static' : isOlder ? 'discovery-v2' : 'discovery'
   return { ...DEFAULT_SANDBOX, version, bootstrap }

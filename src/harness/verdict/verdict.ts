@@ -6,7 +6,7 @@
 // the failures that an upstream bug explains. search-verdict.ts adds the rules of a search: baseline.ts
 // reads the run without faults, recovery.ts and exits.ts check the others, and waivers.ts finds the
 // machines that cannot recover. exemption.ts has the typed reasons for which a check did not count.
-// idle-faults.ts revises the verdicts on the seeds of one scenario.
+// search/idle-faults.ts revises the verdicts on the seeds of one scenario.
 
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { describeKnownBug, type KnownBug } from '../../analysis/invariants/known-bugs.ts'

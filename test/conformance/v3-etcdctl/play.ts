@@ -83,8 +83,11 @@ class Player {
         this.find(step.name).child.write(step.text)
         await pause(INPUT_DELAY_MS)
         return undefined
-      case 'hear':
-        return this.readLines(this.find(step.name), step.lines)
+      case 'hear': {
+        // The recording may have heard more lines than it waited for, and etcdctl writes each by itself.
+        const recorded = step.expect?.stdout?.match(/\n/g)?.length ?? 0
+        return this.readLines(this.find(step.name), Math.max(step.lines, recorded))
+      }
       case 'end':
         return this.finish(this.find(step.name), step.signal)
       case 'http':

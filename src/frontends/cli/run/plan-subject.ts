@@ -1,8 +1,8 @@
 // The runs of a plan, as a subject of the search. Each is a task for the worker pool.
 
 import { assertDefined } from '../../../base/assert.ts'
-import { excuseIdleFaults } from '../../../harness/verdict/idle-faults.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
+import { excuseIdleFaults } from '../../../search/idle-faults.ts'
 import type { Subject } from '../../../search/search.ts'
 import type { ReportedRun } from '../report-search.ts'
 import { failureKey } from '../reporters/run-report.ts'

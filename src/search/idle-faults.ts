@@ -1,8 +1,8 @@
 // The one rule of the verdict that spans several runs: with many seeds, a fault that touched nothing
 // counts only if that was so in every seed.
 
-import type { RunFailure, RunWarning } from '../engine/failure.ts'
-import type { Verdict } from './verdict.ts'
+import type { RunFailure, RunWarning } from '../harness/engine/failure.ts'
+import type { Verdict } from '../harness/verdict/verdict.ts'
 
 /** The verdict on one run, taken by itself. */
 interface Outcome {
