@@ -8,7 +8,7 @@ import type { Verdict } from '../harness/verdict/verdict.ts'
 interface Outcome {
   readonly verdict: Verdict['kind'] | 'crashed'
   readonly failures: readonly RunFailure[]
-  /** One for each failure, and then any that concern the run as a whole. */
+  /** Why the run failed: a sentence for each of `failures`, followed by any about the run as a whole. */
   readonly reasons: readonly string[]
   readonly warnings: readonly RunWarning[]
 }

@@ -35,7 +35,7 @@ export const timeOf = ({ at }: AddedStep): SimTime => parseDuration(at) ?? 0
 export const isWeekSkip = (step: UntimedStep): boolean => step['skip-week'] === true
 
 /** Whether a step only lets time pass. */
-export const isPause = (step: UntimedStep): boolean => isWeekSkip(step) || step.wait === true
+export const isWait = (step: UntimedStep): boolean => isWeekSkip(step) || step.wait === true
 
 /** Whether a step is a client request, whose output the page shows. */
 export const isCommand = (step: UntimedStep): boolean =>

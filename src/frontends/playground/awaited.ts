@@ -12,7 +12,12 @@ import { findLeader } from '../../sim/host/cluster-status.ts'
 import { describeQuorum } from './quorum.ts'
 
 /** Returns a sentence about some machines, or none if there are no machines. */
-const say = (names: readonly string[], singular: string, plural: string, rest: string) =>
+const formatSentence = (
+  names: readonly string[],
+  singular: string,
+  plural: string,
+  rest: string,
+) =>
   names.length === 0
     ? []
     : [`${formatNameList(names)} ${names.length === 1 ? singular : plural} ${rest}.`]
@@ -31,7 +36,10 @@ function listRunningMembers({ raft }: Playback, frame: Frame) {
 
 type Members = ReturnType<typeof listRunningMembers>[number]
 
-/** Returns the members that lack their leader's term, or an entry that it has committed and the picture shows. */
+/**
+ * Returns the members that lag behind their leader: they are in an older term, or have not committed
+ * its newest committed entry. Entries that the picture hides, such as periodic ones, do not count.
+ */
 function listBehind(members: Members): readonly string[] {
   const { log = [], commitIndex = 0, term = 0 } = findLeader(members)?.view ?? {}
   const { index = 0 } = log.findLast((entry) => isTaught(entry) && entry.index <= commitIndex) ?? {}
@@ -45,9 +53,11 @@ function describeSide(playback: Playback, frame: Frame, side: Members): readonly
   const names = side.map(({ name }) => name)
   const quorum = describeQuorum(playback, frame, names)
   if (quorum === undefined) return []
-  if (!quorum.hasQuorum) return say(names, 'waits', 'wait', `for a quorum (${quorum.count})`)
-  if (findLeader(side) === undefined) return say(names, 'has', 'have', 'yet to elect a leader')
-  return say(listBehind(side), 'has', 'have', 'yet to catch up')
+  if (!quorum.hasQuorum)
+    return formatSentence(names, 'waits', 'wait', `for a quorum (${quorum.count})`)
+  if (findLeader(side) === undefined)
+    return formatSentence(names, 'has', 'have', 'yet to elect a leader')
+  return formatSentence(listBehind(side), 'has', 'have', 'yet to catch up')
 }
 
 /** Returns a sentence for each thing that is under way or blocked in a frame. */
@@ -64,12 +74,15 @@ export function describeAwaited(playback: Playback, frame: Frame): readonly stri
   const fresh = starting.filter((name) => !looping.includes(name))
   return [
     ...sides.flatMap((side) => describeSide(playback, frame, side)),
-    ...say(fresh, 'is', 'are', 'still starting'),
-    ...say(looping, 'keeps', 'keep', 'trying to start'),
+    ...formatSentence(fresh, 'is', 'are', 'still starting'),
+    ...formatSentence(looping, 'keeps', 'keep', 'trying to start'),
   ]
 }
 
-/** Whether the etcd of a machine has exited, and has had no role since. systemd always restarts it. */
+/**
+ * Whether a machine's etcd has exited, and has not become a member or a proxy since. The units of a
+ * sandbox have `Restart=always`, so it will start again.
+ */
 function isInRestartLoop({ frames }: Playback, { seq }: Frame, name: string): boolean {
   for (let at = frameIndexOf(frames, seq); at >= 0; at -= 1) {
     const actor = frames[at]?.actors[name]
@@ -78,7 +91,7 @@ function isInRestartLoop({ frames }: Playback, { seq }: Frame, name: string): bo
   return false
 }
 
-/** Says which members have caught up between two frames, and whether there are now several clusters. */
+/** Describes which members have caught up between two frames, and whether there are now several clusters. */
 export function describeProgress(playback: Playback, before: Frame, now: Frame): readonly string[] {
   const clusters = listRunningMembers(playback, now)
   const wereBehind = listRunningMembers(playback, before).flatMap(listBehind)
@@ -87,7 +100,7 @@ export function describeProgress(playback: Playback, before: Frame, now: Frame):
     .flatMap((cluster) => cluster.filter(({ name }) => !listBehind(cluster).includes(name)))
     .flatMap(({ name }) => (wereBehind.includes(name) ? name : []))
   return [
-    ...say(caughtUp, 'has', 'have', 'caught up'),
+    ...formatSentence(caughtUp, 'has', 'have', 'caught up'),
     ...(clusters.length > 1 ? [`There are ${clusters.length} clusters: a split-brain.`] : []),
   ]
 }

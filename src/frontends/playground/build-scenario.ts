@@ -12,7 +12,7 @@ import { findBugs } from '../../world/bugs/registry.ts'
 import {
   ADDED_STEPS_LABEL,
   type AddedStep,
-  isPause,
+  isWait,
   isWeekSkip,
   timeOf,
   WEEK_US,
@@ -106,8 +106,8 @@ function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   let result: Scenario = fuzz === undefined ? fixed : { ...fixed, expectedFailure: null }
   for (const [position, step] of steps.entries()) {
     // A wait or a skipped week that has other keys goes to the parser, which reports the error.
-    const isPlainPause = isPause(step) && Object.keys(step).length === 2
-    result = isPlainPause ? addPause(result, step) : addStep(result, step, position)
+    const isPlainWait = isWait(step) && Object.keys(step).length === 2
+    result = isPlainWait ? addPause(result, step) : addStep(result, step, position)
   }
   return result
 }

@@ -9,7 +9,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { toVerdict } from '../../harness/verdict/verdict.ts'
 import { createRunPlayback } from '../../harness/view/playback.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import { isPause, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
+import { isWait, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
@@ -71,7 +71,7 @@ function planScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
   const last = spec.steps.at(-1)
   if (sandboxOf(spec) === undefined || last === undefined) return scenario
   if (isWeekSkip(last)) return { ...scenario, endsAt: timeOf(last) + WEEK_US }
-  if (isPause(last)) return scenario
+  if (isWait(last)) return scenario
   const { run, simulation } = simulate(scenario, spec, true)
   const { trace, violations } = run
   const playback = createRunPlayback(

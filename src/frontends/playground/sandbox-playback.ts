@@ -12,10 +12,13 @@ import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Run } from '../../harness/run/run.ts'
-import { type AddedStep, formatStep, isPause, timeOf } from './added-step.ts'
+import { type AddedStep, formatStep, isWait, timeOf } from './added-step.ts'
 import { describeAwaited, describeProgress } from './awaited.ts'
 
-/** A stop rests this long before the next action. Steps that are closer together form one action. */
+/**
+ * An action's last frame is this long before the next action, so that it shows nothing of that one.
+ * Steps that are at most this far apart count as one action.
+ */
 const GAP_US = ms(1)
 
 /** Returns the times at which the bootstrap and all actions but the last come to rest. */
@@ -25,8 +28,8 @@ export const listRestTimes = (steps: readonly AddedStep[]): readonly SimTime[] =
     .filter((t, position) => t > timeOf(steps[position - 1] ?? { at: '0s' }))
 
 /**
- * Returns the key events that are captions, each with the time at which it ends. A restart loop tells
- * each reason once, and no exit after that.
+ * Returns the key events that are captions, each with the time at which it ends. For a machine in a
+ * restart loop, each distinct failure is reported once, and the exits that follow are left out.
  */
 function listKeyEvents({ trace, scenario }: Run): readonly KeyEvent[] {
   const events = [...trace.unrepeated()]
@@ -37,17 +40,17 @@ function listKeyEvents({ trace, scenario }: Run): readonly KeyEvent[] {
     const own = all.filter(({ endSeq, shownAs }) => endSeq === seq && shownAs !== 'cause')
     if (kind !== 'discovery.failed' && kind !== 'process.exited')
       return own.map((one) => ({ ...one, t }))
-    const told = failures.get(machine) ?? []
-    const isExplained = kind === 'process.exited' && told.length > 0
-    const news = own.filter(({ text }) => !isExplained && !told.includes(text))
-    told.push(...news.map(({ text }) => text))
-    return news.map((one) => ({ ...one, t }))
+    const reported = failures.get(machine) ?? []
+    const isExplained = kind === 'process.exited' && reported.length > 0
+    const unreported = own.filter(({ text }) => !isExplained && !reported.includes(text))
+    reported.push(...unreported.map(({ text }) => text))
+    return unreported.map((one) => ({ ...one, t }))
   })
 }
 
 /**
  * Returns the whole second at which the effects of an action have settled, which is at least a second
- * after the last new thing. What only repeats, such as a failed election or a restart, is not new.
+ * after its last new event or state. What only repeats, such as a failed election or a restart, is not new.
  *
  * @param run - A run that continues well beyond the action.
  */
@@ -88,11 +91,11 @@ export function withSandboxStops(
       ...describeAwaited(playback, rest),
     ]
     const events = keyEvents.filter(({ t }) => from < t && t <= until)
-    const story = step ? describeAction(step, events, state) : [OPENING]
+    const sentences = step ? describeAction(step, events, state) : [OPENING]
     return {
       ...PLAIN_CAPTION,
       step: position + 1,
-      text: [...story, ...state].join(' '),
+      text: [...sentences, ...state].join(' '),
       first: Math.min(previous + 1, last),
       last,
       endSeq: null,
@@ -105,24 +108,28 @@ export function withSandboxStops(
 
 const OPENING = 'The machines boot, and bootstrap a cluster. Click one to act on it.'
 
-/** About 30 words. */
+/** The number of characters, about 30 words, above which a caption drops an action's earlier effects. */
 const MAX_CAPTION_LENGTH = 180
 
-/** Returns the sentence of an action, and its latest effects that leave room for those of the `state`. */
+/**
+ * Returns a sentence for an action, followed by as many of its latest effects as fit into a caption.
+ *
+ * @param state - The sentences about the resulting state, which the caption must also hold.
+ */
 function describeAction(
   step: AddedStep,
   events: readonly KeyEvent[],
   state: readonly string[],
 ): readonly string[] {
   const [first, ...others] = events
-  const hasOwn = first !== undefined && !isPause(step)
+  const hasOwn = first !== undefined && !isWait(step)
   const sentences = [hasOwn ? first.text : `${formatStep(step)}.`]
   const effects = hasOwn ? others : events
   const followers = effects.filter(({ role }) => role === 'follower')
-  const told = effects.filter(({ role }) => role !== 'follower')
+  const otherEffects = effects.filter(({ role }) => role !== 'follower')
   // A new leader implies its followers.
-  const isImplied = followers.length === 0 || told.some(({ role }) => role === 'leader')
-  sentences.push(...told.map(({ text }) => text))
+  const isImplied = followers.length === 0 || otherEffects.some(({ role }) => role === 'leader')
+  sentences.push(...otherEffects.map(({ text }) => text))
   if (!isImplied) sentences.push(joinKeyEvents(followers).text)
   while (sentences.length > 2 && [...sentences, ...state].join(' ').length > MAX_CAPTION_LENGTH)
     sentences.splice(1, 1)

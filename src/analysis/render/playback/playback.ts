@@ -99,7 +99,7 @@ export interface PlaybackSource {
    * happens at `changedAt`. Default: 0.
    */
   readonly narratedSeq?: number | undefined
-  /** The offered what-if that the change is. Default: none. */
+  /** Set if the user's change is one of the lesson's own what-ifs. Playback then stops at its clauses. */
   readonly whatIf?: BoundWhatIf | undefined
   /** Captions for the steps that a change has made the scenario skip, by their events. Default: none. */
   readonly skipped?: readonly { readonly seq: number | null; readonly text: string }[] | undefined

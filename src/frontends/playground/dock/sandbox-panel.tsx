@@ -81,7 +81,7 @@ function healNetwork(): Promise<void> {
 
 const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status === 'off'
 
-/** Whether a member list has this machine. */
+/** Whether any running member lists this machine as a voter. */
 const isListed = (name: string): boolean =>
   [...members.value.values()].some(({ isRunning, voters }) => isRunning && voters.includes(name))
 
