@@ -95,6 +95,15 @@ test('a machine of etcd 0.4 notices by TCP keep-alive that the service has lost 
   expect(run.healthProblems()).toEqual([])
 })
 
+longTest('the service of 2014 notices by TCP keep-alive that its leader has lost a request', () => {
+  const failover = '{ at: 1s, kill: discovery }'
+  const crash = `{ at: 3s, when: { kind: discovery.registered }, after: 3ms, crash: [discovery-2, discovery-3], duration: 100ms }`
+
+  const run = runFor('45s', '0.4', '{ members: 3 }', `${failover}, ${crash}`)
+
+  expect(run.healthProblems()).toEqual([])
+})
+
 test('a waiting member of v2 discovery whose next read times out is rejected for a known bug', () => {
   const steps = '{ at: 7s, kill: discovery }, { at: 7.5s, pause: discovery, duration: 12s }'
 

@@ -53,7 +53,11 @@ type Continuation =
 
 const REGISTRY = '/v2/keys/_etcd/registry'
 const STORAGE: Endpoint = { host: '127.0.0.1', port: 4001 }
-const NO_TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER }
+/**
+ * The service uses Go's default HTTP client, which waits for a response without a limit, but enables TCP
+ * keep-alive. Departure: the real client limits the dial to 30 s, and probes after 30 s instead of 15 s.
+ */
+const TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER, hasKeepAlive: true }
 /** The original request plus ten redirects. */
 const MAX_REQUESTS = 11
 
@@ -201,7 +205,7 @@ function send(
   const authority = `${to.host}:${to.port}`
   const rest = request.headers.filter(([name]) => name.toLowerCase() !== 'host')
   const headers: Headers = [['Host', authority], ...rest]
-  const exchange = system.request(to, { ...request, headers }, NO_TIMEOUTS)
+  const exchange = system.request(to, { ...request, headers }, TIMEOUTS)
   state.pending.set(exchange, waiting)
 }
 
