@@ -113,6 +113,9 @@ function validateBug(bug: InjectedBug): void {
     }
     if (typeof faulty !== type)
       reject(`has no ${type} for the hook "${name}"`, 'See docs/reference/hooks.md.')
+    // A promise would count as true, whatever the hook decides.
+    if (Object(faulty)[Symbol.toStringTag] === 'AsyncFunction')
+      reject(`returns a promise from the hook "${name}"`, 'Make the hook synchronous.')
   }
 }
 

@@ -107,6 +107,12 @@ describe('a bug', () => {
     expect(() => warningsOf({}, [custom({})])).toThrow('"mine" replaces no hook')
   })
 
+  test('is refused if a hook is asynchronous', () => {
+    const hooks = { grantsVote: (async () => false) as never }
+
+    expect(() => warningsOf({}, [custom(hooks)])).toThrow('returns a promise from the hook')
+  })
+
   longTest('only warns in a search if the discovery service has its hook', async () => {
     const input = { ...ONE, ...v35, ...discovery, bugs: ['ttl-uses-local-clock'] }
     const { warnings } = await check(input, { seed: 1, runs: 2, faults: { kinds: ['pause'] } })
