@@ -9,7 +9,7 @@ import {
   timeOf,
   type UntimedStep,
 } from '../added-step.ts'
-import { canSkipWeek } from '../player/fault-menu.ts'
+import { canSkipWeek, hasBooted } from '../player/fault-menu.ts'
 import { injectFault, load, playAction, saveRun } from '../player/player.ts'
 import { lastFrameOf } from '../report/failures.ts'
 import {
@@ -85,8 +85,7 @@ const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status
 const isListed = (name: string): boolean =>
   [...members.value.values()].some(({ isRunning, voters }) => isRunning && voters.includes(name))
 
-const hasBooted = (name: string): boolean =>
-  playback.value.boots[name]?.some((t) => t <= currentFrame.value.t) === true
+const isWaiting = (name: string): boolean => !hasBooted(playback.value, name, currentFrame.value.t)
 
 /** Returns the running members, and the one of them that receives the requests of the form. */
 function listRunning() {
@@ -125,10 +124,10 @@ export function listMachineActions(name: string): Actions {
     Crash: !isOff(name) && (() => act({ crash: name })),
     Boot: isOff(name) && (() => act({ boot: name })),
     'Add as a member': !isListed(name) && other !== undefined && (() => act({ join: name })),
-    Isolate: isConnected && hasBooted(name) && (() => act(isolate)),
+    Isolate: isConnected && !isWaiting(name) && (() => act(isolate)),
     // It still reaches the discovery service.
     'Cut off from its peers':
-      isConnected && !hasBooted(name) && (() => act({ partition: [[name], peers], as: 'network' })),
+      isConnected && isWaiting(name) && (() => act({ partition: [[name], peers], as: 'network' })),
     // An isolated leader soon steps down, so only a write that follows at once reaches its log.
     'Isolate and write at once':
       isConnected && canWrite && actors[name]?.state === 'leader' && (() => act(isolate, put)),
@@ -144,7 +143,7 @@ export function SandboxPanel() {
   const options = sandbox.value
   if (options === undefined) return <p class="quiet">This run is not a sandbox.</p>
   const { machines, service } = currentRun.value
-  const waiting = machines.find(({ name }) => !hasBooted(name))?.name
+  const waiting = machines.find(({ name }) => isWaiting(name))?.name
   const { running, via } = listRunning()
   return (
     <div class="sandbox">

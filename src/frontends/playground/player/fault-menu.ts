@@ -1,12 +1,16 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../../analysis/render/playback/playback.ts'
 import type { ParticipantState } from '../../../analysis/render/playback/scene.ts'
-import { hours } from '../../../base/time.ts'
+import { hours, type SimTime } from '../../../base/time.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { UntimedStep } from '../added-step.ts'
 import type { PlaygroundRun } from '../play.ts'
 
 const MAX_CHOICES = 4
+
+/** Returns true if a machine has been powered on at or before the time `t`, even if it is off again. */
+export const hasBooted = ({ boots }: Playback, machine: string, t: SimTime): boolean =>
+  boots[machine]?.some((at) => at <= t) === true
 
 /** Suggests faults for a frame, most instructive first, and then a week's skip if that is possible and a registration can expire. */
 export function suggestFaults(
@@ -24,9 +28,7 @@ export function suggestFaults(
   const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const victim = leader ?? running[0]
-  const hasBooted = (name: string): boolean =>
-    playback.boots[name]?.some((t) => t <= frame.t) === true
-  const hasRun = off !== undefined && hasBooted(off)
+  const hasRun = off !== undefined && hasBooted(playback, off, frame.t)
   // If days are still to come, a fault must not lead to endless elections, which cannot be
   // fast-forwarded. The scenario's own later faults may take away the rest of a quorum.
   if (endedAt - frame.t > hours(1)) {
