@@ -65,7 +65,8 @@ export const PROMISES: readonly ProtocolPromise[] = [
     title: 'a stale token never bootstraps another cluster',
     file: 'stale-tokens',
     topics: ['stale-token', 'no-second-cluster'],
-    exception: 'With v3 discovery, empty machines on the old addresses bootstrap again',
+    exception:
+      'With v3 discovery, empty machines on the old addresses bootstrap again (seen on real 3.6.14 and 3.7.1)',
   },
   {
     title: 'a token stays dead after its registrations have expired',
