@@ -169,7 +169,7 @@ describe('the frame at rest shows', () => {
     await actOn(page, 'm1', 'Heal the network')
 
     expect((await logs()).map((log) => log.includes('blue'))).toEqual([true, true, true])
-    expect(await captionOf(page)).toContain('m1 has caught up')
+    expect(await captionOf(page)).toMatch(/^The partition of m1 heals\..* m1 has caught up/)
   })
 
   test('a service without power, and a machine that is cut off before it boots', async () => {
@@ -181,6 +181,32 @@ describe('the frame at rest shows', () => {
     expect(await page.getByTestId('discovery').textContent()).toMatch(/no power.*10\.10\.10\.4/)
     expect(await captionOf(page)).toMatch(/^discovery loses power\..* m4 keeps trying to start\.$/)
   })
+})
+
+test('keeps a click that comes while the previous action is loading', async () => {
+  const page = await openFromLesson()
+  await page.evaluate(`{
+    const buttons = [...document.querySelectorAll('.sandbox button')]
+    for (const label of ['Boot m4', 'Put']) buttons.find((one) => one.textContent === label).click()
+  }`)
+
+  await page.locator('.sandbox').getByText('put color blue').waitFor()
+  expect(await page.getByRole('group', { name: 'Log of m4' }).textContent()).toContain('blue')
+})
+
+test('opens the menu of a service without power from any point of the registry', async () => {
+  const page = await openFromLesson()
+  await actOn(page, 'discovery', 'Crash')
+  const {
+    x = 0,
+    y = 0,
+    width = 0,
+    height = 0,
+  } = (await page.locator('.registry-card').boundingBox()) ?? {}
+
+  await page.mouse.click(x + width - 20, y + height - 20)
+
+  await page.getByRole('dialog').getByRole('button', { name: 'Boot' }).waitFor()
 })
 
 test('plays the election after a crash of the leader, in the same picture', async () => {

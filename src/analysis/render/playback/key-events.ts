@@ -413,6 +413,9 @@ function describeHealing(fault: Fault): string {
   if (isPowerCut(fault)) return `${fault.machine} is powered on again.`
   if (fault.kind === 'pause') return `${fault.machine} resumes.`
   if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
+  const [first = [], second = [], third] = fault.groups
+  if (first.length === 1 && second.length > 1 && third === undefined)
+    return `The partition of ${first[0]} heals.`
   return `The partition heals: ${formatSides(fault.groups)}.`
 }
 

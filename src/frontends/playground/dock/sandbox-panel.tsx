@@ -41,11 +41,22 @@ const value = signal('blue')
 const VALUES = ['blue', 'green', 'red', 'pink', 'gold']
 const chosenMember = signal('')
 
+/** Resolves once the run of the latest action has loaded. */
+let latestAction = Promise.resolve()
+
 /**
- * Adds the steps of an action, a millisecond apart, and plays it. The controls stay enabled while the
- * run loads, because a disabled control loses the keyboard focus.
+ * Plays an action after the earlier ones have loaded. The controls stay enabled meanwhile, because a
+ * disabled control loses the keyboard focus.
  */
-export async function act(...action: readonly UntimedStep[]): Promise<void> {
+export function act(...action: readonly UntimedStep[]): Promise<void> {
+  const play = (): Promise<void> => addAction(action)
+  latestAction = latestAction.then(play, play)
+  return latestAction
+}
+
+/** Adds the steps of an action, a millisecond apart, and plays it. */
+async function addAction(action: readonly UntimedStep[]): Promise<void> {
+  // Another run is loading, which will replace this one.
   if (isBusy.value) return
   let { steps } = runSpec.value
   for (const [position, step] of action.entries()) {
@@ -63,7 +74,7 @@ export async function act(...action: readonly UntimedStep[]): Promise<void> {
 async function removeMember(name: string, via: string): Promise<void> {
   const { machines, etcdVersion } = currentRun.value
   const receiver = machines.find((machine) => machine.name === via)
-  if (receiver === undefined || isBusy.value) return
+  if (receiver === undefined) return
   await act(createRemovalStep(name, receiver, etcdVersion))
   const { isOk = false, endedAt = null } = currentRun.value.commandResults.at(-1) ?? {}
   if (isOk && endedAt !== null && issues.value.length === 0)
