@@ -21,7 +21,8 @@ describe('a change of members keeps the acknowledged writes', NO_TIMEOUT, () => 
       await world.apply({ 'remove-member': old, 'allow-failure': true })
 
       await world.apply({ 'stop-faults': true })
-      await world.apply({ crash: world.members, duration: '1s' })
+      // A join that timed out may have been committed later, which leaves a member that is already off.
+      await world.apply({ crash: world.members, duration: '1s', 'allow-failure': true })
       await world.eventually({ store: { '/before': 'kept', '/between': 'kept' }, on: 'leader' })
     })
   })
