@@ -1,6 +1,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path/posix'
+import { expect } from 'vitest'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
 import type { ProcessIo } from '../../../src/frontends/cli/terminal.ts'
 
@@ -38,11 +39,19 @@ export async function runCli(
 /** Runs the CLI with the default terminal. */
 export const etcdsim = (...args: readonly string[]): Promise<Outcome> => runCli(args)
 
-const folder = mkdtempSync(join(tmpdir(), 'etcdsim-cli-'))
+const foldersByTestFile = new Map<string | undefined, string>()
 
-/** Writes a temporary file and returns its path. */
+/** Each test file has its own folder, because the files that a worker runs share this module. */
+function getTempFolder(): string {
+  const { testPath } = expect.getState()
+  const folder = foldersByTestFile.get(testPath) ?? mkdtempSync(join(tmpdir(), 'etcdsim-cli-'))
+  foldersByTestFile.set(testPath, folder)
+  return folder
+}
+
+/** Writes a file into the temporary folder of the current test file, and returns its path. */
 export function writeTempFile(name: string, content: string | Uint8Array): string {
-  const path = join(folder, name)
+  const path = join(getTempFolder(), name)
   writeFileSync(path, content)
   return path
 }
@@ -51,17 +60,21 @@ export function writeTempFile(name: string, content: string | Uint8Array): strin
  * Masks output that varies between test runs: the temporary directory, versions and wall-clock
  * times. Also masks fingerprints and trace hashes, which the golden files assert.
  */
-export const normalizeOutput = (text: string): string =>
-  text
-    .replace(/(Nothing to check for |"idle-invariants" value=")[a-z0-9, -]+/g, '$1INVARIANTS')
-    .replace(/\b(?!\d{16})[0-9a-f]{16}\b/g, 'HASH')
-    .replace(/'([^'\n]*\.yaml)'/g, (quoted, path) => (path.startsWith(folder) ? path : quoted))
-    .replaceAll(`${folder}/`, '')
-    // A GitHub annotation escapes the colon after a drive letter of Windows.
-    .replaceAll(`${folder.replace(':', '%3A')}/`, '')
-    .replace(/etcdsim [\d.]+, Node [\d.]+/g, 'etcdsim X, Node Y')
-    .replace(/(<property name="(?:etcdsim|node)" value=")[\d.]+/g, '$1X')
-    .replace(/ time="[\d.]+"/g, ' time="T"')
+export function normalizeOutput(text: string): string {
+  const folder = getTempFolder()
+  return (
+    text
+      .replace(/(Nothing to check for |"idle-invariants" value=")[a-z0-9, -]+/g, '$1INVARIANTS')
+      .replace(/\b(?!\d{16})[0-9a-f]{16}\b/g, 'HASH')
+      .replace(/'([^'\n]*\.yaml)'/g, (quoted, path) => (path.startsWith(folder) ? path : quoted))
+      .replaceAll(`${folder}/`, '')
+      // A GitHub annotation escapes the colon after a drive letter of Windows.
+      .replaceAll(`${folder.replace(':', '%3A')}/`, '')
+      .replace(/etcdsim [\d.]+, Node [\d.]+/g, 'etcdsim X, Node Y')
+      .replace(/(<property name="(?:etcdsim|node)" value=")[\d.]+/g, '$1X')
+      .replace(/ time="[\d.]+"/g, ' time="T"')
+  )
+}
 
 /** A scenario with one idle machine and no discovery. */
 export const IDLE_MACHINE = `title: One machine
