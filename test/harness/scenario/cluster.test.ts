@@ -233,6 +233,7 @@ describe('roles and aliases in steps', () => {
     ['crash: leader, as: m1', 'SCENARIO_BAD_ALIAS'],
     ['select: { role: leader, as: follower }', 'SCENARIO_BAD_ALIAS'],
     ['crash: []', 'SCENARIO_NO_EFFECT'],
+    ['boot: []', 'SCENARIO_NO_EFFECT'],
     ['pause: m1, duration: 0s', 'SCENARIO_NO_EFFECT'],
     ['isolate: m9', 'SCENARIO_UNKNOWN_MACHINE'],
   ])('rejects %s', (step, code) => {

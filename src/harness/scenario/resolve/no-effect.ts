@@ -5,7 +5,6 @@ import { parseDuration } from '../../../base/text/duration.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { hasProperty, isFault } from '../../../world/actions/action-properties.ts'
 import type { StepShape } from '../schema.ts'
-import { listStepTypes } from '../steps/registry.ts'
 import { isMachineGroup, type ResolveContext } from './context.ts'
 
 type Shape = Omit<StepShape, 'at'>
@@ -16,9 +15,7 @@ export function explainNoEffect(
   shape: Shape,
   actions: readonly Action[],
 ): string | undefined {
-  const [type] = listStepTypes(shape)
-  // `boot: []` is allowed, because a step without actions is serialized like that.
-  if (actions.length === 0) return type === 'boot' ? undefined : 'it names no machine'
+  if (actions.length === 0) return 'it names no machine'
   const reasons = actions.map((action) => explainAction(context, shape, action))
   return reasons.includes(undefined) ? undefined : reasons[0]
 }

@@ -19,7 +19,8 @@ import { listStepTypes, STEP_TYPES, serializeAction } from '../steps/registry.ts
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]
 
 /**
- * Converts a step back to one or more items of `steps`. The inverse of `resolveSteps`.
+ * Converts a step back to items of `steps`, or to none if it has no actions. The inverse of
+ * `resolveSteps`.
  *
  * @param index - The index that the first item will have in `steps`. Default: 0.
  */
@@ -143,7 +144,7 @@ function serializeNameAndDuration(action: Action): Pick<StepInput, 'as' | 'durat
  */
 function mergeItems(items: readonly UntimedStep[]): readonly UntimedStep[] {
   const [first, second] = items
-  if (first === undefined) return [{ boot: [] }]
+  if (first === undefined) return []
   const [type] = listStepTypes(first)
   if (second === undefined || type === undefined) return items
   if (type === 'select') return [first, ...mergeItems(items.slice(1))]
