@@ -1,3 +1,4 @@
+import { isThenable } from '../base/arguments.ts'
 import { throwIssue } from '../base/errors.ts'
 import { findClosestName } from '../base/text/suggest.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../etcd/discovery/bug-hooks.ts'
@@ -113,9 +114,6 @@ function validateBug(bug: InjectedBug): void {
     }
     if (typeof faulty !== type)
       reject(`has no ${type} for the hook "${name}"`, 'See docs/reference/hooks.md.')
-    // A promise would count as true, whatever the hook decides.
-    if (Object(faulty)[Symbol.toStringTag] === 'AsyncFunction')
-      reject(`returns a promise from the hook "${name}"`, 'Make the hook synchronous.')
   }
 }
 
@@ -127,16 +125,35 @@ type Hook = (...args: unknown[]) => unknown
  */
 export function wrapHooks(
   bug: InjectedBug,
-  wrap: (faulty: Hook, correct: Hook) => Hook,
+  wrap: (faulty: Hook, correct: Hook, name: string) => Hook,
 ): InjectedBug {
   validateBug(bug)
   const wrapped = listReplacements(bug).map((replacement): Replacement => {
     const [component, hook, faulty] = replacement
     if (typeof faulty !== 'function') return replacement
-    return [component, hook, wrap(faulty as Hook, findCorrectHook(component, hook) as Hook)]
+    const correct = findCorrectHook(component, hook) as Hook
+    return [component, hook, wrap(faulty as Hook, correct, `${component}.${hook}`)]
   })
   return { ...bug, hooks: withReplacements({}, wrapped) }
 }
+
+/**
+ * Returns a copy of a bug whose hooks throw EXTENSION_FAILED instead of returning a promise, which
+ * would count as true whatever the hook decides.
+ * @throws {SimError} BUG_INVALID.
+ */
+export const requireSynchronousHooks = (bug: InjectedBug): InjectedBug =>
+  wrapHooks(bug, (faulty, _correct, name) => (...args) => {
+    const decision = faulty(...args)
+    if (!isThenable(decision)) return decision
+    // An unhandled rejection would hide the error below.
+    decision.then(undefined, () => undefined)
+    return throwIssue({
+      code: 'EXTENSION_FAILED',
+      message: `The hook "${name}" of the bug "${bug.name}" returned a promise.`,
+      hint: 'Make the hook synchronous.',
+    })
+  })
 
 /** Returns true if a bug gives another value to a hook that is not a function, or sets a limit. */
 export const changesConstant = (bug: InjectedBug): boolean =>

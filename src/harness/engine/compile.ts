@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
-import type { InjectedBug } from '../../world/bug-hooks.ts'
+import { type InjectedBug, requireSynchronousHooks } from '../../world/bug-hooks.ts'
 import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
 import { drawBootTime, type WorldConfig } from '../../world/config.ts'
 import type { AnyProgram } from '../../world/processes/processes.ts'
@@ -44,7 +44,7 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
 
 /**
  * Collects the built-in and custom bugs and the custom programs that a world can use.
- * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN.
+ * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, BUG_INVALID.
  */
 export function createWorldExtensions({
   bugs = [],
@@ -56,7 +56,7 @@ export function createWorldExtensions({
     const isTaken = custom.slice(0, position).some((other) => other.name === name)
     if (isTaken || BUG_NAMES.includes(name)) throwDuplicateBug(name)
   }
-  return { bugs: [...BUGS, ...custom], programs }
+  return { bugs: [...BUGS, ...custom.map(requireSynchronousHooks)], programs }
 }
 
 /** Returns the names of the bugs in `options`: those given by name first, then the custom ones. */

@@ -107,10 +107,18 @@ describe('a bug', () => {
     expect(() => warningsOf({}, [custom({})])).toThrow('"mine" replaces no hook')
   })
 
-  test('is refused if a hook is asynchronous', () => {
-    const hooks = { grantsVote: (async () => false) as never }
+  test.each([
+    ['is asynchronous', async () => false],
+    ['returns a promise', () => Promise.resolve(false)],
+    ['returns a rejected promise', () => Promise.reject(new Error('unhandled'))],
+  ])('stops the run if a hook %s', async (_, hook) => {
+    const options = { bugs: [custom({ waitsForDisk: hook as never })] }
+    const message = 'The hook "raft.waitsForDisk" of the bug "mine" returned a promise.'
 
-    expect(() => warningsOf({}, [custom(hooks)])).toThrow('returns a promise from the hook')
+    expect(() => runScenario(scenario(ONE), options)).toThrow(message)
+    await expect(simulate(1, options, wait)).rejects.toThrow(message)
+    await expect(check(1, options)).rejects.toThrow(message)
+    await expect(check(1, options, wait)).rejects.toThrow(message)
   })
 
   longTest('only warns in a search if the discovery service has its hook', async () => {
