@@ -242,16 +242,27 @@ const startedTwice: Explanation = ({ run, machine, start }) => {
   return count('process.started') - count('process.exited') > 1 ? toCause(start) : undefined
 }
 
+/** Extends the causes of a failure to join by a step that has left the machine outside the member list. */
+const orRemoval =
+  (explain: Explanation): Explanation =>
+  (history) => {
+    const removal = findRemoval(history.run, history.machine, history.at)
+    return explain(history) ?? (removal && toCause(removal))
+  }
+
+const fetchedNoMemberList: Explanation = (history) =>
+  findMemberList(history) ? undefined : orRemoval(lostAllPeers)(history)
+
 /** No fault explains the reasons that are missing here, because they lie in the configuration. */
 const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>> = {
   'service-unreachable': lostDiscoveryRequest,
   'service-error': lostDiscoveryRequest,
-  'previously-registered': repeatedDiscovery,
+  'previously-registered': orRemoval(repeatedDiscovery),
   'duplicate-name': sawPeerRestart,
-  'cluster-full': repeatedDiscovery,
-  'no-peer-listed': repeatedDiscovery,
-  'address-taken': repeatedDiscovery,
-  'no-peer-answers': foundNoLeader,
+  'cluster-full': orRemoval(repeatedDiscovery),
+  'no-peer-listed': orRemoval(repeatedDiscovery),
+  'address-taken': orRemoval(repeatedDiscovery),
+  'no-peer-answers': orRemoval(foundNoLeader),
 }
 
 /** For the exits without a `discovery.failed` event, by the error that etcd reports. */
@@ -267,25 +278,22 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
     /^context deadline exceeded|^discovery: |^client: response is invalid json/,
     lostDiscoveryRequest,
   ],
-  [/fail joining the cluster/, foundNoLeader],
-  [/cannot fetch cluster info/, (past) => (findMemberList(past) ? undefined : lostAllPeers(past))],
+  [/fail joining the cluster/, orRemoval(foundNoLeader)],
+  [/cannot fetch cluster info/, fetchedNoMemberList],
   [DNS_ERROR, hadDnsFault],
-  [/error validating peerURLs/, joinedChangedCluster],
+  [/error validating peerURLs/, orRemoval(joinedChangedCluster)],
   [/incompatible with current running cluster/, joinedOtherVersion],
   [/removed all voters/, forcedLearner],
   [/address already in use/, startedTwice],
 ]
 
 function explainExit(history: History): Cause | undefined {
-  const { run, machine, at, code, reason } = history
+  const { run, machine, at, reason } = history
   const failure = recordsOf(run, 'discovery.failed', machine).find(({ t }) => t === at)
   const explanations = failure
     ? [BY_DISCOVERY_FAILURE[failure.event.reason]]
     : BY_ERROR.flatMap(([pattern, explain]) => (pattern.test(reason) ? explain : []))
-  const removal = code === 1 ? findRemoval(run, machine, at) : undefined
-  return (
-    explanations.map((explain) => explain?.(history)).find(Boolean) ?? (removal && toCause(removal))
-  )
+  return explanations.map((explain) => explain?.(history)).find(Boolean)
 }
 
 /** Removes the IDs, addresses and numbers in which two errors with the same cause differ. */

@@ -280,6 +280,30 @@ longTest('a failed change of another member does not excuse a machine with a wro
   )
 })
 
+describeLong('the removal of a member', () => {
+  const REMOVAL = '{ at: 15s, remove-member: m3 }'
+
+  test.each([
+    ['3.6', '--heartbeat-interval=900', 'should be at least as 5 times'],
+    ['3.6', '--listen-peer-urls=http://10.10.10.9:2380', 'cannot assign requested address'],
+    ['3.4', '--auto-compaction-retention=x', 'error parsing CompactionRetention'],
+    ['0.4', '-no-such-flag', 'flag provided but not defined'],
+  ])('does not excuse its exit on %s for %s', (version, flag, error) => {
+    const scenario = `etcd-version: "${version}"\ncluster: 3\nduration: 30s`
+    const reboot = `{ at: 20s, reboot: { machine: m3, flags: ["${flag}"] } }`
+
+    expect(findReason(scenario, [REMOVAL, reboot])).toContain(error)
+  })
+
+  test('excuses its exit if its token refuses it', () => {
+    const scenario = 'cluster: { size: 3, bootstrap: discovery-v2 }\nduration: 30s'
+    const reboot = '{ at: 20s, reboot: { machine: m3, flags: [--data-dir=/var/lib/new] } }'
+
+    expect(findReason(scenario, [reboot])).toBeDefined()
+    expect(findReason(scenario, [REMOVAL, reboot])).toBeUndefined()
+  })
+})
+
 test('an exit of the baseline is named as the cause, and allows that error on one machine only', () => {
   const FULL = 'cluster: { size: 1, bootstrap: discovery, spares: 2 }\nduration: 10s'
   const boot = (machines: string) => finish(FULL, [`{ at: 5s, boot: [${machines}] }`])
