@@ -242,7 +242,7 @@ const startedTwice: Explanation = ({ run, machine, start }) => {
   return count('process.started') - count('process.exited') > 1 ? toCause(start) : undefined
 }
 
-/** Extends the causes of a failure to join by a step that has left the machine outside the member list. */
+/** A machine may also fail to join because a step has removed it from the cluster, or failed to add it. */
 const orRemoval =
   (explain: Explanation): Explanation =>
   (history) => {
