@@ -82,7 +82,13 @@ export const PROMISES: readonly ProtocolPromise[] = [
     topics: ['ttl'],
     exception: 'Those of v2 and v3 discovery have no TTL (as recorded from real etcd)',
   },
-  { title: 'a minority never commits', file: 'partitions', topics: [] },
+  {
+    title: 'a minority never commits',
+    file: 'partitions',
+    topics: [],
+    exception:
+      'On 0.4 it can, if it restarts from a snapshot that has fewer members (`restart-forgets-commits`, seen on real 0.4.9)',
+  },
   {
     title: 'a new machine cannot tell a partition from a dead cluster',
     file: 'partitions',

@@ -16,6 +16,13 @@ Membership and bootstrap:
     etcd: Waits for ever if it was built before Go 1.13, which enables TCP keep-alive by default
     simulator: Notices by TCP keep-alive, like the build with Go 1.19 that was recorded
     evidence: source
+  remove-both-followers:
+    direction: safer
+    releases: ["0.4"]
+    when: Two members are silent for the remove delay, and return while the first removal waits for a quorum
+    etcd: Removes the second member too, although it is back
+    simulator: Removes only the first
+    evidence: measured
   exit-with-pending-post:
     direction: safer
     releases: ["3.4"]
@@ -104,6 +111,27 @@ Membership and bootstrap:
     evidence: measured
 
 Upgrades and storage:
+  snapshot-keeps-deleted-key:
+    direction: safer
+    releases: ["0.4"]
+    when: A member misses the deletion of a top-level key, and catches up by a snapshot
+    etcd: Merges the snapshot into its store, and keeps the key
+    simulator: Replaces the store
+    evidence: measured
+  compacted-tail-returns:
+    direction: safer
+    releases: ["0.4"]
+    when: A member truncates entries that it has kept in a compaction, and restarts later
+    etcd: Loses the entries that it appended after the truncation, which can include acknowledged writes
+    simulator: Keeps them
+    evidence: measured
+  panic-repeats-after-rejoin:
+    direction: stricter
+    releases: ["0.4"]
+    when: A member has panicked over a snapshot that is older than its own, and restarts
+    etcd: Has saved the older snapshot before the panic, and catches up from it
+    simulator: Starts from its own snapshot, and panics again until the leader has a newer one
+    evidence: measured
   lone-leader-syncs:
     direction: safer
     releases: ["0.4"]
@@ -273,6 +301,13 @@ Upgrades and storage:
     evidence: source
 
 Peer transport:
+  snapshot-on-dead-connection:
+    direction: safer
+    releases: ["0.4"]
+    when: A member that has received a snapshot loses power, and then needs another one from the same leader
+    etcd: Sends it over the old connection, which is reset, and the member accepts no further offer. This can depend on the release of Go
+    simulator: Delivers the snapshot
+    evidence: measured
   stream-to-paused-peer:
     direction: neutral
     releases: ["3.5", "3.6", "3.7"]

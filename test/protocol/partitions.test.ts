@@ -23,6 +23,28 @@ describe('a minority never commits', NO_TIMEOUT, () => {
       }
     })
   })
+
+  test('but on 0.4 it does, if it restarts from a snapshot that has fewer members', async () => {
+    const cluster = { size: 3, spares: 2, flags: ['-snapshot-count=40'] }
+    const options = { allowViolations: ['committed-entries-durable', 'state-machine-safety'] }
+
+    await simulate({ 'etcd-version': '0.4', cluster }, options, async (world) => {
+      await world.advance('22s')
+      world.assert({ event: { kind: 'raft.snapshot-taken' }, count: 3 })
+      await world.apply({ boot: ['m4', 'm5'] })
+      await world.eventually({ members: ['m1', 'm2', 'm3', 'm4', 'm5'], on: ['m2', 'm3'] })
+      await world.apply({
+        partition: [
+          ['m1', 'm4', 'm5'],
+          ['m2', 'm3'],
+        ],
+      })
+      await world.apply({ reboot: ['m2', 'm3'] })
+
+      // Both sides commit, each its own entry at the same index.
+      await world.eventually({ violated: 'committed-entries-durable' })
+    })
+  })
 })
 
 // This property compares two worlds, so it uses `fc.assert` with `simulate` instead of `check`.

@@ -70,7 +70,8 @@ interface State {
 
 /**
  * Every member of a cluster commits the same entry at a given index, and no member truncates an
- * entry that it knows is committed. After a restart a member may commit the same entries again.
+ * entry that it knows is committed. A member must learn its commit index again after it has loaded its
+ * data directory, which it does at a restart, and on etcd 0.4 when it returns from standby mode.
  *
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Leader Completeness and State Machine Safety.
@@ -82,6 +83,7 @@ export const committedEntriesDurable: BuiltInInvariant<State> = {
   kinds: [
     'raft.applied',
     'raft.truncated',
+    'standby.promoted',
     ...EPOCH_KINDS,
     'cluster.created',
     'cluster.id-learned',
@@ -136,6 +138,9 @@ function onEvent(state: State, recorded: TraceRecord, isTransient: boolean): Vio
       return undefined
     case 'raft.truncated':
       return checkTruncation(state, keyOf(state, recorded, event.name), event.index, recorded)
+    case 'standby.promoted':
+      state.members.delete(keyOf(state, recorded, event.name))
+      return undefined
     case 'cluster.created':
     case 'cluster.id-learned':
       return checkPending(state, keyOf(state, recorded, event.name), event.clusterId, recorded)

@@ -107,7 +107,9 @@ export const KNOWN_BUGS = {
   'snapshot-drops-pending-write':
     'a deposed etcd 0.4 leader that installs a snapshot never answers the writes whose entries the snapshot replaces, and if one was its SYNC, it expires no key when it leads again',
   'snapshot-installed-again':
-    'an etcd 0.4 member that rejoins after its removal installs a snapshot that it already has, and loses the later writes or panics',
+    'an etcd 0.4 member that the leader adds again, as after a removal, panics if the snapshot of that leader is older than its own',
+  'restart-forgets-commits':
+    'an etcd 0.4 member that starts from a snapshot forgets the changes of members that it has committed since, so a minority can elect a leader and commit, or a majority can fail to elect one',
 } as const
 
 /** The name of a known upstream bug, as in docs/reference/known-bugs.md. */

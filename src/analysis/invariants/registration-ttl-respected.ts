@@ -31,11 +31,11 @@ interface Attempt extends Registration {
 
 interface State {
   checked: number
-  /** By machine. */
+  /** By machine, oldest first, so that a check can stop at the first one that is not due. */
   readonly running: Map<string, Attempt>
   /** By key: the number of writes that the service has applied since the key was last registered. */
   readonly writes: Map<string, number>
-  /** By key: the registrations that the service holds as a machine wrote them. */
+  /** By key, oldest first: the registrations that the service holds as a machine wrote them. */
   readonly stored: Map<string, Registration>
   /** The machines whose clock has drifted. */
   readonly drifting: Set<string>
@@ -109,23 +109,26 @@ function checkTimes(state: State, record: CheckerEvent): Violation | undefined {
   const { running, stored } = state
   const { event, t: now } = record
   for (const [machine, registration] of running) {
+    if (now <= registration.at + REFRESH_INTERVAL_US + TOLERANCE_US) break
     if (registration.exchange !== undefined) continue
-    if (now <= registration.at + REFRESH_INTERVAL_US + TOLERANCE_US) continue
     running.delete(machine)
     state.checked += 1
     return report(record, registration, 'was not refreshed within 21 hours')
   }
   if (state.isServiceDisturbed) return undefined
-  const expired = event.kind === 'store.expired' && record.machine === DISCOVERY_HOST && event.key
   for (const [key, registration] of stored) {
-    const overdueUs = now - registration.at - TTL_US
-    if (key !== expired && overdueUs <= TOLERANCE_US) continue
+    if (now <= registration.at + TTL_US + TOLERANCE_US) break
     stored.delete(key)
     state.checked += 1
-    if (overdueUs > TOLERANCE_US) return report(record, registration, 'outlived its 7 days')
-    if (overdueUs < -TOLERANCE_US) return report(record, registration, 'expired before 7 days')
+    return report(record, registration, 'outlived its 7 days')
   }
-  return undefined
+  if (event.kind !== 'store.expired' || record.machine !== DISCOVERY_HOST) return undefined
+  const expired = stored.get(event.key)
+  if (expired === undefined) return undefined
+  stored.delete(event.key)
+  state.checked += 1
+  const isEarly = now < expired.at + TTL_US - TOLERANCE_US
+  return isEarly ? report(record, expired, 'expired before 7 days') : undefined
 }
 
 const report = (record: CheckerEvent, { machine, seq }: Registration, problem: string): Violation =>
@@ -158,8 +161,10 @@ function trackRequest({ running }: State, { event, machine, t: at, seq }: Checke
   const attempt = running.get(machine ?? '')
   if (attempt === undefined || machine === null || !('exchange' in event)) return
   const { token, exchange } = attempt
-  if (event.exchange === exchange) running.set(machine, { machine, token, at, seq })
-  else if (event.kind === 'http.requested' && at <= attempt.at + TOLERANCE_US) {
+  if (event.exchange === exchange) {
+    running.delete(machine)
+    running.set(machine, { machine, token, at, seq })
+  } else if (event.kind === 'http.requested' && at <= attempt.at + TOLERANCE_US) {
     const isRefresh = event.method === 'PUT' && event.path.includes(token)
     if (isRefresh) running.set(machine, { ...attempt, exchange: event.exchange })
   }

@@ -12,14 +12,14 @@ export interface SnapshotMetadata {
   readonly eventCount: number
   /** The new compaction point: the driver deletes the log records up to this index. */
   readonly startIndex: number
-  readonly startTerm: number
 }
 
 /**
  * Returns true if more than `threshold` (`-snapshot-count`) entries were committed since the last
- * snapshot.
+ * snapshot that the member has taken. One that it has loaded or received does not count, so it soon
+ * takes another.
  *
- * Source: etcd v0.4.9, server/peer_server.go, monitorSnapshot.
+ * Source: etcd v0.4.9, server/peer_server.go, SetRaftServer and monitorSnapshot; measured.
  */
 export function isSnapshotDue(raft: GoRaft, threshold: number): boolean {
   return raft.commitIndex - raft.snapshotIndex > threshold
@@ -27,20 +27,16 @@ export function isSnapshotDue(raft: GoRaft, threshold: number): boolean {
 
 /**
  * Records a snapshot at the commit index and compacts the log. The driver stores the snapshot's
- * contents. Returns undefined if the log has no committed entry.
+ * contents.
  *
  * Source: etcd v0.4.9, goraft, server.go, TakeSnapshot.
  */
-export function takeSnapshot(
-  raft: GoRaft,
-  retained = RETAINED_ENTRIES,
-): SnapshotMetadata | undefined {
+export function takeSnapshot(raft: GoRaft, retained = RETAINED_ENTRIES): SnapshotMetadata {
   const { log } = raft
   const index = Math.min(raft.commitIndex, log.lastIndex)
-  if (index === log.startIndex) return undefined
   const term = termAt(log, index)
   const eventCount = index - raft.snapshotIndex
   raft.snapshotIndex = index
   if (index - log.startIndex > retained) compactLog(log, index - retained)
-  return { index, term, eventCount, startIndex: log.startIndex, startTerm: log.startTerm }
+  return { index, term, eventCount, startIndex: log.startIndex }
 }

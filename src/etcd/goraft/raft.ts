@@ -28,13 +28,11 @@ export interface RaftSettings {
 
 /** The state that survives a restart. It includes neither the term nor the vote. */
 export interface PersistedState {
-  /** The log file, starting at `startIndex + 1`. */
+  /** The log file. It can begin with entries that the snapshot includes. */
   readonly entries: readonly LogEntry[]
-  /** Last compacted index; 0 if the log was never compacted. */
-  readonly startIndex: number
-  readonly startTerm: number
-  /** Index of the loaded snapshot, or 0. Entries up to it are not applied again. */
+  /** Index of the last entry in the snapshot, or 0 without a snapshot. */
   readonly snapshotIndex: number
+  readonly snapshotTerm: number
   /** From the `conf` file, which can lag far behind the real commit index. */
   readonly commitIndex: number
 }
@@ -79,7 +77,7 @@ export interface GoRaft {
   commitIndex: number
   /** The highest index known to be committed; at least `commitIndex`. */
   commitTarget: number
-  /** The commit index at the last snapshot, or at start-up. */
+  /** The commit index at the last snapshot that this member has taken since its start, or 0. */
   snapshotIndex: number
   /** Votes received in the current election, including the member's own. */
   voteCount: number
@@ -105,25 +103,23 @@ export interface GoRaft {
 
 /** Creates a member in term 0 with an empty log. It runs after a `start` input. */
 export function createRaft(settings: RaftSettings): GoRaft {
-  return restoreRaft(settings, {
-    entries: [],
-    startIndex: 0,
-    startTerm: 0,
-    snapshotIndex: 0,
-    commitIndex: 0,
-  })
+  return restoreRaft(settings, { entries: [], snapshotIndex: 0, snapshotTerm: 0, commitIndex: 0 })
 }
 
 /**
  * Restores a member from disk, in the term of its last entry and without a vote. Before starting
  * it, the driver applies the entries from `nextCommitted`, which adds the peers.
  *
- * Source: etcd v0.4.9, goraft, server.go, Init.
+ * With a snapshot, the log begins there, and the saved commit index is lost: goraft overwrites `conf`
+ * while it loads the snapshot, before it reads that file. The member has the peers and the keys of
+ * the snapshot until a leader commits the later entries again.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, LoadSnapshot and Init; test/fixtures/etcd-0.4-faults.
  */
 export function restoreRaft(settings: RaftSettings, persisted: PersistedState): GoRaft {
-  const log = createLog(persisted.startIndex, persisted.startTerm)
-  for (const entry of persisted.entries) appendEntry(log, entry)
-  const applied = Math.max(persisted.startIndex, persisted.snapshotIndex)
+  const { entries, snapshotIndex, snapshotTerm, commitIndex } = persisted
+  const log = createLog(snapshotIndex, snapshotTerm)
+  for (const entry of entries) if (entry.index > snapshotIndex) appendEntry(log, entry)
   return {
     settings,
     state: 'initialized',
@@ -131,9 +127,9 @@ export function restoreRaft(settings: RaftSettings, persisted: PersistedState): 
     votedFor: '',
     leader: '',
     log,
-    commitIndex: applied,
-    commitTarget: Math.max(applied, Math.min(persisted.commitIndex, log.lastIndex)),
-    snapshotIndex: persisted.snapshotIndex,
+    commitIndex: snapshotIndex,
+    commitTarget: snapshotIndex > 0 ? snapshotIndex : Math.min(commitIndex, log.lastIndex),
+    snapshotIndex: 0,
     voteCount: 0,
     synced: new Set(),
     peers: new Map(),

@@ -57,7 +57,6 @@ export function handleSnapshotRecovery(
   raft.term = lastTerm
   raft.commitTarget = Math.max(raft.commitTarget, lastIndex)
   raft.commitIndex = Math.max(raft.commitIndex, lastIndex)
-  raft.snapshotIndex = lastIndex
   if (lastIndex >= raft.log.lastIndex) raft.log = createLog(lastIndex, lastTerm)
   else compactLog(raft.log, lastIndex)
   raft.log.startTerm = lastTerm

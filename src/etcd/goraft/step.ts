@@ -87,7 +87,6 @@ function handle(raft: GoRaft, input: RaftInput, nowUs: number): void {
 
 function start(raft: GoRaft, nowUs: number): void {
   if (raft.state !== 'initialized') return
-  raft.snapshotIndex = Math.max(raft.snapshotIndex, raft.commitIndex)
   changeState(raft, 'follower')
   armElection(raft, nowUs)
 }

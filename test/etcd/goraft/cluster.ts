@@ -81,9 +81,8 @@ function startMember(options: RaftSettings, entries: readonly LogEntry[]): GoRaf
 
 export const EMPTY_DISK = {
   entries: [] as readonly LogEntry[],
-  startIndex: 0,
-  startTerm: 0,
   snapshotIndex: 0,
+  snapshotTerm: 0,
   commitIndex: 0,
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 import { Lab } from './lab.ts'
 
 // Snapshots, log compaction and snapshot transfer.
@@ -64,4 +65,48 @@ test("installing a snapshot ends the member's watches", () => {
   const cleared =
     /^\{"errorCode":400,"message":"watcher is cleared due to etcd recovery","index":\d+\}\n$/
   expect(lab.recorder.response('watch')?.body).toMatch(cleared)
+})
+
+// Measured on etcd 0.4.9: "snapshot of 261 events at index 261", 3 s after "starting in peer mode".
+test.each([
+  ['loaded', 3],
+  ['received', 4],
+])('a member that has %s a snapshot takes its own at the first poll', (_, number) => {
+  const lab = compactedCluster(() => {})
+  const listSnapshots = () =>
+    lab.recorder.journal(`m${number}`).filter((line) => line.includes('snapshot of'))
+  lab.kill(3)
+  lab.wait(ms(100))
+  const before = listSnapshots().length
+
+  lab.start(number, FREQUENT_SNAPSHOTS)
+  lab.wait(seconds(3))
+  expect(listSnapshots()).toHaveLength(before)
+  lab.wait(seconds(1))
+
+  expect(listSnapshots().slice(before)).toEqual([
+    expect.stringMatching(/of (\d+) events at index \1 /),
+  ])
+})
+
+test('a member that applies its former removal again stands by only once more', () => {
+  const run = runScenario(
+    scenario({
+      'etcd-version': '0.4',
+      cluster: { size: 3, 'boot-at': ['0s', '2s', '4s'], flags: ['-snapshot-count=40'] },
+      steps: [
+        { at: '25s', 'remove-member': 'm3' },
+        // m3 has returned, and restarts from a snapshot before its removal while no leader can admit it.
+        { at: '31s', crash: ['m1', 'm2'], duration: '10s' },
+        { at: '31s', reboot: 'm3' },
+      ],
+      expect: [
+        { at: '70s', event: { kind: 'standby.started', machine: 'm3' }, count: 2 },
+        { at: '70s', healthy: true },
+      ],
+      duration: '70s',
+    }),
+  )
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
 })

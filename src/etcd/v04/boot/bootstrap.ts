@@ -6,6 +6,7 @@ import { type ConfigCommand, createCommand } from '../apply/command.ts'
 import { logLine } from '../log.ts'
 import type { ServerAddress } from '../options/config.ts'
 import { propose, stepRaft } from '../raft/raft-driver.ts'
+import { scheduleSnapshotIfDue } from '../raft/snapshot-ticker.ts'
 import { startTickers } from '../raft/tickers.ts'
 import type { Server, ServerPhase } from '../state.ts'
 import { createJoinCommand } from './join-codec.ts'
@@ -112,6 +113,7 @@ export function enterPeerMode(server: Server, system: System): void {
   logLine(system, 'INFO', `${server.config.name} starting in peer mode`)
   startTickers(server, system)
   stepRaft(server, { kind: 'start' }, system)
+  scheduleSnapshotIfDue(server, system)
 }
 
 /** Source: etcd v0.4.9, etcd/etcd.go, runServer. */

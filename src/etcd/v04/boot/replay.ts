@@ -25,7 +25,8 @@ export function scheduleReplayDone(stream: 'replay-time' | 'return-time', system
 }
 
 /**
- * Applies the entries up to the commit index in the conf file, repeating their log output.
+ * Adds the peers of the snapshot. Without a snapshot, applies the entries up to the commit index in
+ * the conf file, repeating their log output.
  *
  * Source: etcd v0.4.9, goraft, server.go, Init.
  */

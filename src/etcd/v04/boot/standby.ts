@@ -37,7 +37,7 @@ type JoinOperation = Extract<StandbyOperation, { kind: 'join' }>
 export type StandbyOutcome =
   /** The initial sync has finished, successfully or not. */
   | { readonly kind: 'synced' }
-  /** The standby is now a member. `joinIndex` is 0 if it was already in the member list. */
+  /** The standby is now a member. If it was listed already, `joinIndex` is its last commit index. */
   | { readonly kind: 'promoted'; readonly joinIndex: number }
 
 /**
@@ -173,7 +173,7 @@ function finishSync(server: Server, isSynced: boolean, system: System): StandbyO
       logLine(system, 'WARNING', `fail getting leader from cluster(${formatClusterUrls(server)})`)
       return becomeIdle(server, system)
     case 'is-member':
-      return promote(server, 0, system)
+      return promote(server, server.raft.commitIndex, system)
     case 'join': {
       const query = startPeerQuery(config, 'version', decision.peerUrl, system)
       standby.operation = { kind: 'join', leaderUrl: decision.peerUrl, query }

@@ -17,8 +17,11 @@ const INTERVAL_US = seconds(3)
 export function scheduleSnapshotIfDue(server: Server, system: System): void {
   const { raft, config, tickers } = server
   if (!config.snapshotsEnabled || !isSnapshotDue(raft, config.snapshotCount)) return
-  const sinceLastPollUs = (system.monotonic() - tickers.startedUs) % INTERVAL_US
-  system.setTimer(SNAPSHOT_TIMER, 0, (INTERVAL_US - sinceLastPollUs) % INTERVAL_US)
+  // The polls begin after log replay, and the first one comes after a whole interval.
+  if (raft.state === 'initialized') return
+  const runningUs = system.monotonic() - tickers.startedUs
+  const nextPollUs = Math.max(1, Math.ceil(runningUs / INTERVAL_US)) * INTERVAL_US
+  system.setTimer(SNAPSHOT_TIMER, 0, nextPollUs - runningUs)
 }
 
 /** Source: etcd v0.4.9, server/peer_server.go, monitorSnapshot. */
@@ -26,7 +29,6 @@ export function onSnapshotTick(server: Server, system: System): void {
   const { raft, config } = server
   if (!isSnapshotDue(raft, config.snapshotCount)) return
   const metadata = takeSnapshot(raft, server.rules.limits.catchUpEntries)
-  if (metadata === undefined) return
   persistSnapshot(server, system, metadata)
   const { index, eventCount } = metadata
   const { name } = config

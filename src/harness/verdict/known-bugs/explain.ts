@@ -15,6 +15,7 @@ import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-vie
 import type { Assertion } from '../../scenario/scenario.ts'
 import { toCause } from '../exemption.ts'
 import { DATA_DIR_RULES } from './data-dir.ts'
+import { FORGOTTEN_COMMITS_RULE } from './forgotten-commits.ts'
 import { type KnownBugRule, listCutOff } from './rule.ts'
 import { SNAPSHOT_GAP_RULES } from './snapshot-gap.ts'
 import { acceptsLog, STUCK_RULES } from './stuck.ts'
@@ -28,6 +29,7 @@ function listRules({ scenario, isTraceComplete }: RunView): readonly KnownBugRul
     ({ etcdVersion }) => etcdVersion ?? scenario.etcdVersion,
   )
   return [
+    FORGOTTEN_COMMITS_RULE,
     ...UNSAFE_RULES,
     ...WRONG_VOTERS_RULES,
     ...DATA_DIR_RULES,

@@ -416,7 +416,7 @@ function findUsersOfSpentToken(run: RunView): readonly Victim[] {
  * The cluster commits the join of a machine, which misses the response or loses its log in a power
  * failure. The machine starts again without a log, and its later requests to join fail.
  *
- * Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
+ * Source: etcd v0.4.9, server/join_command.go. The power failure is measured, in bug-added-but-never-joined.
  */
 function findMembersThatNeverJoined(run: RunView): readonly Victim[] {
   const additions = recordsOf(run, 'member.added')
@@ -444,7 +444,7 @@ function findMembersThatNeverJoined(run: RunView): readonly Victim[] {
  * if the leader compacts its log before a heartbeat has carried the next entries. In that state it
  * never campaigns, so it cannot replace a leader that is lost or cut off.
  *
- * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
+ * Source: etcd v0.4.9, goraft, server.go, snapshotLoop; measured, bug-stuck-snapshotting.
  */
 function findMembersStuckAfterSnapshot(run: RunView): readonly Victim[] {
   const leader = recordsOf(run, 'raft.became-leader').findLast(
@@ -500,8 +500,7 @@ function wasCompactedBeforeHeartbeat(
  * A member has a longer log than the member whose last entry is the newest. Raft would let it vote
  * for that member, but goraft does not, and no other connected member can get a majority either.
  *
- * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest. Not compared with a run of
- * real etcd.
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest; measured, bug-logs-block-election.
  */
 function findMembersWithBlockingLog(run: RunView): readonly Victim[] {
   // A standby or a member that has stopped still has its log, but does not vote.
@@ -567,8 +566,8 @@ function findUndoneForcedStarts(run: RunView): readonly Victim[] {
  * The last request before a machine becomes a standby fails, so it has no member list. Later syncs
  * ask only the listed members.
  *
- * Source: etcd v0.4.9, server/standby_server.go, SyncCluster and monitorCluster. Not compared with a
- * run of real etcd.
+ * Source: etcd v0.4.9, server/standby_server.go, SyncCluster and monitorCluster; measured,
+ * bug-standby-without-cluster.
  */
 function findStandbysWithoutCluster(run: RunView): readonly Victim[] {
   return run.members().flatMap(({ machine, view }) => {

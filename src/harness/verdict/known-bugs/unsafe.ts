@@ -37,20 +37,26 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'snapshot-from-deposed-leader',
     affects: isEtcd04,
-    explain: (run, failure) =>
-      findCauseOfDamage(run, failure, listSnapshotInstalls(run), listOutdatedSnapshots(run)),
+    explain(run, failure) {
+      const forks = listLogForks(run, listSnapshotInstalls(run))
+      return findCauseOfDamage(run, failure, forks, listOutdatedSnapshots(run))
+    },
     findVictims: findMembersDamagedBySnapshot,
   },
   {
     name: 'vote-lost-by-restart',
     affects: isEtcd04,
-    explain: (run, failure) => findCauseOfDamage(run, failure, listRestarts(run)),
-    findVictims: (run) => findForkedMembers(run, listRestarts(run)),
+    explain: (run, failure) =>
+      findCauseOfDamage(run, failure, listLogForks(run, listRestarts(run))),
+    findVictims: (run) => findForkedMembers(run, listLogForks(run, listRestarts(run))),
   },
   {
     name: 'snapshot-installed-again',
     affects: isEtcd04,
-    explain: findSnapshotAfterRejoin,
+    explain(run, failure) {
+      const panic = recordsOf(run, 'etcd.failed').find(({ t }) => t === failure.at)
+      return panic && isAboutExit(failure) ? findSnapshotAfterRejoin(run, panic) : undefined
+    },
     findVictims: findMembersPanickingAfterRejoin,
   },
   {
@@ -64,8 +70,8 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
 /**
  * A leader appends an entry, and accepts a snapshot before it has applied or truncated that entry.
  *
- * Source: etcd v0.4.9, goraft, log.go, compact, which unlike truncate notifies no waiting request.
- * Not compared with a run of real etcd.
+ * Source: etcd v0.4.9, goraft, log.go, compact, which unlike truncate notifies no waiting request;
+ * measured, bug-snapshot-drops-pending-write.
  */
 function findSnapshotOverWrite(run: RunView, { name, data }: FailureFacts) {
   const [machine] = data?.machines ?? []
@@ -149,8 +155,8 @@ function findSkippedReads(run: RunView, failure: FailureFacts) {
 /**
  * Returns the snapshots that a deposed leader sent to a member that had already reached their index.
  *
- * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest, and log.go, compact. Not compared
- * with a run of real etcd.
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest, and log.go, compact. Only the panic
+ * is measured, in bug-snapshot-from-deposed-leader.
  */
 function listOutdatedSnapshots(run: RunView): readonly RecordOf<'raft.snapshot-sent'>[] {
   const snapshots = recordsOf(run, 'raft.snapshot-sent')
@@ -186,7 +192,7 @@ const listSnapshotInstalls = (run: RunView): readonly TermLoss[] =>
     index: sent.event.index,
   }))
 
-/** Source: etcd v0.4.9, goraft, server.go, Init. Not compared with a run of real etcd. */
+/** Source: etcd v0.4.9, goraft, server.go, Init. The second vote is measured, in bug-vote-lost-by-restart. */
 const listRestarts = (run: RunView): readonly TermLoss[] =>
   recordsOf(run, 'etcd.configured').flatMap((start) => {
     const applied = recordsOf(run, 'raft.applied', start.machine).findLast(between(0, start.seq))
@@ -195,11 +201,13 @@ const listRestarts = (run: RunView): readonly TermLoss[] =>
   })
 
 /** Two leaders can have committed different entries from `index` on. */
-interface LogFork {
+export interface LogFork {
   readonly index: number
   /** The term of the leader that should have had no majority. */
   readonly term: number
-  readonly cause: TermLoss
+  /** True if that term has another leader too. */
+  readonly isTermShared: boolean
+  readonly cause: TraceRecord
 }
 
 const listLogForks = (run: RunView, losses: readonly TermLoss[]): readonly LogFork[] =>
@@ -221,7 +229,7 @@ function listSecondLeaders(run: RunView, cause: TermLoss): readonly LogFork[] {
     .filter(({ to, event }) =>
       earlier.some((one) => one.event.term === event.term && one.to !== to),
     )
-    .map(({ event: { term } }) => ({ index: index + 1, term, cause }))
+    .map(({ event: { term } }) => ({ index: index + 1, term, isTermShared: true, cause }))
 }
 
 /**
@@ -244,7 +252,7 @@ function listDeposedCommits(run: RunView, cause: TermLoss): readonly LogFork[] {
     const isAcknowledged = recordsOf(run, 'raft.appended', loser)
       .filter(between(seq, commit.seq))
       .some(({ event }) => event.term === term && event.index >= commit.event.index)
-    return isAcknowledged ? [{ index, term, cause }] : []
+    return isAcknowledged ? [{ index, term, isTermShared: false, cause }] : []
   })
 }
 
@@ -264,12 +272,11 @@ function findMembersDamagedBySnapshot(run: RunView): readonly Victim[] {
     const returns = recordsOf(run, 'raft.became-follower', sent.event.peerMachine)
     return returns.some(between(sent.seq)) ? [] : toVictim(sent, sent.event.peerMachine)
   })
-  return [...rolledBack, ...findForkedMembers(run, listSnapshotInstalls(run))]
+  return [...rolledBack, ...findForkedMembers(run, listLogForks(run, listSnapshotInstalls(run)))]
 }
 
 /** A member on another branch of the log rejects the leader's entries, since its own are committed. */
-function findForkedMembers(run: RunView, losses: readonly TermLoss[]): readonly Victim[] {
-  const forks = listLogForks(run, losses)
+export function findForkedMembers(run: RunView, forks: readonly LogFork[]): readonly Victim[] {
   return run.members().flatMap(({ machine }) => {
     const last = recordsOf(run, 'raft.applied', machine).at(-1)?.event
     const fork = forks.find(({ index, term }) => last?.term === term && last.index >= index)
@@ -283,34 +290,53 @@ const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v
 /** The invariants that rest on one leader per term. */
 const ONE_LEADER_INVARIANTS = ['election-safety', 'log-matching']
 
+/** The panic of a member that installs a snapshot from before the start of its log. */
+const OLD_SNAPSHOT_PANIC = 'slice bounds out of range'
+
 /** The panic of a leader whose peer reports a commit index beyond its log. Captures that index. */
 const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
 
 /** The panic of a leader that receives entries of its own term. Captures that term. */
 const SAME_TERM_PANIC = /leader\.elected\.at\.same\.term\.(\d+)/
 
+const forbidsPanic = ({ expectation }: FailureFacts): boolean =>
+  expectation?.assertions.every(
+    (one) =>
+      (one.kind === 'exit' && one.code === 2) ||
+      (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
+  ) ?? false
+
+const isAboutExit = (failure: FailureFacts): boolean =>
+  (failure.kind === 'system' && failure.name === 'exit') || forbidsPanic(failure)
+
+/** Returns the snapshots that a machine has taken or has been sent, in order. */
+export const listSnapshots = (run: RunView, machine: string | null) =>
+  [
+    ...recordsOf(run, 'raft.snapshot-taken', machine),
+    ...recordsOf(run, 'raft.snapshot-sent').filter(({ event }) => event.peerMachine === machine),
+  ].sort((a, b) => a.seq - b.seq)
+
 /**
- * Returns the lost term or the outdated snapshot that caused the failure. Such a snapshot makes its
+ * Returns the cause of the fork, or the outdated snapshot, behind a failure. Such a snapshot makes its
  * receiver panic or roll back. After a fork of the log, the members differ from that index on,
  * clients see both branches, and a leader panics if the other branch is longer than its own.
  */
-function findCauseOfDamage(
+export function findCauseOfDamage(
   run: RunView,
   failure: FailureFacts,
-  losses: readonly TermLoss[],
+  forks: readonly LogFork[],
   outdated: readonly RecordOf<'raft.snapshot-sent'>[] = [],
 ) {
   const { kind, name, data, at, expectation, signature } = failure
-  const forks = listLogForks(run, losses)
   const findReceived = (machines: readonly (string | null)[], by: number) =>
     outdated.find(({ t, event }) => machines.includes(event.peerMachine) && t <= by)
   const findFork = (index: number, by: number) =>
     forks.find((fork) => fork.index <= index && fork.cause.t <= by)?.cause
-  const findSecondVote = (term: number) =>
-    losses.flatMap((loss) => listSecondLeaders(run, loss)).find((fork) => fork.term === term)?.cause
+  const findSecondLeader = (term: number) =>
+    forks.find((fork) => fork.isTermShared && fork.term === term)?.cause
   if (kind === 'invariant') {
     const { machines = [], index = 0, term = 0 } = data ?? {}
-    if (ONE_LEADER_INVARIANTS.includes(name)) return findSecondVote(term)
+    if (ONE_LEADER_INVARIANTS.includes(name)) return findSecondLeader(term)
     const rollback = ROLLBACK_INVARIANTS.includes(name) ? findReceived(machines, at) : undefined
     const comparesLogs = name === 'committed-entries-durable' || name === 'state-machine-safety'
     return rollback ?? (comparesLogs && hasForked(run, index) ? findFork(index, at) : undefined)
@@ -321,62 +347,47 @@ function findCauseOfDamage(
     )
     return response && forks.find(({ cause }) => cause.seq < response.seq)?.cause
   }
-  const forbidsPanic = expectation?.assertions.every(
-    (one) =>
-      (one.kind === 'exit' && one.code === 2) ||
-      (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
-  )
-  if (forbidsPanic !== true && signature !== 'system exit 2') return undefined
+  if (!forbidsPanic(failure) && signature !== 'system exit 2') return undefined
   const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
   const causes = panics.map(({ machine, t, event: { error } }) =>
-    error.includes('slice bounds')
+    error.includes(OLD_SNAPSHOT_PANIC)
       ? findReceived([machine], t)
       : (findFork(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t) ??
-        findSecondVote(Number(SAME_TERM_PANIC.exec(error)?.[1]))),
+        findSecondLeader(Number(SAME_TERM_PANIC.exec(error)?.[1]))),
   )
   return causes.every(Boolean) ? causes[0] : undefined
 }
 
 /**
- * A leader offers its snapshot to a member that it has added again, and the member accepts it unless
- * its log has that entry. If the log begins with that very snapshot, the store goes back but the
- * commit index does not. If it begins later, the member panics.
+ * A leader adds a member again: after its removal, or because the leader had forgotten the join. It then
+ * offers its snapshot, which the member accepts unless its log has that entry. If that log begins at a
+ * newer snapshot, the member panics.
  *
- * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest. Not compared with a run of real etcd.
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest; measured, rejoin-with-newer-snapshot.
  */
-function findSnapshotAfterRejoin(
-  run: RunView,
-  failure: Pick<FailureFacts, 'name' | 'data' | 'at' | 'expectation'>,
-) {
-  const { name, data, at, expectation } = failure
-  const snapshots = recordsOf(run, 'raft.snapshot-sent')
-  const readsStore =
-    expectation?.assertions.every(({ kind }) =>
-      ['store', 'members', 'linearizable'].includes(kind),
-    ) ?? [...ROLLBACK_INVARIANTS, 'state-machine-safety'].includes(name)
-  return snapshots.find(({ t, seq, event: { peerMachine, index } }) => {
-    const isReceiver = ({ event }: RecordOf<'raft.snapshot-sent' | 'member.removed'>) =>
-      event.peerMachine === peerMachine
-    const held = [
-      ...snapshots.filter(isReceiver),
-      ...recordsOf(run, 'raft.snapshot-taken', peerMachine),
-    ].find((earlier) => earlier.seq < seq && earlier.event.index >= index)
-    const hasRejoined =
-      held && recordsOf(run, 'member.removed').filter(isReceiver).some(between(held.seq, seq))
-    if (!hasRejoined || t > at) return false
-    if (readsStore) return data?.machines?.includes(peerMachine) ?? true
-    return recordsOf(run, 'etcd.failed', peerMachine).some(
-      (panic) => panic.t === at && panic.event.error.includes('slice bounds'),
-    )
-  })
+function findSnapshotAfterRejoin(run: RunView, panic: RecordOf<'etcd.failed'>) {
+  if (!panic.event.error.includes(OLD_SNAPSHOT_PANIC)) return undefined
+  const sent = listSnapshots(run, panic.machine).findLast(between(0, panic.seq))
+  if (sent?.event.kind !== 'raft.snapshot-sent') return undefined
+  const newer = listSnapshots(run, panic.machine).find(
+    ({ seq, event }) => seq < sent.seq && event.index > sent.event.index,
+  )
+  const isAddedAgain = recordsOf(run, 'member.added', sent.machine)
+    .filter(between(newer?.seq ?? Infinity, sent.seq))
+    .some(({ event }) => event.peerMachine === panic.machine)
+  return isAddedAgain ? sent : undefined
 }
 
-/** Returns the machines whose etcd has last ended with that panic, which each restart repeats. */
+/**
+ * Returns the machines whose etcd has last ended with that panic.
+ *
+ * Departure: each restart repeats it; see `panic-repeats-after-rejoin` in docs/fidelity.md.
+ */
 function findMembersPanickingAfterRejoin(run: RunView): readonly Victim[] {
   return run.machines().flatMap(({ name }) => {
     const panic = recordsOf(run, 'etcd.failed', name).at(-1)
     if (panic === undefined || run.members().some(({ machine }) => machine === name)) return []
-    const snapshot = findSnapshotAfterRejoin(run, { name: 'exit', at: panic.t })
+    const snapshot = findSnapshotAfterRejoin(run, panic)
     return snapshot ? toVictim(snapshot, name) : []
   })
 }

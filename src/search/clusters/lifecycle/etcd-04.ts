@@ -163,7 +163,7 @@ const start: Command = {
 
 /**
  * A running member that is removed stands by, and joins again because there is room. One that has
- * joined by a snapshot could lose data then: see the known upstream bug `snapshot-installed-again`.
+ * joined by a snapshot could panic then: see the known upstream bug `snapshot-installed-again`.
  */
 const remove: Command = {
   isAbout: (life, member) =>
