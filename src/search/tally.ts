@@ -59,6 +59,9 @@ const formatExemption = (exemption: Counted): string =>
 const formatRuns = (count: ExemptionCount): string =>
   `${formatCount(count.runs, 'run')} ${formatExemption(count)} (seed ${count.seed})`
 
+/** A shorter search of the library is extended to this many runs before it fails for having tested no fault. */
+export const MIN_RUNS_TO_GIVE_UP = 30
+
 /** A coverage point is rare if less than this fraction of the runs reach it. */
 const RARE_SHARE = 0.2
 
@@ -230,7 +233,7 @@ export class SearchTally {
 
   /** True if the search fails because it has set aside every run in which a fault had an effect. */
   get hasOnlySetAsideFaults(): boolean {
-    return this.faults.effective > 0 && !this.hasTestedFault && this.runs > 1
+    return this.faults.effective > 0 && !this.hasTestedFault
   }
 
   /** Returns a phrase such as "12 of 14 faults took effect, 1 run set aside for ... (seed 3)". */

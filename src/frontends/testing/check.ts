@@ -44,7 +44,7 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from '../../search/strategies/every-step.ts'
-import { type SearchTally, watchBugs } from '../../search/tally.ts'
+import { MIN_RUNS_TO_GIVE_UP, type SearchTally, watchBugs } from '../../search/tally.ts'
 import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
@@ -167,8 +167,6 @@ interface Case {
   readonly seed: number
 }
 
-/** A shorter search is extended to this many runs before it fails for having tested no fault. */
-const MIN_RUNS_WITHOUT_EFFECT = 30
 /** A search that skips nearly all its runs gives up once it has skipped this many. */
 const MIN_SKIPS_TO_GIVE_UP = 50
 
@@ -559,7 +557,7 @@ function* limitCases(
     if (skipped >= MIN_SKIPS_TO_GIVE_UP && skipsNearlyAll(skipped, tally.runs)) return
     const isUntested =
       tally.hasFaults && (tally.faults.effective === 0 || tally.hasOnlySetAsideFaults)
-    const isUndecided = isUntested && tally.runs < MIN_RUNS_WITHOUT_EFFECT
+    const isUndecided = isUntested && tally.runs < MIN_RUNS_TO_GIVE_UP
     if (tally.runs >= runs && !isUndecided) return
   }
 }

@@ -38,7 +38,7 @@ import type { CaseOptions, CaseResult, Cases } from '../../search/scenario-cases
 import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
-import { rethrowWithSeed, watchBugs } from '../../search/tally.ts'
+import { MIN_RUNS_TO_GIVE_UP, rethrowWithSeed, watchBugs } from '../../search/tally.ts'
 import { createScenarioError, RunFailedError, saveScenarioReplay, writeOutput } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
@@ -190,10 +190,14 @@ export function searchScenarios<T>(
     }
   }
   const subject: TestSubject<number, CaseResult & TestRun> = {
-    *listCases() {
+    *listCases(tally) {
       if (everyStep) shared = open(firstSeed)
-      const count = Math.min(readLimits(options).runs, shared?.count ?? Infinity)
-      for (let index = 0; index < count; index += 1) yield index
+      const { runs } = readLimits(options)
+      for (let index = 0; index < (shared?.count ?? Infinity); index += 1) {
+        const isUndecided = tally.hasOnlySetAsideFaults && index < MIN_RUNS_TO_GIVE_UP
+        if (index >= runs && !isUndecided) return
+        yield index
+      }
     },
     async run(index, signal) {
       // A test runner needs the event loop to report progress and to enforce its timeout.

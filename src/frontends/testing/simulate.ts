@@ -33,7 +33,7 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import type { Exemption } from '../../harness/verdict/exemption.ts'
 import { explainFailure } from '../../harness/verdict/known-bugs/explain.ts'
-import { type CaseDecision, setClientsAside } from '../../harness/verdict/search-verdict.ts'
+import { type CaseDecision, decideStuckClients } from '../../harness/verdict/search-verdict.ts'
 import { decideVerdict } from '../../harness/verdict/verdict.ts'
 import { loadWithAppHosts } from '../../interop/apps/cluster.ts'
 import { describeBadResult } from '../../interop/apps/condition.ts'
@@ -55,7 +55,7 @@ import { Timeline } from '../../interop/apps/timeline.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { describeThrower, examineApps, listLoadFailures } from './app-evidence.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
-import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
+import { createFailure, type Failure, InvariantViolationError, VerdictError } from './failure.ts'
 import { violatedInvariants } from './fault-arbitrary.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import {
@@ -367,10 +367,15 @@ export async function runWorld<T>(
     thrower: describeThrower(apps.started, scheduler.failure?.value),
   }
   const lacksProgress = scheduler.failure && !isSafetyFailure(scheduler.failure.value, timeline)
-  const setAside = lacksProgress && baseline ? setClientsAside(run, baseline) : undefined
-  const failure = setAside
-    ? undefined
-    : scheduler.failure && createFailure(failed, scheduler.failure.value)
+  const stuck = lacksProgress && baseline ? decideStuckClients(run, baseline) : undefined
+  const setAside = stuck?.verdict.kind === 'failed' ? undefined : stuck
+  const failure =
+    setAside || !scheduler.failure
+      ? undefined
+      : createFailure(
+          failed,
+          stuck ? new VerdictError(stuck, stuck.recovered) : scheduler.failure.value,
+        )
   const result = setAside
     ? { ...setAside, evidence: { ...setAside.evidence, applications: [] } }
     : world.result

@@ -12,7 +12,7 @@ import type { RunView } from './run-view.ts'
  */
 export function formatEtcdErrors(
   errors: ReadonlyMap<string, string>,
-  state: 'is not running' | 'exited',
+  state: 'is not running' | 'exited' | 'stays down',
 ): string {
   const groups = new Map<string, { readonly error: string; readonly machines: string[] }>()
   for (const [machine, error] of errors) {

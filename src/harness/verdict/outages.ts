@@ -8,17 +8,15 @@ import { isHealthy } from '../engine/assertions/state.ts'
 import { findDisturbance, listDisturbances } from '../engine/disturbances.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { parseSteps } from '../scenario/parse-steps.ts'
 import { type ErrorExit, explainExits, isRepetition, listDistinctExits } from './exits.ts'
 import { listVictims } from './known-bugs/explain.ts'
-import { awaitRecovery } from './recovery.ts'
+import { awaitRecovery, forkWithoutFaults } from './recovery.ts'
 import { canElect, findDisablingStep } from './waivers.ts'
 
 /** Returns a fork in which the faults have ended, if its cluster is still unhealthy after the time to recover. */
 function findLastingOutage(ended: Simulation): Simulation | undefined {
   if (isHealthy(ended)) return undefined
-  const run = ended.fork()
-  run.scheduleSteps(parseSteps({ 'stop-faults': true }, run.stepScope))
+  const run = forkWithoutFaults(ended)
   return awaitRecovery(run, () => isHealthy(run)) ? undefined : run
 }
 

@@ -45,6 +45,13 @@ function outlastFaults(simulation: Simulation): void {
   simulation.runUntil(Math.max(simulation.now, ...ends))
 }
 
+/** Returns a fork in which all faults end now. */
+export function forkWithoutFaults(simulation: Simulation): Simulation {
+  const fork = simulation.fork()
+  fork.scheduleSteps(parseSteps({ 'stop-faults': true }, fork.stepScope))
+  return fork
+}
+
 /** Advances a simulation until it has recovered, or the time for that is up. Returns true if it has. */
 export function awaitRecovery(
   simulation: Simulation,

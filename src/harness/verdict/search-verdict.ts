@@ -17,7 +17,6 @@ import { checkEachHistory } from '../engine/assertions/linearizable.ts'
 import {
   endSentence,
   type FailureFacts,
-  isViolation,
   listExpectedViolations,
   type RunWarning,
 } from '../engine/failure.ts'
@@ -25,11 +24,12 @@ import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listAllowedViolations } from '../engine/simulation-options.ts'
 import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
+import { deadlineOf } from '../scenario/timing.ts'
 import { type Baseline, listLastingChanges, type Model } from './baseline.ts'
 import { examineFaults } from './evidence/faults.ts'
 import { describeExemption, type Exemption, WAIVED_STATES, type Waiver } from './exemption.ts'
 import { type ErrorExit, explainExits, toExitKey } from './exits.ts'
-import { explainStuckCluster, listVictims } from './known-bugs/explain.ts'
+import { explainFailure, explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
 import {
   type Decision,
@@ -65,7 +65,7 @@ export function decideCase(
   const history = checkHistory(simulation, allowed, !baseline.isLinearizable)
   const exits = explainExits(simulation, baseline.exits)
   const found = [
-    ...describeExit(simulation, exits.unexplained),
+    ...describeExits(simulation, baseline.exits, exits.unexplained),
     ...history.found,
     ...checkMembers(simulation, baseline),
   ]
@@ -134,9 +134,6 @@ function setAside(simulation: Simulation, { name, cause }: KnownBug): Exemption 
   return { kind: 'set-aside', bug: name, cause, ...(step && { step: formatAction(step.action) }) }
 }
 
-const isUnsafe = (failure: FailureFacts): boolean =>
-  (isViolation(failure) || failure.kind === 'system') && failure.knownBug === undefined
-
 /** Returns the waivers of the machines that the audit has skipped. A generated scenario has its model instead. */
 function listUnauditedWaivers(simulation: Simulation, baseline: Baseline): readonly Waiver[] {
   if (baseline.audit === null) return baseline.waivers
@@ -177,27 +174,47 @@ export function recoverAndDecide(
 }
 
 /**
- * Sets aside a run whose test body or command has failed to make progress, if a known upstream bug
- * had occurred by then, leaves the cluster stuck after the time to recover, and nothing else is wrong.
+ * Decides a run whose test body or command has failed to make progress, if a known upstream bug had
+ * occurred by then, and leaves the cluster stuck after the time to recover. The run is set aside, or
+ * fails for whatever else is wrong.
+ * @returns Undefined if no bug explains the lack of progress.
  */
-export function setClientsAside(
+export function decideStuckClients(
   simulation: Simulation,
   baseline: Baseline,
-): CaseDecision | undefined {
+): (CaseDecision & { readonly recovered: Simulation }) | undefined {
   if (simulation.options.failOnKnownBugs || listVictims(simulation).length === 0) return undefined
-  const recovered = recover(simulation, baseline)
+  const ended = simulation.fork()
+  ended.decideExpectations()
+  const recovered = recover(ended, baseline)
   const bug = explainStuckCluster(recovered)
   if (bug === undefined) return undefined
   const decision = decideCase(recovered, baseline, {
     hasGeneratedFaults: true,
     deferred: ['eventually', 'sometimes'],
   })
-  if (decision.failures.some(isUnsafe)) return undefined
+  const failures = decision.failures.filter((one) => !followsFromOutage(simulation, bug, one))
+  if (failures.length > 0) {
+    const verdict = toVerdict(simulation.scenario, failures, recovered)
+    return { ...decision, recovered, failures, verdict, exemptions: [] }
+  }
   return {
     ...decision,
+    recovered,
     exemptions: [setAside(recovered, bug)],
     verdict: { ...decision.verdict, kind: 'expected-failure', reasons: [describeKnownBug(bug)] },
   }
+}
+
+/** Returns true for the only failures that are set aside with the clients of a stuck cluster. */
+function followsFromOutage(ended: Simulation, { cause }: KnownBug, failure: FailureFacts): boolean {
+  const { kind, at, expectation, knownBug } = failure
+  if (knownBug !== undefined) return true
+  if (kind === 'step') return at >= cause.at
+  const stated = ended.expectations().find((one) => one.expectation === expectation)?.expectation
+  if (stated?.timing.kind !== 'at' && stated?.timing.kind !== 'by') return false
+  // Either the body has waited for it, or the body has ended before the scenario's expectation was due.
+  return !ended.scenario.expect.includes(stated) || deadlineOf(stated.timing) > ended.now
 }
 
 /** A failure that only a search looks for, with the expectation that makes `run` find it too. */
@@ -218,21 +235,31 @@ function assertAtEnd({ now }: Simulation, text: string, assertion: Assertion, wi
   } as const
 }
 
-function describeExit(simulation: Simulation, exit?: ErrorExit): readonly SearchFailure[] {
+/** Describes the first exit without a cause. If a known bug explains it, the next one is described too. */
+function describeExits(
+  simulation: Simulation,
+  accepted: readonly ErrorExit[],
+  exit?: ErrorExit,
+): readonly SearchFailure[] {
   if (exit === undefined) return []
+  const failure = describeExit(simulation, exit)
+  if (explainFailure(simulation, failure).knownBug === undefined) return [failure]
+  const known = [...accepted, exit]
+  return [failure, ...describeExits(simulation, known, explainExits(simulation, known).unexplained)]
+}
+
+function describeExit(simulation: Simulation, exit: ErrorExit): SearchFailure {
   const { machine, at, code, reason } = exit
   const from = Math.max(0, at - ms(1) - (at % ms(1)))
   const assertion = { kind: 'exit', on: machine, program: 'etcd', code } as const
   const window = { kind: 'never', from, until: simulation.now } as const
   const message = `etcd exited on ${machine} with an error that no fault explains: ${reason}`
-  return [
-    {
-      ...assertAtEnd(simulation, `never: { exit-code: ${code} }`, assertion, window),
-      signature: `expectation exit ${toExitKey(reason)}`,
-      message: endSentence(message),
-      at,
-    },
-  ]
+  return {
+    ...assertAtEnd(simulation, `never: { exit-code: ${code} }`, assertion, window),
+    signature: `expectation exit ${toExitKey(reason)}`,
+    message: endSentence(message),
+    at,
+  }
 }
 
 /**

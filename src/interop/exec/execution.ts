@@ -11,8 +11,8 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import {
   type CaseDecision,
+  decideStuckClients,
   recoverAndDecide,
-  setClientsAside,
 } from '../../harness/verdict/search-verdict.ts'
 import type { ClientCall } from '../../search/faults/profile.ts'
 import { Bridge } from '../serve/bridge.ts'
@@ -97,10 +97,10 @@ export async function execute(
     hasGeneratedFaults,
     isSearch: true,
   })
-  const setAside =
-    baseline && otherFailures.length > 0 ? setClientsAside(simulation, baseline) : undefined
-  const run = evaluateRun(decision.recovered, undefined, setAside ?? decision)
-  const { exemptions, droppedChecks } = setAside ?? decision
+  const stuck =
+    baseline && otherFailures.length > 0 ? decideStuckClients(simulation, baseline) : undefined
+  const run = evaluateRun(decision.recovered, undefined, stuck ?? decision)
+  const { exemptions, droppedChecks } = stuck ?? decision
   return { ...end, run, exemptions, droppedChecks, simulation, calls, endedAt, seconds }
 }
 

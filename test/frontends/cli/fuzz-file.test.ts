@@ -122,7 +122,7 @@ longTest('fails if every run with a fault is set aside, but not when one is repe
   const search = `fuzz ${waiting} --kind kill --after 6s --within 8s`
 
   expect(await run(`fuzz ${three} --kind wipe --after 3s --runs 2`)).toMatchObject({ code: 0 })
-  expect(await run(`${search} --runs 4`)).toMatchObject({
+  expect(await run(`${search} --runs 1 --shrink-time 0s`)).toMatchObject({
     code: 1,
     err: expect.stringMatching(/was set aside .* known upstream bug registered-but-never-started/),
   })

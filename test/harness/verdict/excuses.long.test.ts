@@ -15,7 +15,7 @@ import {
   explainStuckCluster,
   listVictims,
 } from '../../../src/harness/verdict/known-bugs/explain.ts'
-import { decideCase, setClientsAside } from '../../../src/harness/verdict/search-verdict.ts'
+import { decideCase, decideStuckClients } from '../../../src/harness/verdict/search-verdict.ts'
 import {
   listUnhealthyWaivers,
   listWaivers,
@@ -273,7 +273,7 @@ describe('a cluster that a known bug has left stuck', () => {
     const simulation = finish(vary(BUG, 'properties: [{ sometimes: { healthy: true } }]'))
     const baseline = observeBaseline(finish('cluster: 1\nduration: 5s'))
 
-    expect(setClientsAside(simulation, baseline)?.exemptions).toMatchObject([{ bug: BUG }])
+    expect(decideStuckClients(simulation, baseline)?.exemptions).toMatchObject([{ bug: BUG }])
   })
 
   test('does not fail a strict search that also needs a waiver', () => {

@@ -19,3 +19,17 @@ export const warnOfIdleAssertions = ({ expectations }: EvidenceInput): readonly 
     const message = `The assertion { ${text} } had nothing to look at: ${idleReason}.`
     return { kind: 'idle-assertion', subject: text, message, location }
   })
+
+/** Lists the ways in which the expectations say that the cluster does not work. */
+export function listAssertedOutages({
+  expectations,
+}: Pick<EvidenceInput, 'expectations'>): readonly ('unhealthy' | 'no-leader' | 'diagnosis')[] {
+  return expectations.flatMap(({ expectation: { timing, assertions } }) => {
+    const isNever = timing.kind === 'never'
+    return assertions.flatMap((one) => {
+      if (one.kind === 'healthy' && one.expected === isNever) return 'unhealthy'
+      if (one.kind === 'leader' && one.machine === (isNever ? 'any' : null)) return 'no-leader'
+      return one.kind === 'diagnosed' && !isNever ? 'diagnosis' : []
+    })
+  })
+}

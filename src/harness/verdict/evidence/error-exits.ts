@@ -1,7 +1,7 @@
 // Lists the exits of the cluster's etcd with an error, and finds those that an expectation intends.
 
 import { findEtcdError } from '../../../analysis/health/etcd-error.ts'
-import { isRoutineLogLine } from '../../../base/text/log-line.ts'
+import { isRoutineLogLine, REMOVED_ERROR } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { STOPPED_BEFORE_READY } from '../../../etcd/server/boot/exit.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
@@ -9,6 +9,7 @@ import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { bindAlias } from '../../engine/assertions/bind-machines.ts'
 import { matchesEvent } from '../../engine/assertions/history.ts'
+import { recordsOf } from '../../engine/run-view.ts'
 import type { Simulation } from '../../engine/simulation.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
@@ -19,7 +20,7 @@ export const PANIC_CODE = 2
 /** The errors of Go's flag package. */
 const FLAG_ERROR = /^(flag (provided|needs)|bad flag syntax|invalid (boolean )?value)/
 
-/** An exit of etcd with an error. */
+/** An exit of etcd that no signal has caused. */
 export interface EtcdExit {
   readonly machine: string
   readonly at: SimTime
@@ -68,6 +69,7 @@ export function listExits(
   return records
     .flatMap((record) => (isDiscoveryHost(record.machine) ? [] : toExit(simulation, record)))
     .filter((exit) => {
+      if (exit.code === 0) return false
       if (executed?.has(exit.seq) ?? true)
         isRemoved.set(exit.machine, exit.listRecords().some(reportsRemoval))
       return !isRemoved.get(exit.machine)
@@ -77,11 +79,29 @@ export function listExits(
 const reportsRemoval = ({ event }: TraceRecord): boolean =>
   event.kind === 'journal.line' && event.text.includes(`"error":"${STOPPED_BEFORE_READY}"`)
 
-/** Returns the exit if it is etcd's and its code is not 0. An etcd that is killed has no exit code. */
+/** Returns the exits of a machine's etcd with an error, and those for its removal, whatever their code. */
+export function listExitsWithRemovals(
+  simulation: Simulation,
+  machine: string,
+): readonly EtcdExit[] {
+  const records = listExecutedExits(simulation).filter((record) => record.machine === machine)
+  const exits = records.flatMap((record) => toExit(simulation, record))
+  const notices = recordsOf(simulation, 'journal.line', machine).filter(({ event }) =>
+    event.text.includes(REMOVED_ERROR),
+  )
+  return exits.flatMap((exit, index) => {
+    if (exit.code !== 0 && !exit.listRecords().some(reportsRemoval)) return exit
+    // etcd logs its removal some time before it exits.
+    const own = notices.filter(({ seq }) => seq > (exits[index - 1]?.seq ?? 0) && seq < exit.seq)
+    return own.length > 0 ? { ...exit, listRecords: () => [...own, ...exit.listRecords()] } : []
+  })
+}
+
+/** Returns the exit if it is etcd's. An etcd that is killed has no exit code. */
 function toExit({ trace }: Simulation, record: TraceRecord): readonly EtcdExit[] {
   const { event, machine, seq, t: at } = record
   if (event.kind !== 'process.exited' || !isEtcd(event.program) || machine === null) return []
-  if (event.code === null || event.code === 0) return []
+  if (event.code === null) return []
   const listRecords = (): readonly TraceRecord[] => {
     let first = seq
     while (first > trace.first && trace.at(first - 1)?.t === at) first -= 1
@@ -113,7 +133,7 @@ export function listUnintendedExits(
 }
 
 /** Returns true if an expectation matches an exit, the error that etcd reported with it, or its machine's diagnosis. */
-function assertsExit({ simulation, expectations }: AssertingRun, exit: EtcdExit): boolean {
+export function assertsExit({ simulation, expectations }: AssertingRun, exit: EtcdExit): boolean {
   const { aliases } = simulation
   const matches = (assertion: Assertion): boolean => {
     switch (assertion.kind) {

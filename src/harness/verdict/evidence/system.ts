@@ -13,8 +13,9 @@ import { describeHealth, isHealthy } from '../../engine/assertions/state.ts'
 import { formatEtcdErrors } from '../../engine/etcd-errors.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../../engine/failure.ts'
 import type { Simulation } from '../../engine/simulation.ts'
-import { explainStuckCluster, listKnownExits } from '../known-bugs/explain.ts'
+import { explainStuckCluster, listKnownExits, listVictims } from '../known-bugs/explain.ts'
 import { findUncausedExit, listUncausedProblems } from '../outages.ts'
+import { listAssertedOutages } from './assertions.ts'
 import {
   type EtcdExit,
   findReason,
@@ -26,6 +27,7 @@ import {
   PANIC_CODE,
 } from './error-exits.ts'
 import type { EvidenceInput } from './finding.ts'
+import { listLastingExits } from './lasting-exits.ts'
 
 /** Evidence that the system ran. The discovery service's own etcd does not count. */
 export interface SystemEvidence {
@@ -45,7 +47,7 @@ const ALLOW = 'or add `allow-etcd-failure: true` to the scenario.'
 
 interface SystemFinding {
   readonly counts: SystemEvidence
-  /** The panics, and the error exits that no fault can account for, unless an expectation matches them. */
+  /** The panics, and the exits that have no cause or after which etcd stays down, unless they are intended. */
   readonly exits: readonly FailureFacts[]
   /** The failure of a cluster that was never healthy, unless its faults can have caused that. */
   readonly neverUp: readonly FailureFacts[]
@@ -100,11 +102,13 @@ export function examineSystem(input: EvidenceInput, explainsExits: boolean): Sys
         exit.machine === unexplained.machine &&
         exit.at >= unexplained.at),
   )
+  // Under generated faults, the check of recovery decides who may stay down.
+  const lasting = explainsExits && !input.hasGeneratedFaults ? listLastingExits(input, broken) : []
   return {
     counts,
-    exits: describeExits(broken, simulation),
+    exits: [...describeExits(broken, simulation), ...describeLastingExits(lasting, simulation)],
     ...examineHealth(input, {
-      hasFailedExit: broken.length > 0,
+      hasFailedExit: broken.length + lasting.length > 0,
       hasFault: firstFault !== undefined,
       hasIntendedExit: unintended.length < exits.length,
     }),
@@ -130,6 +134,7 @@ const isRunning = ({ programs, paused }: MachineView): boolean => !paused && pro
 function describeExits(
   exits: readonly EtcdExit[],
   simulation: Simulation,
+  staysDown = false,
 ): readonly FailureFacts[] {
   return [...new Set(exits.map(({ code }) => code))].flatMap((code): FailureFacts[] => {
     const same = exits.filter((exit) => exit.code === code)
@@ -139,6 +144,7 @@ function describeExits(
     for (const exit of same)
       if (!errors.has(exit.machine)) errors.set(exit.machine, findReason(exit))
     const hasRestarted = simulation.members().some(({ machine }) => errors.has(machine))
+    const state = hasRestarted ? 'exited' : 'is not running'
     const time = formatTimeMs(first.at)
     const when = same.length === 1 ? `at ${time}` : `${same.length} times, first at ${time}`
     return [
@@ -146,14 +152,30 @@ function describeExits(
         kind: 'system',
         name: 'exit',
         signature: `system exit ${code}`,
-        message: endSentence(formatEtcdErrors(errors, hasRestarted ? 'exited' : 'is not running')),
-        expected: 'etcd to keep running',
+        message: endSentence(formatEtcdErrors(errors, staysDown ? 'stays down' : state)),
+        expected: staysDown ? 'etcd to serve again after its exit' : 'etcd to keep running',
         received: `exit code ${code}, ${when}`,
-        hint: `If that is intended, assert \`exit-code: ${code}\`, ${ALLOW}`,
+        hint: `If that is intended, assert \`exit-code: ${code}\`, ${staysDown ? 'stop the machine, ' : ''}${ALLOW}`,
         at: first.at,
         location: null,
       },
     ]
+  })
+}
+
+/** Returns separate failures for the machines that each known upstream bug keeps down. */
+function describeLastingExits(
+  exits: readonly EtcdExit[],
+  simulation: Simulation,
+): readonly FailureFacts[] {
+  const victims = exits.length > 0 ? listVictims(simulation) : []
+  const bugs = exits.map((exit) => victims.find(({ machine }) => machine === exit.machine)?.bug)
+  return [...new Map(bugs.map((bug) => [bug?.name, bug])).values()].flatMap((knownBug) => {
+    const own = exits.filter((_, index) => bugs[index]?.name === knownBug?.name)
+    return describeExits(own, simulation, true).map((one) => ({
+      ...one,
+      ...(knownBug && { knownBug }),
+    }))
   })
 }
 
@@ -193,20 +215,6 @@ function examineHealth(
     if (hasFault) return warn('was never healthy, and ends unhealthy')
   }
   return asserted.includes('unhealthy') ? none : warn('ends unhealthy')
-}
-
-/** Lists the ways in which the expectations say that the cluster does not work. */
-export function listAssertedOutages({
-  expectations,
-}: Pick<EvidenceInput, 'expectations'>): readonly ('unhealthy' | 'no-leader' | 'diagnosis')[] {
-  return expectations.flatMap(({ expectation: { timing, assertions } }) => {
-    const isNever = timing.kind === 'never'
-    return assertions.flatMap((one) => {
-      if (one.kind === 'healthy' && one.expected === isNever) return 'unhealthy'
-      if (one.kind === 'leader' && one.machine === (isNever ? 'any' : null)) return 'no-leader'
-      return one.kind === 'diagnosed' && !isNever ? 'diagnosis' : []
-    })
-  })
 }
 
 const describeNeverUp = (clause: string, reason: string, at: SimTime): FailureFacts => ({

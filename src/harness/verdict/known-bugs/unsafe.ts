@@ -6,6 +6,7 @@ import { profileOf } from '../../../etcd/server/profile.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
+import { isNegative } from '../../scenario/timing.ts'
 import {
   between,
   comparesMembers,
@@ -303,7 +304,9 @@ const forbidsPanic = ({ expectation }: FailureFacts): boolean =>
   expectation?.assertions.every(
     (one) =>
       (one.kind === 'exit' && one.code === 2) ||
-      (one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0),
+      (one.kind === 'event' &&
+        one.pattern.kind === 'process.exited' &&
+        isNegative(one, expectation.timing)),
   ) ?? false
 
 const isAboutExit = (failure: FailureFacts): boolean =>

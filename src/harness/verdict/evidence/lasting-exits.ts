@@ -1,0 +1,96 @@
+// An etcd that stays down after an exit fails a written scenario, whatever has caused that exit. It may
+// stay down only if its machine is off, if the scenario says so, or if it was removed and then left alone.
+
+import type { SimTime } from '../../../base/time.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { changesDisk } from '../../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { SETTLE_US } from '../../engine/disturbances.ts'
+import { recordsOf } from '../../engine/run-view.ts'
+import type { Simulation } from '../../engine/simulation.ts'
+import { awaitRecovery, forkWithoutFaults } from '../recovery.ts'
+import { listAssertedOutages } from './assertions.ts'
+import {
+  assertsExit,
+  type EtcdExit,
+  listExecutedExits,
+  listExitsWithRemovals,
+} from './error-exits.ts'
+import type { EvidenceInput } from './finding.ts'
+
+const SERVING_KINDS = new Set(['server.listening', 'proxy.started'])
+
+/**
+ * Returns the unintended exits after which etcd does not serve again, although all faults end and it
+ * gets the time to recover.
+ * @param reported The exits that have already failed the run. Their machines are left out.
+ */
+export function listLastingExits(
+  input: EvidenceInput,
+  reported: readonly EtcdExit[],
+): readonly EtcdExit[] {
+  const { simulation } = input
+  const exited = listExecutedExits(simulation).flatMap(({ machine, event }) =>
+    event.kind === 'process.exited' && isEtcd(event.program) && event.code !== null
+      ? (machine ?? [])
+      : [],
+  )
+  const outages = [...new Set(exited)]
+    .filter(
+      (name) => mustRun(simulation, name) && !reported.some(({ machine }) => machine === name),
+    )
+    .map((machine) => ({ machine, exits: listExitsOfOutage(simulation, machine) }))
+    .filter(({ exits }) => exits.length > 0 && !isIntended(input, exits))
+  if (outages.length === 0) return []
+  const healed = forkWithoutFaults(simulation)
+  const listLasting = () =>
+    outages.filter(({ machine }) => listExitsOfOutage(healed, machine).length > 0)
+  awaitRecovery(healed, () => listLasting().length === 0)
+  return listLasting()
+    .flatMap(({ exits }) => exits)
+    .sort((a, b) => a.seq - b.seq)
+}
+
+function mustRun(run: Simulation, machine: string): boolean {
+  if (isDiscoveryHost(machine) || run.machine(machine)?.power === 'off') return false
+  const { history } = run.world.membership
+  const removal = history[history.findLastIndex(({ removed }) => !(machine in removed)) + 1]
+  return removal === undefined || findLastChange(run, machine) >= removal.since
+}
+
+const changesSetUp = (action: Action): boolean =>
+  changesDisk(action) ||
+  ('change' in action && action.change !== undefined) ||
+  (action.kind === 'start' && isEtcd(action.program))
+
+/** Returns the time of the last step that has changed a machine's disk or etcd's settings, or else 0. */
+const findLastChange = (run: Simulation, machine: string): SimTime =>
+  recordsOf(run, 'action.applied').findLast(
+    ({ event: { action } }) =>
+      'machine' in action && action.machine === machine && changesSetUp(action),
+  )?.t ?? 0
+
+/**
+ * Returns the exits since etcd last served on a machine, which it must do for some seconds: it can also
+ * exit just after it has opened its ports. An exit after a change of the machine begins a new outage.
+ */
+function listExitsOfOutage(run: Simulation, machine: string): readonly EtcdExit[] {
+  const all = listExitsWithRemovals(run, machine)
+  const starts = [...run.eventsOfKind(SERVING_KINDS, 'unrepeated')]
+  const served = starts.findLast(
+    ({ machine: host, t, seq }) =>
+      host === machine && t + SETTLE_US <= (all.find((exit) => exit.seq > seq)?.at ?? run.now),
+  )
+  const exits = all.filter(({ seq }) => seq > (served?.seq ?? 0))
+  const changedAt = findLastChange(run, machine)
+  const sinceChange = exits.filter(({ at }) => at >= changedAt)
+  return sinceChange.length > 0 ? sinceChange : exits
+}
+
+/** Returns true if the scenario asserts one of these exits, or an outage after it. */
+const isIntended = (input: EvidenceInput, exits: readonly EtcdExit[]): boolean =>
+  exits.some((exit) => {
+    const expectations = input.expectations.filter(({ at }) => at === null || at >= exit.at)
+    return assertsExit(input, exit) || listAssertedOutages({ expectations }).length > 0
+  })

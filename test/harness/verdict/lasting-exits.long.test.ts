@@ -1,0 +1,101 @@
+// An etcd that stays down after an exit fails a written scenario, unless the scenario intends that.
+
+import { describe, expect, test } from 'vitest'
+import { runScenario } from '../../../src/index.ts'
+import { parseText } from '../../search/subjects.ts'
+
+const run = (steps: readonly string[], more = '', cluster = '3') =>
+  runScenario(parseText(`cluster: ${cluster}\nsteps: [${steps.join()}]\nduration: 40s\n${more}`))
+
+const listMessages = (...args: Parameters<typeof run>) =>
+  run(...args).failures.map(({ message }) => message)
+
+const staysDown = (machine: string, error = '') => [
+  expect.stringMatching(`^etcd stays down on ${machine}: .*${error}`),
+]
+
+const REMOVE = '{ at: 10s, remove-member: m3 }'
+const WIPE = '{ at: 15s, crash: { machine: m3, disk: wiped } }'
+const BOOT = '{ at: 20s, boot: { machine: m3, flags: [--initial-cluster-state=existing] } }'
+const add = (at: string) =>
+  `{ at: ${at}, etcdctl: { run: "member add m3 --peer-urls=http://10.10.10.3:2380", to: m1 } }`
+
+describe('a replacement without member add', () => {
+  test('fails, and says how to declare the exit', () => {
+    const { failures } = run([REMOVE, WIPE, BOOT], 'expect: [{ at: 40s, healthy: true }]')
+
+    expect(failures.map(({ message }) => message)).toEqual(
+      staysDown('m3', 'member count is unequal'),
+    )
+    expect(failures[0]?.hint).toMatch(/exit-code: 1.*stop the machine.*allow-etcd-failure/)
+  })
+
+  test.each([
+    ['the member is added in time', [add('17s')], ''],
+    ['the member is added just before the end', [add('39s')], ''],
+    ['its machine is stopped', ['{ at: 30s, stop: m3 }'], ''],
+    ['the exit is asserted', [], 'expect: [{ by: 40s, since: 20s, exit-code: 1, on: m3 }]'],
+    ['etcd may fail', [], 'allow-etcd-failure: true'],
+  ])('passes if %s', (_, steps, more) => {
+    expect(listMessages([REMOVE, WIPE, BOOT, ...steps], more)).toEqual([])
+  })
+})
+
+describe('a member that has lost its disk', () => {
+  const steps = [WIPE, '{ at: 20s, boot: m3 }']
+
+  test('may stay down if an outage is asserted after its exit', () => {
+    expect(listMessages(steps, 'expect: [{ at: 30s, healthy: false }]')).toEqual([])
+  })
+
+  test.each(['at: 16s', 'by: 40s'])(
+    'fails if the outage that is asserted with "%s" came before',
+    (time) => {
+      expect(listMessages(steps, `expect: [{ ${time}, healthy: false }]`)).toEqual(staysDown('m3'))
+    },
+  )
+
+  test('fails if only its exit before an attempted repair is asserted', () => {
+    const repair = [
+      '{ at: 25s, remove-member: m3 }',
+      '{ at: 26s, crash: { machine: m3, disk: wiped } }',
+      BOOT.replace('20s', '27s'),
+    ]
+
+    expect(
+      listMessages([...steps, ...repair], 'expect: [{ by: 24s, exit-code: 1, on: m3 }]'),
+    ).toEqual(staysDown('m3'))
+  })
+})
+
+describe.each(['3.4', '3.6'])('a removed member of %s', (version) => {
+  const on = `etcd-version: "${version}"\n`
+  const RECONFIGURE = BOOT.replace('boot', 'reboot')
+
+  test('may stay down, also after a reboot', () => {
+    expect(listMessages([REMOVE, '{ at: 20s, reboot: m3 }'], on)).toEqual([])
+  })
+
+  test.each([
+    ['reconfigured', RECONFIGURE],
+    ['added again', add('17s')],
+    ['wiped', `${WIPE}, { at: 20s, boot: m3 }`],
+  ])('fails once it is %s', (_, step) => {
+    expect(listMessages([REMOVE, step], on)).toEqual(staysDown('m3', 'permanently removed'))
+  })
+
+  test('may stay down if its error is asserted', () => {
+    const asserted = 'expect: [{ by: 40s, since: 20s, journal: permanently removed, on: m3 }]'
+
+    expect(listMessages([REMOVE, RECONFIGURE], on + asserted)).toEqual([])
+  })
+})
+
+test('a known bug that keeps etcd down must be named', () => {
+  const steps = ['{ at: 0s, when: { kind: discovery.registered, machine: m1 }, kill: m1 }']
+  const decide = (more: string) =>
+    run(steps, `etcd-version: "3.5"\n${more}`, '{ size: 3, bootstrap: discovery }').verdict.kind
+
+  expect(decide('')).toBe('failed')
+  expect(decide('expected-failure: registered-but-never-started')).toBe('expected-failure')
+})
