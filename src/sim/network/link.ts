@@ -72,10 +72,13 @@ export function hasRandomFaults({
   return losePerMillion > 0 || duplicatePerMillion > 0 || reorderPerMillion > 0
 }
 
+/** The source of a link's random draws. The packets of a test's applications have their own. */
+export type LinkPrng = Pick<Prng, 'stream' | 'between'>
+
 /**
  * Draws the transit time of the next packet: base latency, injected delay and any reordering delay.
  */
-export function drawTransitTime(link: Link, prng: Prng): number {
+export function drawTransitTime(link: Link, prng: LinkPrng): number {
   let transitUs = prng.between(link.latencyStream, link.lowUs, link.highUs) + link.slowUs
   if (
     link.reorderPerMillion > 0 &&
@@ -91,7 +94,7 @@ export function shouldDuplicate(link: Link, prng: Prng): boolean {
 }
 
 /** Returns the reason to drop a packet on this link; undefined if it is delivered. */
-export function checkLinkDrop(link: Link, prng: Prng): DropReason | undefined {
+export function checkLinkDrop(link: Link, prng: LinkPrng): DropReason | undefined {
   if (link.cut) return 'partition'
   if (
     link.losePerMillion > 0 &&
@@ -130,7 +133,7 @@ export function endsDropPeriod(link: Link, now: SimTime): boolean {
   return !isBlocked || now - link.droppedAt >= BLOCKED_PERIOD_TIMEOUT_US
 }
 
-function drawWithProbability(prng: Prng, stream: string, perMillion: number): boolean {
+function drawWithProbability(prng: LinkPrng, stream: string, perMillion: number): boolean {
   return prng.between(prng.stream(stream), 1, 1_000_000) <= perMillion
 }
 

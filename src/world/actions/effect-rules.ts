@@ -59,7 +59,7 @@ const RULES: {
   delay: onLink,
   'packet-loss': onLink,
   hold: onLink,
-  duplicate: onLink,
+  duplicate: (core, action) => onLink(core, action, 'packet of a simulated program'),
   reorder: onLink,
   firewall: onFirewall,
   dns: (_, { from, name = 'a host name' }) =>
@@ -234,10 +234,14 @@ function whileActive(core: Core, hosts: readonly string[]): string {
   return ` while the fault was active${notes.length === 0 ? '' : ` (${notes.join(', ')} when it began)`}`
 }
 
-function onLink(core: Core, { from, to }: { from: string; to: string }): InitialEffect {
+function onLink(
+  core: Core,
+  { from, to }: { from: string; to: string },
+  packet = 'packet',
+): InitialEffect {
   if (from === to && from !== '*') return impossible(`both ends of the link were ${from}`)
   const [sender, receiver] = [from, to].map((host) => (host === '*' ? 'any host' : host))
-  return later(`no packet got from ${sender} to ${receiver}${whileActive(core, [from, to])}`)
+  return later(`no ${packet} got from ${sender} to ${receiver}${whileActive(core, [from, to])}`)
 }
 
 function onFirewall(core: Core, { from, to, port, action }: Of<'firewall'>): InitialEffect {

@@ -47,7 +47,7 @@ interface FaultState {
   readonly faults: readonly ActiveFault[]
 }
 
-type LinkPhase = 'departure' | 'hold' | 'arrival'
+type LinkPhase = 'departure' | 'copy' | 'hold' | 'arrival'
 
 /** When each link fault acts on a packet. */
 const LINK_FAULT_PHASES: Readonly<Record<LinkFault['kind'], LinkPhase>> = {
@@ -55,7 +55,7 @@ const LINK_FAULT_PHASES: Readonly<Record<LinkFault['kind'], LinkPhase>> = {
   'partition-oneway': 'arrival',
   'packet-loss': 'arrival',
   delay: 'departure',
-  duplicate: 'departure',
+  duplicate: 'copy',
   reorder: 'departure',
 }
 
@@ -94,6 +94,11 @@ export class Effects {
   /** Counts a packet that is being sent. */
   countDeparture(packet: CountedPacket): void {
     this.countOnLink(packet, 'departure')
+  }
+
+  /** Counts a packet that can be sent twice, which the bytes of an application cannot. */
+  countCopyable(packet: CountedPacket): void {
+    this.countOnLink(packet, 'copy')
   }
 
   /** Counts a packet that a `hold` fault has kept. */

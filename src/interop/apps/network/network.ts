@@ -19,7 +19,13 @@ import {
   toCanonicalName,
 } from '../../../sim/network/dns.ts'
 import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
-import { retransmitDelay } from '../../../sim/network/link.ts'
+import {
+  checkLinkDrop,
+  createLink,
+  drawTransitTime,
+  type LinkPrng,
+  retransmitDelay,
+} from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Hosts } from '../runtime/hosts.ts'
@@ -282,25 +288,31 @@ export class AppNetwork {
     const { state } = this
     const [from, to] = [this.numberOf(fromName), this.numberOf(toName)]
     const random = seedrandom(`${this.scheduler.lagging.seed} ${key}`)
+    const prng: LinkPrng = {
+      stream: () => 0,
+      between: (_, low, high) => low + Math.floor(random() * (high - low + 1)),
+    }
     const { effects } = this.scheduler.lagging.world
-    const range = latencyRange(state, from, to)
+    const { from: lowUs, to: highUs } = latencyRange(state, from, to)
+    // The simulation creates a link only for a fault or for a packet of its own.
+    const healthy = createLink({ from, to, lowUs, highUs, label: key, rank: 0, latencyStream: 0 })
+    const getLink = () => findLink(state, from, to) ?? healthy
     const isSilent = (host: number) => /^(silent|absent)$/.test(state.hosts[host]?.mode ?? '')
     return {
       drawTransit: () => {
         this.timeline.mark(key)
         effects.countDeparture({ from, to })
-        const latencyUs = range.from + Math.floor(random() * (range.to - range.from + 1))
-        return latencyUs + (findLink(state, from, to)?.slowUs ?? 0)
+        return drawTransitTime(getLink(), prng)
       },
       delivers(dialedPort) {
         effects.countArrival({ from, to, dialedPort })
         if (state.hosts[to]?.powered !== true) return false
         if (from === to) return true
-        const { cut, isHeld, losePerMillion = 0 } = findLink(state, from, to) ?? {}
+        const link = getLink()
         // A held link drops an application's packets, and TCP retransmits them until the hold ends.
-        if (isHeld) effects.countHeld({ from, to })
-        if (cut || isHeld || isSilent(from) || isSilent(to)) return false
-        return losePerMillion === 0 || random() * 1_000_000 >= losePerMillion
+        if (link.isHeld) effects.countHeld({ from, to })
+        if (link.isHeld || isSilent(from) || isSilent(to)) return false
+        return checkLinkDrop(link, prng) === undefined
       },
     }
   }
