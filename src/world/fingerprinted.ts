@@ -2,17 +2,29 @@ import type { ClientEvent } from '../etcd/client/event.ts'
 import type { DomainEvent } from '../sim/host/event.ts'
 import { withGrpcPreview } from '../sim/network/grpc-preview.ts'
 import type { RequestLabel } from '../sim/network/http.ts'
+import type { Action } from './actions/action.ts'
 
 type Chunk = Extract<ClientEvent, { readonly kind: 'client.chunk' }>
 
 const isChunk = (event: DomainEvent): event is Chunk => event.kind === 'client.chunk'
 
+const hasAction = (event: object): event is { readonly action: Action } =>
+  'action' in event && typeof event.action === 'object'
+
+function withoutStepName(action: Action): Action {
+  if (action.kind === 'trigger') return { ...action, action: withoutStepName(action.action) }
+  if (!('stepName' in action)) return action
+  const { stepName: _, ...unnamed } = action
+  return unnamed
+}
+
 /**
  * Returns the part of an event that the fingerprint covers. A gRPC response can be megabytes long,
  * so only its preview is covered. The rest of the response is determined by the requests, which are
- * covered in full. The purpose of a request is only a label.
+ * covered in full. The purpose of a request and the `stepName` of an action are only labels.
  */
 export function fingerprintedPartOf(event: DomainEvent & RequestLabel): object {
+  if (hasAction(event)) return { ...event, action: withoutStepName(event.action) }
   if (event.purpose !== undefined) {
     const { purpose: _, ...unlabelled } = event
     return unlabelled

@@ -52,6 +52,9 @@ export function matchesPattern(pattern: EventPattern, record: ObservedEvent): bo
 export function matchesField(pattern: EventPattern, field: string, record: ObservedEvent): boolean {
   const expected = pattern[field]
   if (expected === undefined) return true
+  // The `id` of a `heal`, `send` or `disconnect` names an earlier step, so either name matches.
+  if (field === 'action.id' && matchesValue(expected, fieldOf(record, 'action.stepName')))
+    return true
   return field === 'machine' && Array.isArray(expected)
     ? expected.includes(record.machine)
     : matchesValue(expected, fieldOf(record, field))

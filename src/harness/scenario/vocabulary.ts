@@ -107,7 +107,7 @@ export class Vocabulary {
     const kinds = [...new Set(this.actions.map(({ kind }) => kind))]
     const isTypo = findClosestName(String(value), ACTION_KINDS) !== undefined
     if (problem === undefined || isTypo || kinds.length === 0) return problem
-    const hint = `The actions of this scenario have the kinds ${kinds.join(', ')}. You can also name a request or a fault with \`as\`, and match \`action.id\`.`
+    const hint = `The actions of this scenario have the kinds ${kinds.join(', ')}. You can also name a step with \`as\`, and match \`action.id\`.`
     return { ...problem, hint }
   }
 

@@ -211,7 +211,7 @@ export interface Trigger {
 }
 
 /** An action that takes effect once and has nothing to heal. */
-export type InstantAction =
+export type InstantAction = (
   | Trigger
   /** Starts clients that send random requests from the operator's host. */
   | ({ readonly kind: 'workload' } & WorkloadConfig)
@@ -403,6 +403,10 @@ export type InstantAction =
   | { readonly kind: 'disconnect'; readonly id: string }
   /** Enables an injected bug (see `world/bugs/`) in the processes that start from now on. */
   | { readonly kind: 'bug'; readonly name: string }
+) & {
+  /** The `as` of the step, unless `id` holds it. A pattern matches it as `action.id`. */
+  readonly stepName?: string
+}
 
 /** The actions that member-changes.ts carries out. */
 export type MemberChange = Extract<

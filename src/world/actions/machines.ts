@@ -146,7 +146,9 @@ const MAX_DRIFT_PPM = 100_000
 export function startProgram(core: Core, action: Of<'start'>): void {
   const { program, env, args, etcdVersion } = action
   const machine = core.machineByName(action.machine)
-  machine.lastStart = action
+  // A later start with these settings is not that step.
+  const { stepName: _, ...settings } = action
+  machine.lastStart = settings
   if (machine.power === 'off') powerOn(core, machine)
   // A machine that is still booting cannot start programs.
   if (!isOn(machine)) return

@@ -134,7 +134,7 @@ test('a step can target the leader and define an alias for later steps', () => {
 
   expect(steps).toEqual([
     { kind: 'select', role: 'leader', name: 'old' },
-    { kind: 'kill', machine: 'old', program: 'etcd', signal: 'SIGKILL' },
+    { kind: 'kill', machine: 'old', program: 'etcd', signal: 'SIGKILL', stepName: 'old' },
     { kind: 'boot', machine: 'old' },
   ])
 })

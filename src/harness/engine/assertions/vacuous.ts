@@ -3,7 +3,13 @@
 import { hasFailed, type RequestOutcome } from '../../../analysis/requests/outcome.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { type EventPattern, listMachines, matchesValue } from '../../../world/pattern.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
+import {
+  type EventPattern,
+  listMachines,
+  matchesField,
+  matchesValue,
+} from '../../../world/pattern.ts'
 import { EVENT_KINDS, eventDomainsOf, type Format } from '../../../world/trace/event-schema.ts'
 import type { Assertion, Timing } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
@@ -107,10 +113,25 @@ function explainPattern(pattern: EventPattern, view: RunView): string | undefine
     if (format === 'host' && !JSON.stringify(value).includes('.')) return undefined
     if (format === 'key' && typeof value === 'string') return explainKey(value, view)
     const isKnown = listValues(format, view).some((one) => matchesValue(value, one))
-    return isKnown ? undefined : `no event of the run has the ${field} ${JSON.stringify(value)}`
+    return isKnown ? undefined : describeUnknown(field, value)
   })
-  return reasons.find((reason) => reason !== undefined)
+  return reasons.find((reason) => reason !== undefined) ?? explainStepName(pattern, view)
 }
+
+/** The name of a step that only waits for its `when` has appeared too. */
+function explainStepName(pattern: EventPattern, view: RunView): string | undefined {
+  const field = 'action.id'
+  if (pattern[field] === undefined) return undefined
+  for (const { machine, event } of view.eventsOfKind(new Set(['action.applied']), 'unrepeated')) {
+    if (event.kind !== 'action.applied') continue
+    const applied = { ...event, action: withoutTrigger(event.action) }
+    if (matchesField(pattern, field, { machine, event: applied })) return undefined
+  }
+  return describeUnknown(field, pattern[field])
+}
+
+const describeUnknown = (field: string, value: unknown): string =>
+  `no event of the run has the ${field} ${JSON.stringify(value)}`
 
 /** Returns the values of a format that occur in the events of the run. */
 function listValues(format: Format, view: RunView): readonly unknown[] {

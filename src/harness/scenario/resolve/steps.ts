@@ -241,13 +241,20 @@ export function resolveStepActions(
   if (reason !== undefined) {
     context.errors.push(createIssue('SCENARIO_NO_EFFECT', [...path, type], { reason }))
   }
-  const selected = withRoleSelection(context, actions, { as: shape.as, name })
+  const named = actions.map((action) => withStepName(action, shape.as))
+  const selected = withRoleSelection(context, named, { as: shape.as, name })
   for (const action of selected) {
     if (action.kind !== 'select' || isFreeName(context, action.name)) continue
     const keyPath = type === 'select' ? [...path, type, 'as'] : [...path, 'as']
     context.errors.push(createIssue('SCENARIO_BAD_ALIAS', keyPath, { name: action.name }))
   }
   return withNameAndDuration(context, path, shape, withRepetition(context, path, shape, selected))
+}
+
+/** Faults, requests and workloads have the name of their step as their `id` instead. */
+function withStepName(action: Action, stepName: string | undefined): Action {
+  if (isFault(action) || isRequestAction(action) || action.kind === 'workload') return action
+  return stepName === undefined ? action : { ...action, stepName }
 }
 
 const isDefaultName = (name: string): boolean => /^step-\d+$/.test(name)

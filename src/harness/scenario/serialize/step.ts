@@ -101,19 +101,14 @@ function restoreRoles(
   const inWhen = item.when === undefined ? [] : selects.filter((one) => step.actions.includes(one))
   const inAction = selects.slice(inWhen.length)
   const defaultName = `step-${index + 1}`
-  const keepsAliases = (as: string | undefined): boolean => {
-    const roles = inAction.map(({ role }) => role)
-    const aliases = [
-      ...inWhen.map(({ role }) => nameRoleInTrigger(role, defaultName)),
-      ...nameRoles(roles, actions.map(withoutTrigger), { as, name: as ?? defaultName }).values(),
-    ]
-    return selects.every(({ name }, position) => used.has(name) && name === aliases[position])
-  }
-  if (keepsAliases(item.as?.toString())) return item
-  // An action that is neither a fault nor a request does not keep its `as`. Only the alias does.
-  const as = inAction[0]?.name
-  const isUnnamed = item.as === undefined && !actions.map(withoutTrigger).some(isFault)
-  return isUnnamed && keepsAliases(as) ? { ...item, as } : undefined
+  const as = item.as?.toString()
+  const roles = inAction.map(({ role }) => role)
+  const aliases = [
+    ...inWhen.map(({ role }) => nameRoleInTrigger(role, defaultName)),
+    ...nameRoles(roles, actions.map(withoutTrigger), { as, name: as ?? defaultName }).values(),
+  ]
+  const keepsAliases = selects.every(({ name }, at) => used.has(name) && name === aliases[at])
+  return keepsAliases ? item : undefined
 }
 
 function renameAliases(action: Action, rename: (name: string) => string): Action {
@@ -129,7 +124,7 @@ function renameAliases(action: Action, rename: (name: string) => string): Action
 /** Returns the `as` and `duration` keys of an action. */
 function serializeNameAndDuration(action: Action): Pick<StepInput, 'as' | 'duration'> {
   if (isRequestAction(action) || action.kind === 'workload') return { as: action.id }
-  if (!isFault(action)) return {}
+  if (!isFault(action)) return action.stepName === undefined ? {} : { as: action.stepName }
   const { id, durationUs, lastsForever } = action
   return {
     ...(id === undefined ? {} : { as: id }),
