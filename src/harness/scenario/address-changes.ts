@@ -1,4 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { MachineConfig } from '../../world/config.ts'
 import type { ScenarioStep } from './scenario.ts'
 
@@ -12,7 +13,7 @@ export interface AddressChange {
 /** Returns the address changes in `steps`, ordered by time and then by step order. */
 export function findAddressChanges(steps: readonly ScenarioStep[]): readonly AddressChange[] {
   const changes = steps.flatMap(({ at, actions }) =>
-    actions.flatMap((action): readonly AddressChange[] => {
+    actions.map(withoutTrigger).flatMap((action): readonly AddressChange[] => {
       if (action.kind !== 'boot' && action.kind !== 'reboot') return []
       const { userData: _, etcd: __, flags: ___, ...change } = action.change ?? {}
       return Object.keys(change).length === 0 ? [] : [{ at, machine: action.machine, change }]

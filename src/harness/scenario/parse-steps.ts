@@ -12,7 +12,7 @@ import type { Action } from '../../world/actions/action.ts'
 import { canFail, isRequestAction } from '../../world/actions/action-properties.ts'
 import { formatRequestId } from '../../world/actions/repetition.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
-import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
+import { type AddressChange, applyAddressChanges, findAddressChanges } from './address-changes.ts'
 import { toPlainData, toSimError } from './build.ts'
 import { findReservedKeys, findUndefinedValues } from './errors/dropped-parts.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './errors/issues.ts'
@@ -263,19 +263,24 @@ export const listRequestIds = ({ actions }: ScenarioStep): readonly string[] =>
       Array.from({ length: repetition?.count ?? 1 }, (_, index) => formatRequestId(id, index)),
     )
 
+/** @param firstPass The result of a first pass, if it has found that the entries change addresses. */
 function resolveEntries(
   value: unknown,
   scope: StepScope,
+  firstPass?: readonly ScenarioStep[],
 ): { readonly steps: readonly ScenarioStep[]; readonly errors: readonly ScenarioIssue[] } {
   const { scenario, earlier = new StepIndex(scenario.steps), now = 0 } = scope
   const names = new StepNames(earlier, scope.count ?? earlier.steps.length)
   const context = {
     ...createContext(scope, earlier),
     vocabulary: new Vocabulary({ ...scenario, steps: earlier.steps }, 'open'),
+    addressChanges: findAddressChanges([...earlier.addressSteps, ...(firstPass ?? [])]),
   }
   const steps = Array.isArray(value)
     ? value.flatMap((entry, index) => resolveEntry(context, { entry, path: [index], names, now }))
     : resolveEntry(context, { entry: value, path: [], names, now })
+  if (firstPass === undefined && findAddressChanges(steps).length > 0)
+    return resolveEntries(value, scope, steps)
   return { steps, errors: context.errors.slice(0, MAX_ISSUES) }
 }
 
@@ -309,17 +314,16 @@ class StepNames {
 
 /** Creates a context in which names resolve as they would in the scenario's own file. */
 function createContext(
-  { scenario: { etcdVersion, machines, discovery }, now = 0, bugs = [] }: StepScope,
-  { roles, addressSteps }: StepIndex,
+  { scenario: { etcdVersion, machines, discovery }, bugs = [] }: StepScope,
+  { roles }: StepIndex,
 ): ResolveContext {
-  const byName = new Map(machines.map((machine) => [machine.name, machine]))
   const known = getRegistryNames()
   return {
     errors: [],
     warnings: [],
     roles: createRoleScope(roles.aliases, roles.groups),
     etcdVersion,
-    machines: applyAddressChanges(byName, findAddressChanges(addressSteps), now + 1),
+    machines: new Map(machines.map((machine) => [machine.name, machine])),
     discovery,
     known: { ...known, bugs: [...new Set([...known.bugs, ...bugs])] },
     locate: () => null,
@@ -336,7 +340,10 @@ interface StepEntry {
   readonly now: SimTime
 }
 
-type StepContext = ResolveContext & { readonly vocabulary: Vocabulary }
+type StepContext = ResolveContext & {
+  readonly vocabulary: Vocabulary
+  readonly addressChanges: readonly AddressChange[]
+}
 
 /** Validates one entry as if it were the only step of a scenario. */
 function resolveEntry(
@@ -371,7 +378,12 @@ function resolveNamedStep(
     context.errors.push(createIssue('SCENARIO_PAST_STEP', [...path, 'at'], data))
   }
   const defaultName = names.next()
-  const actions = resolveStepActions(context, path, step, step.as ?? defaultName)
+  const machines = applyAddressChanges(
+    context.machines,
+    context.addressChanges,
+    Math.max(at, now + 1),
+  )
+  const actions = resolveStepActions({ ...context, machines }, path, step, step.as ?? defaultName)
   for (const { id } of actions.filter(isRequestAction)) {
     if (names.reserve(id)) continue
     context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id }))

@@ -22,7 +22,7 @@ type AliasLookup = (name: string) => readonly HostRef[] | undefined
 /** Aliases that `select` actions bind to the leader or to followers at run time. */
 export class RoleAliases {
   /** The machines of each alias. The list is empty if no machine had the role. */
-  private readonly machines: Map<string, readonly HostRef[]>
+  private readonly machines: Map<string, readonly string[]>
   /** Aliases declared by `select` actions, including those that have not run yet. */
   private readonly declared: Set<string>
 
@@ -33,7 +33,7 @@ export class RoleAliases {
 
   /** Returns the machines that an alias is bound to, or undefined if it is not bound yet. */
   machinesOf(alias: string): readonly string[] | undefined {
-    return this.machines.get(alias)?.map(({ name }) => name)
+    return this.machines.get(alias)
   }
 
   /**
@@ -54,13 +54,14 @@ export class RoleAliases {
   resolve(core: Core, action: Action): readonly Action[] {
     if (action.kind === 'select') return [this.select(core, action)]
     if (this.machines.size === 0) return [action]
-    return expandAliases(action, (name) => this.machines.get(name))
+    return expandAliases(action, (alias) =>
+      this.machines.get(alias)?.map((name) => hostRefOf(core, core.machineByName(name).number)),
+    )
   }
 
   private select(core: Core, action: SelectAction): SelectAction {
     const machines = findMachinesWithRole(core, action.role)
-    const hosts = machines.map((name) => hostRefOf(core, core.machineByName(name).number))
-    this.machines.set(action.name, hosts)
+    this.machines.set(action.name, machines)
     return { ...action, machines }
   }
 }

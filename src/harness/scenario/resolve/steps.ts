@@ -82,14 +82,14 @@ export function resolveSteps(
   validateV2Steps(context, shapes, actionsByStep.flat())
   const addressChanges = findAddressChanges(steps)
   if (addressChanges.length === 0) return resolved
-  // Resolve requests again, so that each goes to the address its target has at that time.
+  // Resolve the steps again, each with the addresses that the machines have at its time.
   return resolved.map((original, index) => {
-    const { step, response } = original
+    const { step, name = `step-${index + 1}` } = original
     const shape = shapes[index]
-    if (response === null || shape === undefined) return original
+    if (shape === undefined) return original
     const machines = applyAddressChanges(context.machines, addressChanges, step.at)
-    const contextAtStep: ResolveContext = { ...context, machines, errors: [] }
-    const actions = resolveStepActions(contextAtStep, ['steps', index], shape, response)
+    const contextAtStep: ResolveContext = { ...context, machines, errors: [], warnings: [] }
+    const actions = resolveStepActions(contextAtStep, ['steps', index], shape, name)
     return { ...original, step: { ...step, actions } }
   })
 }
