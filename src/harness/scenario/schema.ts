@@ -86,7 +86,7 @@ const discovery = z.strictObject({
     .enum(['public-2014', 'public-2019', 'registry'])
     .optional()
     .describe(
-      'The public discovery service as of 2014 or 2019, or an etcd 3.4 used directly as the registry. The last two first elect a leader, which takes a second or two. Default: public-2014, or registry if the machines are configured with a URL under /v2/keys.',
+      'The public discovery service as of 2014 or 2019, or an etcd 3.4 used directly as the registry. The last two first elect a leader, which takes a second or two. Default: public-2014, or registry for a URL under /v2/keys, unless `url` names a token in the etcd 0.4 behind public-2014 (`:4001/v2/keys/_etcd/registry`).',
     ),
   ip: ipv4Schema.optional().describe('Address of the service. Default: 10.10.10.200.'),
   names: z.array(stringSchema).optional().describe('Additional hostnames of the service.'),

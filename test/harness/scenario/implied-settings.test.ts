@@ -52,3 +52,19 @@ test('a boolean or a number in `env` becomes a string', () => {
   }
   expect([machines[0]?.etcd, steps[0]?.actions[0]]).toMatchObject([expected, expected])
 })
+
+test.each([
+  ['3.5', 'http://10.10.10.200:2379/v2/keys/t/00112233445566778899aabbccddeeff'],
+  ['3.4', 'https://etcd.example.com/v2/keys/discovery/6c007a14-875d-53d9-bf0e-f5a6fc0257c8'],
+  ['0.4', 'http://10.10.10.10:4001/v2/keys/testcluster'],
+] as const)('on etcd %s, the discovery URL %s implies a registry', (version, url) => {
+  const loaded = scenario({
+    'etcd-version': version,
+    cluster: { size: 1, bootstrap: 'discovery', 'boot-at': '3s' },
+    discovery: { url },
+    expect: [{ at: '15s', healthy: true }],
+    duration: '15s',
+  })
+
+  expect(runScenario(loaded).failures).toEqual([])
+})

@@ -29,6 +29,9 @@ export const DEFAULT_DISCOVERY_URL = `https://discovery.etcd.io/${DEFAULT_TOKEN}
 const DEFAULT_V3_TOKEN = 'my-cluster'
 const V3_PORT = 2379
 
+/** The URL of a token in the etcd 0.4 behind the 2014 service, which machines can also use directly. */
+const STORAGE_URL_2014 = /^http:\/\/[^/]+:4001\/v2\/keys\/_etcd\/registry\/[0-9a-f]{32}\/?$/
+
 type DiscoveryContext = Pick<ResolveContext, 'etcdVersion' | 'errors'>
 
 /** A discovery service, and the address at which machines reach its first token. */
@@ -62,7 +65,7 @@ export function resolveDiscovery(
   const isV3 = selectsV3(context, written, user, configured)
   validateProtocol(context, written, isV3)
   const address = isV3 ? chooseV3Address(written, configured) : chooseUrl(written, configured)
-  const isOwnEtcd = written.url === undefined && address.url?.includes('/v2/keys/') === true
+  const isOwnEtcd = address.url?.includes('/v2/keys/') && !STORAGE_URL_2014.test(written.url ?? '')
   const shape: DiscoveryShape = {
     ...(isOwnEtcd ? { service: 'registry' } : {}),
     ...(user !== undefined && hasV3Api(context.etcdVersion) ? { size: user.size } : {}),
