@@ -22,7 +22,7 @@ import { SERVICE_FORMS_US } from './clusters/bootstrap.ts'
 import { generateScenario } from './clusters/generate.ts'
 import { formatFuzzName } from './clusters/names.ts'
 import { edit, endAt, resolveDocument, type ScenarioDocument, set } from './document.ts'
-import { allowsLastingKind, readTimes, validateFaultOptions } from './faults/space.ts'
+import { allowsLastingKind, readTimes, toMicros, validateFaultOptions } from './faults/space.ts'
 import {
   type BaselineRun,
   type CaseOptions,
@@ -88,7 +88,8 @@ export function runGeneratedBaseline(
     // A request that is sent at the very end would be reported as pending.
     const cut = edit(document, endAt(document.input, end, end - 1))
     // A violation, or the end of the budget, may come in the middle of the last step.
-    const last = listWrongPredictions().includes(end) ? -1 : (cut.input.steps?.length ?? 0) - 1
+    const times = cut.input.steps?.map(({ at }) => toMicros(at)) ?? []
+    const last = listWrongPredictions().includes(end) ? -1 : times.lastIndexOf(Math.max(...times))
     const interrupted = last < 0 ? [] : [set(['steps', last, 'allow-failure'], true)]
     return runGeneratedBaseline(edit(cut, interrupted), extensions)
   }

@@ -68,8 +68,8 @@ export const BOOT = 3
 /** The seconds in which a cluster elects a leader, also after split votes. */
 export const ELECTION = 10
 
-/** The time within which the first half of a change ends. */
-const MAX_FIRST_HALF = '30s'
+/** The seconds within which the first half of a change ends. */
+const MAX_FIRST_HALF = 30
 
 export const formatSeconds = (time: number): string => formatDuration(ms(Math.round(1000 * time)))
 
@@ -101,6 +101,8 @@ export class Life {
   readonly withoutToken = new Set<string>()
   /** The machines that have joined so late that, on etcd 0.4, they may have needed a snapshot. */
   readonly joinedBySnapshot = new Set<string>()
+  /** The time of the latest `join` step of each machine. */
+  readonly joinTimes = new Map<string, number>()
   private readonly peerPorts = new Map<string, number>()
   /** The machines on which the current command makes etcd fail. */
   private readonly failing = new Set<string>()
@@ -240,9 +242,44 @@ export class Life {
   /** Adds a step, and then lets time pass. */
   do(step: Step, length = 0): void {
     const { at = this.now, when } = this.precondition ?? {}
-    const trigger = when && { when, within: MAX_FIRST_HALF, after: formatSeconds(this.now - at) }
+    const trigger = when && {
+      when,
+      within: formatSeconds(MAX_FIRST_HALF),
+      after: formatSeconds(this.now - at),
+    }
     this.steps.push({ at: formatSeconds(at), ...trigger, ...step })
     this.wait(length)
+  }
+
+  /**
+   * Adds a step that powers a machine on, unless a fault makes its latest `join` fail. It would then
+   * have no data, and the flags of a spare. The step therefore waits from the time of that join: for
+   * its success, and then for an event that marks the present.
+   */
+  powerOn(machine: string, step: Step, length = 0): void {
+    const joinAt = this.joinTimes.get(machine)
+    if (joinAt === undefined) {
+      this.do(step, length)
+      return
+    }
+    const { at, when } = this.precondition ?? this.markTime()
+    this.steps.push({
+      at: formatSeconds(joinAt),
+      when: [{ kind: 'member-change.finished', machine, 'action.kind': 'join' }, when],
+      within: formatSeconds(at - joinAt + (this.precondition ? MAX_FIRST_HALF : 1)),
+      after: formatSeconds(this.now - at),
+      ...step,
+      // A run that is cut short ends while the step waits.
+      'allow-failure': true,
+    })
+    this.wait(length)
+  }
+
+  /** Adds a step that changes nothing, and returns its time and its event. */
+  private markTime() {
+    const as = `mark-${this.steps.length + 1}`
+    this.do({ select: { role: 'leader', as }, 'allow-failure': true })
+    return { at: this.now, when: { kind: 'action.applied', 'action.name': as } }
   }
 
   /**

@@ -105,12 +105,13 @@ function join(life: Life, machine: string, isLearner = false): void {
   const length = BOOT + ELECTION + waits + (isNeeded ? 10 * (life.running.length - 1) : 0)
   const timeout = length > 30 ? { timeout: `${length}s` } : {}
   const options = { ...(isLearner && { learner: true }), ...timeout }
+  life.joinTimes.set(machine, life.now)
   life.do({ join: Object.keys(options).length > 0 ? { machine, ...options } : machine }, length)
   life.forgetFormer(machine)
 }
 
 /** Adds a member on a new machine, or on that of a former member or a proxy, and starts it or not. */
-const add = (isLearner: boolean): Command => ({
+export const add = (isLearner: boolean): Command => ({
   applies: (life) => canGrow(life) && predictAdd(life, isLearner) === undefined,
   // Whether a voter may be added depends on each of the others.
   ...(!isLearner && { isAbout: (_, member) => !member.isLearner }),
@@ -160,7 +161,7 @@ export const start: Command = {
       join(life, machine, isLearner)
       return
     }
-    life.do({ boot: machine }, BOOT + 1)
+    life.powerOn(machine, { boot: machine }, BOOT + 1)
     if (triesAdd) {
       // The member counts only once it has been connected for a while.
       life.do({ 'reset-connections': machine }, 1)
@@ -170,7 +171,7 @@ export const start: Command = {
   },
 }
 
-const stop: Command = {
+export const stop: Command = {
   isAbout: ({ running }, { state }) => state === 'running' && running.length > 1,
   write(life, member) {
     const { machine } = member
@@ -244,7 +245,7 @@ const update: Command = {
     life.beginWithEtcdctl(run)
     // If a fault has kept the machine from joining, it must not bootstrap a cluster of its own.
     const flags = life.flagsOf(machine, '--initial-cluster-state=existing')
-    life.do({ reboot: { machine, etcd: { flags } } }, BOOT + 2 * ELECTION)
+    life.powerOn(machine, { reboot: { machine, etcd: { flags } } }, BOOT + 2 * ELECTION)
     life.request(
       { etcdctl: { run: 'member list', to: life.anyServer() } },
       { output: { contains: `started, ${machine}, ${url}, ${life.clientUrl(machine)}` } },
@@ -255,7 +256,7 @@ const update: Command = {
 }
 
 /** A running member stops when it is removed. Its machine may stay on, where systemd restarts it. */
-const remove: Command = {
+export const remove: Command = {
   isAbout({ voters }, member) {
     const others = voters.filter((other) => other !== member)
     return isMajority(others.filter(isServing).length, others.length)
@@ -291,7 +292,7 @@ const remove: Command = {
  * A former member never serves again, unless it can elect itself. It exits once a member that it knows
  * has refused it. Only one runs at a time, because several could be the majority of their old cluster.
  */
-const startFormerMember: Command = {
+export const startFormerMember: Command = {
   needsNoQuorum: true,
   applies: ({ formerMembers }) =>
     formerMembers.length > 0 && !formerMembers.some(({ isOn }) => isOn),
@@ -299,7 +300,7 @@ const startFormerMember: Command = {
     const former = life.random.pick(life.formerMembers)
     const { machine, settled, mayElectItself } = former.member
     const start = life.now
-    life.do({ boot: machine }, BOOT + ELECTION)
+    life.powerOn(machine, { boot: machine }, BOOT + ELECTION)
     const isRefused = life.members.some((one) => isServing(one) && settled?.members.includes(one))
     if (isRefused && life.hasQuorum)
       life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })

@@ -32,7 +32,9 @@ const bootSurplus: Command = {
     const flags = [...setup.tokenFlags(), ...(setup.hasProxy ? ['--discovery-fallback=exit'] : [])]
     failToStart(life, life.newMachine(), flags, 'cluster is full')
     life.expect({ registry: [...nameMachines(setup.size)] })
-    if (isStale) life.do({ boot: running }, BOOT + 2 * ELECTION)
+    if (!isStale) return
+    for (const machine of running) life.powerOn(machine, { boot: machine })
+    life.wait(BOOT + 2 * ELECTION)
   },
 }
 
