@@ -254,17 +254,6 @@ longTest('without a quorum, no learner starts, and a new member starts last', ()
   expect(starts.filter((one) => one.isLearner || (one.isNew && !one.isLast))).toEqual([])
 })
 
-longTest.each<[EtcdVersion, boolean]>([
-  ['3.4', false],
-  ['3.6', true],
-])('on etcd %s, a restart may wait for a shutdown while a member is off: %s', (version, may) => {
-  const steps = listCommands(version).flatMap(({ before, steps }) =>
-    countOff(before.members) > 0 ? steps : [],
-  )
-
-  expect(steps.some(({ stop, duration }) => Array.isArray(stop) && duration)).toBe(may)
-})
-
 longTest('a leader that is stopped gets 2 s more to exit for each member that is off', () => {
   const waits = listCommands('3.6').flatMap(({ before, expectations }) =>
     expectations

@@ -7,12 +7,14 @@ import { recordsOf } from '../../src/harness/engine/run-view.ts'
 import { Simulation, scenario } from '../../src/index.ts'
 import { EvenChoices } from '../../src/search/clusters/even-choices.ts'
 import { type Command, formatSeconds, Life } from '../../src/search/clusters/lifecycle/life.ts'
+import { restart } from '../../src/search/clusters/lifecycle/lifecycle.ts'
 import {
   add,
   remove,
   start,
   startFormerMember,
   stop,
+  update,
 } from '../../src/search/clusters/lifecycle/operator.ts'
 import { drawSetup } from '../../src/search/clusters/lifecycle/setup.ts'
 
@@ -73,3 +75,24 @@ test.each([
 
   expect([countStarts(false), countStarts(true)]).toEqual([2, 0])
 })
+
+test.each([
+  ['restarts', 'is down', restart],
+  ['restarts', 'has been removed', restart],
+  ['moves', 'is down', update],
+  ['stops', 'is down', stop],
+])(
+  'a leader that the operator %s exits after the power loss of a peer that %s',
+  (_, peer, command) => {
+    const { life, memberOn, take, toScenario } = createLife()
+    take(add(true))
+    life.do({ crash: 'm2' }, 10)
+    memberOn('m2').state = 'down'
+    if (peer === 'has been removed') take(remove, 'm2')
+    take(command)
+    const simulation = Simulation.start(toScenario())
+    simulation.runToEnd()
+
+    expect(recordsOf(simulation, 'machine.powered-off', 'm1')).toHaveLength(1)
+  },
+)

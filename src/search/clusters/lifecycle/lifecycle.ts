@@ -41,6 +41,7 @@ import {
   fillLog,
   forceNewCluster,
   INCIDENTS,
+  prepareCleanExit,
   start,
   tryRefusedChanges,
 } from './operator.ts'
@@ -327,7 +328,7 @@ const idle: Command = {
 }
 
 /** A proxy, and members with a log, need no discovery service, and those of etcd 3.x never contact it again. */
-const restart: Command = {
+export const restart: Command = {
   write(life) {
     if (life.random.chance(65)) fillLog(life)
     const { random, setup, running, now: start } = life
@@ -341,11 +342,8 @@ const restart: Command = {
       life.do({ discovery: 'refusing', duration: '15s' })
       for (const machine of machines) endRegistration(life, machine)
     } else for (const machine of machines) startRegistration(life, machine)
-    const mayHang = !setup.stopsBesideLostPeer && running.length < life.members.length
-    const fault = random.pick([
-      mayHang ? { crash: machines } : { stop: machines },
-      { crash: machines },
-    ])
+    const fault = random.pick([{ stop: machines }, { crash: machines }])
+    if (fault.stop) prepareCleanExit(life)
     life.do({ ...fault, duration: '2s' }, 2 + BOOT + 2 * ELECTION)
     if (setup.hasV3Api && setup.hasToken)
       life.expectNoneSince(start, { kind: 'discovery.peers-listed', machine: machines })

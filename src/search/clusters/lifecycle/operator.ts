@@ -70,6 +70,18 @@ export function reconnect(life: Life, isNeeded = life.setup.isStrict): void {
     life.do({ 'reset-connections': life.running, 'allow-failure': true }, CONNECTED)
 }
 
+/**
+ * Avoids the known bug `shutdown-waits-for-frozen-peer` before a member exits cleanly. The leader's
+ * request to a peer that has lost power can outlast that peer's return or removal, but not a reset.
+ */
+export function prepareCleanExit(life: Life): void {
+  const { setup, steps, running } = life
+  const lost = steps.findLastIndex(({ crash, duration }) => crash && !duration)
+  const reset = steps.findLastIndex((step) => Array.isArray(step['reset-connections']))
+  if (!setup.stopsBesideLostPeer && lost > reset)
+    life.do({ 'reset-connections': running, 'allow-failure': true }, 1)
+}
+
 /** Tries every addition and removal that etcd must refuse now. */
 export const tryRefusedChanges: Command = {
   write(life) {
@@ -175,7 +187,9 @@ export const stop: Command = {
   isAbout: ({ running }, { state }) => state === 'running' && running.length > 1,
   write(life, member) {
     const { machine } = member
-    life.do(life.random.pick([{ stop: machine }, { crash: machine }]), ELECTION)
+    const fault = life.random.pick([{ stop: machine }, { crash: machine }])
+    if (fault.stop) prepareCleanExit(life)
+    life.do(fault, ELECTION)
     member.state = 'down'
     if (life.hasQuorum && life.random.chance(50)) fillLog(life)
   },
@@ -228,7 +242,7 @@ const promote: Command = {
 }
 
 /** Gives a running member another peer port, and any other member the URL that it has. */
-const update: Command = {
+export const update: Command = {
   isAbout: ({ setup }, { isLearner }) => !isLearner || setup.keepsLearnerOnUpdate,
   write(life, member) {
     const { machine } = member
@@ -242,6 +256,7 @@ const update: Command = {
       else runEtcdctl(life, run)
       return
     }
+    prepareCleanExit(life)
     life.beginWithEtcdctl(run)
     // If a fault has kept the machine from joining, it must not bootstrap a cluster of its own.
     const flags = life.flagsOf(machine, '--initial-cluster-state=existing')
@@ -265,6 +280,7 @@ export const remove: Command = {
     const { random, setup } = life
     const { machine, state } = member
     reconnect(life)
+    if (state === 'running') prepareCleanExit(life)
     const [start, to] = [life.now, life.anyServer(machine)]
     const url = `${life.clientUrl(to)}/v2/members/$${machine}`
     const staysOn = state === 'running' && random.chance(50)
