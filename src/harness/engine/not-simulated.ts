@@ -2,7 +2,9 @@ import { formatNameList } from '../../base/text/name-list.ts'
 import { ETCD2_VERSION } from '../../base/version.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { ConfigFilesWritten } from '../../machine/cloudinit/event.ts'
+import { findSkipped } from '../../machine/init/skipped.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
+import type { MachineConfig } from '../../world/config.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 
 const ETCD2 = `etcd 2 is not simulated. etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled.`
@@ -22,8 +24,16 @@ export class NotSimulatedSettings implements WorldSink {
   private readonly names: Set<string>
   /** The warnings about files and programs. */
   private readonly others: Set<string>
+  private readonly machines: readonly MachineConfig[]
+  /** Each user-data that has been examined, with the paths of its machine's files. */
+  private readonly examined = new Set<string>()
 
-  constructor(names: Iterable<string> = [], others: Iterable<string> = []) {
+  constructor(
+    machines: readonly MachineConfig[],
+    names: Iterable<string> = [],
+    others: Iterable<string> = [],
+  ) {
+    this.machines = machines
     this.names = new Set(names)
     this.others = new Set(others)
   }
@@ -43,6 +53,23 @@ export class NotSimulatedSettings implements WorldSink {
     for (const [pattern, warning] of FILES) {
       if (event.paths.some((path) => pattern.test(path))) this.others.add(warning)
     }
+    this.warnOfSkipped(event)
+  }
+
+  private warnOfSkipped(event: ConfigFilesWritten): void {
+    const key = [event.userData, ...event.files.keys()].join()
+    if (this.examined.has(key)) return
+    this.examined.add(key)
+    for (const { line, message } of findSkipped(event)) {
+      // A unit that earlier user-data has left on the disk has been reported with its line.
+      if (line === 0 && [...this.others].some((other) => other.endsWith(message))) continue
+      const source = this.machines
+        .flatMap((machine) => [machine, ...(machine.datasources ?? [])])
+        .find(({ userData }) => userData === event.userData)
+      const file =
+        source === undefined ? 'user-data of a step' : (source.userDataFile ?? 'user-data')
+      this.others.add(`${file}${line === 0 ? '' : `:${line}`}: ${message}`)
+    }
   }
 
   emit({ event }: TraceRecord): void {
@@ -52,6 +79,6 @@ export class NotSimulatedSettings implements WorldSink {
   repeat(): void {}
 
   fork(): NotSimulatedSettings {
-    return new NotSimulatedSettings(this.names, this.others)
+    return new NotSimulatedSettings(this.machines, this.names, this.others)
   }
 }

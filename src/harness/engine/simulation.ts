@@ -258,7 +258,7 @@ export class Simulation {
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),
-      notSimulated: new NotSimulatedSettings(),
+      notSimulated: new NotSimulatedSettings(scenario.machines),
       recording: new Recording(options.keepSteps ?? true),
     })
   }

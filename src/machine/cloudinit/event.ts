@@ -26,6 +26,15 @@ export interface ConfigRejected {
 export interface ConfigFilesWritten {
   readonly kind: 'config.files-written'
   readonly paths: readonly string[]
+  readonly userData: string
+  /** All of the machine's files by path, including those of earlier user-data. */
+  readonly files: ReadonlyMap<string, string>
+  /** The units that the user-data starts or enables. */
+  readonly started: readonly string[]
+  /** The paths of Ignition's links, and of its files whose contents are remote or appended. */
+  readonly omitted: readonly string[]
+  /** The sources of the Ignition configs that the user-data refers to. */
+  readonly configs: readonly string[]
 }
 
 /**

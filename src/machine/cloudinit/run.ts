@@ -142,6 +142,15 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
   const provisioned = applyUserData(input)
   for (const line of provisioned.journal) system.logAs('coreos-cloudinit', line.text, run.position)
   writeFiles(provisioned, systemd)
+  system.emitTransient<ConfigFilesWritten>({
+    kind: 'config.files-written',
+    paths: provisioned.files.map(({ path }) => path),
+    userData: userData ?? '',
+    files: new Map(systemd.files),
+    started: provisioned.commands.flatMap(({ unit, command }) => (command === 'stop' ? [] : unit)),
+    omitted: [],
+    configs: [],
+  })
   if (provisioned.rejection === undefined) {
     const units = provisioned.commands.map((command) => command.unit)
     emit(system, { kind: 'config.applied', format: FORMATS[provisioned.outcome], units })
@@ -168,8 +177,6 @@ function writeFiles(provisioned: ProvisionResult, systemd: Supervisor): void {
   }
   for (const path of unmasked) if (files.get(path) === '') files.delete(path)
   for (const { path, content } of provisioned.files) files.set(path, content)
-  const paths = provisioned.files.map(({ path }) => path)
-  system.emitTransient<ConfigFilesWritten>({ kind: 'config.files-written', paths })
   for (const { name, folder } of enabled) enableUnit(name, folder, files, specifiers)
   const entries = [...files].filter(([path]) => !/^\/(run|usr)\//.test(path))
   if (entries.length > 0) system.disk.replace('files', { entries })

@@ -57,6 +57,18 @@ export function findContainerLinuxSection(text: string): RegExpExecArray | null 
   return isOtherFormat ? null : /^(etcd|flannel|locksmith|update|networkd|docker):/m.exec(text)
 }
 
+/** Top-level keys with which Ubuntu's cloud-init installs or runs programs. */
+const CLOUD_INIT_KEY = /^(runcmd|bootcmd|packages|package_up\w+|apt|snap|yum_repos)(?=\s*:)/m
+
+/** Recognizes user-data that a real machine applies, and a simulated one does not. */
+export function findUnsupportedFormat(text: string): { name: string; line: number } | undefined {
+  if (text.startsWith('#!')) return { name: 'User-data that is a script', line: 1 }
+  const key = /^coreos:/m.test(text) || isForIgnition(text) ? null : CLOUD_INIT_KEY.exec(text)
+  if (key === null) return undefined
+  const name = `"${key[0]}" belongs to the cloud-init of Ubuntu and others, a dialect that`
+  return { name, line: text.slice(0, key.index).split('\n').length }
+}
+
 function lineEnd(text: string): number {
   const end = text.indexOf('\n')
   return end === -1 ? text.length : end

@@ -65,10 +65,11 @@ export function decodeDataUrl(url: string, compression: string): string | undefi
 
 /** Percent-decodes to a string with one character per byte. */
 function percentDecode(data: string): string {
-  const bytes = new TextEncoder().encode(decodeURIComponent(data))
   let characters = ''
-  for (const byte of bytes) characters += String.fromCharCode(byte)
-  return characters
+  for (const byte of new TextEncoder().encode(data)) characters += String.fromCharCode(byte)
+  return characters.replace(/%([\da-f]{2})/gi, (_, hex) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  )
 }
 
 /**

@@ -38,6 +38,21 @@ export function storagePaths(config: TypedStruct): readonly string[] {
     .flatMap((node) => rootPath(storage, node) ?? [])
 }
 
+/** Returns what `ignitionFiles` leaves out of `files`. See `ConfigFilesWritten`. */
+export function listOmissions(config: TypedStruct, files: ReadonlyMap<string, string>) {
+  const appended = structListField(structField(config, 'storage'), 'files')
+    .filter((file) => structListField(file, 'append').length > 0)
+    .map((file) => stringField(file, 'path'))
+  const others = structField(structField(config, 'ignition'), 'config')
+  const merged = ['merge', 'append'].flatMap((key) => structListField(others, key))
+  return {
+    omitted: storagePaths(config).filter((path) => !files.has(path) || appended.includes(path)),
+    configs: [...merged, structField(others, 'replace')].flatMap(
+      (one) => stringField(one, 'source').replace(/^data:.*/s, 'ignition.config') || [],
+    ),
+  }
+}
+
 /**
  * Returns the path of a node on the booted machine, or undefined if it is on another device. In
  * spec 2, a path is relative to the filesystem that the node names.

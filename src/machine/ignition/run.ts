@@ -20,7 +20,7 @@ import type { AgentStep, Supervisor } from '../systemd/state.ts'
 import { enableUnit } from '../systemd/unit.ts'
 import { translateButane } from './butane.ts'
 import { formatReportEntry, locateEntry } from './butane-report.ts'
-import { type IgnitionFile, ignitionFiles, storagePaths } from './files.ts'
+import { type IgnitionFile, ignitionFiles, listOmissions, storagePaths } from './files.ts'
 import { formatIgnitionReport, parseIgnition } from './read.ts'
 
 /** Ignition's syslog identifier. */
@@ -63,9 +63,17 @@ export function runIgnition(
     emit(system, { kind: 'config.rejected', line, message: report[0] ?? '' })
     return stopBoot(system, 'config is not valid')
   }
-  const paths = storagePaths(loaded.config)
-  system.emitTransient<ConfigFilesWritten>({ kind: 'config.files-written', paths })
-  return writeFiles(ignitionFiles(loaded.config), systemd)
+  const written = ignitionFiles(loaded.config)
+  const files = new Map(written.map(({ path, content }) => [path, content]))
+  system.emitTransient<ConfigFilesWritten>({
+    kind: 'config.files-written',
+    paths: storagePaths(loaded.config),
+    userData: text,
+    files,
+    started: presetUnits(files),
+    ...listOmissions(loaded.config, files),
+  })
+  return writeFiles(written, systemd)
 }
 
 const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)

@@ -3,7 +3,8 @@
 // `INIT` runs from power-on to power-off and drives systemd (../systemd). coreos-cloudinit,
 // Ignition and the metadata agent (metadata.ts) modify the machine's files and units, so they run
 // inside init as "agents". Every other unit command becomes a simulated process (programs.ts):
-// etcd (etcd-command.ts), possibly in a container (container.ts), or a stub.
+// etcd (etcd-command.ts), possibly in a container (container.ts), or a stub. skipped.ts reports
+// what that leaves out.
 //
 // disk.ts models the machine's disk, including the loss of unsynced writes in a crash. event.ts
 // defines the machine and process events.

@@ -16,6 +16,8 @@ interface EtcdContainer {
   readonly command: Command
   /** The image tag without a leading `v`, such as `3.5.16`. `latest` if there is none. */
   readonly imageTag: string
+  /** The settings that the conversion loses, each with the change that avoids it. */
+  readonly skipped: readonly (readonly [subject: string, fix: string])[]
 }
 
 type Files = ReadonlyMap<string, string>
@@ -31,9 +33,11 @@ const BOOLEAN_FLAGS =
  */
 const ETCD_IMAGE = /(?:^|\/)etcd(?::(?:v(?=\d))?(\w[\w.-]*))?(?:@\S+)?$/
 
+const DETACH = /^(?:-[it]*d[it]*|--detach)$/
+
 /** Returns true if the command exits without waiting for its container. */
 export const isDetached = ({ args }: Command): boolean =>
-  args[0] === 'create' || args.some((arg) => /^(?:-[it]*d[it]*|--detach)$/.test(arg))
+  args[0] === 'create' || args.some((arg) => DETACH.test(arg))
 
 /**
  * Converts a `docker run`, `podman run` or `rkt run` of an etcd image to the equivalent plain etcd
@@ -68,7 +72,10 @@ export function unwrapEtcdContainer(
     const inherited = command.environment.get(value)
     addVariable(environment, inherited === undefined ? value : `${value}=${inherited}`)
   }
-  return toContainer({ path, image, words: rest.slice(1), environment }, createHostMapper(options))
+  return toContainer(
+    { path, image, words: rest.slice(1), environment, options },
+    createHostMapper(options),
+  )
 }
 
 function unwrapFollowedContainer(
@@ -82,7 +89,9 @@ function unwrapFollowedContainer(
     const named = command && parseOptions(command.args.slice(1)).options
     if (command === undefined || !named?.some(([key, value]) => key === '--name' && value === name))
       continue
-    return unwrapEtcdContainer(command, { ...unit, preCommands: [] }, files)
+    // Following the container keeps the unit active, as if it had not detached.
+    const attached = { ...command, args: command.args.filter((arg) => !DETACH.test(arg)) }
+    return unwrapEtcdContainer(attached, { ...unit, preCommands: [] }, files)
   }
   return undefined
 }
@@ -97,19 +106,20 @@ function unwrapRkt({ args, path }: Command, files: Files): EtcdContainer | undef
   }
   const begin = args.indexOf('--')
   const words = begin < 0 ? [] : args.slice(begin + 1).filter((arg) => arg !== '---')
-  return toContainer({ path, image, words, environment }, (text) => text)
+  // rkt takes options on both sides of the image.
+  const { options } = parseOptions(args.slice(1).filter((arg) => arg !== image.input))
+  return toContainer({ path, image, words, environment, options }, (text) => text)
 }
 
 interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
   readonly image: RegExpExecArray
   /** The arguments after the image. The first may be the name of the executable. */
   readonly words: readonly string[]
+  readonly options: readonly Option[]
 }
 
-function toContainer(
-  { path, image, words, environment }: ContainerSpec,
-  toHost: (text: string) => string,
-): EtcdContainer {
+function toContainer(spec: ContainerSpec, toHost: (text: string) => string): EtcdContainer {
+  const { path, image, words, environment } = spec
   const [, imageTag = 'latest'] = image
   const flags = words[0]?.startsWith('-') === false ? words.slice(1) : words
   const command: Command = {
@@ -118,7 +128,58 @@ function toContainer(
     args: flags.map(toHost),
     environment: new Map([...environment].map(([name, value]) => [name, toHost(value)])),
   }
-  return { command, imageTag }
+  return { command, imageTag, skipped: listSkipped(spec) }
+}
+
+/** The options that are simulated, that `listSkipped` examines, or that etcd does not notice. */
+const KNOWN_OPTION =
+  /^(-[it]+|-[epuv]|--(name|rm|interactive|tty|init|privileged|user|label|pull|ulimit|log-\w+|(set-)?env(-file)?|net(work)?|publish|volume|mount|entrypoint|exec|uuid-file-save|insecure-options|trust-keys-from-https))$/
+
+function listSkipped({ words, environment, options }: ContainerSpec): EtcdContainer['skipped'] {
+  const values = (...names: string[]) =>
+    options.flatMap(([name, value]) => (names.includes(name) ? value : []))
+  const setting = (flag: string) => readSetting(flag, words, environment)
+  const skipped = options.flatMap(([name]): [string, string][] =>
+    KNOWN_OPTION.test(name) ? [] : [[`option ${name}`, 'remove it']],
+  )
+  const [program = 'etcd'] = [...values('--entrypoint', '--exec'), ...words]
+  if (!/^-|(^|\/)etcd$/.test(program)) skipped.push([`command ${program}`, 'run etcd directly'])
+
+  const ports = values('-p', '--publish').flatMap(
+    (value) => /^(?!127\.).*\d:(\d+)(\/tcp)?$/.exec(value)?.[1] ?? [],
+  )
+  const urls = [setting('listen-client-urls') ?? 'localhost', setting('listen-peer-urls')].flatMap(
+    (list) => list?.split(',') ?? [],
+  )
+  const [network] = values('--net', '--network')
+  const isMapped =
+    network !== 'none' &&
+    urls.every((url) => ports.some((port) => url.endsWith(`//0.0.0.0:${port}`)))
+  if (network !== 'host' && !isMapped)
+    skipped.push(['own network', 'use --net=host, or listen on 0.0.0.0 and map each port with -p'])
+
+  const volumes = [
+    ...values('-v', '--volume').map((value) => /^[^:]+:([^:]+)(?!.*\bro\b)(:|$)/.exec(value)),
+    ...values('--mount').map((value) =>
+      /^(?!.*(?:tmpfs|readonly)).*(?:target|dst|destination)=([^,]+)/.exec(value),
+    ),
+  ].flatMap((match) => match?.[1] ?? [])
+  if (!volumes.some((volume) => isWithin(setting('data-dir') ?? '', volume)))
+    skipped.push(['own data directory', 'set --data-dir to a path on a writable volume'])
+  return skipped
+}
+
+export const isWithin = (path: string, directory: string): boolean =>
+  `${path}/`.startsWith(directory.replace(/\/*$/, '/'))
+
+/** Returns the value of one of etcd's flags, or else of its variable. */
+export function readSetting(
+  flag: string,
+  args: readonly string[],
+  environment: ReadonlyMap<string, string>,
+): string | undefined {
+  const given = new RegExp(`.* --?${flag}[= ](\\S*)`).exec(` ${args.join(' ')}`)?.[1]
+  return given ?? environment.get(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`)
 }
 
 type Option = readonly [name: string, value: string]

@@ -8,7 +8,7 @@ import { validateUserData } from '../cloudinit/validate.ts'
 import { ignitionFiles } from '../ignition/files.ts'
 import { loadIgnitionConfig, presetUnits } from '../ignition/run.ts'
 import { type Command, expandCommand } from '../systemd/commands.ts'
-import { listConfiguredUnits, loadUnit } from '../systemd/unit.ts'
+import { listConfiguredUnits, loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
 
 interface Setup {
@@ -21,7 +21,12 @@ interface Setup {
 }
 
 /** Stand-ins for the values that differ between machines. */
-const SPECIFIERS = { machineId: 'machine', bootId: 'boot', hostname: 'host', kernel: 'kernel' }
+export const SPECIFIERS = {
+  machineId: 'machine',
+  bootId: 'boot',
+  hostname: 'host',
+  kernel: 'kernel',
+}
 const ADDRESS = '192.0.2.1'
 
 /**
@@ -31,24 +36,40 @@ const ADDRESS = '192.0.2.1'
 export const readSetup = memoize((userData: string): Setup => {
   const { written, started, hasErrors } = provision(userData)
   const files = new Map(written.map(({ path, content }) => [path, content]))
-  const names = new Set([...started, ...listConfiguredUnits(files)])
-  const commands: EtcdCommand[] = []
-  let hasWrapper = false
+  const names = [...started, ...listConfiguredUnits(files)]
+  const units = loadUnits(names, files)
+  const commands = units.flatMap((unit) => listUnitEtcds(unit, files))
+  const hasWrapper = units.some((unit) => listMainCommands(unit, files).some(startsEtcdIndirectly))
+  return { commands, isUnclear: hasWrapper || (hasErrors && names.length === 0) }
+})
+
+type Files = ReadonlyMap<string, string>
+
+/** Loads the named units, and those that they pull in. */
+export function loadUnits(roots: readonly string[], files: Files): readonly UnitDefinition[] {
+  const names = new Set(roots)
+  const units: UnitDefinition[] = []
   for (const name of names) {
     const unit = loadUnit(name, files, SPECIFIERS)
     if (unit === undefined) continue
     for (const other of [...unit.requires, ...unit.wants]) names.add(other)
-    const environmentFiles = unit.environmentFiles.map((path) => path.replace(/^-?/, '-'))
-    const lenient = { ...unit, environmentFiles }
-    for (const line of unit.commands) {
-      const command = expandCommand(line, lenient, files)
-      const etcd = command && toEtcdCommand(command, lenient, files)
-      if (etcd !== undefined) commands.push(etcd)
-      hasWrapper ||= command !== undefined && startsEtcdIndirectly(command)
-    }
+    units.push(unit)
   }
-  return { commands, isUnclear: hasWrapper || (hasErrors && names.size === 0) }
+  return units
+}
+
+export const withOptionalFiles = (unit: UnitDefinition): UnitDefinition => ({
+  ...unit,
+  environmentFiles: unit.environmentFiles.map((path) => path.replace(/^-?/, '-')),
 })
+
+const listMainCommands = (unit: UnitDefinition, files: Files): readonly Command[] =>
+  unit.commands.flatMap((line) => expandCommand(line, withOptionalFiles(unit), files) ?? [])
+
+export const listUnitEtcds = (unit: UnitDefinition, files: Files): readonly EtcdCommand[] =>
+  listMainCommands(unit, files).flatMap(
+    (one) => toEtcdCommand(one, withOptionalFiles(unit), files) ?? [],
+  )
 
 /** The programs that run a command which their arguments give. */
 const WRAPPERS = ['sh', 'bash', 'env', 'nice', 'ionice', 'chrt', 'taskset', 'numactl', 'nohup']

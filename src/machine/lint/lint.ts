@@ -18,7 +18,12 @@ import {
   type SourceText,
 } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
-import { classifyUserData, decompressUserData, looksLikeIgnition } from '../cloudinit/user-data.ts'
+import {
+  classifyUserData,
+  decompressUserData,
+  findUnsupportedFormat,
+  looksLikeIgnition,
+} from '../cloudinit/user-data.ts'
 import { lintEtcd } from './etcd.ts'
 import { lintIgnition } from './ignition.ts'
 import { cloudConfigIssueAt, sortAndDedupeIssues } from './issues.ts'
@@ -47,23 +52,23 @@ export interface LintOptions {
  * ignored, and which values are malformed.
  *
  * coreos-cloudinit stops at the first YAML error. The linter repairs each one in order to find the
- * rest. A script or corrupt gzip data produces a single issue.
+ * rest. Corrupt gzip data produces a single issue. A format that is not simulated produces none,
+ * because `findSkipped` reports it.
  *
  * Codes: those of `explainCloudConfig`, those of `lintIgnition`, and CLOUD_CONFIG_ followed by
- * EMPTY, CORRUPT_GZIP, SCRIPT or the name of a rule in messages.ts.
+ * EMPTY, CORRUPT_GZIP or the name of a rule in messages.ts.
  *
  * @param raw - Plain text, or gzip data with one character per byte.
  */
 export function lintUserData(file: string, raw: string, options: LintOptions = {}): Issue[] {
   const { text, problem } = decompressUserData(raw)
   if (problem !== undefined) return [corruptGzipIssue(file, problem)]
+  if (findUnsupportedFormat(text) !== undefined) return []
   const source = createSourceText(file, text)
   if (looksLikeIgnition(text)) return lintIgnition(file, text)
   switch (classifyUserData(text)) {
     case 'empty':
       return [cloudConfigIssueAt(source, TOP, EMPTY)]
-    case 'script':
-      return [cloudConfigIssueAt(source, TOP, SCRIPT)]
     case 'ignition':
       return lintIgnition(file, text)
     default:
@@ -78,13 +83,6 @@ const EMPTY = {
   code: 'EMPTY',
   message: 'The file is empty, so the machine boots without any configuration.',
   hint: `Start the file with "${HEADER}".`,
-} as const
-
-const SCRIPT = {
-  severity: 'warning',
-  code: 'SCRIPT',
-  message: 'This is a script. A real machine runs it with bash, but etcdsim does not.',
-  hint: `Configure etcd with a "${HEADER}" document or a Butane config.`,
 } as const
 
 function corruptGzipIssue(file: string, problem: string): Issue {

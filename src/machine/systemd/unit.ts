@@ -97,10 +97,7 @@ export function loadUnit(
   specifiers: Specifiers,
 ): UnitDefinition | undefined {
   const isService = name.endsWith('.service')
-  const names = [name, name.replace(/@.+\./, '@.')]
-  const paths = names.flatMap((file) => FOLDERS.map((folder) => `${folder}/${file}`))
-  const path = paths.find((path) => files.has(path) || SHIPPED_UNITS.has(path))
-  const text = files.get(path ?? '') ?? SHIPPED_UNITS.get(path ?? '')
+  const text = findUnitFile(name, files)?.[1]
   if (!/^[^/]+\.[a-z]+$/.test(name) || (isService && text === undefined)) return undefined
   // A hostname set by provisioning overrides the default one.
   const hostname = files.get('/etc/hostname')?.trim() || specifiers.hostname
@@ -114,15 +111,28 @@ export function loadUnit(
     warnings: [],
   }
   if (text?.trim() === '') return toDefinition(builder, files, `Unit ${name} is masked.`)
-  const found = [
-    ...(path === undefined ? [] : [[path, text ?? ''] as const]),
-    ...dropIns(names, files),
-  ]
+  const found = listUnitFiles(name, files)
   for (const line of found.flatMap(([file, content]) => parseUnitFile(file, content))) {
     if (line.kind === 'assignment') assign(builder, line.assignment)
     else builder.warnings.push(line.warning)
   }
   return toDefinition(builder, files, isService ? validateService(builder) : null)
+}
+
+type UnitFile = readonly [path: string, content: string]
+
+const withTemplate = (name: string): readonly string[] => [name, name.replace(/@.+\./, '@.')]
+
+function findUnitFile(name: string, files: ReadonlyMap<string, string>): UnitFile | undefined {
+  const paths = withTemplate(name).flatMap((file) => FOLDERS.map((folder) => `${folder}/${file}`))
+  const path = paths.find((path) => files.has(path) || SHIPPED_UNITS.has(path))
+  return path === undefined ? undefined : [path, files.get(path) ?? SHIPPED_UNITS.get(path) ?? '']
+}
+
+/** Returns a unit's file and its drop-ins, in the order in which they apply. */
+export function listUnitFiles(name: string, files: ReadonlyMap<string, string>): UnitFile[] {
+  const main = findUnitFile(name, files)
+  return [...(main === undefined ? [] : [main]), ...dropIns(withTemplate(name), files)]
 }
 
 /** Returns the names of the units that have a file, a drop-in or a link among these files. */

@@ -61,7 +61,13 @@ export async function confirmCommand(
   const runnable: Prepared[] = []
   for (const loaded of scenarios) {
     const { seed = loaded.seed, bug: bugs } = options
-    const prepared = prepare((await loadScenarioSource(loaded))(seed), available, { seed, bugs })
+    const scenario = (await loadScenarioSource(loaded))(seed)
+    const prepared = prepare(scenario, available, { seed, bugs })
+    // The real run repeats the simulated processes, so it leaves out the same parts of user-data.
+    const mayHaveUserData = scenario.machines.some(({ etcd, bare }) => etcd === undefined && !bare)
+    const run = mayHaveUserData ? runScenario(scenario, { seed, bugs: bugs ?? [] }) : undefined
+    for (const { kind, message } of run?.warnings ?? [])
+      if (kind === 'not-simulated') terminal.out(`warning: ${loaded.name}: ${message}\n`)
     if ('reason' in prepared) {
       terminal.out(`${loaded.name}: cannot run: ${prepared.reason}.\n`)
       code = 2

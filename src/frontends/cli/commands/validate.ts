@@ -153,7 +153,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
     const scenario =
       detectDocumentKind(raw) === 'scenario'
         ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
-        : provisionOneMachine(raw)
+        : provisionOneMachine(file, raw)
     const { machines, steps, endsAt } = scenario
     const launches = steps.filter(({ actions }) => mayHaveNotSimulated(JSON.stringify(actions)))
     if (launches.length === 0 && !mayHaveNotSimulated(JSON.stringify(machines))) return []
@@ -179,8 +179,8 @@ function findEtcdVersion(userData: string): EtcdVersion {
 }
 
 /** Returns a scenario in which one machine boots with the user-data. */
-const provisionOneMachine = (userData: string): Scenario =>
-  buildScenario({
+function provisionOneMachine(userDataFile: string, userData: string): Scenario {
+  const scenario = buildScenario({
     'etcd-version': findEtcdVersion(userData),
     machines: [
       {
@@ -193,6 +193,9 @@ const provisionOneMachine = (userData: string): Scenario =>
     ],
     duration: formatDuration(BOOT_TIME_US),
   })
+  const machines = scenario.machines.map((machine) => ({ ...machine, userData, userDataFile }))
+  return { ...scenario, machines }
+}
 
 /** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
 const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')
@@ -205,7 +208,7 @@ const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =
   warnings.map((message) => ({
     severity: 'warning',
     code: 'NOT_SIMULATED',
-    file,
+    ...(!message.startsWith(`${file}:`) && { file }),
     message,
     hint: 'Test this on real machines.',
   }))
