@@ -31,8 +31,10 @@ export class ProgressLogger {
 
   /** Records one finished run. */
   recordRun(): void {
-    const { total, write, now, remainingMs } = this.options
+    const { write, now, remainingMs } = this.options
     this.completed += 1
+    // A search that has tested nothing goes on beyond its planned runs.
+    const total = this.completed > this.options.total ? Infinity : this.options.total
     const at = now()
     if (at - this.lastLoggedAt < LOG_INTERVAL_MS || this.completed === total) return
     this.lastLoggedAt = at

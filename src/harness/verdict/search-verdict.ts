@@ -235,7 +235,7 @@ function assertAtEnd({ now }: Simulation, text: string, assertion: Assertion, wi
   } as const
 }
 
-/** Describes the first exit without a cause. If a known bug explains it, the next one is described too. */
+/** Describes the first exit without a cause. If a known bug explains it, the next one is described before it. */
 function describeExits(
   simulation: Simulation,
   accepted: readonly ErrorExit[],
@@ -245,7 +245,7 @@ function describeExits(
   const failure = describeExit(simulation, exit)
   if (explainFailure(simulation, failure).knownBug === undefined) return [failure]
   const known = [...accepted, exit]
-  return [failure, ...describeExits(simulation, known, explainExits(simulation, known).unexplained)]
+  return [...describeExits(simulation, known, explainExits(simulation, known).unexplained), failure]
 }
 
 function describeExit(simulation: Simulation, exit: ErrorExit): SearchFailure {

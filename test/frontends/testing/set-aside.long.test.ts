@@ -67,7 +67,7 @@ test('a search with a body goes on after its only run was set aside', async () =
   expect(result).toMatchObject({ runs: 2, exemptions: [{ kind: 'set-aside', runs: 1 }] })
 })
 
-test('a search without a body fails once 30 runs were set aside', async () => {
+test('a search without a body makes 30 runs before it fails for having set all aside', async () => {
   const cluster = { size: 2, bootstrap: 'discovery-v2', 'boot-at': ['3s', '10s'] } as const
   const scenario = {
     ...SCENARIO,
@@ -77,5 +77,9 @@ test('a search without a body fails once 30 runs were set aside', async () => {
   } as const
   const faults = { kinds: ['kill'], after: '6s', within: '8s' } as const
 
-  await expect(check(scenario, { ...OPTIONS, faults })).rejects.toThrow(/30 runs set aside/)
+  const seeds: string[] = []
+  const search = check(scenario, { ...OPTIONS, faults, onRun: ({ seed }) => seeds.push(seed) })
+
+  await expect(search).rejects.toThrow(/every run in which a fault had an effect was set aside/)
+  expect(seeds).toHaveLength(30)
 })

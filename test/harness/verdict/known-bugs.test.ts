@@ -158,7 +158,7 @@ longTest.each<[string, Edit, string]>([
 longTest(
   'proxy-cannot-restart: is named in a run that allows the exit, and can be made to fail it',
   () => {
-    const edits: Edit[] = [NOT_EXPECTED, [/^expect:\n.*\n/m, '']]
+    const edits: Edit[] = [NOT_EXPECTED, [/^expect:\n.*\n/m, 'allow-etcd-failure: true\n']]
     const knownBugs = ['proxy-cannot-restart']
 
     expect(runEdited('proxy-cannot-restart', edits).verdict).toEqual({ kind: 'passed', knownBugs })
@@ -477,7 +477,9 @@ describe('another cause with the same symptom is not excused', () => {
   ]
 
   longTest.each(cases)('%s: %s', (name, _, edits, bugs = []) => {
-    const { verdict, failures } = runEdited(name, [NOT_EXPECTED, ...edits], { bugs })
+    // The bug may rightly explain that its own member stays down, so that is allowed.
+    const allowsExit: Edit = [/^(?![\s\S]*allow-etcd-failure)/, 'allow-etcd-failure: true\n']
+    const { verdict, failures } = runEdited(name, [NOT_EXPECTED, ...edits, allowsExit], { bugs })
 
     expect(failures.map(({ kind }) => kind)).toContain('expectation')
     expect(verdict.knownBugs).toBeUndefined()

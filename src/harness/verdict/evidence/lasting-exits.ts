@@ -23,7 +23,7 @@ const SERVING_KINDS = new Set(['server.listening', 'proxy.started'])
 
 /**
  * Returns the unintended exits after which etcd does not serve again, although all faults end and it
- * gets the time to recover.
+ * gets the time to recover. Only a machine's first exit code is reported, since a loop can have several.
  * @param reported The exits that have already failed the run. Their machines are left out.
  */
 export function listLastingExits(
@@ -48,7 +48,7 @@ export function listLastingExits(
     outages.filter(({ machine }) => listExitsOfOutage(healed, machine).length > 0)
   awaitRecovery(healed, () => listLasting().length === 0)
   return listLasting()
-    .flatMap(({ exits }) => exits)
+    .flatMap(({ exits }) => exits.filter(({ code }) => code === exits[0]?.code))
     .sort((a, b) => a.seq - b.seq)
 }
 

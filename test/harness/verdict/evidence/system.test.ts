@@ -77,6 +77,7 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'step upgrade had no target',
   ],
   ['a watch never connects', `steps: [${DEAD_WATCH}]`, 'step w pending'],
+  ['one member keeps exiting', WIPED, 'system exit 1'],
   ['a v2 watch times out', V2_WATCH, 'step w 200'],
   ['a step has no effect', 'steps: [{ at: 8s, resume: m1 }]', 'step resume had no target'],
   [
@@ -92,7 +93,6 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
 ]
 
 longTest.each([
-  ['one member keeps exiting', WIPED],
   ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`],
   ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
   [
