@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { check, type Step, type World } from '../../../src/frontends/testing/testing.ts'
+import { check, type World } from '../../../src/frontends/testing/testing.ts'
+import type { Step } from '../../../src/index.ts'
 
 const SCENARIO = {
   'etcd-version': '3.5',
