@@ -13,7 +13,7 @@ import {
 import { formatDocument } from '../../src/search/document.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { etcdsim } from '../frontends/cli/run-cli.ts'
-import { createSubject, nameExemptions, runText } from './subjects.ts'
+import { createSubject, inFirstRun, nameExemptions, runText } from './subjects.ts'
 
 const healthy = eventually('healthy', (cluster) => cluster.healthy)
 const LOST_LEADER = {
@@ -64,13 +64,16 @@ describe('a known bug that leaves the cluster stuck', () => {
     cluster: { size: 2, bootstrap: 'discovery-v2', 'boot-at': ['3s', '10s'] },
     discovery: { service: 'registry' },
   } as const
-  const faults = fc.constant([{ at: '7s', kill: 'm1' }])
-  const options = { ...LOST_LEADER, faults, from: 'power-on' } as const
+  const options = { ...LOST_LEADER, from: 'power-on' } as const
   const search = (body: (world: World) => unknown) =>
-    check(cluster, options, async (world) => {
-      await world.advance('40s')
-      await body(world)
-    }).then(nameExemptions, String)
+    check(
+      cluster,
+      { ...options, faults: inFirstRun([{ at: '7s', kill: 'm1' }]) },
+      async (world) => {
+        await world.advance('40s')
+        await body(world)
+      },
+    ).then(nameExemptions, String)
 
   test.each([
     (world: World) =>
@@ -166,7 +169,7 @@ duration: 8s`
 })
 
 test('a member that a known bug keeps from exiting is its victim, although it still follows', async () => {
-  const faults = fc.constant([{ at: '2s', pause: 'm3', duration: 'forever' }])
+  const faults = inFirstRun([{ at: '2s', pause: 'm3', duration: 'forever' }])
   const result = await check(
     { 'etcd-version': '3.5', cluster: 5 },
     { ...LOST_LEADER, faults },

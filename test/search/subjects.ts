@@ -1,4 +1,6 @@
+import fc from 'fast-check'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import type { Step } from '../../src/harness/scenario/schema.ts'
 import { type Exemption, selectCounted } from '../../src/harness/verdict/exemption.ts'
 import { runScenario } from '../../src/index.ts'
 import { documentFromText, type ScenarioDocument } from '../../src/search/document.ts'
@@ -54,3 +56,11 @@ export const nameExemptions = ({ exemptions }: { readonly exemptions: readonly E
       selectCounted(exemptions).map((one) => (one.kind === 'waiver' ? one.state : one.bug)),
     ),
   ].join(' ')
+
+/** Gives a search these faults in its first run, and then a harmless one, so that not all its runs are set aside. */
+export function inFirstRun(faults: readonly Step[]): fc.Arbitrary<readonly Step[]> {
+  const lists = [faults]
+  return fc
+    .constant(null)
+    .map(() => lists.shift() ?? [{ at: '5s', pause: 'm1', duration: '100ms' }])
+}

@@ -214,7 +214,7 @@ steps: [{ at: 5s, crash: { machine: discovery, disk: wiped }, duration: 1s }]
 duration: 16s`)
 
   expect(runScenario(scenario).failures).toMatchObject([
-    { message: 'The cluster was never healthy, and the discovery service has lost data.' },
+    { message: expect.stringMatching(/^etcd stays down on m3: .*Key not found/) },
   ])
 })
 

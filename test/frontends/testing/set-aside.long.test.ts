@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { check, type World } from '../../../src/frontends/testing/testing.ts'
 import type { Step } from '../../../src/index.ts'
+import { inFirstRun } from '../../search/subjects.ts'
 
 const SCENARIO = {
   'etcd-version': '3.5',
@@ -60,8 +61,7 @@ test('the panic of a known bug does not hide a later exit', async () => {
 })
 
 test('a search with a body goes on after its only run was set aside', async () => {
-  const lists = [[CRASH], [{ at: '5s', pause: 'm1', duration: '1s' }]]
-  const faults = fc.constant(null).map(() => lists.shift() ?? [])
+  const faults = inFirstRun([CRASH])
 
   const result = await check(SCENARIO, { ...OPTIONS, faults }, awaitHealth)
 

@@ -41,6 +41,26 @@ describe('a replacement without member add', () => {
   })
 })
 
+test('a diagnosis of an outage that has ended does not excuse a later exit', () => {
+  const steps = ['{ at: 4s, crash: [m2, m3], duration: 1s }', REMOVE, WIPE, BOOT]
+
+  expect(listMessages(steps, 'expect: [{ by: 40s, diagnosis: quorum-lost }]')).toEqual(
+    staysDown('m3'),
+  )
+})
+
+test('a machine that is wiped, removed and then booted has to serve', () => {
+  const steps = [WIPE.replace('15s', '8s'), REMOVE, '{ at: 20s, boot: m3 }']
+
+  expect(listMessages(steps)).toEqual(staysDown('m3'))
+})
+
+test('a removed member may stay down after a copy of its data', () => {
+  const copy = '{ at: 20s, copy-dir: { machine: m3, path: m3.etcd, new-path: backup } }'
+
+  expect(listMessages([REMOVE, copy])).toEqual([])
+})
+
 describe('a member that has lost its disk', () => {
   const steps = [WIPE, '{ at: 20s, boot: m3 }']
 

@@ -6,9 +6,11 @@ import type { Action } from '../../../world/actions/action.ts'
 import { changesDisk } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { type Diagnosis, findDiagnoses } from '../../engine/diagnoses/diagnoses.ts'
 import { SETTLE_US } from '../../engine/disturbances.ts'
 import { recordsOf } from '../../engine/run-view.ts'
 import type { Simulation } from '../../engine/simulation.ts'
+import type { Assertion } from '../../scenario/scenario.ts'
 import { awaitRecovery, forkWithoutFaults } from '../recovery.ts'
 import { listAssertedOutages } from './assertions.ts'
 import {
@@ -56,11 +58,15 @@ function mustRun(run: Simulation, machine: string): boolean {
   if (isDiscoveryHost(machine) || run.machine(machine)?.power === 'off') return false
   const { history } = run.world.membership
   const removal = history[history.findLastIndex(({ removed }) => !(machine in removed)) + 1]
-  return removal === undefined || findLastChange(run, machine) >= removal.since
+  if (removal === undefined) return true
+  // A disk that was lost before the removal counts too, if etcd first starts on it afterwards.
+  const changedAt = findLastChange(run, machine)
+  const start = recordsOf(run, 'etcd.started', machine).find(({ t }) => t >= changedAt)
+  return changedAt > 0 && (start?.t ?? changedAt) >= removal.since
 }
 
 const changesSetUp = (action: Action): boolean =>
-  changesDisk(action) ||
+  (changesDisk(action) && action.kind !== 'copy-dir') ||
   ('change' in action && action.change !== undefined) ||
   (action.kind === 'start' && isEtcd(action.program))
 
@@ -89,8 +95,29 @@ function listExitsOfOutage(run: Simulation, machine: string): readonly EtcdExit[
 }
 
 /** Returns true if the scenario asserts one of these exits, or an outage after it. */
-const isIntended = (input: EvidenceInput, exits: readonly EtcdExit[]): boolean =>
-  exits.some((exit) => {
-    const expectations = input.expectations.filter(({ at }) => at === null || at >= exit.at)
-    return assertsExit(input, exit) || listAssertedOutages({ expectations }).length > 0
+function isIntended(
+  { simulation, expectations }: EvidenceInput,
+  exits: readonly EtcdExit[],
+): boolean {
+  let diagnoses: readonly Diagnosis[] | undefined
+  // A `diagnosis` holds for any earlier occurrence, so its own time says nothing about the exit.
+  const concerns = (exit: EtcdExit) => (assertion: Assertion) => {
+    if (assertion.kind !== 'diagnosed') return true
+    diagnoses ??= findDiagnoses(simulation)
+    return diagnoses.some(
+      ({ name, machines, at, until = Infinity }) =>
+        name === assertion.name && (machines.includes(exit.machine) ? until : at) >= exit.at,
+    )
+  }
+  return exits.some((exit) => {
+    const relevant = expectations.map(({ expectation, ...result }) => ({
+      ...result,
+      expectation: { ...expectation, assertions: expectation.assertions.filter(concerns(exit)) },
+    }))
+    const later = relevant.filter(({ at }) => at === null || at >= exit.at)
+    return (
+      assertsExit({ simulation, expectations: relevant }, exit) ||
+      listAssertedOutages({ expectations: later }).length > 0
+    )
   })
+}
