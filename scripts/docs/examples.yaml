@@ -92,6 +92,7 @@ steps:
       - { at: 15s, crash: m3, duration: 2s }
       - { at: 16s, corrupt-disk: m3 }
     expect:
+      - { by: 40s, exit-code: 1, on: m3 }
       - { at: 40s, healthy: false }
     duration: 40s
   kill: |

@@ -15,14 +15,16 @@ const LABEL_WIDTH = 'Expected: '.length
 
 /**
  * Sorts failures by time, except that the user's own properties and a failed assertion in etcd come
- * first. An exit of etcd comes last, because it is among the events of the report anyway.
+ * first. An exit of etcd comes last, because it is among the events of the report anyway. Within each of
+ * these groups, the failures that a known bug explains follow the others.
  */
 export function sortFailures<F extends PrintedFailure>(failures: readonly F[]): readonly F[] {
   const rank = ({ kind, name }: F): number => {
     if (kind === 'system') return name === 'assertion' ? 0 : 2
     return kind === 'property' ? 0 : 1
   }
-  return failures.toSorted((a, b) => rank(a) - rank(b) || a.at - b.at)
+  const isKnown = ({ knownBug }: F): number => Number(knownBug !== undefined)
+  return failures.toSorted((a, b) => rank(a) - rank(b) || isKnown(a) - isKnown(b) || a.at - b.at)
 }
 
 /**
