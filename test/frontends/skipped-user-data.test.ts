@@ -52,7 +52,6 @@ test.each([
   ['/bin/cp', { kv: `${ETCD} --config-file /kv.yml`, a: 'ExecStart=/bin/cp /a /kv.yml' }],
   ['/opt/run', { etcd: 'ExecStart=/opt/run' }],
   ['pkill', { kv: ETCD, a: 'ExecStart=/usr/bin/pkill -9 etcd' }],
-  ['etcdctl', { kv: ETCD, a: 'ExecStart=/usr/bin/etcdctl del /a' }],
   ['systemctl', { kv: ETCD, a: 'ExecStart=/bin/systemctl stop kv' }],
   ['script ExecStart=/opt/etcd', { kv: 'ExecStart=/opt/etcd', '/opt/etcd': '#!/bin/sh' }],
   ['/opt/mkdir', { kv: `ExecStartPre=/opt/mkdir\n${ETCD}`, '/opt/mkdir': '#!/bin/sh' }],

@@ -106,7 +106,7 @@ const listSettings = (flag: string, units: Units, files: Files): readonly string
     .flatMap((unit) => listUnitEtcds(unit, files))
     .flatMap(({ args, env }) => readSetting(flag, args, env) || [])
 
-/** Matches a command that starts or kills etcd, runs its tools, controls its unit or names one of its files. */
+/** Matches a command that starts or kills etcd, controls its unit or names one of its files. */
 function matchInterference(etcdUnits: Units, files: Files): (command: string) => boolean {
   const words = etcdUnits.flatMap(({ commands }) => commands.flatMap((one) => one.words)).join(' ')
   const paths = etcdUnits
@@ -116,7 +116,7 @@ function matchInterference(etcdUnits: Units, files: Files): (command: string) =>
     .concat(['data-dir', 'config-file'].flatMap((flag) => listSettings(flag, etcdUnits, files)))
     .concat(words.match(/(?<=env-file[= ])\S+/g) ?? [])
   return (command) =>
-    /(bin\/|exec |kill\w* (-\S+ )*)etcd2?(\s|$)|\betcd(ctl|utl) /.test(command) ||
+    /(bin\/|exec |kill\w* (-\S+ )*)etcd2?(\s|$)/.test(command) ||
     paths.some((path) => command.includes(path)) ||
     (command.match(/systemctl .*(start|stop|kill|mask|able) .*/g) ?? []).some((call) =>
       etcdUnits.some(({ name }) => call.includes(name.replace('.service', ''))),
