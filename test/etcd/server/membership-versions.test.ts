@@ -296,6 +296,7 @@ describe('a downgrade', () => {
       ctl(15, addLearner(2)),
       upgrade(16, to, 'm2'),
       launch(17, 'm2', 2, EXISTING),
+      { at: '25s', stop: 'm2' },
     ])
     expect(exitsOf(run, 'm2')).toEqual([1])
     expect(journalOf(run, 'm2')).toContain('incompatible with current running cluster')

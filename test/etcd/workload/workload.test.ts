@@ -61,7 +61,7 @@ test.each<[RegExp, Steps, object?]>([
   [/the cluster has 3 of 4 members/, [], { 'min-members': 4 }],
   [/a write through m1 failed/, [{ at: '5s', partition: [['operator'], ['m1']] }]],
 ])('an unfinished audit reports %s', (message, steps, audit) => {
-  expect(runAudit(steps, audit).failures).toContainEqual(
+  expect(runAudit(steps, audit, { 'allow-etcd-failure': true }).failures).toContainEqual(
     expect.objectContaining({
       signature: 'step audit unfinished',
       message: expect.stringMatching(message),

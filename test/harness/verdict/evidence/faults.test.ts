@@ -24,7 +24,7 @@ function decide(steps: readonly Step[], input?: Partial<ScenarioInput>) {
 
 /** Returns the reasons why steps had no effect. */
 function reasonsOf(steps: readonly Step[], input?: Partial<ScenarioInput>) {
-  const { failures, warnings } = decide(steps, input)
+  const { failures, warnings } = decide(steps, { 'allow-etcd-failure': true, ...input })
   return [
     ...failures.filter(({ expected }) => expected === 'the step to take effect'),
     ...warnings.filter(({ kind }) => kind === 'idle-fault'),
