@@ -290,14 +290,18 @@ describe('a downgrade', () => {
   )
 
   test.each(['3.5', '3.6'] as const)('that has lowered the version keeps %s from joining', (to) => {
-    const run = onBare('3.6', [
-      launch(0, 'm1', 1),
-      enable('3.5'),
-      ctl(15, addLearner(2)),
-      upgrade(16, to, 'm2'),
-      launch(17, 'm2', 2, EXISTING),
-      { at: '25s', stop: 'm2' },
-    ])
+    const run = runOnBareMachines(['m1', 'm2'], {
+      'etcd-version': '3.6',
+      'allow-etcd-failure': true,
+      steps: [
+        launch(0, 'm1', 1),
+        enable('3.5'),
+        ctl(15, addLearner(2)),
+        upgrade(16, to, 'm2'),
+        launch(17, 'm2', 2, EXISTING),
+      ],
+      duration: '30s',
+    })
     expect(exitsOf(run, 'm2')).toEqual([1])
     expect(journalOf(run, 'm2')).toContain('incompatible with current running cluster')
   })
