@@ -6,7 +6,7 @@ import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import type { Benchmark } from './benchmark.ts'
 import { detectBug, type SoughtBug, shrinkDetectedBug } from './bug-detection.ts'
 import { cpuSeconds, medianOf } from './measure.ts'
-import { measureInSubprocess } from './subprocess.ts'
+import { measureInSubprocess, readFlag } from './subprocess.ts'
 import { readTrackRecord } from './track-record.ts'
 
 /** CPU seconds after which a bug counts as missed. */
@@ -23,9 +23,6 @@ interface Detection {
   /** The size of the shrunk scenario, if there is one. */
   readonly bytes?: number
 }
-
-const readFlag = (flags: readonly string[], name: string): string | undefined =>
-  flags.includes(name) ? flags[flags.indexOf(name) + 1] : undefined
 
 interface Search {
   readonly name: string

@@ -5,6 +5,7 @@
 import { applyBenchmark } from './apply.ts'
 import { appsBenchmark } from './apps.ts'
 import type { Benchmark } from './benchmark.ts'
+import { defaultSearchBenchmark } from './default-search.ts'
 import { detectionBenchmark } from './detection.ts'
 import { importBenchmark } from './import.ts'
 import { pageBenchmark } from './page.ts'
@@ -22,6 +23,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   usersBenchmark,
   appsBenchmark,
   detectionBenchmark,
+  defaultSearchBenchmark,
   serveBenchmark,
   scaleBenchmark,
   pauseBenchmark,

@@ -21,3 +21,7 @@ export function measureInSubprocess<Measured>(
   if (child.status !== 0) throw new Error(`The case "${label}" of ${benchmark} failed.`)
   return JSON.parse(child.stdout)
 }
+
+/** Returns the value that follows a flag, if it was given. */
+export const readFlag = (flags: readonly string[], name: string): string | undefined =>
+  flags.includes(name) ? flags[flags.indexOf(name) + 1] : undefined

@@ -1,3 +1,4 @@
+import { isDeepEqual } from './deep-equal.ts'
 import { createExtrapolator } from './extrapolate.ts'
 
 /** The backing array is reallocated only after more than this many items have been dropped. */
@@ -49,15 +50,6 @@ function createExtrapolators<T>({
   last,
 }: ExtrapolatedSegment<T>): readonly ((times: number) => T)[] {
   return last.map((item, index) => createExtrapolator(before[index] as T, item))
-}
-
-function deepEqual(a: unknown, b: unknown): boolean {
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) {
-    return a === b
-  }
-  const fields = Object.entries(a)
-  if (fields.length !== Object.keys(b).length) return false
-  return fields.every(([name, value]) => deepEqual(value, b[name as never]))
 }
 
 /** Drops the items before `index`. An extrapolated segment is trimmed by whole periods only. */
@@ -213,7 +205,7 @@ export class AppendOnlyList<T> {
     const extrapolators = createExtrapolators(rule)
     return this.slice(this.base, this.next).every((item, index) => {
       const offset = this.base + index - rule.from
-      return deepEqual(item, extrapolators[offset % count]?.(Math.floor(offset / count) + 1))
+      return isDeepEqual(item, extrapolators[offset % count]?.(Math.floor(offset / count) + 1))
     })
   }
 

@@ -1,5 +1,5 @@
 // The cases of a scenario without a test body or a command. Each is that scenario with more
-// steps: the faults, and the audit that checks recovery.
+// steps: the faults, sometimes clients, and the audit that checks recovery.
 
 import { Random } from '../base/random.ts'
 import { type Duration, formatDuration } from '../base/text/duration.ts'
@@ -59,6 +59,7 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from './strategies/every-step.ts'
+import { acceptsClients, drawClients } from './strategies/generated-clients.ts'
 import { drawClusterFaults, drawLag, drawPermanentFaults } from './strategies/random.ts'
 import { drawPatientRequests, drawSequences } from './strategies/sequences.ts'
 import { findGaps, type RunGaps } from './untested.ts'
@@ -77,6 +78,8 @@ export interface CaseResult {
   readonly run: Run
   /** The generated steps. */
   readonly faults: readonly Step[]
+  /** True if a workload, generated or not, has completed a request. Undefined for a generated scenario. */
+  readonly hasClients: boolean | undefined
   /** The evidence and the warnings of the run without them. */
   readonly withoutFaults: Pick<Decision, 'evidence' | 'warnings'>
   /** Says which expectations of the scenario the run has left out. Null if there are none. */
@@ -195,7 +198,7 @@ export class FaultCases implements Cases {
 
   run(index = 0, given?: readonly Step[]): CaseResult {
     const single = given === undefined ? this.everyStep?.[index] : undefined
-    const run = this.runWith(given ?? single?.steps ?? this.drawFaults())
+    const run = this.runWith(given ?? single?.steps ?? this.addClients(this.drawFaults()))
     const triesPairs = single && (this.options.faults?.max ?? 1) > 1 && !hasFailed(run)
     const reported = (triesPairs && this.findFailingPair(single, run.simulation)) || run
     return toResult(reported, this.first, reported.faults, this.space)
@@ -226,6 +229,13 @@ export class FaultCases implements Cases {
     }
     const clients = { profile: profileScenario(simulation), isRealTime: false }
     return createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
+  }
+
+  private addClients(faults: readonly Step[]): readonly Step[] {
+    const { simulation } = this.first
+    if (!acceptsClients(simulation, this.baseline)) return faults
+    const random = new Random(`clients ${this.seed}`)
+    return [...faults, ...drawClients(this.space, random, simulation.scenario, faults)]
   }
 
   private drawFaults(): readonly Step[] {
@@ -364,9 +374,11 @@ function toResult(
     (own) => (own.holds && reached.find(({ name }) => name === own.name)) || own,
   )
   const failsWithoutFaults = decided === first && failures.length > 0
+  const hasClients = simulation.world.startedWorkloads.some(({ completed }) => completed > 0)
   return {
     run,
     faults,
+    hasClients: scenario.fuzz ? undefined : hasClients,
     withoutFaults: first.decision,
     unchecked: describeUncheckedExpectations(first.simulation.scenario),
     failsWithoutFaults,

@@ -2,9 +2,11 @@
 
 import { formatProperty } from '../analysis/invariants/property.ts'
 import { AssertionError } from '../base/assert.ts'
+import { isDeepEqual } from '../base/deep-equal.ts'
 import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { InterruptedError } from '../base/interruption.ts'
 import { formatCount } from '../base/text/format-count.ts'
+import { bugNames } from '../harness/engine/compile.ts'
 import type { Run, RunCheck } from '../harness/run/run.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../harness/verdict/evidence/faults.ts'
 import {
@@ -14,7 +16,7 @@ import {
   WAIVED_STATES,
 } from '../harness/verdict/exemption.ts'
 import type { Evidence, Verdict } from '../harness/verdict/verdict.ts'
-import { changesConstant, wrapHooks } from '../world/bug-hooks.ts'
+import { changesConstant, type InjectedBug, wrapHooks } from '../world/bug-hooks.ts'
 import type { Extensions } from './attempt.ts'
 import { formatUntested, GapTally, type RunGaps, type Untested } from './untested.ts'
 
@@ -28,7 +30,9 @@ export interface SearchedRun {
   readonly generatedFaults?: FaultCounts | undefined
   /** The results of the user's properties. */
   readonly customChecks?: readonly RunCheck[]
-  /** The custom bugs that changed no decision in the run. */
+  /** See `CaseResult.hasClients`. Absent if a test body or a command is the client. */
+  readonly hasClients?: boolean | undefined
+  /** The bugs of the options that have changed no decision so far. */
   readonly idleBugs?: readonly string[]
   /** The checks of the run that did not count. */
   readonly exemptions?: readonly Exemption[] | undefined
@@ -69,23 +73,22 @@ const listCustomBugs = (bugs: Extensions['bugs'] = []): readonly string[] =>
   bugs.flatMap((bug) => (typeof bug === 'string' ? [] : bug.name))
 
 /**
- * Wraps the custom bugs to observe their hooks. `listIdleBugs` returns those whose hooks have so
- * far always decided as correct etcd would. A bug that overrides a constant is never idle, because
- * reads of a constant cannot be observed.
+ * Observes the bugs that a user has passed as an option, over all runs that get the option `watchBug`.
+ * `listIdleBugs` returns those whose hooks have so far always decided as correct etcd would. A bug that
+ * overrides a constant is never idle, because reads of a constant cannot be observed.
  */
-export function watchBugs(given: Extensions['bugs'] = []) {
-  const idle = new Set(
-    given.flatMap((bug) => (typeof bug === 'string' || changesConstant(bug) ? [] : bug.name)),
-  )
-  const bugs = given.map((bug) => {
-    if (typeof bug === 'string') return bug
+export function watchBugs(bugs: Extensions['bugs'] = []) {
+  const idle = new Set(bugNames({ bugs }))
+  const watchBug = (bug: InjectedBug): InjectedBug => {
+    if (changesConstant(bug)) idle.delete(bug.name)
+    if (!idle.has(bug.name)) return bug
     return wrapHooks(bug, (faulty, correct) => (...args) => {
       const decision = faulty(...args)
-      if (idle.has(bug.name) && decision !== correct(...args)) idle.delete(bug.name)
+      if (idle.has(bug.name) && !isDeepEqual(decision, correct(...args))) idle.delete(bug.name)
       return decision
     })
-  })
-  return { bugs, listIdleBugs: (): readonly string[] => [...idle] }
+  }
+  return { watchBug, listIdleBugs: (): readonly string[] => [...idle] }
 }
 
 /** Describes an error that a custom invariant or bug has caused, with its stack. */
@@ -147,6 +150,8 @@ export class SearchTally {
   private hasTestedFault = false
   /** The totals of each of the user's properties and invariants, over the runs that checked it. */
   private readonly checks = new Map<string, RunCheck & { runs: number; hasFailedRun: boolean }>()
+  /** The number of runs that had a workload. Undefined if no run says whether it had one. */
+  private runsWithClients: number | undefined
   private idleBugs: readonly string[] | undefined
   /** The bugs that could act in none of the runs. */
   private unusedBugs: Evidence['unusedBugs']
@@ -165,6 +170,8 @@ export class SearchTally {
       idleBugs,
     } = run
     this.runs += 1
+    if (run.hasClients !== undefined)
+      this.runsWithClients = (this.runsWithClients ?? 0) + Number(run.hasClients)
     if (run.gaps !== undefined) this.gaps.add(run.gaps)
     const hasFailed = run.verdict === 'failed' || run.verdict === 'crashed'
     if (hasFailed) this.failures += 1
@@ -241,6 +248,17 @@ export class SearchTally {
     const { effective, applied } = this.faults
     const exempt = this.exemptions.map(formatRuns)
     return [`${effective} of ${formatCount(applied, 'fault')} took effect`, ...exempt].join(', ')
+  }
+
+  /** Returns the line of a summary that says in how many runs there were clients, if that applies. */
+  formatClients(): readonly string[] {
+    const { runsWithClients: count, runs } = this
+    if (count === undefined) return []
+    return count === 0
+      ? [
+          'No run had clients that send random requests. To test the store too, add a `workload` step.',
+        ]
+      : [`${count} of ${formatCount(runs, 'run')} had clients that send random requests.`]
   }
 
   /** Returns a sentence for each of the user's invariants and bugs that no run has used. */

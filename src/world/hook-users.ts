@@ -98,9 +98,23 @@ export class HookUsers {
     }
   }
 
-  findUnused(bugs: readonly InjectedBug[]): readonly UnusedBug[] {
-    return bugs.flatMap((bug) => {
-      const hooks = listReplacedHooks(bug)
+  /**
+   * @param bugs The enabled bugs, in the order of their injection.
+   * @param initialCount How many of them were enabled from the start. The others leave an earlier bug time to act.
+   */
+  findUnused(bugs: readonly InjectedBug[], initialCount: number): readonly UnusedBug[] {
+    return bugs.flatMap((bug, index) => {
+      const findLater = (hook: string) =>
+        bugs.slice(index + 1, initialCount).findLast((one) => listReplacedHooks(one).includes(hook))
+      const all = listReplacedHooks(bug)
+      const hooks = all.filter((hook) => findLater(hook) === undefined)
+      if (hooks.length === 0) {
+        const reasons = all.map(
+          (hook) => `${hook} is replaced by the bug "${findLater(hook)?.name}"`,
+        )
+        const explanation = `Its hook ${reasons.join(', and ')}. Inject them in separate tests.`
+        return { name: bug.name, explanation, actsInService: false }
+      }
       const users = hooks.map(userOfHook)
       if (users.some((user) => this.cluster.has(user))) return []
       const actsInService = users.some((user) => this.service.has(user))

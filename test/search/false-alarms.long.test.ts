@@ -96,3 +96,10 @@ test.each(['proxy-refresh-after-power-loss', 'former-sole-voter-elects-itself'])
     expect(runCase(name).run.verdict.kind).toBe('passed')
   },
 )
+
+test('on 3.4, a new member may exit for a heartbeat that was meant for its predecessor', () => {
+  const { run, exemptions } = runCase('replaced-under-blocked-leader')
+
+  expect(run.failures).toEqual([])
+  expect(exemptions).toMatchObject([{ kind: 'exit', error: expect.stringContaining('tocommit') }])
+})

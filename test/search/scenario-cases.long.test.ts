@@ -19,7 +19,7 @@ test('keepQuorum lets only one of three members crash at a time', () => {
   const countTargets = (keepQuorum: boolean) =>
     [1, 2, 3, 4].map((seed) => {
       const { faults } = runCase({ cluster: 3, duration: '6s' }, seed, {
-        faults: { kinds: ['crash'], keepQuorum },
+        faults: { kinds: ['crash'], exclude: ['workload'], keepQuorum },
       })
       // A role can stand for another machine each time.
       return new Set(

@@ -167,7 +167,7 @@ const OTHER_ACTIONS: {
     format: (action) =>
       isAudit(action)
         ? 'an audit writes and reads through every voter'
-        : `${action.clients} ${action.clients === 1 ? 'client sends' : 'clients send'} random requests for ${formatElapsed(action.lengthUs)}`,
+        : `${action.clients} ${action.clients === 1 ? 'client sends' : 'clients send'} random requests for ${formatElapsed(action.lengthUs)}${action.stepName ? ` (${action.stepName})` : ''}`,
   },
   join: {
     shows: 'note',

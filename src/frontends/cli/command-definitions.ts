@@ -157,7 +157,10 @@ function addSearchOptions(command: Command, defaultRuns: string): Command {
     .addOption(seedsOption())
     .optionsGroup(HEADINGS.faults)
     .option('--kind <KIND...>', `kinds of fault, named like their steps: ${FAULT_KINDS.join(', ')}`)
-    .option('--exclude <KIND...>', 'kinds of fault to leave out')
+    .option(
+      '--exclude <KIND...>',
+      'kinds of fault to leave out, or workload for the clients that fuzz adds to a file',
+    )
     .option('--max-faults <N>', 'maximum number of faults in a run', parsePositiveInteger)
     .option('--after <TIME>', 'earliest start of a fault', parseTime)
     .option('--within <TIME>', 'latest start of a fault', parseTime)

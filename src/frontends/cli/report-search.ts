@@ -51,7 +51,7 @@ export function reportSearch<Case, Result extends ReportedRun>(
         generatedFaults: formatCoverage && tally.faults,
         coverage: [
           ...(formatCoverage?.(tally) ?? []),
-          ...(completed > 1 ? formatUntested(tally.untested) : []),
+          ...(completed > 1 ? [...tally.formatClients(), ...formatUntested(tally.untested)] : []),
         ],
       })
       for (const problem of problems) log(`${problem}\n`)

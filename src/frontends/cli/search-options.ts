@@ -5,15 +5,19 @@ import { type Duration, formatDuration } from '../../base/text/duration.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { Micros } from '../../base/time.ts'
 import { builtinScenarios } from '../../harness/files/package.ts'
-import { FAULT_KINDS, type FaultKind } from '../../search/faults/catalogue.ts'
-import { type FaultOptions, validateFaultOptions } from '../../search/faults/space.ts'
+import type { FaultKind } from '../../search/faults/catalogue.ts'
+import {
+  EXCLUDABLE_KINDS,
+  type FaultOptions,
+  validateFaultOptions,
+} from '../../search/faults/space.ts'
 import { pathKind } from './path-kind.ts'
 import { MAX_SEEDS, type SeedRange } from './seed-range.ts'
 
 /** See `FaultOptions` for the options that select faults. */
 export interface SearchCommandOptions {
   readonly kind?: readonly FaultKind[]
-  readonly exclude?: readonly FaultKind[]
+  readonly exclude?: FaultOptions['exclude']
   readonly maxFaults?: number
   readonly after?: Micros
   readonly within?: Micros
@@ -30,8 +34,8 @@ export interface SearchCommandOptions {
 const formatTime = (time: Micros) => formatDuration(time) as Duration
 
 /** An option with a list of values also takes a file name that follows the list. */
-function rejectFileInList(option: string, kinds: readonly FaultKind[] = []): void {
-  const unknown = kinds.find((kind) => !FAULT_KINDS.includes(kind))
+function rejectFileInList(option: string, kinds: readonly string[] = []): void {
+  const unknown = kinds.find((kind) => !EXCLUDABLE_KINDS.includes(kind))
   if (unknown === undefined) return
   if (pathKind(unknown) !== 'file' && !builtinScenarios().includes(unknown)) return
   throwIssue({

@@ -173,7 +173,8 @@ const MIN_SKIPS_TO_GIVE_UP = 50
 /**
  * Checks `properties` and the built-in invariants in many runs of a scenario, with generated faults.
  * This is the search of `etcdsim fuzz FILE`: each seed first runs without faults, which must pass.
- * With faults, the history must be linearizable and the cluster must recover.
+ * With faults, the history must be linearizable and the cluster must recover. Some runs also get a
+ * burst of clients on keys under `k/`, unless `faults.exclude` has `workload`.
  *
  * @param cluster A scenario as for `simulate`, or a fast-check arbitrary of them. Without a
  *   `duration`, it lasts 30 s beyond its last step or expectation.
@@ -357,12 +358,13 @@ class CaseRunner {
   async runOnce(one: Case, baseline?: Baseline): Promise<Outcome<unknown>> {
     const { test, options, watched } = this
     const { scenario, input, seed, isExample = false } = one
-    const world = { echo: false, ...options, bugs: watched.bugs, faults: one.faults.flat(), seed }
+    const world = { echo: false, ...options, faults: one.faults.flat(), seed }
     const drawn = scenario.value === this.scenarios ? undefined : scenario.value
     const settings = {
       test,
       signal: options.signal,
       isSearch: true,
+      watchBug: watched.watchBug,
       isExample,
       baseline,
       drawn,

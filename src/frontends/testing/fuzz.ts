@@ -38,6 +38,7 @@ import type { CaseOptions, CaseResult, Cases } from '../../search/scenario-cases
 import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
+import { describeNeededClients } from '../../search/strategies/generated-clients.ts'
 import { MIN_RUNS_TO_GIVE_UP, rethrowWithSeed, watchBugs } from '../../search/tally.ts'
 import { createScenarioError, RunFailedError, saveScenarioReplay, writeOutput } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
@@ -114,7 +115,7 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  * Runs `check` on the scenarios of `etcdsim fuzz`: each seed generates a cluster, clients and faults.
  * The search ends at the first run that fails, which is shrunk to a scenario file in `.etcdsim/`. It
  * also fails if its faults had no effect, if a `sometimes` was never true, if an `Invariant` received
- * no event, if no etcd had the hook of a bug, or if a custom bug that replaces only functions changed
+ * no event, if no etcd had the hook of a bug, or if one of `bugs` that replaces only functions changed
  * no decision.
  *
  * Some scenarios end unhealthy on purpose, as with a surplus machine. An `eventually` that is false
@@ -159,9 +160,9 @@ export function searchScenarios<T>(
   options: Omit<ScenarioSearchOptions, 'faults'> & { readonly faults?: FaultOptions | false },
 ): Promise<SearchResult> {
   const { scenarios, points } = source
-  const { seed: firstSeed = 1, faults = {}, everyStep, strict = false } = options
-  const { bugs, listIdleBugs } = watchBugs(options.bugs)
-  const extensions = { ...extensionsOf(options), bugs, strict }
+  const { seed: firstSeed = 1, faults = {}, bugs = [], everyStep, strict = false } = options
+  const { watchBug, listIdleBugs } = watchBugs(bugs)
+  const extensions = { ...extensionsOf(options), bugs, watchBug, strict }
   if (faults) validateFaultOptions(faults)
   const strategy = everyStep ? 'every-step' : 'random'
   const cases: CaseOptions = faults
@@ -334,7 +335,7 @@ async function shrinkFailure(
     )
   // A scenario that fails as it is written needs a correction, not a counterexample.
   const isOwnFailure = failed.baseline === undefined
-  const { yaml, files, size, failure } = await shrinkScenario(failed, {
+  const { yaml, files, size, failure, hasGeneratedClients } = await shrinkScenario(failed, {
     extensions,
     maxTimeUs: isOwnFailure ? 0 : maxTimeUs,
     signal,
@@ -349,6 +350,9 @@ async function shrinkFailure(
   if (Object.keys(needs).length > 0)
     writeOutput(`${folder}/shrunk.yaml`, writeNeeds(text, { ...needs, command }))
   const shrunk = runSaved(scenarioFile, extensions)
-  const note = `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`
+  const note = [
+    `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`,
+    ...(hasGeneratedClients ? [describeNeededClients("faults: { exclude: ['workload'] }")] : []),
+  ].join('\n')
   return createScenarioError(shrunk, { test, scenarioFile, note })
 }

@@ -200,6 +200,7 @@ export async function runSearch<Case, Result extends TestRun>(
     `etcdsim: "${test.name}" passed ${kept}${formatCount(tally.runs, 'run')} ${outcome} (seed ${seed}).`,
     ...(allowViolations === true ? ['All built-in invariants were allowed to be violated.'] : []),
     ...(tally.runs === 1 ? (first.exemptions ?? []).map(describeExemption) : []),
+    ...tally.formatClients(),
     ...formatUntested(tally.untested),
     ...(skipped > 0 ? [`${skips}.`] : []),
     ...(subject.summarize?.(tally) ?? []),

@@ -157,6 +157,8 @@ export interface RunSettings {
   readonly signal?: AbortSignal | undefined
   /** True for a run of `check`. */
   readonly isSearch?: boolean
+  /** See `watchBugs`. */
+  readonly watchBug?: ((bug: InjectedBug) => InjectedBug) | undefined
   /** The scenario, if an arbitrary has generated it. */
   readonly drawn?: ScenarioArgument | undefined
   readonly input?: Replay['input']
@@ -277,7 +279,7 @@ export async function runWorld<T>(
   signal?.throwIfAborted()
   requireNodeInternals()
   installShims()
-  const run = startInSandbox(cluster, options)
+  const run = startInSandbox(cluster, { ...options, watchBug: settings.watchBug })
   requireNeeds(run.scenario, { ...run.options, hasBody: true })
   // An invalid step is an error in the input, so report it before it can look like a failed test.
   const parsedFaults = parseSteps(faults, { ...run.stepScope, now: 0 })
@@ -421,12 +423,14 @@ function createRuntime(run: Simulation, options: WorldOptions): Runtime {
   return runtime
 }
 
+type StartOptions = WorldOptions & Pick<RunSettings, 'watchBug'>
+
 /**
  * Starts the simulation. Custom invariants create their state before the world exists, so the
  * simulation is started inside a temporary world, which gives that code a virtual clock and rejects
  * its network connections.
  */
-function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simulation {
+function startInSandbox(cluster: ScenarioArgument, options: StartOptions): Simulation {
   const { properties = [], allowViolations: _, ...others } = options
   if (properties.length === 0) return startSimulation(cluster, options)
   const runtime = createRuntime(startSimulation(cluster, others), others)
@@ -435,12 +439,13 @@ function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simul
   return run
 }
 
-function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
+function startSimulation(cluster: ScenarioArgument, options: StartOptions): Simulation {
   const { seed, hosts = [], bugs, programs, properties, failOnKnownBugs = false } = options
   const scenario = loadWithAppHosts(cluster, hosts)
   return Simulation.start(options.from ? { ...scenario, from: options.from } : scenario, {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
+    ...(options.watchBug && { watchBug: options.watchBug }),
     ...(programs === undefined ? {} : { programs }),
     ...(properties === undefined ? {} : { properties }),
     ...(options.allowViolations && { allowViolations: options.allowViolations }),

@@ -18,6 +18,12 @@ export interface CompileOptions {
   readonly bugs?: readonly (string | InjectedBug)[]
   /** Custom programs that `start` steps can refer to by name. Default: none. */
   readonly programs?: readonly AnyProgram[]
+  /**
+   * Returns the bug to use in place of a built-in or custom one. A search observes their hooks so.
+   *
+   * @internal
+   */
+  readonly watchBug?: (bug: InjectedBug) => InjectedBug
 }
 
 /** Converts a scenario into the configuration of its world. */
@@ -49,6 +55,7 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
 export function createWorldExtensions({
   bugs = [],
   programs = [],
+  watchBug = (bug) => bug,
 }: CompileOptions): WorldExtensions {
   findBugs(bugs.filter((bug) => typeof bug === 'string'))
   const custom = bugs.filter((bug) => typeof bug !== 'string')
@@ -56,7 +63,7 @@ export function createWorldExtensions({
     const isTaken = custom.slice(0, position).some((other) => other.name === name)
     if (isTaken || BUG_NAMES.includes(name)) throwDuplicateBug(name)
   }
-  return { bugs: [...BUGS, ...custom.map(requireSynchronousHooks)], programs }
+  return { bugs: [...BUGS, ...custom.map(requireSynchronousHooks)].map(watchBug), programs }
 }
 
 /** Returns the names of the bugs in `options`: those given by name first, then the custom ones. */

@@ -117,6 +117,7 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
     accepts: (value) => STRING.accepts(value) || Number.isInteger(value),
   },
   bugs: listOf(either(STRING, BUG)),
+  watchBug: FUNCTION,
   programs: listOf(PROGRAM),
   properties: listOf(either(STATE_PROPERTY, INVARIANT)),
   packets: oneOf('last', 'all'),

@@ -70,6 +70,28 @@ const hadDnsFault: Explanation = ({ machine, earlier, start }) =>
 const lostData: Explanation = (history) =>
   listOwn(history).findLast(({ action }) => changesLog(action))?.cause
 
+/**
+ * A leader has not applied the removal of the machine's former member, and still sends that member's
+ * heartbeats to the same address. etcd 3.4 does not check for whom a message is meant.
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, Process. Not compared with a run of real etcd.
+ */
+const gotPredecessorsHeartbeat: Explanation = ({ run, machine, start, at }) => {
+  if (findProfile(run, machine, start.seq).checksMessageRecipient) return undefined
+  const removals = recordsOf(run, 'member.removed').filter(({ t }) => t <= at)
+  const removal = removals.findLast(
+    ({ seq, event }) => event.peerMachine === machine && seq < start.seq,
+  )
+  const leader = recordsOf(run, 'raft.became-leader').findLast(({ t }) => t <= at)?.machine
+  if (removal === undefined || leader === undefined) return undefined
+  const isQueued = recordsOf(run, 'membership.queued', leader).some(({ t }) => t <= at)
+  const isApplied = removals.some(
+    (one) =>
+      one.machine === leader && one.event.peerId === removal.event.peerId && one.seq < start.seq,
+  )
+  return isQueued && !isApplied ? toCause(removal) : undefined
+}
+
 const hadCorruptDisk: Explanation = (history) =>
   listOwn(history).findLast(({ action }) => action.kind === 'corrupt-disk')?.cause
 
@@ -271,6 +293,7 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/walpb: crc mismatch/, hadCorruptDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
+  [/tocommit\(\d+\) is out of range/, gotPredecessorsHeartbeat],
   [/backend from snapshot/, lostDatabase],
   [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostSnapshot],
   // A proxy gives up reading the registry.

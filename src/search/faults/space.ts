@@ -47,8 +47,11 @@ export interface FaultOptions {
    * only in `fuzz`, and `expire lease-of` only in `exec`.
    */
   readonly kinds?: readonly FaultKind[]
-  /** The kinds to leave out. Default: none. */
-  readonly exclude?: readonly FaultKind[]
+  /**
+   * The kinds to leave out. `workload` stands for the clients that a search without a body adds to
+   * some runs, whatever `kinds` says. Default: none.
+   */
+  readonly exclude?: readonly (FaultKind | 'workload')[]
   /** Hosts that run applications and no etcd (see `WorldOptions.hosts`). Default: none. */
   readonly appHosts?: readonly string[]
   /** The cluster's version, so that only steps that it supports are generated. Default: 3.6. */
@@ -112,6 +115,8 @@ export function readTimes({ after = '0s', within, maxDuration }: FaultOptions) {
   }
 }
 
+export const EXCLUDABLE_KINDS: readonly string[] = [...FAULT_KINDS, 'workload']
+
 const LASTING_KINDS = FAULT_SPECS.flatMap(({ kind, canLast }) => (canLast ? kind : []))
 
 export const allowsLastingKind = ({ kinds, exclude = [] }: FaultOptions): boolean =>
@@ -128,7 +133,9 @@ export function validateFaultOptions(options: FaultOptions): void {
       message: `Faults cannot start both after ${after} and within ${within}.`,
       hint: 'Swap the two times.',
     })
-  const unknown = [...kinds, ...exclude].find((kind) => !FAULT_KINDS.includes(kind))
+  const unknown =
+    kinds.find((kind) => !FAULT_KINDS.includes(kind)) ??
+    exclude.find((kind) => !EXCLUDABLE_KINDS.includes(kind))
   if (unknown !== undefined)
     throwIssue({
       code: 'TESTING_UNKNOWN_FAULT_KIND',
@@ -291,8 +298,8 @@ export const lastsForever = ({ duration }: Step): boolean => duration === FOREVE
 
 /** Returns the latest time at which one of the steps can end. The last slow fsync outlasts its step. */
 export const endOfSteps = (steps: readonly Step[]): Micros =>
-  steps.reduce((latest, { at, within, after, duration, 'slow-disk': disk }) => {
-    const parts = [at, within, after, duration, disk?.by]
+  steps.reduce((latest, { at, within, after, duration, workload, 'slow-disk': disk }) => {
+    const parts = [at, within, after, duration, workload?.for, disk?.by]
     return Math.max(
       latest,
       parts.reduce((sum: Micros, part) => sum + toMicros(part), 0),

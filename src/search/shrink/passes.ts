@@ -203,14 +203,16 @@ const reduceCluster: Pass = function* (input) {
   }
 }
 
-const OPTIONAL_KEYS = ['when', 'nth', 'after', 'within', 'as']
+const OPTIONAL_KEYS = ['when', 'nth', 'after', 'within']
 
 const simplifySteps: Pass = function* (input) {
   for (const [index, step] of (input.steps ?? []).entries()) {
     const path = ['steps', index]
+    // The name of a workload seeds its requests, and shows a reader that a search has added it.
+    const optional = step.workload ? OPTIONAL_KEYS : [...OPTIONAL_KEYS, 'as']
     yield* removeKeys(
       path,
-      keysAt(step, []).filter((key) => OPTIONAL_KEYS.includes(key)),
+      keysAt(step, []).filter((key) => optional.includes(key)),
     )
     for (const key of keysAt(step, [])) yield* removeItems(input, [...path, key])
     for (const key of ['crash', 'kill'])

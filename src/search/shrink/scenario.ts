@@ -32,7 +32,8 @@ import {
   type ScenarioDocument,
   set,
 } from '../document.ts'
-import { stateFailures } from '../scenario-cases.ts'
+import { type CaseResult, stateFailures } from '../scenario-cases.ts'
+import { isWorkloadStep } from '../strategies/generated-clients.ts'
 import { dropPredictions, REDUCING_PASSES, TIDYING_PASSES, TRIMMING_PASSES } from './passes.ts'
 import {
   DEFAULT_SHRINK_TIME_US,
@@ -56,6 +57,8 @@ export interface ShrunkScenario extends SerializedScenario, Omit<Shrunk<unknown>
   readonly size: string
   /** The failure of the original that it keeps. */
   readonly failure: FailureFacts
+  /** True if it still has the workload that a search has added. */
+  readonly hasGeneratedClients: boolean
 }
 
 const OTHER_SEEDS = ['1', '2', '3']
@@ -79,10 +82,10 @@ type Candidate = ScenarioDocument & {
  * @throws {SimError} SHRINK_NO_FAILURE.
  */
 export async function shrinkScenario(
-  failing: { readonly document: ScenarioDocument; readonly baseline?: Baseline | undefined },
+  failing: Pick<CaseResult, 'document'> & Partial<Pick<CaseResult, 'baseline' | 'faults'>>,
   options: ScenarioShrinkOptions = {},
 ): Promise<ShrunkScenario> {
-  const { baseline } = failing
+  const { baseline, faults = [] } = failing
   const { signal, maxTimeUs = DEFAULT_SHRINK_TIME_US } = options
   const extensions = extensionsOf(options.extensions ?? {})
   const original = includeOverrides(failing.document, baseline !== undefined, options)
@@ -193,6 +196,9 @@ export async function shrinkScenario(
     ...formatDocument(edit(smallest, [statements.get(smallest) ?? stateMainFailure(first)])),
     size: describe(smallest),
     failure: main,
+    // A search adds a workload only to a scenario without one.
+    hasGeneratedClients:
+      faults.some(isWorkloadStep) && (smallest.input.steps ?? []).some(isWorkloadStep),
     ...outcome,
   }
 }

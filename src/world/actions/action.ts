@@ -404,7 +404,7 @@ export type InstantAction = (
   /** Enables an injected bug (see `world/bugs/`) in the processes that start from now on. */
   | { readonly kind: 'bug'; readonly name: string }
 ) & {
-  /** The `as` of the step, unless `id` holds it. A pattern matches it as `action.id`. */
+  /** The `as` of the step, unless it is a request. A pattern matches it as `action.id`. */
   readonly stepName?: string
 }
 

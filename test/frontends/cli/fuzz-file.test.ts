@@ -25,7 +25,7 @@ const registrant = writeTempFile(
   'cluster: { size: 1, bootstrap: discovery }\nduration: 5s\n',
 )
 /** A single member sends no message that could be lost. */
-const IDLE = '--kind packet-loss'
+const IDLE = '--exclude workload --kind packet-loss'
 
 const reportOf = async (line: string) => JSON.parse((await run(`${line} --reporter json`)).out)
 
@@ -72,7 +72,7 @@ test.each([
 
 test.each(
   sampleCases([
-    '--kind crash --exclude pause --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
+    '--kind crash --exclude pause workload --max-faults 2 --after 1s --within 9s --max-duration 2s --keep-quorum',
     '--kind pause --every-step',
   ]),
 )('the command that reproduces a run repeats %s', async (options) => {

@@ -4,8 +4,14 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { check, fuzz, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import {
+  always,
+  check,
+  fuzz,
+  simulate,
+  type World,
+} from '../../../src/frontends/testing/testing.ts'
 import {
   type InjectedBug,
   type Property,
@@ -157,6 +163,66 @@ describe('a bug', () => {
       check(1, { seed: 1, runs: 1, bugs: [custom({ majority: () => 1 })] }, wait),
     ).rejects.toThrow('"mine" changed no decision'),
   )
+
+  const pauses = { seed: 1, runs: 2, faults: { kinds: ['pause'] } } as const
+
+  longTest('fails a search in which a ready-made bug always decides as etcd does', async () => {
+    const options = { ...pauses, bugs: ['entry-applied-twice'] }
+    const message = '"entry-applied-twice" changed no decision in any run'
+
+    await expect(check(ONE, options)).rejects.toThrow(message)
+    await expect(check(1, options, wait)).rejects.toThrow(message)
+  })
+
+  longTest('passes if a ready-made bug acts without harm, or sets a constant', async () => {
+    await check(ONE, { ...pauses, bugs: ['ack-before-fsync', 'learner-counts'] })
+  })
+
+  longTest('does not take an equal copy for another decision', () => {
+    const copies: InjectedBug = {
+      name: 'copies',
+      hooks: { discovery: { selectMembers: (all, size) => all.slice(0, size) } },
+    }
+
+    return expect(check({ ...ONE, ...discovery }, { ...pauses, bugs: [copies] })).rejects.toThrow(
+      '"copies" changed no decision',
+    )
+  })
+
+  longTest('names the later bug that has replaced its hook', () =>
+    expect(
+      check(ONE, { ...pauses, bugs: ['vote-not-persisted', 'term-reset-on-restart'] }),
+    ).rejects.toThrow('member.restoreHardState is replaced by the bug "term-reset-on-restart"'),
+  )
+})
+
+describe('the clients of a check without a body', () => {
+  const isEmpty = always('only the audit writes', ({ members }) =>
+    members.every(({ keys }) => [...keys.keys()].every((key) => key === 'k/audit')),
+  )
+  const options = { seed: 1, runs: 5, strict: true, faults: { kinds: ['crash'] } } as const
+  const summarize = async (search: () => Promise<unknown>) => {
+    const log = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+    onTestFinished(() => log.mockRestore())
+    await search()
+    return log.mock.calls.join('\n')
+  }
+
+  longTest('are counted in the summary', async () =>
+    expect(await summarize(() => check(1, options))).toMatch(/[1-5] of 5 runs had clients/),
+  )
+
+  longTest('are marked in a failure that needs them, which says how to turn them off', async () => {
+    const properties = [isEmpty]
+    const faults = { ...options.faults, exclude: ['workload'] } as const
+
+    await expect(check(1, { ...options, properties })).rejects.toThrow(
+      /random requests for .* \(generated-clients\).*exclude: \['workload'\]/s,
+    )
+    expect(await summarize(() => check(1, { ...options, properties, faults }))).toContain(
+      'No run had clients',
+    )
+  })
 })
 
 describe('a forbidden event', () => {

@@ -85,6 +85,7 @@ export async function mergeReportsCommand(
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
     ...(isSearch ? [formatGeneratedFaults(tally.faults)] : []),
+    ...tally.formatClients(),
     ...formatUntested(tally.untested),
     ...searchProblems,
     ...gaps,

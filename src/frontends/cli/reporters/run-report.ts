@@ -45,12 +45,14 @@ export interface RunReport {
   readonly injected?: readonly string[]
   /** The results of the invariants of `--module`. Absent without any. */
   readonly customChecks?: readonly RunCheck[]
-  /** The bugs of `--module` that had changed no decision in this run's process. Absent without such bugs. */
+  /** The bugs of `--bug` and `--module` that had changed no decision in this run's process. Absent without such bugs. */
   readonly idleBugs?: readonly string[]
   /** The checks that a search has set aside or waived. Absent if there are none. */
   readonly exemptions?: readonly Exemption[]
   /** The known bugs, waivers and allowed exits that are not in `reasons`, each with its cause, and a saved failure that did not occur. Absent if there are none. */
   readonly notes?: readonly string[]
+  /** For a run of `fuzz FILE`: true if a workload has completed a request. */
+  readonly hasClients?: boolean
   /** What a run of a search has left untested. */
   readonly gaps?: RunGaps
   /**

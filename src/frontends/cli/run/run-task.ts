@@ -117,8 +117,8 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
       ? null
       : new TraceFolder(settings.trace, new FileGuard(settings.fileUses))
   const loaded = loadExtensions(settings.extensions, bugs)
-  const watched = watchBugs(loaded.bugs)
-  const extensions = { ...loaded, bugs: watched.bugs }
+  const { watchBug, listIdleBugs } = watchBugs(loaded.bugs)
+  const extensions = { ...loaded, watchBug }
   let cases: JobCases | undefined
   const runTask = async (
     scenario: Scenario,
@@ -148,20 +148,20 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
       ...(found && describeFaults(found, report)),
       ...exempt,
       ...(saved && { notes: [...(exempt.notes ?? []), describeLostFailure(saved)] }),
+      ...(found?.hasClients !== undefined && { hasClients: found.hasClients }),
       ...(found?.gaps && { gaps: found.gaps }),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
       ...(found && report.verdict === 'failed' && { unshrunk: cases?.format(found) }),
       ...(needsCoverage && { coverage: collectCoverage(run) }),
     }
   }
-  const hasCustomBugs = loaded.bugs.some((bug) => typeof bug !== 'string')
   return async (task) => {
     const scenario = assertDefined(settings.scenarios[task.scenario], 'the task names a scenario')
     const bare = createBareReport({ ...task, scenario }, settings)
     const report = await runTask(scenario, task, bare).catch((thrown) =>
       rethrowWithSeed(thrown, bare, loaded),
     )
-    return hasCustomBugs ? { ...report, idleBugs: watched.listIdleBugs() } : report
+    return loaded.bugs.length > 0 ? { ...report, idleBugs: listIdleBugs() } : report
   }
 }
 
@@ -175,8 +175,11 @@ function describeFaults(
   if (report.injected === undefined) return {}
   const injected = faults.map((step) => `{ ${formatFields(step)} }`)
   if (report.verdict === 'passed') return { injected }
+  const heading = faults.some(({ workload }) => workload)
+    ? 'Generated faults and clients (`--exclude workload` turns the clients off):'
+    : 'Generated faults:'
   const lines = failsWithoutFaults
     ? ['The scenario fails without any fault, so none was injected.']
-    : ['Generated faults:', ...injected.map((step) => `  - ${step}`)]
+    : [heading, ...injected.map((step) => `  - ${step}`)]
   return { injected, details: [...report.details, ...lines] }
 }

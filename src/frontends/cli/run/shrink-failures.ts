@@ -15,6 +15,7 @@ import type { ScenarioDocument } from '../../../search/document.ts'
 import { LOG_INTERVAL_MS } from '../../../search/progress-logger.ts'
 import type { ShrinkBudget } from '../../../search/search.ts'
 import { shrinkScenario } from '../../../search/shrink/scenario.ts'
+import { describeNeededClients } from '../../../search/strategies/generated-clients.ts'
 import { formatRunName } from '../reporters/run-report.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
@@ -70,6 +71,8 @@ export class FailureShrinker {
     const state = shrunk.isMinimal ? 'minimal' : `${limit}, may not be minimal`
     const args = [quotePath(path), ...formatExtensionArgs(settings.extensions)]
     terminal.err(`${path}: ${shrunk.size}; ${state} (${shrunk.attempts} attempts).\n`)
+    if (shrunk.hasGeneratedClients)
+      terminal.err(`  ${describeNeededClients('--exclude workload')}\n`)
     terminal.err(`  Reproduce: ${terminal.name} run ${args.join(' ')}\n`)
   }
 
@@ -100,7 +103,14 @@ export class FailureShrinker {
       const { source, files = new Map() } = scenario.fuzz ? {} : cases.documentOf(scenario)
       const saved = copyIncludedFiles({ yaml: report.unshrunk, files }, source)
       const failure = findMainFailure(report.failures)
-      return { ...saved, failure, size: 'all steps', attempts: 0, isMinimal: false }
+      return {
+        ...saved,
+        failure,
+        size: 'all steps',
+        attempts: 0,
+        isMinimal: false,
+        hasGeneratedClients: false,
+      }
     }
   }
 }

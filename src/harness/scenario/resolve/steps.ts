@@ -251,9 +251,9 @@ export function resolveStepActions(
   return withNameAndDuration(context, path, shape, withRepetition(context, path, shape, selected))
 }
 
-/** Faults, requests and workloads have the name of their step as their `id` instead. */
+/** Faults and requests have the name of their step as their `id` instead. */
 function withStepName(action: Action, stepName: string | undefined): Action {
-  if (isFault(action) || isRequestAction(action) || action.kind === 'workload') return action
+  if (isFault(action) || isRequestAction(action)) return action
   return stepName === undefined ? action : { ...action, stepName }
 }
 
