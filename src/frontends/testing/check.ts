@@ -24,7 +24,7 @@ import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { type Baseline, observeBaseline } from '../../harness/verdict/baseline.ts'
 import { examineFaults } from '../../harness/verdict/evidence/faults.ts'
-import { describeExemption } from '../../harness/verdict/exemption.ts'
+import { describeExemption, type Exemption } from '../../harness/verdict/exemption.ts'
 import { formatCoverage, measureClientCoverage } from '../../search/client-coverage.ts'
 import { profileCluster } from '../../search/faults/cluster-profile.ts'
 import { createProfile } from '../../search/faults/profile.ts'
@@ -44,6 +44,7 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from '../../search/strategies/every-step.ts'
+import { runNeighbours } from '../../search/strategies/neighbours.ts'
 import { MIN_RUNS_TO_GIVE_UP, type SearchTally, watchBugs } from '../../search/tally.ts'
 import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
@@ -97,7 +98,9 @@ export interface CheckOptions<T = unknown>
   readonly inputs?: fc.Arbitrary<T>
   /**
    * Cases that run before the generated ones, and do not count towards `runs`. An example also fails
-   * if `fc.pre` skips it, if one of its faults never starts, or if none takes effect. Default: none.
+   * if `fc.pre` skips it, if one of its faults never starts, or if none takes effect. One that passes
+   * is repeated up to 30 times with its faults on the neighbouring requests, where the options in
+   * `faults` allow them. Default: none.
    */
   readonly examples?: readonly Example<NoInfer<T>>[]
 }
@@ -422,12 +425,44 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     const { runner } = this
     for (const [index, example] of runner.examples.entries()) {
       const name = `examples[${index}]`
-      const outcome = await runner.run(example, await runner.runBaseline(example))
+      const first = await runner.runBaseline(example)
+      const outcome = await runner.run(example, first)
       if (outcome.isSkipped) throwIdleExample(name, 'fc.pre skipped it')
       const { evidence } = requirePass(outcome, `Failed in ${name}.`)
       const unstarted = outcome.listUnstartedFaults().map((step) => formatLiteral(step))
+      // If the faults have become idle, a bug that is still there is the more useful failure.
+      const nearby = await this.repeatExample(name, example, first)
       requireLiveFaults(name, outcome.faults, { ...evidence.faults.generated, unstarted })
       for (const exemption of outcome.exemptions) log(`${name}: ${describeExemption(exemption)}`)
+      for (const text of new Set(nearby.map(describeExemption))) log(`${name}, moved: ${text}`)
+    }
+  }
+
+  /** Runs an example with its faults on the neighbouring requests, and returns the exemptions of those runs. */
+  private async repeatExample(name: string, example: Case, first: BaselineRun) {
+    const exemptions: Exemption[] = []
+    const space = this.findExampleSpace(first)
+    if (space === undefined) return exemptions
+    await runNeighbours(space, example.faults.flat(), async (steps) => {
+      const moved = { ...example, faults: [steps], isExample: false }
+      const outcome = await this.runner.run(moved, first)
+      if (outcome.isSkipped) return []
+      requirePass(outcome, `Failed in ${name}, with its faults moved to neighbouring requests.`)
+      exemptions.push(...outcome.exemptions)
+      return outcome.listUnstartedFaults()
+    })
+    return exemptions
+  }
+
+  /** Only options tell where else the test must survive a fault. They may have none for an example's scenario and input. */
+  private findExampleSpace(first: BaselineRun): FaultSpace | undefined {
+    if (this.faultArbitrary || this.runner.options.faults === false) return undefined
+    try {
+      return this.findSpace(first)
+    } catch (thrown) {
+      if (thrown instanceof SimError && thrown.issues[0]?.code === 'TESTING_NO_APPLICABLE_FAULT')
+        return undefined
+      throw thrown
     }
   }
 

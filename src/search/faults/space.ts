@@ -99,7 +99,7 @@ export interface FaultSpace extends Clients {
   readonly subject: SubjectKind
 }
 
-const ROLES: readonly string[] = ['leader', 'follower']
+export const ROLES: readonly string[] = ['leader', 'follower']
 /** Hosts that are not machines of the cluster under test. */
 export const NON_MACHINE_HOSTS: readonly string[] = [...DISCOVERY_HOSTS, 'operator']
 

@@ -91,7 +91,7 @@ const MAX_OUTLASTED_TTL_MS = 300_000
 /** The time that etcd takes beyond the TTL to revoke a lease, including an election. */
 export const EXPIRY_MARGIN_MS = 3000
 /** How long before a request a fault starts. The time of the request varies with the seed. */
-const LEAD_MS = 200
+export const LEAD_MS = 200
 /** The percentage of the faults that leave the next attempt alone, and that of those on a stream. */
 export const SINGLE_PERCENT = 60
 const SINGLE_STREAM_PERCENT = 25
