@@ -52,6 +52,12 @@ test.each([
   ['/bin/cp', { kv: `${ETCD} --config-file /kv.yml`, a: 'ExecStart=/bin/cp /a /kv.yml' }],
   ['/opt/run', { etcd: 'ExecStart=/opt/run' }],
   ['pkill', { kv: ETCD, a: 'ExecStart=/usr/bin/pkill -9 etcd' }],
+  ['/bin/bash', { kv: ETCD, a: "ExecStart=/bin/bash -c 'pkill etcd; true'" }],
+  ['/bin/rm', { kv: `${ETCD}/`, a: 'ExecStart=/bin/rm -rf /var/lib/kv' }],
+  [
+    'docker in a.service',
+    { kv: docker('--name etcd --net=host -v /b:/data'), a: 'ExecStart=/usr/bin/docker kill etcd' },
+  ],
   ['systemctl', { kv: ETCD, a: 'ExecStart=/bin/systemctl stop kv' }],
   ['script ExecStart=/opt/etcd', { kv: 'ExecStart=/opt/etcd', '/opt/etcd': '#!/bin/sh' }],
   ['/opt/mkdir', { kv: `ExecStartPre=/opt/mkdir\n${ETCD}`, '/opt/mkdir': '#!/bin/sh' }],
@@ -65,6 +71,7 @@ test.each([
 test.each([
   ['mkdir and chown', { kv: `ExecStartPre=/bin/mkdir /a ; chown etcd /a\n${ETCD}` }],
   ['a command that is reset', { kv: `${WIPE}\nExecStopPost=\n${ETCD}` }],
+  ['a unit with a similar name', { kv: ETCD, a: 'ExecStart=/bin/systemctl start kv-backup' }],
   ['a client', { kv: ETCD, a: 'ExecStart=/usr/bin/etcdctl get /a\n[Unit]\nAfter=kv.service' }],
   [
     'mapped ports and volumes',
@@ -78,6 +85,13 @@ test.each([
   ],
 ])('does not warn of %s', (_, entries) => {
   expect(warningsOf(cloudConfig(entries))).toEqual([])
+})
+
+test('warns of runcmd beside coreos, and still examines the units', () => {
+  expect(warningsOf(`${cloudConfig({ kv: `${WIPE}\n${ETCD}` })}runcmd: [pkill etcd]\n`)).toEqual([
+    expect.stringContaining('user-data:11: "runcmd"'),
+    expect.stringContaining('user-data:8: ExecStopPost'),
+  ])
 })
 
 const BUTANE = 'variant: flatcar\nversion: 1.0.0\n'

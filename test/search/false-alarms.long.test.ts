@@ -30,6 +30,7 @@ test.each([
   ['followers-joined-by-snapshot', 'stuck-snapshotting'],
   ['blocking-log-beside-cut-off-leader', 'logs-block-election'],
   ['panic-at-each-restart', 'snapshot-installed-again'],
+  ['panic-after-forgotten-join', 'snapshot-installed-again'],
   ['majority-with-outdated-members', 'restart-forgets-commits'],
 ])('%s is attributed to %s', (name, exemptions) => {
   const result = runCase(name)

@@ -13,3 +13,15 @@ export const flagOfVariable = (variable: string): string =>
 
 /** Returns the name in `--name`, `-name` or `--name=value`, and '' for any other argument. */
 export const flagOfArgument = (arg: string): string => /^--?([^=]+)/.exec(arg)?.[1] ?? ''
+
+/** Returns the last value of a flag that is not boolean, or else that of its variable. */
+export function readSetting(
+  flag: string,
+  args: readonly string[],
+  environment: ReadonlyMap<string, string>,
+): string | undefined {
+  const index = args.findLastIndex((arg) => flagOfArgument(arg) === flag)
+  const arg = args[index]
+  if (arg === undefined) return environment.get(variableOf(flag))
+  return arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : args[index + 1]
+}

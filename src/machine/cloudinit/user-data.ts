@@ -60,13 +60,18 @@ export function findContainerLinuxSection(text: string): RegExpExecArray | null 
 /** Top-level keys with which Ubuntu's cloud-init installs or runs programs. */
 const CLOUD_INIT_KEY = /^(runcmd|bootcmd|packages|package_up\w+|apt|snap|yum_repos)(?=\s*:)/m
 
-/** Recognizes user-data that a real machine applies, and a simulated one does not. */
-export function findUnsupportedFormat(text: string): { name: string; line: number } | undefined {
-  if (text.startsWith('#!')) return { name: 'User-data that is a script', line: 1 }
-  const key = /^coreos:/m.test(text) || isForIgnition(text) ? null : CLOUD_INIT_KEY.exec(text)
+/** Returns the first such key, with its 1-based line. */
+export function findCloudInitKey(text: string): { name: string; line: number } | undefined {
+  const key = isForIgnition(text) ? null : CLOUD_INIT_KEY.exec(text)
   if (key === null) return undefined
   const name = `"${key[0]}" belongs to the cloud-init of Ubuntu and others, a dialect that`
   return { name, line: text.slice(0, key.index).split('\n').length }
+}
+
+/** Recognizes user-data that a real machine applies, and a simulated one does not. */
+export function findUnsupportedFormat(text: string): { name: string; line: number } | undefined {
+  if (text.startsWith('#!')) return { name: 'User-data that is a script', line: 1 }
+  return /^coreos:/m.test(text) ? undefined : findCloudInitKey(text)
 }
 
 function lineEnd(text: string): number {

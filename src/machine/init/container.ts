@@ -1,3 +1,4 @@
+import { readSetting } from '../../base/text/flag-variable.ts'
 import { type Command, type CommandLine, expandCommand } from '../systemd/commands.ts'
 import { parseEnvironmentFile } from '../systemd/environment-file.ts'
 
@@ -171,16 +172,6 @@ function listSkipped({ words, environment, options }: ContainerSpec): EtcdContai
 
 export const isWithin = (path: string, directory: string): boolean =>
   `${path}/`.startsWith(directory.replace(/\/*$/, '/'))
-
-/** Returns the value of one of etcd's flags, or else of its variable. */
-export function readSetting(
-  flag: string,
-  args: readonly string[],
-  environment: ReadonlyMap<string, string>,
-): string | undefined {
-  const given = new RegExp(`.* --?${flag}[= ](\\S*)`).exec(` ${args.join(' ')}`)?.[1]
-  return given ?? environment.get(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`)
-}
 
 type Option = readonly [name: string, value: string]
 

@@ -1,14 +1,19 @@
 // Finds what user-data asks for, could affect etcd, and is not simulated. In etcd's unit and its
 // dependencies, that is everything which is not listed here as simulated or harmless.
 
+import { readSetting } from '../../base/text/flag-variable.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
-import { decompressUserData, findUnsupportedFormat } from '../cloudinit/user-data.ts'
+import {
+  decompressUserData,
+  findCloudInitKey,
+  findUnsupportedFormat,
+} from '../cloudinit/user-data.ts'
 import { METADATA_FILES } from '../systemd/afterburn.ts'
 import { type Command, expandCommand, parseCommands } from '../systemd/commands.ts'
 import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
 import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
 import { type Assignment, parseUnitFile } from '../systemd/unit-file.ts'
-import { isWithin, readSetting, unwrapEtcdContainer } from './container.ts'
+import { isWithin, unwrapEtcdContainer } from './container.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import { listUnitEtcds, loadUnits, SPECIFIERS, withOptionalFiles } from './setup.ts'
 
@@ -29,8 +34,10 @@ const HARMLESS_DIRECTIVES = [
   /^(ExecReload|DefaultDependencies|RequiresMountsFor|StateDirectory|Standard(Output|Error))$/,
   /^(X-|StartLimit(Burst|Interval)|Limit|Log|Syslog|CPU|IO|BlockIO|OOM|Memory|Tasks)/,
 ]
-const HARMLESS_COMMAND =
-  /^(mkdir|chown|chmod|echo|true|sleep|(docker|podman|rkt)( container| image)?( -\S+)* (pull|fetch|stop|kill|rm|gc))( |$)/
+const HARMLESS_COMMAND = /^(mkdir|chown|chmod|echo|true|sleep)( |$)/
+/** Harmless around the start of etcd, but not in another unit that acts on a running etcd. */
+const CONTAINER_UPKEEP =
+  /^(docker|podman|rkt)( container| image)?( -\S+)* (pull|fetch|stop|kill|rm|gc)( |$)/
 const SYSTEM_PROGRAM = /^((\/usr)?\/s?bin\/)?[^/]+$/
 
 const REMOVE = 'remove it, and put what it does into the user-data or a step'
@@ -70,7 +77,8 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
       const matters =
         related.includes(unit) ||
         commands.some((one) => concernsEtcd(`${unit.name} ${withScripts(one, files)}`))
-      const messages = matters ? examine(assignment, commands, unit, files) : []
+      const allowsUpkeep = related.includes(unit) || !hasEtcd
+      const messages = matters ? examine(assignment, commands, unit, files, allowsUpkeep) : []
       return messages.map((message) => ({ line: locate(text, unit, assignment), message }))
     }),
   )
@@ -81,7 +89,9 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
       .findIndex((one) => /(path|name|source)"?:/.test(one) && one.includes(name))
     return { line: line + 1, message: describe(path, fix) }
   })
-  return [...ofUnits, ...ofFiles]
+  const key = /etcd/i.test(text) ? findCloudInitKey(text) : undefined
+  const ofKey = key ? [{ line: key.line, message: describe(key.name, REMOVE) }] : []
+  return [...ofKey, ...ofUnits, ...ofFiles]
 }
 
 const isStockFile = (path: string): boolean =>
@@ -115,13 +125,21 @@ function matchInterference(etcdUnits: Units, files: Files): (command: string) =>
     .filter((path) => !isStockFile(path))
     .concat(['data-dir', 'config-file'].flatMap((flag) => listSettings(flag, etcdUnits, files)))
     .concat(words.match(/(?<=env-file[= ])\S+/g) ?? [])
+    .map((path) => path.replace(/(?<=.)\/+$/, ''))
+  const unitNames = etcdUnits.flatMap(({ name }) => [name, name.replace('.service', '')])
+  const containers = words.match(/(?<=--name[= ])\S+/g) ?? []
   return (command) =>
-    /(bin\/|exec |kill\w* (-\S+ )*)etcd2?(\s|$)/.test(command) ||
+    /(bin\/|exec |kill\w* (-\S+ )*)etcd2?(?![\w./-])/.test(command) ||
     paths.some((path) => command.includes(path)) ||
-    (command.match(/systemctl .*(start|stop|kill|mask|able) .*/g) ?? []).some((call) =>
-      etcdUnits.some(({ name }) => call.includes(name.replace('.service', ''))),
-    )
+    hasCall(command, /systemctl .*(start|stop|kill|mask|able) .*/g, unitNames) ||
+    hasCall(command, /(docker|podman)( container)? (restart|stop|kill|rm|pause) .*/g, containers)
 }
+
+/** Returns true if a match of `call` has one of the names as a whole word. */
+const hasCall = (command: string, call: RegExp, names: readonly string[]): boolean =>
+  (command.match(call) ?? [])
+    .flatMap((text) => text.split(/[^\w@.-]+/))
+    .some((word) => names.includes(word))
 
 /** Returns the assignments that user-data has written, and that no empty one has reset. */
 function listAssignments({ name, loadError }: UnitDefinition, files: Files): readonly Assignment[] {
@@ -158,6 +176,7 @@ function examine(
   commands: readonly Command[],
   unit: UnitDefinition,
   files: Files,
+  allowsUpkeep: boolean,
 ): readonly string[] {
   const isHarmless =
     HARMLESS_DIRECTIVES.some((pattern) => pattern.test(key)) ||
@@ -186,8 +205,11 @@ function examine(
         (etcd) =>
           etcd.imageTag === container.imageTag && `${etcd.args}` === `${container.command.args}`,
       )
+    const text = [program, ...args].join(' ')
     const isKnown =
-      HARMLESS_COMMAND.test([program, ...args].join(' ')) || (isRun && program === 'false')
+      HARMLESS_COMMAND.test(text) ||
+      (allowsUpkeep && CONTAINER_UPKEEP.test(text)) ||
+      (isRun && program === 'false')
     return isFollowed || (isKnown && SYSTEM_PROGRAM.test(path)) ? [] : describe(subject, fix)
   })
 }

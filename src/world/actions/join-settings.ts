@@ -3,7 +3,7 @@
 // they came from flags, variables, a configuration file or user-data.
 
 import { hostPortOf } from '../../base/address.ts'
-import { flagOfVariable } from '../../base/text/flag-variable.ts'
+import { flagOfVariable, readSetting } from '../../base/text/flag-variable.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import {
   type InitialMember,
@@ -43,8 +43,7 @@ export function withJoinSettings(
  * ignores its other flags. If `--config-file` is repeated, the last one counts.
  */
 function findConfigFile({ args, env }: StartOptions): string {
-  const flag = [...args.join('\n').matchAll(/(?:^|\n)--?config-file[=\n](.*)/g)].at(-1)
-  return flag?.[1] ?? env.get('ETCD_CONFIG_FILE') ?? ''
+  return readSetting('config-file', args, env) ?? ''
 }
 
 /**

@@ -5,6 +5,10 @@ import { minutes } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
+import {
+  formatNotSimulated,
+  type NotSimulatedWarning,
+} from '../../../harness/engine/not-simulated.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
@@ -163,7 +167,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
     )
     const simulation = Simulation.start({ ...scenario, expect: [] })
     simulation.runUntil(Math.min(endsAt, lastAt + BOOT_TIME_US))
-    return toIssues(file, simulation.warnings)
+    return toIssues(file, simulation.parts.notSimulated.warnings)
   } catch (thrown) {
     // The linter has already reported why the file is invalid.
     if (thrown instanceof SimError) return []
@@ -204,12 +208,12 @@ const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll(
 const mayHaveNotSimulated = (text: string): boolean =>
   text.includes('"userData":"') || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
 
-const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =>
-  warnings.map((message) => ({
+const toIssues = (file: string, warnings: readonly NotSimulatedWarning[]): readonly Issue[] =>
+  warnings.map((warning) => ({
     severity: 'warning',
     code: 'NOT_SIMULATED',
-    ...(!message.startsWith(`${file}:`) && { file }),
-    message,
+    ...(warning.source?.file !== file && { file }),
+    message: formatNotSimulated(warning),
     hint: 'Test this on real machines.',
   }))
 

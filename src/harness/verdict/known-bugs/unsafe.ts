@@ -3,10 +3,14 @@
 
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { bindAlias } from '../../engine/assertions/bind-machines.ts'
+import { matchesEvent } from '../../engine/assertions/history.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
-import { isNegative } from '../../scenario/timing.ts'
+import { deadlineOf, isHistoryAssertion, isNegative } from '../../scenario/timing.ts'
+import { PANIC_CODE } from '../evidence/error-exits.ts'
 import {
   between,
   comparesMembers,
@@ -54,10 +58,8 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'snapshot-installed-again',
     affects: isEtcd04,
-    explain(run, failure) {
-      const panic = recordsOf(run, 'etcd.failed').find(({ t }) => t === failure.at)
-      return panic && isAboutExit(failure) ? findSnapshotAfterRejoin(run, panic) : undefined
-    },
+    explain: (run, failure) =>
+      explainPanics(run, failure, (panic) => findSnapshotAfterRejoin(run, panic)),
     findVictims: findMembersPanickingAfterRejoin,
   },
   {
@@ -300,17 +302,52 @@ const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
 /** The panic of a leader that receives entries of its own term. Captures that term. */
 const SAME_TERM_PANIC = /leader\.elected\.at\.same\.term\.(\d+)/
 
+const PANIC_SIGNATURE = `system exit ${PANIC_CODE}`
+
 const forbidsPanic = ({ expectation }: FailureFacts): boolean =>
   expectation?.assertions.every(
     (one) =>
-      (one.kind === 'exit' && one.code === 2) ||
+      (one.kind === 'exit' && one.code === PANIC_CODE) ||
       (one.kind === 'event' &&
         one.pattern.kind === 'process.exited' &&
         isNegative(one, expectation.timing)),
   ) ?? false
 
-const isAboutExit = (failure: FailureFacts): boolean =>
-  (failure.kind === 'system' && failure.name === 'exit') || forbidsPanic(failure)
+/** Returns all exits that a failure stands for, although it has only the time of the first. */
+function listFailedExits(run: RunView, failure: FailureFacts): readonly TraceRecord[] {
+  const { kind, name, at, signature, expectation } = failure
+  const exits = recordsOf(run, 'process.exited')
+  if (kind === 'system' && name === 'exit') {
+    const until = signature === PANIC_SIGNATURE ? run.now : at
+    return exits.filter(
+      ({ t, event }) =>
+        isEtcd(event.program) && (t === at || (t > at && t <= until && event.code === PANIC_CODE)),
+    )
+  }
+  if (expectation === undefined || !forbidsPanic(failure)) return []
+  const { timing, assertions } = expectation
+  const isForbidden = (exit: TraceRecord) =>
+    assertions.filter(isHistoryAssertion).some((assertion) => {
+      const bound = bindAlias(assertion, run.aliases, exit)
+      return !('id' in bound) && matchesEvent(bound, exit)
+    })
+  return exits
+    .filter(({ t }) => t >= (timing.from ?? 0) && t <= deadlineOf(timing))
+    .filter(isForbidden)
+}
+
+/** Returns the first cause, if each exit of a failure is a panic for which `findCause` finds one. */
+function explainPanics(
+  run: RunView,
+  failure: FailureFacts,
+  findCause: (panic: RecordOf<'etcd.failed'>) => TraceRecord | undefined,
+) {
+  const causes = listFailedExits(run, failure).map((exit) => {
+    const panic = recordsOf(run, 'etcd.failed', exit.machine).find(({ t }) => t === exit.t)
+    return panic && findCause(panic)
+  })
+  return causes.every(Boolean) ? causes[0] : undefined
+}
 
 /** Returns the snapshots that a machine has taken or has been sent, in order. */
 export const listSnapshots = (run: RunView, machine: string | null) =>
@@ -350,15 +387,13 @@ export function findCauseOfDamage(
     )
     return response && forks.find(({ cause }) => cause.seq < response.seq)?.cause
   }
-  if (!forbidsPanic(failure) && signature !== 'system exit 2') return undefined
-  const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
-  const causes = panics.map(({ machine, t, event: { error } }) =>
+  if (!forbidsPanic(failure) && signature !== PANIC_SIGNATURE) return undefined
+  return explainPanics(run, failure, ({ machine, t, event: { error } }) =>
     error.includes(OLD_SNAPSHOT_PANIC)
       ? findReceived([machine], t)
       : (findFork(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t) ??
         findSecondLeader(Number(SAME_TERM_PANIC.exec(error)?.[1]))),
   )
-  return causes.every(Boolean) ? causes[0] : undefined
 }
 
 /**
@@ -375,8 +410,11 @@ function findSnapshotAfterRejoin(run: RunView, panic: RecordOf<'etcd.failed'>) {
   const newer = listSnapshots(run, panic.machine).find(
     ({ seq, event }) => seq < sent.seq && event.index > sent.event.index,
   )
+  // A leader assumes an empty log only for a peer that it has added since its election.
+  const election = recordsOf(run, 'raft.became-leader', sent.machine).findLast(between(0, sent.seq))
+  if (newer === undefined || election === undefined) return undefined
   const isAddedAgain = recordsOf(run, 'member.added', sent.machine)
-    .filter(between(newer?.seq ?? Infinity, sent.seq))
+    .filter(between(Math.max(newer.seq, election.seq), sent.seq))
     .some(({ event }) => event.peerMachine === panic.machine)
   return isAddedAgain ? sent : undefined
 }

@@ -13,9 +13,9 @@ import { openDocument } from '../../../search/subjects.ts'
 import { describeLong, longTest, sampleCases } from '../../../support/long-suite.ts'
 
 /** Parses the keys of a scenario in flow style. It has three members unless the keys differ. */
-function parse(keys: string) {
+function parse(keys: string, version = '3.5') {
   const cluster = /^(cluster|machines):/.test(keys) ? '' : 'cluster: 3, '
-  const text = `{ ${cluster}${keys}, etcd-version: "3.5", duration: 20s }`
+  const text = `{ ${cluster}${keys}, etcd-version: "${version}", duration: 20s }`
   return parseScenario(text, { file: 'c.yaml', read: () => undefined })
 }
 
@@ -165,6 +165,18 @@ test('etcd may exit after a fault', () => {
   const { failures, evidence } = runScenario(outage)
   expect(failures).toEqual([])
   expect(evidence?.system.exits).toBeGreaterThan(0)
+})
+
+longTest.each([
+  ['{ machine: discovery, disk: wiped }', 'the discovery service has lost data'],
+  ['discovery', 'its faults cannot have caused that'],
+])('a cluster that never forms fails despite a crash of %s', (crash, clause) => {
+  const cluster = 'cluster: { size: 3, bootstrap: discovery, boot-at: [0s, 0s, never] }'
+  const steps = `steps: [{ at: 5s, crash: ${crash}, duration: 1s }]`
+
+  expect(runScenario(parse(`${cluster}, ${steps}`, '3.6')).failures).toMatchObject([
+    { message: `The cluster was never healthy, and ${clause}.` },
+  ])
 })
 
 test('an error of a static bootstrap is not reported as one of discovery', () => {
