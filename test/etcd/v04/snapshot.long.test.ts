@@ -93,7 +93,9 @@ test('a member that applies its former removal again stands by only once more', 
   const run = runScenario(
     scenario({
       'etcd-version': '0.4',
-      cluster: { size: 3, 'boot-at': ['0s', '2s', '4s'], flags: ['-snapshot-count=40'] },
+      cluster: { size: 3, 'boot-at': ['0s', '2s', '4s'] },
+      // A snapshot from the leader would let m3 skip its removal.
+      machines: [{ name: 'm3', etcd: { flags: ['-snapshot-count=40'] } }],
       steps: [
         { at: '25s', 'remove-member': 'm3' },
         // m3 has returned, and restarts from a snapshot before its removal while no leader can admit it.
