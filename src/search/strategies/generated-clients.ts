@@ -97,4 +97,4 @@ export function drawClients(
  * @param option How the front end turns them off.
  */
 export const describeNeededClients = (option: string): string =>
-  `The step "generated-clients" was added by the search, and writes keys under k/. If your properties do not allow for that, turn it off with \`${option}\`.`
+  `The search has added the step "generated-clients". If your test fails only because it does not expect their keys under k/, turn them off with \`${option}\`.`
