@@ -40,7 +40,7 @@ const DEFAULT_PROPERTY_SEED = '20140810'
 
 const SMALL_SCALE = '0.1'
 
-/** The generated runs of each property in test/protocol. */
+/** The generated runs of each test in test/protocol, before its weight. */
 const PROTOCOL_RUNS = { default: '1', long: '4', full: '12' }
 
 /** Reads `ETCDSIM_PROPERTY_SEED`: an integer, or `random`. */
@@ -95,8 +95,13 @@ export default defineConfig(({ mode }) => {
       `Property tests use ETCDSIM_PROPERTY_SEED=${seed} ETCDSIM_PROPERTY_SCALE=${scale}`,
     )
   }
-  // Another seed or scale changes what the property tests simulate.
-  const hasBudget = suite === 'default' && seed === DEFAULT_PROPERTY_SEED && scale === SMALL_SCALE
+  const runs = process.env.ETCDSIM_PROTOCOL_RUNS ?? PROTOCOL_RUNS[suite]
+  // Another seed, scale or number of runs changes what the property tests simulate.
+  const hasBudget =
+    suite === 'default' &&
+    seed === DEFAULT_PROPERTY_SEED &&
+    scale === SMALL_SCALE &&
+    runs === PROTOCOL_RUNS.default
   return {
     // The example projects and test/protocol import the package by its name.
     resolve: { alias: { 'etcdsim/testing': fileURLToPath(TESTING_ENTRY) } },
@@ -108,7 +113,7 @@ export default defineConfig(({ mode }) => {
         ETCDSIM_SUITE: suite,
         ETCDSIM_PROPERTY_SEED: seed,
         ETCDSIM_PROPERTY_SCALE: scale,
-        ETCDSIM_PROTOCOL_RUNS: process.env.ETCDSIM_PROTOCOL_RUNS ?? PROTOCOL_RUNS[suite],
+        ETCDSIM_PROTOCOL_RUNS: runs,
       },
       globalSetup: ['test/support/temporary-folder.ts'],
       setupFiles: ['test/support/setup.ts', ...(hasBudget ? ['test/support/event-budget.ts'] : [])],

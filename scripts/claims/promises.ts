@@ -21,6 +21,7 @@ export const PROMISES: readonly ProtocolPromise[] = [
     title: 'the first registrations become the members',
     file: 'bootstrap',
     topics: ['token-size'],
+    exception: 'On v2, their names must differ (`nodesToCluster`)',
   },
   {
     title: 'a machine beyond the size of the token becomes a proxy',
@@ -44,6 +45,24 @@ export const PROMISES: readonly ProtocolPromise[] = [
       'A service that accepts requests and never responds blocks a restart of 0.4 (`FindCluster` runs discovery first, and go-etcd limits only the dial)',
   },
   {
+    title: 'a waiting machine counts each registration once',
+    file: 'interruptions',
+    topics: ['token-size'],
+  },
+  {
+    title: 'a failed request to the service only delays a machine',
+    file: 'interruptions',
+    topics: [],
+    exception:
+      'On v2, a timeout or an error after the registration is fatal (`registered-but-never-started`). On 0.4, the machine must not be the one that creates `_state`',
+  },
+  {
+    title: 'two tokens give two clusters',
+    file: 'two-tokens',
+    topics: [],
+    exception: 'etcd 0.4 has no cluster ID by which to refuse a member of the other',
+  },
+  {
     title: 'one reachable peer is enough to join and learn all members',
     file: 'joining',
     topics: ['member-list-from-peer'],
@@ -54,6 +73,7 @@ export const PROMISES: readonly ProtocolPromise[] = [
     file: 'joining',
     topics: ['any-number-of-machines'],
   },
+  { title: 'a standby takes the place of a dead member', file: 'joining', topics: [] },
   {
     title: 'registrations of dead members do not block a join',
     file: 'joining',
@@ -75,7 +95,13 @@ export const PROMISES: readonly ProtocolPromise[] = [
     exception:
       'It works again if the old members return with their disks (`FindCluster` of 0.4 registers at a restart too)',
   },
-  { title: 'a registration does not expire while its etcd runs', file: 'ttls', topics: ['ttl'] },
+  {
+    title: 'a registration does not expire while its etcd runs',
+    file: 'ttls',
+    topics: ['ttl'],
+    exception:
+      'It does if the service is unreachable for a week, and returns with the next refresh',
+  },
   {
     title: 'a registration expires 7 days after its last refresh',
     file: 'ttls',
@@ -95,4 +121,11 @@ export const PROMISES: readonly ProtocolPromise[] = [
     topics: ['no-second-cluster'],
   },
   { title: 'a change of members keeps the acknowledged writes', file: 'membership', topics: [] },
+  {
+    title: 'the quorum follows the changes of members',
+    file: 'membership',
+    topics: [],
+    exception:
+      'A member can forget a removal in a power loss before the next write (`removed-before-commit-spread`)',
+  },
 ]

@@ -8,6 +8,8 @@ export interface Witness {
   readonly bug?: string | InjectedBug
   /** A patch, relative to this folder. */
   readonly patch?: string
+  /** True if the property forces the situation that the bug needs, so that one run must find it. */
+  readonly isForced?: boolean
 }
 
 const loneLeader: InjectedBug = { name: 'lone-leader', hooks: { raft: { majority: () => 1 } } }
@@ -35,18 +37,23 @@ const FIRST_LEADER = 'a token has one first leader, whatever the boot order'
 const SERVICE = 'a consistent service gives one cluster, however it fails'
 const RESTART = 'a cluster restarts without the discovery service'
 const STALE = 'a stale token never bootstraps another cluster'
+const WAITING = 'a waiting machine counts each registration once'
+const REQUEST = 'a failed request to the service only delays a machine'
 const JOIN_STOPS = '../planted/defects/v04-join-stops-at-dead-peer.patch'
 
 export const WITNESSES: readonly Witness[] = [
   { property: `${FIRST_LEADER} on 0.4`, bug: 'assume-dead-means-new' },
-  { property: `${FIRST_LEADER} on v3`, bug: loneLeader },
+  { property: `${FIRST_LEADER} on v3 with etcd 3.6`, bug: loneLeader },
   { property: 'the first registrations become the members on v3', bug: 'discovery-over-admission' },
   {
-    property: 'a machine beyond the size of the token becomes a proxy on',
+    property: 'a machine beyond the size of the token becomes a proxy on etcd 3.4',
     bug: 'discovery-over-admission',
   },
-  { property: `${SERVICE} on 0.4 with one host`, patch: 'v04-bootstraps-without-service.patch' },
-  { property: `${SERVICE} on v2 with one host`, patch: 'v2-stops-waiting.patch' },
+  {
+    property: `${SERVICE} on 0.4 with public-2014 on one host`,
+    patch: 'v04-bootstraps-without-service.patch',
+  },
+  { property: `${SERVICE} on v2 with public-2014 on one host`, patch: 'v2-stops-waiting.patch' },
   { property: `${RESTART} on 0.4`, patch: 'v04-restart-needs-service.patch' },
   { property: `${RESTART} on v3`, patch: 'discovery-precedes-wal.patch' },
   {
@@ -62,21 +69,75 @@ export const WITNESSES: readonly Witness[] = [
     patch: JOIN_STOPS,
   },
   { property: `${STALE} on 0.4`, bug: 'assume-dead-means-new' },
-  { property: `${STALE} on v2`, bug: 'discovery-over-admission' },
+  { property: `${STALE} on v2 with public-2014`, bug: 'discovery-over-admission' },
   { property: 'a token stays dead after its registrations have expired on', bug: emptyMeansNew },
   {
-    property: 'a registration does not expire while its etcd runs',
+    property: 'a registration does not expire while its etcd runs on',
     patch: 'v04-refresh-too-rare.patch',
   },
   {
     property: 'a registration expires 7 days after its last refresh on',
     patch: 'v04-ttl-of-six-days.patch',
   },
-  { property: 'a minority never commits on 0.4', bug: halfIsAQuorum },
-  { property: 'a minority never commits on v3', bug: 'half-is-a-majority' },
+  {
+    property: 'a minority never commits on 0.4 with the leader among 2 of 4',
+    isForced: true,
+    bug: halfIsAQuorum,
+  },
+  {
+    property: 'a minority never commits on v3 with the leader among 2 of 4',
+    isForced: true,
+    bug: 'half-is-a-majority',
+  },
   {
     property: 'a new machine cannot tell a partition from a dead cluster on 0.4',
     patch: 'v04-ttl-of-seconds.patch',
   },
   { property: 'a change of members keeps the acknowledged writes on v2', bug: restartLosesKeys },
+  {
+    property: 'the first registrations become the members on v2 with public-2014',
+    patch: 'last-registrations-win.patch',
+    isForced: true,
+  },
+  {
+    property: `${WAITING} on v2 with public-2014 if it lags`,
+    patch: 'v2-watch-skips.patch',
+    isForced: true,
+  },
+  {
+    property: `${WAITING} on v2 with public-2014 if it cannot reconnect`,
+    patch: 'v2-registers-again.patch',
+    isForced: true,
+  },
+  {
+    property: `${REQUEST} on v2, if v2-list number 2 is refused`,
+    patch: '../planted/defects/v2-failed-check-is-fatal.patch',
+    isForced: true,
+  },
+  {
+    property: `${REQUEST} on v3, if v3-register number 1 is refused`,
+    patch: '../planted/defects/v3-failed-registration-skipped.patch',
+    isForced: true,
+  },
+  {
+    property: 'two tokens give two clusters that refuse the members of each other, on v3',
+    patch: 'v3-token-not-in-ids.patch',
+    isForced: true,
+  },
+  {
+    property: 'a registration does not expire while its etcd runs also if the service is silent',
+    patch: '../planted/defects/v04-failed-refresh-is-last.patch',
+    isForced: true,
+  },
+  {
+    property: 'a standby takes the place of a dead member on 0.4, if that was the follower',
+    patch: '../planted/defects/v04-standby-forgets-cluster.patch',
+    isForced: true,
+  },
+  {
+    property:
+      'the quorum follows the changes of members on v3 if a new machine replaces the follower',
+    patch: '../planted/defects/follower-keeps-removed-member.patch',
+    isForced: true,
+  },
 ]

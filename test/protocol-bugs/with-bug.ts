@@ -4,7 +4,7 @@
 import * as testing from '../../src/frontends/testing/testing.ts'
 import { WITNESSES } from './bugs.ts'
 
-export { always, eventually, passes } from '../../src/frontends/testing/testing.ts'
+export { always, eventually, passes, sometimes } from '../../src/frontends/testing/testing.ts'
 
 const { bug } = WITNESSES[Number(process.env.ETCDSIM_WITNESS)] ?? {}
 const WITH_BUG = { bugs: bug === undefined ? [] : [bug], allowViolations: true } as const
@@ -21,5 +21,5 @@ export const check = (...[cluster, options, body]: Parameters<typeof testing.che
     .check(cluster, { ...options, ...WITH_BUG, shrinkTime: '0s' }, body)
     .catch(requireOwnFailure)
 
-export const simulate: typeof testing.simulate = (cluster, options, body) =>
-  testing.simulate(cluster, { ...options, ...WITH_BUG }, body)
+export const simulate = (...[cluster, options, body]: Parameters<typeof testing.simulate>) =>
+  testing.simulate(cluster, { ...options, ...WITH_BUG }, body).catch(requireOwnFailure)

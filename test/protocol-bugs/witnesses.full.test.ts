@@ -21,7 +21,7 @@ afterAll(async () => {
 
 test.each(WITNESSES.map((witness, index) => [witness.property, witness, index] as const))(
   'fails with its bug: %s',
-  async (property, { patch }, index) => {
+  async (property, { patch, isForced }, index) => {
     await bundle(patch ? toChanges(readFileSync(join(FOLDER, patch), 'utf8'), patch) : new Map())
 
     const args = ['run', '--config', `${FOLDER}/vitest.config.ts`, '-t', `^${property}`]
@@ -35,7 +35,7 @@ test.each(WITNESSES.map((witness, index) => [witness.property, witness, index] a
           NO_COLOR: '1',
           ETCDSIM_BUNDLE: outfile,
           ETCDSIM_WITNESS: String(index),
-          ETCDSIM_PROTOCOL_RUNS: MAX_RUNS,
+          ETCDSIM_PROTOCOL_RUNS: isForced ? '1' : MAX_RUNS,
         },
       },
     )

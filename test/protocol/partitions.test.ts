@@ -2,25 +2,51 @@
 
 import { check, simulate } from 'etcdsim/testing'
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
-import { clusters, NO_TIMEOUT, PROTOCOLS, SEARCH } from './clusters.ts'
+import { assert, describe, expect, test } from 'vitest'
+import { clusters, forAll, NO_TIMEOUT, PROTOCOLS, search, withExits } from './clusters.ts'
 
 describe('a minority never commits', NO_TIMEOUT, () => {
-  test.each(PROTOCOLS)('on %s', async (protocol) => {
-    // The writes arrive before or after a leader has noticed the partition.
-    const inputs = fc.nat(3000)
-    const scenarios = clusters(protocol, { min: 2, max: 5 })
+  describe.each(PROTOCOLS)('on %s', (protocol) => {
+    test.each([4, 5])('with the leader among 2 of %i members', async (size) => {
+      const scenarios = clusters(protocol, { min: size, max: size })
+      // No generated fault may depose the leader before the partition.
+      const faults = { after: '10ms' } as const
 
-    await check(scenarios, { ...SEARCH, inputs }, async (world, waitMs) => {
-      const half = Math.floor(world.machines.length / 2)
-      const [minority, others] = [world.machines.slice(0, half), world.machines.slice(half)]
-      await world.apply({ partition: [minority, others] })
-      await world.advance(`${waitMs}ms`)
+      await check(scenarios, { ...search(), faults }, async (world) => {
+        const { machines, leader } = world
+        assert(leader !== null)
+        const ordered = [leader, ...machines.filter((machine) => machine !== leader)]
+        const sides = [ordered.slice(0, 2), ordered.slice(2)]
+        const withoutQuorum = sides.filter(({ length }) => length <= size / 2).flat()
+        const expectFailure = async (to: string) => {
+          const put = { key: '/a', to, timeout: '3s' }
+          const { ok } = await world.apply({ put, 'allow-failure': true })
+          expect(ok).toBe(false)
+        }
 
-      for (const to of minority) {
-        const { ok } = await world.apply({ put: { key: '/a', to }, 'allow-failure': true })
-        expect(ok).toBe(false)
-      }
+        await world.apply({ partition: sides })
+
+        // The writes arrive before and after the members have noticed the partition.
+        await Promise.all(withoutQuorum.map(expectFailure))
+        await world.advance('1s')
+        await Promise.all(withoutQuorum.map(expectFailure))
+      })
+    })
+
+    test('while the majority does, and overwrites what the old leader has accepted', async () => {
+      await forAll(clusters(protocol, { min: 3, max: 5 }), async (world) => {
+        const to = world.machines.find((machine) => machine !== world.leader) ?? ''
+        await world.apply({ isolate: 'leader', as: 'old' })
+        await world.apply({
+          put: { key: '/lost', to: 'old', timeout: '1s' },
+          'allow-failure': true,
+        })
+        await world.eventually(() => world.apply({ put: { key: '/kept', value: '1', to } }))
+
+        await world.apply({ heal: true })
+
+        await world.eventually({ store: { '/kept': '1', '/lost': null }, on: world.machines })
+      })
     })
   })
 
@@ -55,7 +81,7 @@ describe('a new machine cannot tell a partition from a dead cluster', NO_TIMEOUT
       fc.nat(),
       async (scenario, seed) => {
         const readJournal = (isDead: boolean) =>
-          simulate({ ...scenario, 'allow-etcd-failure': true }, { seed }, async (world) => {
+          simulate(withExits(scenario), { seed }, async (world) => {
             const { machines, spares } = world
             const lines: string[] = []
             world.on({ kind: 'journal.line', machine: spares }, ({ t, text }) =>
@@ -74,6 +100,6 @@ describe('a new machine cannot tell a partition from a dead cluster', NO_TIMEOUT
       },
     )
 
-    await fc.assert(property, { seed: SEARCH.seed, numRuns: SEARCH.runs })
+    await fc.assert(property, { seed: search().seed, numRuns: search().runs })
   })
 })

@@ -1,16 +1,29 @@
 // What a machine does with the token of a cluster that no longer runs.
 
-import { check, simulate } from 'etcdsim/testing'
+import { check, simulate, sometimes } from 'etcdsim/testing'
 import fc from 'fast-check'
 import { describe, test } from 'vitest'
-import { clusters, NO_TIMEOUT, PROTOCOLS, SEARCH } from './clusters.ts'
+import { clusters, forAll, NO_TIMEOUT, SERVICES, search, withExits } from './clusters.ts'
 
-/** A machine that can neither join nor bootstrap exits, which would otherwise fail a run. */
-const withExits = <T>(scenario: T) => ({ ...scenario, 'allow-etcd-failure': true })
+const givesUp = sometimes('the new machine gives up', { event: { kind: 'discovery.failed' } })
+
+/** Only the new machine and the service still run, so any other fault would have no effect. */
+const failuresOfService = fc.tuple(
+  fc.record({
+    when: fc.constant({ kind: 'http.requested', purpose: { matches: 'register|state|size|list' } }),
+    nth: fc.integer({ min: 1, max: 2 }),
+    discovery: fc.constantFrom('refusing', 'silent', 'hanging', 'storage-down'),
+    duration: fc.constantFrom('100ms', '2s', '10s'),
+  }),
+)
+
+const underFailures = { faults: failuresOfService, properties: [givesUp] }
 
 describe('a stale token never bootstraps another cluster', NO_TIMEOUT, () => {
-  test.each(PROTOCOLS)('on %s, for a machine with a new address', async (protocol) => {
-    await check(clusters(protocol, { min: 1, max: 3 }).map(withExits), SEARCH, async (world) => {
+  test.each(SERVICES)('on %s with %s, for a new address', async (protocol, service) => {
+    const scenarios = clusters(protocol, { min: 1, max: 3, service }).map(withExits)
+
+    await check(scenarios, { ...search(2), ...underFailures }, async (world) => {
       await world.apply({ crash: { machine: world.machines, disk: 'wiped' } })
       world.always(({ members }) => members.every((member) => member.members.length === 0))
 
@@ -18,6 +31,27 @@ describe('a stale token never bootstraps another cluster', NO_TIMEOUT, () => {
       await world.advance('1m')
     })
   })
+
+  test.each([
+    ['0.4', 'public-2014', 1, 'no-peer-listed'],
+    ['0.4', 'public-2014', 3, 'no-peer-answers'],
+    ['v2', 'public-2014', 2, 'previously-registered'],
+    ['v2', 'registry', 2, 'previously-registered'],
+  ] as const)(
+    'also for old addresses, on %s with %s and size %i',
+    async (protocol, service, size, reason) => {
+      await forAll(
+        clusters(protocol, { min: size, max: size, service }).map(withExits),
+        async (world) => {
+          await world.apply({ crash: { machine: world.machines, disk: 'wiped' }, duration: '1s' })
+          world.always({ leader: 'none' })
+
+          await world.eventually({ event: { kind: 'discovery.failed', reason } })
+          await world.advance('30s')
+        },
+      )
+    },
+  )
 
   test('but it does on v3, for machines with the old addresses', async () => {
     const cluster = { size: 3, bootstrap: 'discovery-v3' } as const
@@ -38,7 +72,7 @@ describe('a token stays dead after its registrations have expired', NO_TIMEOUT, 
     const inputs = fc.integer({ min: 8, max: 30 })
     const scenarios = clusters('0.4', { min: 1, max: 3 }).map(withExits)
 
-    await check(scenarios, { ...SEARCH, inputs }, async (world, days) => {
+    await check(scenarios, { ...search(), ...underFailures, inputs }, async (world, days) => {
       await world.apply({ crash: world.machines })
       await world.advance(`${days}d`)
       await world.eventually({ registry: [] })

@@ -86,3 +86,19 @@ test('check kills the service while the body waits for a late machine', async ()
 
   expect(kills).toBeGreaterThan(0)
 })
+
+test('check aims most runs at discovery if the body only bootstraps', async () => {
+  const subject = { 'etcd-version': '0.4', cluster: { size: 1, spares: 1, bootstrap: 'discovery' } }
+  const options = { seed: 1, runs: 40, faults: { kinds: ['kill'], max: 1 } } as const
+  let interrupted = 0
+
+  await check(subject, options, async (world) => {
+    await world.apply({ boot: 'm2' })
+    await world.advance('5s')
+    const kinds = new Set(['process.exited', 'cluster.join-accepted'] as const)
+    const [first] = world.simulation.eventsOfKind(kinds)
+    if (first?.event.kind === 'process.exited' && first.machine !== 'm1') interrupted += 1
+  })
+
+  expect(interrupted).toBeGreaterThan(options.runs / 2)
+})

@@ -9,7 +9,7 @@ const MAX_EVENTS_PER_TEST = 5000
 
 /** A property of the protocol generates clusters of up to 30 machines, and simulates weeks. */
 const PROTOCOL_FOLDER = 'test/protocol/'
-const MAX_EVENTS_PER_PROPERTY = 500_000
+const MAX_EVENTS_PER_PROPERTY = 1_000_000
 
 /** For the runs that a file starts while it is loaded or in `beforeAll`, and that its tests share. */
 const MAX_SHARED_EVENTS = 50_000

@@ -55,7 +55,8 @@ export function drawFaults(space: FaultSpace, random: Random, turn?: string): Fa
   const { maxDuration = `${REAL_TIME_SCALE_MS}ms` } = options
   const limited = isRealTime ? { ...space, options: { ...options, maxDuration } } : space
   const mayAim = cluster !== undefined && permanent.length === 0
-  const placed = mayAim ? drawDiscoveryFaults(limited, random, 'other') : permanent
+  const subject = profile.requests.length > 0 ? 'other' : 'bootstrap'
+  const placed = mayAim ? drawDiscoveryFaults(limited, random, subject) : permanent
   return placed.length === 0 && place !== 'cluster'
     ? drawClientFaults(limitProfile(space), random, place === 'aimed' ? turns : undefined)
     : drawClusterFaults(limited, random, placed)
