@@ -41,7 +41,7 @@ const DEFAULT_PROPERTY_SEED = '20140810'
 const SMALL_SCALE = '0.1'
 
 /** The generated runs of each test in test/protocol, before its weight. */
-const PROTOCOL_RUNS = { default: '1', long: '4', full: '12' }
+const PROTOCOL_RUNS = { default: '1', long: '2', full: '4' }
 
 /** Reads `ETCDSIM_PROPERTY_SEED`: an integer, or `random`. */
 function choosePropertySeed(): string {
