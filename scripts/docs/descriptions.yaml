@@ -119,6 +119,8 @@ event-fields:
   cluster: "`--initial-cluster`, or `-peers` on etcd 0.4."
   clusterId: The ID of the cluster. etcd 0.4 has none, so the simulator makes one up. Empty until the member knows it.
   clusterVersion: The version of the cluster. Empty if it is not known.
+  change: The first event of a watch in this output, with its `key` and its `value`, which is null after a deletion.
+  conclusion: How the command ended for its client. Its `kind` is `succeeded`, `refused` or `unknown`. Absent if the command was killed.
   code: The exit code. Null if a signal ended the process.
   command: The kind of the log entry. Empty for the entry with which a leader begins its term.
   commitIndex: The commit index that the WAL has.

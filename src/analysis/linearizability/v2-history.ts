@@ -1,6 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import type { ClientResponded } from '../../etcd/client/event.ts'
-import { type ConnectionFailure, getHeader, type Headers } from '../../sim/network/http.ts'
+import { getHeader, type Headers, isIndeterminateStatus, wasSent } from '../../sim/network/http.ts'
 import { hasProperty } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -108,12 +108,7 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
         recordOutcome(operations, event.id, t, toOutcome(event))
         break
       case 'client.failed':
-        recordOutcome(
-          operations,
-          event.id,
-          t,
-          NEVER_SENT.has(event.failure) ? null : { kind: 'unknown' },
-        )
+        recordOutcome(operations, event.id, t, wasSent(event.failure) ? { kind: 'unknown' } : null)
         break
       case 'cluster.created':
         isV04 = true
@@ -144,16 +139,6 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
 /** Internal keys that etcd 0.4 members write without a client request. */
 const INTERNAL_KEYS = /^\/_etcd\/(machines\/|config$)/
 
-const NEVER_SENT: ReadonlySet<ConnectionFailure> = new Set<ConnectionFailure>([
-  'refused',
-  'no-route',
-  'unknown-host',
-  'lookup-timeout',
-  'scheme-mismatch',
-  'certificate-required',
-  'dial-timeout',
-])
-
 function recordOutcome(
   operations: Map<string, ClientOperation>,
   id: string,
@@ -168,7 +153,7 @@ function recordOutcome(
 
 /** Returns null if the response shows that the request had no effect. */
 function toOutcome({ status, headers, body }: ClientResponded): ClientOutcome | null {
-  if (status >= 500) return { kind: 'unknown' }
+  if (isIndeterminateStatus(status)) return { kind: 'unknown' }
   const index = Number(getHeader(headers, 'X-Etcd-Index'))
   // Skip redirects and requests rejected before they reached the store.
   const isRejected = /^\{"errorCode":[2-9]/.test(body)

@@ -1,18 +1,21 @@
+import type { KeyValue, Success } from '../../etcd/client/conclusion.ts'
 import {
   type CommandName,
   readCommand,
   spellCommand,
   type WrittenCommand,
 } from '../../etcd/etcdctl/command-line.ts'
-import type { EtcdctlEvent } from '../../etcd/etcdctl/event.ts'
+import type { EtcdctlEvent, EtcdctlExited } from '../../etcd/etcdctl/event.ts'
 import { listTxnBranches } from '../../etcd/etcdctl/txn.ts'
+import { concludeExit } from '../requests/conclusion.ts'
 import {
   type AnswerDetail,
   type ClientCall,
-  formatFailedCall,
+  formatCall,
+  formatPairs,
   shortenAnswer,
 } from './format-http.ts'
-import { quoteName, truncateValue } from './format-rpc.ts'
+import { formatValue, quoteName, truncateValue } from './format-rpc.ts'
 
 type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind: K }>
 
@@ -20,12 +23,8 @@ type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind:
 export interface EtcdctlCall extends ClientCall {
   /** Empty if the command cannot be parsed. */
   readonly name: CommandName | ''
-  /** True if the description is the command line, for want of a verb. */
-  readonly isQuoted?: boolean
   /** The first positional argument: a key, or a lock or election name. */
   readonly target: string
-  /** True for a `get` that prints one line for each key, instead of two. */
-  readonly isOneLinePerKey?: boolean
 }
 
 const RPCS: Readonly<Record<string, string>> = {
@@ -62,6 +61,12 @@ const VERBS: Readonly<Record<string, string>> = {
   elect: 'campaigns in election',
 }
 
+const OPERATIONS: Partial<Record<string, 'write' | 'read' | 'delete'>> = {
+  put: 'write',
+  get: 'read',
+  del: 'delete',
+}
+
 const MEMBER_CHANGES: Readonly<Record<string, string>> = {
   'member add': 'add',
   'member remove': 'remove',
@@ -76,7 +81,7 @@ export function describeEtcdctlCall(written: WrittenCommand & { input: string })
   if (put) {
     const [key = '', text = ''] = put.positionals
     const description = `conditionally writes ${quoteName(key)}`
-    return { name, target: key, description, value: truncateValue(text) }
+    return { name, target: key, description, value: formatValue(text) }
   }
   if (name === 'snapshot save' || name === 'snapshot restore') {
     const verb = name === 'snapshot save' ? 'saves' : 'restores'
@@ -89,105 +94,109 @@ export function describeEtcdctlCall(written: WrittenCommand & { input: string })
     return { name, target, description: words.join(' '), value: '', isQuoted: true }
   }
   const isSerializable = flags.get('consistency') === 's'
+  const shown = `${quoteName(target)}${isSerializable ? ' (serializable)' : ''}`
+  const operation = OPERATIONS[name]
   return {
     name,
     target,
-    description: `${verb} ${quoteName(target)}${isSerializable ? ' (serializable)' : ''}`,
+    description: `${verb} ${shown}`,
     value: name === 'put' ? describeValue(value) : '',
-    isOneLinePerKey: ['print-value-only', 'keys-only'].some((flag) => flags.get(flag) === 'true'),
+    isKeysOnly: flags.get('keys-only') === 'true',
+    ...(operation && { access: { operation, target: shown } }),
   }
 }
 
 const describeValue = (value: string): string =>
-  value.length > MAX_VALUE_LENGTH ? `${value.length} characters` : value
+  value.length > MAX_VALUE_LENGTH ? `${value.length} characters` : value && formatValue(value)
 
 /** Describes output from a long-running command: lock, elect, lease keep-alive or watch. */
-export function formatEtcdctlOutput({ name, target }: EtcdctlCall, text: string): string {
-  const [first = '', key = '', value = ''] = text.split('\n')
+export function formatEtcdctlOutput(
+  { name, target }: EtcdctlCall,
+  { text, change }: Of<'etcdctl.output'>,
+): string {
+  const lines = text.split('\n')
   if (name === 'lock') return `holds lock ${quoteName(target)}`
-  if (name === 'elect') return `wins election ${quoteName(target)}: ${truncateValue(key)}`
+  if (name === 'elect')
+    return `wins election ${quoteName(target)}: ${truncateValue(lines[1] ?? '')}`
   if (name === 'lease keep-alive') return 'keeps its lease alive'
-  if (name !== 'watch') return truncateValue(first)
-  return first === 'DELETE'
-    ? `watch event: ${quoteName(key)} deleted`
-    : `watch event: ${quoteName(key)} = ${truncateValue(value)}`
+  if (name !== 'watch') return truncateValue(lines[0] ?? '')
+  if (change === undefined) return `watch event: ${shortenAnswer(lines)}`
+  const { key, value } = change
+  return `watch event: ${quoteName(key)} ${value === null ? 'deleted' : `= ${formatValue(value)}`}`
 }
 
-/** Describes the result of a finished command: the value written or read, or the error. */
-export function formatEtcdctlExit(
+/** Describes a finished command with its result: the value written or read, or the error. */
+export const formatEtcdctlExit = (
   command: EtcdctlCall,
-  { code, output }: Pick<Of<'etcdctl.exited'>, 'code' | 'output'>,
+  exit: EtcdctlExited,
   detail: AnswerDetail = 'brief',
-) {
-  const { name, description, value, target } = command
-  const lines = output.trimEnd().split('\n')
-  if (name === 'lock' || name === 'elect') {
-    const resource =
-      name === 'lock' ? `lock ${quoteName(target)}` : `leadership of ${quoteName(target)}`
-    if (code === 0) return `releases ${resource}`
-    return output.startsWith('Error') ? `fails to acquire ${resource}` : `loses ${resource}`
-  }
-  if (code !== 0) return formatFailedCall(command, extractError(lines))
-  const unmet = formatUnmetRequest(command, lines)
-  if (unmet !== undefined) return unmet
-  if (name === 'get') return `${description}: ${extractValues(command, lines, detail)}`
-  if (detail === 'full') {
-    const answer = [value, shortenAnswer(listAnswerLines(command, lines))]
-      .filter(Boolean)
-      .join(', ')
-    return answer === '' ? description : `${description}: ${answer}`
-  }
-  const isShort =
-    command.isQuoted && name !== 'txn' && name !== 'snapshot status' && lines.length === 1
-  const result = value || (isShort && output.length <= MAX_VALUE_LENGTH ? lines[0] : '')
-  return result ? `${description}: ${result}` : description
+): string =>
+  formatEndOfHold(command, exit) ?? formatCall(command, formatEtcdctlAnswer(command, exit, detail))
+
+/** Describes the end of a command that holds a lock, a leadership or a lease. */
+function formatEndOfHold({ name, target }: EtcdctlCall, exit: EtcdctlExited): string | undefined {
+  const conclusion = concludeExit(exit)
+  const isSuccess = conclusion.kind === 'succeeded'
+  if (isSuccess && conclusion.unmet === 'lease') return UNMET.lease
+  if (name !== 'lock' && name !== 'elect') return undefined
+  if (!isSuccess && exit.conclusion === undefined) return undefined
+  const wasHeld = conclusion.kind === 'unknown' && conclusion.wasHeld
+  const verb = isSuccess ? 'releases' : wasHeld ? 'loses' : 'fails to acquire'
+  return `${verb} ${name === 'lock' ? 'lock' : 'leadership of'} ${quoteName(target)}`
 }
 
-/** Describes a command that exits with 0 although it did not get what it requested. */
-function formatUnmetRequest(command: EtcdctlCall, lines: readonly string[]): string | undefined {
-  const { name, description } = command
-  if (lines.at(-1)?.endsWith(' expired or revoked.') === true) return 'loses its lease'
-  if (name === 'txn' && lines[0] === 'FAILURE') return formatFailedCall(command, 'compare failed')
-  if (name === 'get' && lines.join('') === '') return `${description}: key not found`
-  if (name === 'del' && lines[0] === '0') return formatFailedCall(command, 'key not found')
-  return undefined
-}
+const UNMET = { key: 'key not found', compare: 'compare failed', lease: 'loses its lease' } as const
 
-/** Returns true after an error, a lost lease, a failed comparison or a missing key. */
-export const isUnsuccessfulExit = (
+/** Formats the value read or the error. Empty if the answer only confirms the request. */
+export function formatEtcdctlAnswer(
   command: EtcdctlCall,
-  { code, output }: Pick<Of<'etcdctl.exited'>, 'code' | 'output'>,
-): boolean => code !== 0 || formatUnmetRequest(command, output.trimEnd().split('\n')) !== undefined
+  exit: EtcdctlExited,
+  detail: AnswerDetail = 'brief',
+): string {
+  const { name, isQuoted } = command
+  const endOfHold = formatEndOfHold(command, exit)
+  if (endOfHold !== undefined) return endOfHold
+  const conclusion = concludeExit(exit)
+  const lines = exit.output.trimEnd().split('\n')
+  if (conclusion.kind !== 'succeeded') return extractError(lines)
+  if (conclusion.unmet !== undefined) return UNMET[conclusion.unmet]
+  if (conclusion.pairs !== undefined) return formatRead(command, conclusion.pairs, detail)
+  // A trace of 1.0 has only the output, which is quoted and not interpreted.
+  if (exit.conclusion === undefined && exit.result === undefined) return shortenAnswer(lines)
+  if (detail === 'full') return shortenAnswer(listAnswerLines(command, conclusion, lines))
+  const isShort = isQuoted && name !== 'txn' && name !== 'snapshot status' && lines.length === 1
+  return isShort && exit.output.length <= MAX_VALUE_LENGTH ? (lines[0] ?? '') : ''
+}
 
-function extractValues(
-  { isOneLinePerKey }: EtcdctlCall,
-  lines: readonly string[],
+function formatRead(
+  { isKeysOnly }: EtcdctlCall,
+  pairs: readonly KeyValue[],
   detail: AnswerDetail,
 ): string {
-  const entries = isOneLinePerKey
-    ? lines.filter((line) => line !== '')
-    : lines.flatMap((line, index) => (index % 2 === 0 ? `${line} = ${lines[index + 1] ?? ''}` : []))
-  if (entries.length <= 1) return truncateValue(lines.at(-1) ?? '')
-  return detail === 'full' ? shortenAnswer(entries) : `${entries.length} keys`
+  const [first, second] = pairs
+  if (first === undefined) return UNMET.key
+  if (second === undefined) return formatValue(first[isKeysOnly ? 0 : 1])
+  if (detail === 'brief') return `${pairs.length} keys`
+  return isKeysOnly ? shortenAnswer(pairs.map(([key]) => key)) : formatPairs(pairs)
 }
 
 /** Returns the lines of a command's output that its description does not already imply. */
-function listAnswerLines({ name }: EtcdctlCall, lines: readonly string[]): readonly string[] {
-  if (name === 'member list') {
-    const members = lines.map((line) => {
-      const [, status, member, peerUrl, , isLearner] = line.split(', ')
-      const notes = [
-        status === 'started' ? [] : status,
-        isLearner === 'true' ? 'learner' : [],
-      ].flat()
-      return `${member || peerUrl}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`
+function listAnswerLines(
+  { name }: EtcdctlCall,
+  { members, deleted = 1 }: Success,
+  lines: readonly string[],
+): readonly string[] {
+  if (members !== undefined) {
+    const names = members.map(({ name: member, peerUrls, isLearner }) => {
+      const notes = [member === '' ? 'unstarted' : [], isLearner ? 'learner' : []].flat()
+      return `${member || peerUrls.join()}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`
     })
-    return [members.sort().join(', ')]
+    return [names.sort().join(', ')]
   }
   // The other lines are the new member's configuration, or the log of the client.
   if (MEMBER_CHANGES[name] !== undefined) return lines.slice(0, 1)
   if (name === 'snapshot save' || name === 'snapshot restore') return []
-  if (name === 'del' && lines[0] !== '1') return [`${lines[0]} keys`, ...lines.slice(1)]
+  if (deleted !== 1) return [`${deleted} keys`, ...lines.slice(1)]
   const isWrite = ['put', 'del', 'txn'].includes(name)
   return isWrite ? lines.slice(1).filter((line) => line !== 'OK') : name === 'watch' ? [] : lines
 }

@@ -7,11 +7,12 @@ import { truncate } from '../../base/text/truncate.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { seconds } from '../../base/time.ts'
 import { type KeysRoute, type RoutableRequest, routeOf } from '../../etcd/api/route.ts'
+import type { KeyValue, Success } from '../../etcd/client/conclusion.ts'
 import type { HttpRequested, HttpResponded } from '../../sim/network/event.ts'
 import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { describeRpc, summarizeRpcResponse } from './format-rpc.ts'
+import { describeRpc, formatValue, summarizeRpcResponse } from './format-rpc.ts'
 import type { Label } from './label.ts'
 
 /** The purpose of an HTTP exchange, which determines its label in diagrams. */
@@ -159,7 +160,17 @@ export interface ClientCall {
   readonly value: string
   /** The RPC method name, for v3 API requests. */
   readonly rpc?: string
+  /** For a plain request for a key: what it does, and the key as `description` shows it. */
+  readonly access?: { readonly operation: 'read' | 'write' | 'delete'; readonly target: string }
+  /** True if the description is the command line, for want of a verb. */
+  readonly isQuoted?: boolean
+  /** True for a `get` that asks for no values. */
+  readonly isKeysOnly?: boolean
 }
+
+/** Names a request for a key, such as `write of /colour: red`. */
+export const nameAccess = ({ access, value }: ClientCall): string | undefined =>
+  access && `${access.operation} of ${access.target}${value && `: ${value}`}`
 
 /** @param isV04 See `routeOf`. */
 export function describeClientCall(
@@ -177,21 +188,29 @@ export function describeClientCall(
     return {
       description: `curl ${request.method === 'GET' ? '' : `-X ${request.method} `}${location}`,
       value: '',
+      isQuoted: true,
     }
   }
   const { operation, key, form } = route
-  const description = `${VERBS[operation]} ${decodeUtf8(key)}${operation === 'quorum-read' ? ' (quorum)' : ''}`
-  if (operation !== 'write') return { description, value: '' }
+  const target = `${decodeUtf8(key)}${operation === 'quorum-read' ? ' (quorum)' : ''}`
+  const description = `${VERBS[operation]} ${target}`
+  if (operation === 'watch') return { description, value: '' }
+  const access = { operation: operation === 'quorum-read' ? 'read' : operation, target } as const
+  if (operation !== 'write') return { description, value: '', access }
   const ttl = Number.parseInt(formValue(form, 'ttl'), 10)
-  const value = decodeUtf8(formValue(form, 'value'))
-  return { description, value: Number.isNaN(ttl) ? value : `${value}, ${formatTtl(ttl)}` }
+  const written = decodeUtf8(formValue(form, 'value'))
+  const value = written && formatValue(written, Infinity)
+  return { description, value: Number.isNaN(ttl) ? value : `${value}, ${formatTtl(ttl)}`, access }
 }
 
 export const formatPendingCall = ({ description, value }: ClientCall): string =>
   `${description}: ${value === '' ? '' : `${value}, `}pending`
 
-export const formatFailedCall = ({ description, value }: ClientCall, reason: string): string =>
-  `${description}: ${value === '' ? '' : `${value}, `}${reason}`
+/** Formats a request with its answer or error, which may be empty. */
+export function formatCall({ description, value }: ClientCall, answer: string): string {
+  const details = [value, answer].filter(Boolean).join(', ')
+  return details === '' ? description : `${description}: ${details}`
+}
 
 /** Returns true if the response is an error. A missing key does not count as one. */
 export const isErrorResponse = ({ rpc }: ClientCall, response: CallResponse): boolean =>
@@ -207,40 +226,62 @@ const MAX_ANSWER_LINE_LENGTH = 100
 
 /** Joins the first lines of an answer, and counts the others. */
 export function shortenAnswer(lines: readonly string[]): string {
-  const all = lines.map((line) => line.trim().replace(/\s+/g, ' ')).filter((line) => line !== '')
+  return joinFirstLines(
+    lines.map((line) => line.trim().replace(/\s+/g, ' ')).filter((line) => line !== ''),
+  )
+}
+
+/** Lists the first keys that a read returned, with their values. */
+export const formatPairs = (pairs: readonly KeyValue[]): string =>
+  joinFirstLines(pairs.map((pair) => pair.map((text) => formatValue(text, Infinity)).join(' = ')))
+
+/** Formats what a request returned, for a sentence: the values of a read, or else its `answer`. */
+export function formatReturned(
+  { isKeysOnly }: ClientCall,
+  { pairs = [] }: Success,
+  answer: string,
+): string {
+  const [first, second] = pairs
+  if (first === undefined || isKeysOnly) return `"${answer}"`
+  if (second === undefined) return JSON.stringify(truncate(first[1], MAX_ANSWER_LINE_LENGTH))
+  return `${pairs.length} keys (${formatPairs(pairs)})`
+}
+
+function joinFirstLines(all: readonly string[]): string {
   const shown = all.slice(0, MAX_ANSWER_LINES).map((line) => truncate(line, MAX_ANSWER_LINE_LENGTH))
   const more = all.length - shown.length
   return [...shown, ...(more === 0 ? [] : [`and ${more} more`])].join('; ')
 }
 
 /** Formats a request with its result: the value written or read, or the error. */
-export function formatCompletedCall(
+export const formatCompletedCall = (
+  call: ClientCall,
+  response: CallResponse,
+  detail: AnswerDetail = 'brief',
+): string => formatCall(call, formatResponse(call, response, detail) || (call.isQuoted ? 'OK' : ''))
+
+/** Formats the value read or the error. Empty if the response only confirms the request. */
+export function formatResponse(
   call: ClientCall,
   response: CallResponse,
   detail: AnswerDetail = 'brief',
 ): string {
   const { status, headers, body } = response
-  if (call.rpc !== undefined) {
-    const { isFailure, text } = summarizeRpcResponse(call.rpc, response)
-    if (isFailure) return formatFailedCall(call, text)
-    const result = text || call.value
-    return result === '' ? call.description : `${call.description}: ${result}`
-  }
+  if (call.rpc !== undefined) return summarizeRpcResponse(call.rpc, response).text
   if (status >= 400) {
     const isMissing = status === 404 && getField(tryParseJson(body), 'errorCode') === 100
-    return formatFailedCall(call, isMissing ? 'key not found' : `error ${status}`)
+    return isMissing ? 'key not found' : `error ${status}`
   }
   if (status >= 300) {
     const [, location = ''] = headers.find(([name]) => name.toLowerCase() === 'location') ?? []
-    return formatFailedCall(call, `redirected to ${hostOf(location)}`)
+    return `redirected to ${hostOf(location)}`
   }
-  const isCurl = call.description.startsWith('curl ')
-  const value =
-    call.value ||
+  if (call.value !== '') return ''
+  return (
     extractValue(body) ||
     (detail === 'full' ? shortenAnswer(listAnswerLines(body)) : '') ||
-    (isCurl ? shortText(body) : '')
-  return value === '' ? call.description : `${call.description}: ${value}`
+    (call.isQuoted ? shortText(body) : '')
+  )
 }
 
 /** Returns the members or directory entries in a v2 response, or the lines of any other text. */
@@ -258,7 +299,7 @@ function listAnswerLines(body: string): readonly string[] {
     // The key of a discovery registration is only an ID.
     return key.startsWith('/_etcd/registry/')
       ? value.replace(/^[\da-f]{32}=/, '')
-      : `${key} = ${value}`
+      : `${key} = ${formatValue(value, Infinity)}`
   })
 }
 
@@ -267,10 +308,10 @@ type CallResponse = Pick<HttpResponded, 'status' | 'headers' | 'body' | 'grpcPre
 /** Longer values are truncated or omitted. */
 const MAX_VALUE_LENGTH = 30
 
-/** Returns the body if it is one short line of printable ASCII, otherwise `OK`. */
+/** Returns the body if it is one short line of printable ASCII, otherwise nothing. */
 const shortText = (body: string): string => {
   const text = body.trim()
-  return /^[ -~]*[a-z][ -~]*$/i.test(text) && text.length <= MAX_VALUE_LENGTH ? text : 'OK'
+  return /^[ -~]*[a-z][ -~]*$/i.test(text) && text.length <= MAX_VALUE_LENGTH ? text : ''
 }
 
 /**
@@ -281,7 +322,7 @@ function extractValue(body: string): string {
   const node = getField(tryParseJson(body), 'node')
   const value = getField(node, 'value')
   if (typeof value !== 'string') return ''
-  const text = truncate(value, MAX_VALUE_LENGTH)
+  const text = formatValue(value)
   const ttl = getField(node, 'ttl')
   if (typeof ttl !== 'number') return text
   return `${text}, ${formatTtl(ttl)}`

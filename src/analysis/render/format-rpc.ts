@@ -7,6 +7,12 @@ const MAX_VALUE_LENGTH = 30
 
 export const truncateValue = (text: string): string => truncate(text, MAX_VALUE_LENGTH)
 
+/** Formats a value on one line. It is quoted if it is empty, or if its white space would be lost. */
+export function formatValue(value: string, maxLength = MAX_VALUE_LENGTH): string {
+  const shown = truncate(value, maxLength)
+  return /^$|^ | $| {2}|^"|\p{Cc}/u.test(value) ? JSON.stringify(shown) : shown
+}
+
 /**
  * Quotes a key or lock name, unless it starts with a slash and so cannot be mistaken for a word.
  */
@@ -105,7 +111,8 @@ export function summarizeRpcResponse(
   }
   const { kvs = [], count = 0, deleted, succeeded } = result
   if (rpc === 'Range' && (kvs.length > 0 || count > 0)) {
-    const text = kvs.length === 1 ? decodeValue(kvs[0]?.value) : formatCount(count, 'key')
+    const text =
+      kvs.length === 1 ? formatValue(decodeBytes(kvs[0]?.value)) : formatCount(count, 'key')
     return { isFailure: false, text }
   }
   const isMissing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
@@ -113,7 +120,9 @@ export function summarizeRpcResponse(
   return { isFailure: false, text: rpc === 'Txn' && succeeded !== true ? 'compare failed' : '' }
 }
 
-const decodeValue = (bytes = ''): string =>
-  truncateValue(decodeUtf8Lossless(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0))))
+const decodeBytes = (bytes = ''): string =>
+  decodeUtf8Lossless(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
 
-const decodeName = (bytes = ''): string => quoteName(decodeValue(bytes))
+const decodeValue = (bytes = ''): string => bytes && formatValue(decodeBytes(bytes))
+
+const decodeName = (bytes = ''): string => quoteName(truncateValue(decodeBytes(bytes)))

@@ -3,13 +3,15 @@
 // A request begins with one of three actions (`request`, `raw-request`, `etcdctl`) and ends
 // with one of three events (`client.responded`, `client.failed`, `etcdctl.exited`). `advanceOutcome`
 // folds these and the events in between into a `RequestOutcome`. Assertions, reports, renderers
-// and front ends read that record instead of pairing the events themselves.
+// and front ends read that record instead of pairing the events themselves. `concludeRequest`
+// says whether it has succeeded, was refused, or has an unknown outcome.
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { type KeysRoute, routeOf } from '../../etcd/api/route.ts'
 import type { KeyResult } from '../../etcd/client/key-request.ts'
-import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
+import type { EtcdctlExited } from '../../etcd/etcdctl/event.ts'
+import type { ConnectionFailure, GrpcBody, Headers } from '../../sim/network/http.ts'
 import {
   getLifetime,
   isRequestAction,
@@ -37,6 +39,10 @@ export interface RequestOutcome {
   readonly headers: Headers
   readonly failure: ConnectionFailure | null
   readonly exitCode: number | null
+  /** The last event of a command, once it has ended. */
+  readonly exit?: EtcdctlExited
+  /** The first part of a gRPC response, once it has arrived. */
+  readonly grpc?: GrpcBody
   /** The output of a command, or the bytes of a response body. See `readOutput`. */
   readonly text: string
   /**
@@ -118,7 +124,7 @@ export function advanceOutcome(
     case 'client.head':
       return { ...outcome, status: event.status, headers: event.headers }
     case 'client.chunk':
-      return append(event.body)
+      return event.grpc && !outcome.grpc ? { ...outcome, grpc: event.grpc } : append(event.body)
     case 'etcdctl.output':
       return { ...append(event.text), firstOutputAt: outcome.firstOutputAt ?? t }
     case 'client.responded':
@@ -137,6 +143,7 @@ export function advanceOutcome(
         ...outcome,
         endedAt: t,
         exitCode: event.code,
+        exit: event,
         text: event.output,
         result: event.result ?? null,
       }

@@ -142,6 +142,14 @@ const ERRORS: Readonly<Record<RpcErrorName, readonly [number, string, string?]>>
   ],
 }
 
+/** The errors that reject a change of members before it is proposed. */
+export const RECONFIGURATION_REFUSALS = {
+  'not-enough-started': 'etcdserver: re-configuration failed due to not enough started members',
+  unhealthy: 'etcdserver: unhealthy cluster',
+  'not-leader': 'etcdserver: not leader',
+  'learner-not-ready': 'etcdserver: can only promote a learner member which is in sync with leader',
+} as const
+
 /** Returns the status that a client receives for an error. */
 export function toRpcStatus(name: RpcErrorName): RpcStatus {
   const [code, text] = ERRORS[name]

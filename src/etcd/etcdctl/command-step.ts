@@ -1,8 +1,12 @@
 import type { Micros } from '../../base/time.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
+import type { RpcStatus } from '../api/errors.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
+import type { Conclusion } from '../client/conclusion.ts'
 import type { KeyResult } from '../client/key-request.ts'
+import type { WatchedChange } from './event.ts'
+import { formatEtcdctlError } from './rpc.ts'
 
 /**
  * The next step of a command, with its continuation. Continuations are never stored, so process
@@ -33,7 +37,7 @@ export interface Session {
 /** The result of a unary RPC. */
 export type RpcOutcome =
   | { readonly kind: 'response'; readonly message: object; readonly tookUs: Micros }
-  | { readonly kind: 'failed'; readonly text: string; readonly tookUs: Micros }
+  | { readonly kind: 'failed'; readonly status: RpcStatus; readonly tookUs: Micros }
 
 interface RpcTask {
   readonly kind: 'rpc'
@@ -88,12 +92,16 @@ interface EndTask {
   readonly code: number
   /** The result of a `KeyRequest` that succeeded. */
   readonly result?: KeyResult
+  /** Default: what follows from the command's unary calls. */
+  readonly conclusion?: Conclusion
 }
 
 /** The effect of one stream message on the command. */
 export interface StreamUpdate {
   /** Byte string to print. */
   readonly out: string
+  /** The first event of a watch that `out` shows. */
+  readonly change?: WatchedChange | undefined
   /** The revision from which to resume the stream. Default: unchanged. */
   readonly next?: number
   /**
@@ -133,7 +141,7 @@ export function unaryRpc<M extends MethodName>(
     hasNoTimeout,
     andThen: (outcome) =>
       outcome.kind === 'failed'
-        ? failed(outcome.text, outcome.tookUs)
+        ? failed(formatEtcdctlError(outcome.status), outcome.tookUs)
         : // The response was decoded with this method's response type.
           andThen(outcome.message as Message<ResponseOf<M>>, outcome.tookUs),
   }
@@ -168,7 +176,7 @@ export function streamRpc<M extends MethodName>(
 }
 
 /** Prints `out` and exits with code 0. */
-export const exitOk = (out = ''): Task => ({ kind: 'end', code: 0, out })
+export const exitOk = (out = ''): ExitTask => ({ kind: 'end', code: 0, out })
 
 /** Exit codes. Source: etcd v3.4.23, etcdctl/ctlv3/command/error.go. */
 export const EXIT = {
@@ -180,7 +188,7 @@ export const EXIT = {
   badArguments: 128,
 } as const
 
-export const exitWithError = (text: string, code: number = EXIT.error, out = ''): Task => ({
+export const exitWithError = (text: string, code: number = EXIT.error, out = ''): ExitTask => ({
   kind: 'end',
   code,
   out,

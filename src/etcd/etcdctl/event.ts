@@ -1,3 +1,4 @@
+import type { Conclusion } from '../client/conclusion.ts'
 import type { KeyResult } from '../client/key-request.ts'
 
 /** Trace events of an `etcdctl` process. */
@@ -14,7 +15,13 @@ export type EtcdctlEvent =
       readonly input: string
     }
   /** Output printed while the command is still running. */
-  | { readonly kind: 'etcdctl.output'; readonly id: string; readonly text: string }
+  | {
+      readonly kind: 'etcdctl.output'
+      readonly id: string
+      readonly text: string
+      /** The first event of a watch that `text` shows. */
+      readonly change?: WatchedChange
+    }
   /** `output` is everything the command printed, including stderr. */
   | {
       readonly kind: 'etcdctl.exited'
@@ -24,7 +31,14 @@ export type EtcdctlEvent =
       readonly output: string
       /** Set if the command is a `put`, `get`, `delete` or `watch` step that succeeded. */
       readonly result?: KeyResult
+      /** Absent if the command was killed. */
+      readonly conclusion?: Conclusion
     }
+
+export type EtcdctlExited = Extract<EtcdctlEvent, { readonly kind: 'etcdctl.exited' }>
+
+/** The value is null if the key was deleted. */
+export type WatchedChange = { readonly key: string; readonly value: string | null }
 
 /** A transient event: the command with this ID has opened a stream. */
 export interface StreamOpened {

@@ -5,17 +5,17 @@
 import { goQuote } from '../../base/go/quote.ts'
 import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
+import { REFUSED } from '../client/conclusion.ts'
 import type { KeyRequest, KeyResult } from '../client/key-request.ts'
 import { type KeyRange, prefixRange } from '../mvcc/key-range.ts'
 import { exitWithError, streamRpc, type Task, unaryRpc } from './command-step.ts'
 import { deriveLeaseId } from './id-variables.ts'
-import { COMPACTED } from './keys.ts'
+import { COMPACTED, toWatchedChange } from './keys.ts'
 import { formatRangeResponse, formatWatchEvent } from './printer.ts'
 
 const NO_FLAGS = { flags: new Map<string, string>() }
 const COMPARE_TARGETS = { version: 0, mod: 2, value: 3 } as const
 const COMPARE_RESULTS = { '=': 0, '>': 1 } as const
-const DELETE_EVENT = 1
 
 /** A comparison of a transaction, in the terms of `etcdctl txn`. */
 type Condition = readonly [
@@ -98,12 +98,7 @@ function watch(request: KeyRequest): Task {
       if (event?.kv === undefined) {
         return { out: '', first: waitIndex || (header?.revision ?? 0) }
       }
-      const { key, value, modRevision } = event.kv
-      const result = {
-        key: decodeUtf8(key),
-        value: event.type === DELETE_EVENT ? null : decodeUtf8(value),
-        index: modRevision,
-      }
+      const result = { ...toWatchedChange(event), index: event.kv.modRevision }
       return { out: '', end: finish(formatWatchEvent(NO_FLAGS, event), result) }
     },
     fail: exitWithError,
@@ -133,7 +128,9 @@ function transact(
       : { [target === 'mod' ? 'modRevision' : 'version']: Number(operand) }),
   }))
   const andThen = (response: Message<'TxnResponse'>): Task =>
-    response.succeeded ? succeed(response) : exitWithError('compare failed')
+    response.succeeded
+      ? succeed(response)
+      : { ...exitWithError('compare failed'), conclusion: REFUSED }
   return unaryRpc('etcdserverpb.KV/Txn', { compare, success: [operation] }, { andThen })
 }
 

@@ -1,4 +1,5 @@
 import { goQuote } from '../../base/go/quote.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { seconds } from '../../base/time.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 import { type Command, type Invocation, isFlagSet, numberFlag, parseGoInt } from './args.ts'
@@ -11,6 +12,7 @@ import {
   type Task,
   unaryRpc,
 } from './command-step.ts'
+import type { WatchedChange } from './event.ts'
 import {
   formatDeleteResponse,
   formatPutResponse,
@@ -218,12 +220,23 @@ function watch(invocation: Invocation): Task {
       const out = events.map((event) => formatWatchEvent(invocation, event)).join('')
       if (canceled) return { out, end: end(compactRevision > 0 ? COMPACTED : cancelReason) }
       const last = events.at(-1)?.kv?.modRevision
-      if (last !== undefined) return { out, next: last + 1 }
+      if (last !== undefined)
+        return { out, change: events[0] && toWatchedChange(events[0]), next: last + 1 }
       return { out, first: numberFlag(invocation, 'rev') || (header?.revision ?? 0) }
     },
     fail: end,
   })
 }
+
+const DELETE_EVENT = 1
+
+export const toWatchedChange = ({
+  type,
+  kv,
+}: Message<'WatchResponse'>['events'][number]): WatchedChange => ({
+  key: decodeUtf8(kv?.key ?? ''),
+  value: type === DELETE_EVENT ? null : decodeUtf8(kv?.value ?? ''),
+})
 
 function compact(invocation: Invocation): Task {
   const [text, ...more] = invocation.args

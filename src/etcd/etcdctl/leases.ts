@@ -109,7 +109,10 @@ function keepAlive(invocation: Invocation): Task {
           out: '',
           end: isOnce
             ? exitWithError(notFound, EXIT.badConnection)
-            : exitOk(`${name} expired or revoked.\n`),
+            : {
+                ...exitOk(`${name} expired or revoked.\n`),
+                conclusion: { kind: 'succeeded', unmet: 'lease' },
+              },
         }
       }
       const out = `${name} keepalived with TTL(${ttl})\n`

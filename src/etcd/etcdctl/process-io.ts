@@ -6,6 +6,7 @@ import { seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { System, ToolSystem } from '../../sim/host/system.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
+import { BLOCKING_METHODS } from '../api/methods.ts'
 import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
 import type { KeyRequest } from '../client/key-request.ts'
 import type { Invocation } from './args.ts'
@@ -20,7 +21,8 @@ import {
   type Task,
   unaryRpc,
 } from './command-step.ts'
-import type { EtcdctlEvent } from './event.ts'
+import { concludeCommand, type FinishedCall } from './conclusion.ts'
+import type { EtcdctlEvent, WatchedChange } from './event.ts'
 import { deriveLeaseId } from './id-variables.ts'
 import { runKeyRequest } from './key-request.ts'
 import type { PendingRpc } from './rpc.ts'
@@ -87,15 +89,20 @@ export function emitEtcdctlEvent(system: System, event: EtcdctlEvent): void {
   system.emit(event)
 }
 
-/** Returns the current task by replaying the recorded outcomes from the start of the command. */
-export function currentTask({ options, outcomes, isInterrupted, session }: EtcdctlState): Task {
+/** Replays the recorded outcomes from the start of the command, up to its current task. */
+function replay({ options, outcomes, isInterrupted, session }: EtcdctlState) {
   let task = isInterrupted ? closeSession(session) : initialTask(options)
+  const calls: FinishedCall[] = []
   for (const outcome of outcomes) {
-    if (task.kind === 'rpc') task = task.andThen(outcome)
-    else if (task.kind === 'wait') task = task.andThen()
+    if (task.kind === 'rpc') {
+      calls.push({ method: task.method, outcome })
+      task = task.andThen(outcome)
+    } else if (task.kind === 'wait') task = task.andThen()
   }
-  return task
+  return { task, calls }
 }
+
+export const currentTask = (state: EtcdctlState): Task => replay(state).task
 
 /** Revokes the session's lease, which releases its lock or leadership. */
 const closeSession = (session: Session | null): Task =>
@@ -158,8 +165,9 @@ export function exitEtcdctl(
   task: Extract<Task, { kind: 'end' }>,
   system: System,
 ): void {
-  const { id, tool } = state.options
+  const { id, tool, keyRequest } = state.options
   const output = decodeUtf8(`${joinOutput(state.printed)}${task.out ?? ''}${task.errors ?? ''}`)
+  const { calls } = replay(state)
   const result = task.result === undefined ? {} : { result: task.result }
   emitEtcdctlEvent(system, {
     kind: 'etcdctl.exited',
@@ -168,6 +176,17 @@ export function exitEtcdctl(
     code: task.code,
     output,
     ...result,
+    // A step for a key is its last call. The ones before only log in, or grant the lease for a TTL.
+    conclusion: concludeCommand(task, keyRequest ? calls.slice(-1) : calls, {
+      returnsResponse: ['get', 'del', 'txn', 'member list'].includes(
+        readCommand(state.options).name ?? '',
+      ),
+      wasHeld:
+        !state.isSessionExpired &&
+        calls.some(
+          ({ method, outcome }) => BLOCKING_METHODS.has(method) && outcome.kind === 'response',
+        ),
+    }),
   })
   system.exit(task.code)
 }
@@ -185,23 +204,29 @@ function joinOutput(printed: AppendOnlyList<string>): string {
 }
 
 /** Prints a byte string, unless it is empty. */
-export function printOutput(state: EtcdctlState, bytes: string, system: System): void {
+export function printOutput(
+  state: EtcdctlState,
+  bytes: string,
+  system: System,
+  change?: WatchedChange,
+): void {
   if (bytes === '') return
   state.printed.push(bytes)
   emitEtcdctlEvent(system, {
     kind: 'etcdctl.output',
     id: state.options.id,
     text: decodeUtf8(bytes),
+    ...(change && { change }),
   })
 }
 
 /** Applies a stream update. Returns false if the command exited. */
 export function applyStreamUpdate(
   state: EtcdctlState,
-  { out, next, first, end }: StreamUpdate,
+  { out, change, next, first, end }: StreamUpdate,
   system: System,
 ): boolean {
-  printOutput(state, out, system)
+  printOutput(state, out, system, change)
   state.next = next ?? (state.next || (first ?? 0))
   if (end !== undefined) exitIfEnded(state, end, system)
   return end === undefined

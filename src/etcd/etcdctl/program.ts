@@ -12,7 +12,9 @@ import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { Program, ProgramInput, Signal } from '../../sim/host/program.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
+import { wasSent } from '../../sim/network/http.ts'
 import type { RpcStatus } from '../api/errors.ts'
+import { concludeRpcError, DEADLINE_EXCEEDED } from '../client/conclusion.ts'
 import { profileOf } from '../server/profile.ts'
 import { readCommand } from './command-line.ts'
 import { EXIT, exitWithError, type RpcOutcome, type Task } from './command-step.ts'
@@ -55,12 +57,10 @@ import {
   startRpc,
   takeMessages,
   UNAVAILABLE,
-  wasSent,
   withChunk,
 } from './rpc.ts'
 import { etcdctlProfileOf } from './versions.ts'
 
-const DEADLINE_EXCEEDED = 'context deadline exceeded'
 const LEARNER_ERROR = 'etcdserver: rpc not supported for learner'
 const DEFAULT_COMMAND_TIMEOUT_US = seconds(5)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultBackoffWaitBetween; grpc-go v1.33.3, backoff. */
@@ -197,7 +197,7 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
     if (!wasSent(input.failure) || resumes || isRetryable(pending, status)) {
       const triedAllEndpoints = (state.endpointIndex + 1) % endpointsOf(state.options).length === 0
       scheduleRetry(state, triedAllEndpoints ? RECONNECT_BACKOFF_US : RETRY_BACKOFF_US, system)
-    } else failTask(state, formatEtcdctlError(status), system)
+    } else failTask(state, status, system)
   }
 }
 
@@ -226,9 +226,20 @@ function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: ToolSyst
   advance(state, system)
 }
 
-function failTask(state: EtcdctlState, text: string, system: ToolSystem): void {
+function failTask(state: EtcdctlState, status: RpcStatus, system: ToolSystem): void {
   const tookUs = system.monotonic() - state.rpcStartUs
-  completeTask(state, { kind: 'failed', text, tookUs }, system)
+  completeTask(state, { kind: 'failed', status, tookUs }, system)
+}
+
+function failStream(
+  state: EtcdctlState,
+  { method, fail }: Pick<Extract<Task, { kind: 'stream' }>, 'method' | 'fail'>,
+  status: RpcStatus,
+  system: ToolSystem,
+): void {
+  const exit = fail(formatEtcdctlError(status))
+  if (exit.kind === 'end')
+    exitEtcdctl(state, { ...exit, conclusion: concludeRpcError(method, status) }, system)
 }
 
 function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSystem): void {
@@ -238,16 +249,21 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSy
   state.attempts += 1
   if (task.kind === 'renew') {
     if (task.isOnce && failure !== undefined)
-      exitIfEnded(state, exitWithError(formatEtcdctlError(failure), EXIT.badConnection), system)
+      failStream(
+        state,
+        { method: pending.method, fail: (text) => exitWithError(text, EXIT.badConnection) },
+        failure,
+        system,
+      )
     else scheduleRetry(state, STREAM_RETRY_US, system)
   } else if (task.kind === 'stream') {
     if (failure === undefined) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
-    else exitIfEnded(state, task.fail(formatEtcdctlError(failure)), system)
+    else failStream(state, task, failure, system)
   } else if (failure !== undefined && shouldRetry(state, pending, failure)) {
     scheduleRetry(state, RETRY_BACKOFF_US, system)
   } else if (message === undefined) {
     const status = failure ?? closedConnectionStatus(state)
-    failTask(state, formatEtcdctlError(status), system)
+    failTask(state, status, system)
   } else {
     const tookUs = system.monotonic() - state.rpcStartUs
     completeTask(state, { kind: 'response', message, tookUs }, system)
@@ -303,7 +319,7 @@ function onTimer(state: EtcdctlState, timer: string, system: ToolSystem): void {
       system.setTimer('resend', 0, STREAM_RETRY_US)
     } else send(state, task, system)
   } else if (timer === 'resend') send(state, task, system)
-  else if (task.kind === 'stream') exitIfEnded(state, task.fail(DEADLINE_EXCEEDED), system)
+  else if (task.kind === 'stream') failStream(state, task, DEADLINE_EXCEEDED, system)
   else {
     if (pending !== null) system.abort(pending.exchange)
     system.clearTimer('resend', 0)

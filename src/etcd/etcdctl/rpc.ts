@@ -2,7 +2,6 @@ import { type Micros, ms, NEVER, seconds } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
 import {
   type Body,
-  type ConnectionFailure,
   type Endpoint,
   type ExchangeId,
   type GrpcBody,
@@ -13,6 +12,7 @@ import {
 import type { RpcStatus } from '../api/errors.ts'
 import { formatRpcStatus } from '../api/errors.ts'
 import type { MethodName } from '../api/methods.ts'
+import { RETRYABLE_METHODS } from '../client/conclusion.ts'
 import { parseV3Response, toRequestBody } from '../client/v3-call.ts'
 import { PLAIN_SNAPSHOT_HEADER } from '../server/apply/v3/snapshot-db.ts'
 
@@ -99,25 +99,6 @@ export function takeMessages(stream: PendingRpc) {
 /** The gRPC status code for a transient failure. */
 export const UNAVAILABLE = 14
 
-/**
- * Read-only RPCs, which are safe to retry.
- *
- * Source: etcd v3.4.23, clientv3/retry.go.
- */
-const RETRYABLE_METHODS: ReadonlySet<MethodName> = new Set([
-  'etcdserverpb.KV/Range',
-  'etcdserverpb.Cluster/MemberList',
-  'etcdserverpb.Lease/LeaseTimeToLive',
-  'etcdserverpb.Lease/LeaseLeases',
-  'etcdserverpb.Maintenance/HashKV',
-  'etcdserverpb.Maintenance/Snapshot',
-  'etcdserverpb.Maintenance/Status',
-  'etcdserverpb.Auth/RoleGet',
-  'etcdserverpb.Auth/RoleList',
-  'etcdserverpb.Auth/UserGet',
-  'etcdserverpb.Auth/UserList',
-])
-
 /** Returns true if the client silently retries the RPC after this error. */
 export const isRetryable = ({ method }: PendingRpc, { code }: RpcStatus): boolean =>
   code === UNAVAILABLE && RETRYABLE_METHODS.has(method)
@@ -128,19 +109,6 @@ export const isRetryable = ({ method }: PendingRpc, { code }: RpcStatus): boolea
  * until it times out.
  */
 export const isNonGrpcResponse = ({ body }: PendingRpc): boolean => body === undefined
-
-/** Failures before the request was sent, after which another endpoint can safely be tried. */
-const NOT_SENT: ReadonlySet<ConnectionFailure> = new Set([
-  'refused',
-  'no-route',
-  'dial-timeout',
-  'unknown-host',
-  'lookup-timeout',
-  'scheme-mismatch',
-  'certificate-required',
-])
-
-export const wasSent = (failure: ConnectionFailure): boolean => !NOT_SENT.has(failure)
 
 /**
  * Formats an error as `etcdctl` prints it. Errors from etcd or a context have no `rpc error:`

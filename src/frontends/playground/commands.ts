@@ -1,5 +1,6 @@
 import { formatConnectionFailure } from '../../analysis/render/format-event.ts'
 import type { JournalRow, Playback } from '../../analysis/render/playback/playback.ts'
+import { concludeRequest, isInDoubt } from '../../analysis/requests/conclusion.ts'
 import {
   collectOutcomes,
   hasFailed,
@@ -46,11 +47,12 @@ export function collectResults(
     const { failure, endedAt } = outcome
     const output = failure === null ? readOutput(outcome).trimEnd() : formatNoResponse(failure)
     const isOk = !hasFailed(outcome)
-    return {
-      isOk,
-      endedAt,
-      output: (isOk ? output.split('\n\n')[0] : output.split('\n').at(-1)) ?? '',
-    }
+    const conclusion = concludeRequest(outcome)
+    // A value may contain an empty line.
+    const isRead = conclusion?.kind === 'succeeded' && conclusion.pairs !== undefined
+    if (isOk) return { isOk, endedAt, output: isRead ? output : (output.split('\n\n')[0] ?? '') }
+    const note = isInDoubt(conclusion) ? ' (outcome unknown)' : ''
+    return { isOk, endedAt, output: `${output.split('\n').at(-1)}${note}` }
   })
 }
 

@@ -180,9 +180,9 @@ function findOutliers(latestFirst: readonly Candidate[]): readonly Candidate[] {
   return isMajority(outliers.length, rows.length) ? [] : outliers.slice(-MAX_OUTLIERS)
 }
 
-function sourceOf({ actor, text, topic }: Candidate): Message['source'] {
+function sourceOf({ actor, isLogLine, topic }: Candidate): Message['source'] {
   if (topic === 'request') return 'success'
-  return actor === 'step' || topic === 'refusal' ? 'step' : text === 'logs' ? 'log' : 'exit'
+  return actor === 'step' || topic === 'refusal' ? 'step' : isLogLine ? 'log' : 'exit'
 }
 
 const CLIENT_VERBS = {
@@ -361,9 +361,7 @@ function collapseBoot(run: Simulation, rows: Map<number, Candidate>): void {
   const isOfBoot = ({ seq, actor, topic }: Candidate) =>
     seq <= last.seq && machines.includes(actor) && !['cited', 'exit', 'message'].includes(topic)
   const covered = all.filter(isOfBoot)
-  const versions = new Set(
-    covered.flatMap(({ text }) => /^starts etcd (\S+)/.exec(text)?.[1] ?? []),
-  )
+  const versions = new Set(covered.flatMap(({ etcdVersion }) => etcdVersion ?? []))
   for (const { seq } of covered) rows.delete(seq)
   const text = `cluster ${shortId(clusterId)} runs etcd ${[...versions].join(' and ')} on ${formatNameList(machines)}, led by ${leader.machine}`
   rows.set(-last.seq, { seq: last.seq, t: last.t, actor: 'boot', text, topic: 'step' })

@@ -2,9 +2,11 @@
 
 import { formatAction } from '../../analysis/render/format-action.ts'
 import { describeMemberRequest } from '../../analysis/render/format-etcdctl.ts'
+import { type ClientCall, formatReturned, nameAccess } from '../../analysis/render/format-http.ts'
 import { truncateValue } from '../../analysis/render/format-rpc.ts'
 import { findClientOperations } from '../../analysis/render/playback/client-operations.ts'
 import { findClusterChanges } from '../../analysis/render/playback/raft-logs.ts'
+import { concludeRequest, isInDoubt } from '../../analysis/requests/conclusion.ts'
 import {
   collectOutcomes,
   hasFailed,
@@ -18,6 +20,7 @@ import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import { type Micros, minutes, ms, type SimTime } from '../../base/time.ts'
+import type { Conclusion } from '../../etcd/client/conclusion.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { Outage } from '../../world/availability.ts'
@@ -62,7 +65,10 @@ interface RequestSummary {
   readonly sentAt: SimTime
   readonly endedAt: SimTime | null
   readonly state: 'succeeded' | 'failed' | 'pending'
-  /** A summary of the response or the error. */
+  readonly call: ClientCall
+  /** Null while the client waits. */
+  readonly conclusion: Conclusion | null
+  /** A summary of the response or the error. Empty if there is none, or if it only confirms. */
   readonly result: string
   /** Why an HTTP request got no response. */
   readonly failure: ConnectionFailure | null
@@ -141,19 +147,30 @@ export function listRequests(simulation: Simulation): readonly RequestSummary[] 
   const unacknowledged = changes.filter(
     ({ isUnacknowledged, sources }) => isUnacknowledged && sources.length === 1,
   )
-  return findClientOperations(events, machines).flatMap(({ id, request: call, via, states }) => {
+  return findClientOperations(events, machines).flatMap(({ id, call, via, states }) => {
     const outcome = outcomes.get(id)
     if (outcome === undefined || outcome.action.kind === 'raw-request') return []
     const { action, sentAt, endedAt, failure } = outcome
     const state = hasFailed(outcome) ? 'failed' : hasSucceeded(outcome) ? 'succeeded' : 'pending'
-    const result = states.at(-1)?.text ?? ''
+    const result = states.at(-1)?.answer ?? ''
     const request = formatAction(action)
-    const [, verb, target] = /^(write|read)s (.*)/.exec(call) ?? []
+    const conclusion = endedAt === null ? null : concludeRequest(outcome)
     const change = action.kind === 'etcdctl' ? describeMemberRequest(action) : undefined
-    const subject =
-      change ?? (verb === undefined ? `the request ${request}` : `the ${verb} of ${target}`)
-    const summary = { id, request, subject, via, sentAt, endedAt, state, result, failure } as const
-    if (state !== 'failed') return summary
+    const subject = change ?? `the ${nameAccess(call) ?? `request ${request}`}`
+    const summary = {
+      id,
+      request,
+      subject,
+      via,
+      sentAt,
+      endedAt,
+      state,
+      call,
+      conclusion,
+      result,
+      failure,
+    } as const
+    if (!isInDoubt(conclusion)) return summary
     const committedAt =
       change === undefined
         ? unacknowledged.find(({ sources }) => sources[0]?.outcome.action.id === id)?.record.t
@@ -176,6 +193,7 @@ function findMemberChange(
       one !== request &&
       one.action.kind === 'etcdctl' &&
       describeMemberRequest(one.action) !== undefined &&
+      concludeRequest(one)?.kind !== 'refused' &&
       (one.sentAt >= request.sentAt || !hasSucceeded(one)),
   )
   const until = Math.min(...rivals.map(({ sentAt }) => sentAt))
@@ -286,7 +304,10 @@ function explainResult(request: RequestSummary): string {
 
 /** That the trace can rule out a commit in only one of the runs is no difference. */
 const isAlike = (a: RequestSummary, b: RequestSummary): boolean =>
-  a.state === b.state && a.result === b.result && !a.isCommitted === !b.isCommitted
+  a.state === b.state && isSameJson(answerOf(a), answerOf(b)) && !a.isCommitted === !b.isCommitted
+
+const answerOf = ({ conclusion, result }: RequestSummary) =>
+  (conclusion?.kind === 'succeeded' && conclusion.pairs) || result
 
 const lookUp = (keys: Keys, key: string) => (Object.hasOwn(keys, key) ? keys[key] : undefined)
 
@@ -326,24 +347,25 @@ function describeOwnExits(own: RunOutcome, other: RunOutcome, verb: string): rea
       ]
 }
 
-/** A request whose lookup or dial has timed out was never sent, so its outcome is known. */
-const TIMEOUTS: readonly ConnectionFailure[] = ['header-timeout', 'total-timeout']
-
 function formatResult(request: RequestSummary): string {
-  const { subject, state, result, failure, isCommitted, committedAt } = request
+  const { call, conclusion, result, failure, isCommitted, committedAt } = request
   const unknown = `its client got only an error (${result})`
   if (committedAt !== undefined)
     return `was committed at ${formatTimeMs(committedAt)}, but ${unknown}`
-  const hasTimedOut = failure === null ? /time|deadline/i.test(result) : TIMEOUTS.includes(failure)
-  if (state === 'failed' && hasTimedOut && !subject.startsWith('the read'))
-    return isCommitted === false
-      ? `was not committed, and ${unknown}`
-      : `has an unknown outcome (${result})`
-  if (state === 'failed') return `failed (${result})`
-  if (state === 'pending')
-    return result === 'waiting' ? 'got no response' : `was still running (${result})`
-  if (result === 'OK') return 'succeeded'
-  return subject.startsWith('the request') ? `ended (${result})` : `returned "${result}"`
+  if (conclusion === null)
+    return result === '' ? 'got no response' : `was still running (${result})`
+  if (conclusion.kind === 'succeeded') {
+    if (result === '' && !conclusion.pairs?.length) return 'succeeded'
+    return call.access || conclusion.pairs?.length
+      ? `returned ${formatReturned(call, conclusion, result)}`
+      : `ended (${result})`
+  }
+  if (conclusion.kind === 'refused' && failure === null) return `was refused (${result})`
+  if (!isInDoubt(conclusion) || call.access?.operation === 'read')
+    return `failed (${result || 'no response'})`
+  return isCommitted === false
+    ? `was not committed, and ${unknown}`
+    : `has an unknown outcome (${result})`
 }
 
 /** A smaller difference comes from the random timing of elections. */

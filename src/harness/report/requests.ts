@@ -1,6 +1,7 @@
 // Describes the request of a step together with its result, as one row of a report.
 
 import { formatConnectionFailure } from '../../analysis/render/format-event.ts'
+import { concludeRequest, isInDoubt } from '../../analysis/requests/conclusion.ts'
 import { hasFailed, type RequestOutcome, readOutput } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { formatTime } from '../../base/text/format-time.ts'
@@ -62,7 +63,7 @@ export function describeRequest(
         : toLine(`${status} ${output}`, MAX_ARGUMENT_LENGTH, truncateError)
   return {
     topic: 'failed-request',
-    text: `${request} fails${when}`,
+    text: `${request} fails${when}${isInDoubt(concludeRequest(outcome)) ? ' (outcome unknown)' : ''}`,
     quote,
     pattern: request + quote,
   }

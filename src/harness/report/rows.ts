@@ -63,9 +63,14 @@ export interface Row {
    * Default: the whole row.
    */
   readonly pattern?: string
+  /** True if `quote` is a line of the journal. */
+  readonly isLogLine?: boolean
+  /** The release, in the row of a start of etcd. */
+  readonly etcdVersion?: string
 }
 
-type Description = Pick<Row, 'topic'> & Partial<Pick<Row, 'text' | 'quote' | 'pattern'>>
+type Description = Pick<Row, 'topic'> &
+  Partial<Pick<Row, 'text' | 'quote' | 'pattern' | 'isLogLine' | 'etcdVersion'>>
 
 /** The topic of each kind of event that needs no more than its usual wording. */
 const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
@@ -267,7 +272,7 @@ export function toPlainRow({ seq, t, machine, event }: TraceRecord): Row {
   // A custom program can emit its own kinds of events.
   if (eventFieldsOf(event.kind) === undefined) return { ...row, text: `emits ${event.kind}` }
   if (event.kind === 'journal.line')
-    return { ...row, text: 'logs', quote: summarizeLogLine(event.text) }
+    return { ...row, text: 'logs', isLogLine: true, quote: summarizeLogLine(event.text) }
   if ('body' in event) {
     const route = 'method' in event ? routeOf(event) : undefined
     const messages = ('grpcPreview' in event ? event.grpcPreview?.messages : undefined)?.map(
@@ -360,7 +365,7 @@ function describeStart(
     config === undefined ? '' : ` ${describeData(config)}`,
     changes === '' ? '' : `, now with ${changes}`,
   ]
-  return { topic: 'start', text: text.join('') }
+  return { topic: 'start', text: text.join(''), etcdVersion: event.etcdVersion }
 }
 
 function describeData(config: RecordOf<'etcd.configured'>['event']): string {

@@ -3,9 +3,8 @@
 // A change of a key does not name its request, so it is attributed by elimination: its sources are
 // all the requests that may have made it.
 
+import { concludeRequest } from '../../analysis/requests/conclusion.ts'
 import {
-  hasFailed,
-  hasSucceeded,
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
   updateOutcomes,
@@ -14,9 +13,9 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { METHODS } from '../../etcd/api/methods.ts'
 import { routeOf } from '../../etcd/api/route.ts'
+import type { Conclusion } from '../../etcd/client/conclusion.ts'
 import { parseBody } from '../../etcd/client/read-call.ts'
 import { isKeyRange, readCommand } from '../../etcd/etcdctl/command-line.ts'
-import type { GrpcBody } from '../../sim/network/http.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isAudit, type RequestAction } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -28,8 +27,8 @@ export interface Write {
   outcome: RequestOutcome
   /** The changes that it asks for, such as `v3 put a`, or `ANY`. */
   readonly changes: readonly string[]
-  /** The gRPC response, once it has arrived. */
-  response?: GrpcBody
+  /** Null while the client waits, and for a request that asks for no change. */
+  conclusion: Conclusion | null
 }
 
 /** A change of a key, as the first member applied it. */
@@ -51,7 +50,7 @@ const KINDS = new Set([...REQUEST_EVENT_KINDS, 'kv.changed', 'store.changed', 'l
 export function listKeyChanges(run: Pick<RunView, 'eventsOfKind'>): readonly KeyChange[] {
   const outcomes = new Map<string, RequestOutcome>()
   const writes = new Map<RequestAction, Write>()
-  /** The writes that have not been acknowledged yet, and so may make the next change. */
+  /** The writes that are neither acknowledged nor refused yet, and so may make the next change. */
   const open = new Set<Write>()
   const expired = new Set<string>()
   const changes = new Map<string, Omit<KeyChange, 'isUnacknowledged'> & { index: number }>()
@@ -60,11 +59,16 @@ export function listKeyChanges(run: Pick<RunView, 'eventsOfKind'>): readonly Key
     const { machine, event } = record
     const outcome = updateOutcomes(outcomes, record)
     if (outcome !== undefined) {
-      const write = writes.get(outcome.action) ?? { outcome, changes: listChanges(outcome.action) }
+      const write = writes.get(outcome.action) ?? {
+        outcome,
+        changes: listChanges(outcome.action),
+        conclusion: null,
+      }
       writes.set(outcome.action, write)
       write.outcome = outcome
-      if (event.kind === 'client.chunk' && event.grpc) write.response ??= event.grpc
-      if (write.changes.length === 0 || isAcknowledged(write)) open.delete(write)
+      if (write.changes.length > 0) write.conclusion = concludeRequest(outcome)
+      if (write.changes.length === 0 || isAcknowledged(write) || isRefused(write))
+        open.delete(write)
       else open.add(write)
     }
     if (event.kind === 'action.applied') hasOtherWriters ||= writesWithoutRequest(event.action)
@@ -83,7 +87,9 @@ export function listKeyChanges(run: Pick<RunView, 'eventsOfKind'>): readonly Key
     changes.set(`${index} ${change}`, { record, key, index, sources })
   }
   return [...changes.values()].map(({ record, key, index, sources: all }) => {
-    const sources = all.filter((write) => (readIndex(write) ?? index) === index)
+    const sources = all.filter(
+      (write) => !isRefused(write) && (readIndex(write) ?? index) === index,
+    )
     const isUnacknowledged =
       sources.length > 0 &&
       sources.every((write) => !write.changes.includes(ANY) && hasGivenUp(write))
@@ -104,19 +110,14 @@ export function isUncommittedWrite(
   )
 }
 
-function isAcknowledged({ outcome, response }: Write): boolean {
-  const isGrpc = outcome.action.kind === 'raw-request' && typeof outcome.action.body !== 'string'
-  return isGrpc ? response !== undefined && !response.error : hasSucceeded(outcome)
-}
-
-const hasGivenUp = (write: Write): boolean =>
-  !isAcknowledged(write) &&
-  (hasFailed(write.outcome) || write.outcome.isDisconnected || write.response !== undefined)
+const isAcknowledged = ({ conclusion }: Write): boolean => conclusion?.kind === 'succeeded'
+const isRefused = ({ conclusion }: Write): boolean => conclusion?.kind === 'refused'
+const hasGivenUp = ({ conclusion }: Write): boolean => conclusion?.kind === 'unknown'
 
 /** Returns the revision or index that an acknowledged write has reported, if it has. */
 function readIndex(write: Write): number | undefined {
   if (!isAcknowledged(write)) return undefined
-  const { header } = (write.response?.messages[0] ?? {}) as { header?: { revision?: number } }
+  const { header } = (write.outcome.grpc?.messages[0] ?? {}) as { header?: { revision?: number } }
   return Number(header?.revision ?? write.outcome.result?.index) || undefined
 }
 

@@ -169,6 +169,22 @@ export type ConnectionFailure =
   | 'total-timeout'
   | 'reset'
 
+const NOT_SENT: ReadonlySet<ConnectionFailure> = new Set([
+  'refused',
+  'no-route',
+  'dial-timeout',
+  'unknown-host',
+  'lookup-timeout',
+  'scheme-mismatch',
+  'certificate-required',
+])
+
+/** Returns false if the connection failed before the request could reach a server. */
+export const wasSent = (failure: ConnectionFailure): boolean => !NOT_SENT.has(failure)
+
+/** Returns true if an HTTP status leaves open whether the request takes effect. */
+export const isIndeterminateStatus = (status: number): boolean => status >= 500
+
 /** The reason that a DNS lookup failed. */
 export type LookupFailure = 'unknown-host' | 'lookup-timeout'
 

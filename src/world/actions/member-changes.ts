@@ -83,6 +83,8 @@ interface Task {
    */
   phase: 'remove' | 'stay-out' | 'erase' | 'add' | 'start' | 'promote'
   reason: string
+  /** The last `reason` that a command gave. While it stands, another attempt does not replace it. */
+  commandReason?: string
   /** The time at which the action fails. It is set once the action no longer waits for another. */
   deadline: SimTime | null
   /** The earliest time at which to send the next request or to try again to start etcd. */
@@ -186,8 +188,10 @@ export class MemberChanges {
     if (event.kind === 'etcdctl.exited' && event.code !== 0) {
       const task = this.tasks.find(({ request }) => request === event.id)
       const error = event.output.trimEnd().split('\n').at(-1)?.replace('Error: ', '')
-      if (task?.phase === 'add' || task?.phase === 'remove' || task?.phase === 'promote')
+      if (task?.phase === 'add' || task?.phase === 'remove' || task?.phase === 'promote') {
         task.reason = `"member ${task.phase}" failed with "${error}"`
+        task.commandReason = task.reason
+      }
     }
     const isHeal = event.kind === 'action.applied' && event.action.kind === 'heal'
     if (event.kind === 'action.applied' && event.action.kind === 'heal') this.withdraw(event.action)
@@ -447,7 +451,8 @@ export class MemberChanges {
     if (!this.mayRetry(task)) return
     task.attempts += 1
     if (!url) return
-    if (!task.reason.startsWith('"member')) task.reason = `"member ${args[1]}" has not finished`
+    if (task.reason !== task.commandReason) task.reason = `"member ${args[1]}" has not finished`
+    task.commandReason = task.reason
     this.env.execute({
       kind: 'etcdctl',
       id: this.nextId(task),

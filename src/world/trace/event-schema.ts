@@ -559,7 +559,7 @@ const TABLE: FieldTable = {
     args: 'texts',
     input: 'text',
   },
-  'etcdctl.output': { needs: [], id: STEP, text: 'text' },
+  'etcdctl.output': { needs: [], id: STEP, text: 'text', change: 'optional object' },
   'etcdctl.exited': {
     needs: [],
     id: STEP,
@@ -567,6 +567,7 @@ const TABLE: FieldTable = {
     code: 'number',
     output: 'text',
     result: 'optional object',
+    conclusion: 'optional object',
   },
   'snapshot.saved': { needs: [], file: SETTING, revision: 'number' },
   'snapshot.restored': {

@@ -23,7 +23,7 @@ test.each([
   ['KV/DeleteRange', A, {}, 'deletes "a": key not found'],
   [
     ...(['KV/Txn', { success: [{ requestPut: kv }] }, {}] as const),
-    'conditionally writes "a": compare failed',
+    'conditionally writes "a": 1, compare failed',
   ],
   ['KV/Txn', {}, { succeeded: true }, 'runs a transaction'],
   ['Lease/LeaseGrant', { ttl: 5 }, { id: '7' }, 'requests a lease: TTL 5s'],

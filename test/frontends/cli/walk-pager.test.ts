@@ -85,7 +85,7 @@ longTest('--without gives a lesson captions and an answer, and no verdict', asyn
   const { code, out, err } = await etcdsim('walk', 'add-a-member', '--without', '5')
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
-  expect(out).toMatch(/\d {2}The write of \/owner: alice times out\./)
+  expect(out).toMatch(/\d {2}The write of \/owner: alice times out, so its outcome/)
   expect(out.replace(/\s+/g, ' ')).toMatch(
     /what changed .*The write .* when only 2 of the 4 members/,
   )

@@ -97,7 +97,9 @@ test('does not show a machine without power as a client or as a running voter', 
 test('captions a late result as the end of its request', () => {
   const run = whatIf('leader-partition', { at: '16s', crash: 'm3' })
 
-  expect(captionsOf(run).join(' ')).toContain('The write of /owner: bob times out.')
+  expect(captionsOf(run).join(' ')).toContain(
+    'The write of /owner: bob times out, so its outcome is unknown.',
+  )
 })
 
 const OFFERING = Object.keys(LIBRARY.scenarios).filter((name) =>

@@ -1,27 +1,23 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { RequestAction } from '../../../world/actions/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
+import { concludeRequest, isInDoubt } from '../../requests/conclusion.ts'
 import {
   collectOutcomes,
   createRepetitionFilter,
   type RequestOutcome,
   updateOutcomes,
 } from '../../requests/outcome.ts'
-import {
-  describeEtcdctlCall,
-  formatEtcdctlExit,
-  formatEtcdctlOutput,
-  isUnsuccessfulExit,
-} from '../format-etcdctl.ts'
+import { describeEtcdctlCall, formatEtcdctlAnswer, formatEtcdctlOutput } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
   type ClientCall,
   describeClientCall,
-  formatCompletedCall,
-  isErrorResponse,
+  formatCall,
+  formatResponse,
   revealsEtcd04,
 } from '../format-http.ts'
-import { extractResult, type PlaybackMachine } from './messages.ts'
+import type { PlaybackMachine } from './messages.ts'
 
 /** A request or an etcdctl command, as its client sees it. */
 export interface ClientOperation {
@@ -29,6 +25,7 @@ export interface ClientOperation {
   readonly id: string
   /** A description of the request, such as `writes /colour: red`. */
   readonly request: string
+  readonly call: ClientCall
   /** The machine that the client contacts; empty if it may contact several. */
   readonly via: string
   /** The successive states of the operation, starting with `pending`. */
@@ -39,13 +36,16 @@ export interface OperationState {
   readonly seq: number
   /**
    * The state of the operation. A long-running command, such as a watch, stays `pending` while it
-   * prints output.
+   * prints output. It is `unknown` if it may have changed something although it has not succeeded.
    */
-  readonly kind: 'pending' | 'succeeded' | 'failed'
+  readonly kind: 'pending' | 'succeeded' | 'failed' | 'unknown'
+  /** The output, value or error. Empty if there is none. */
+  readonly answer: string
+  /** The answer, or else a word for the state. */
   readonly text: string
 }
 
-export const OPERATION_MARKS = { pending: '…', succeeded: '✓', failed: '✕' } as const
+export const OPERATION_MARKS = { pending: '…', succeeded: '✓', failed: '✕', unknown: '?' } as const
 
 /** Finds the client operations of a run, in the order in which they start. */
 export function findClientOperations(
@@ -63,19 +63,22 @@ export function findClientOperations(
     const { seq, event } = recorded
     const { action } = outcome
     if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
-      const { description, value } =
+      const call =
         event.kind === 'client.requested'
           ? describeClientCall(event, isV04)
           : describeEtcdctlCall(event)
       operations.set(action, {
         id: action.id,
-        request: value === '' ? description : `${description}: ${value}`,
+        request: formatCall(call, ''),
+        call,
         via: findContactedMachine(outcome, machines),
-        states: [{ seq, kind: 'pending', text: 'waiting' }],
+        states: [{ seq, kind: 'pending', answer: '', text: 'waiting' }],
       })
     }
-    const state = toOperationState(outcome, event, isV04)
-    if (state !== undefined) operations.get(action)?.states.push({ seq, ...state })
+    const operation = operations.get(action)
+    const answer = operation && formatAnswer(operation.call, action, event)
+    if (answer !== undefined)
+      operation?.states.push({ seq, kind: toStateKind(outcome), answer, text: answer || 'OK' })
   }
   return [...operations.values()]
 }
@@ -108,27 +111,23 @@ function findContactedMachine(
   return target?.name ?? ''
 }
 
-/** Returns the state of an operation after one of its events, if the event changes it. */
-function toOperationState(
-  { action, http }: RequestOutcome,
+/** Returns what an event tells the client, if it changes the state of the operation. */
+function formatAnswer(
+  call: ClientCall,
+  action: RequestAction,
   event: TraceEvent,
-  isV04: boolean,
-): Omit<OperationState, 'seq'> | undefined {
-  if (event.kind === 'client.failed') {
-    return { kind: 'failed', text: formatConnectionFailure(event.failure) }
-  }
-  if (event.kind === 'client.responded' && http !== null) {
-    const call = describeClientCall(http.event, isV04)
-    return toResult(call, formatCompletedCall(call, event), isErrorResponse(call, event))
-  }
+): string | undefined {
+  if (event.kind === 'client.failed') return formatConnectionFailure(event.failure)
+  if (event.kind === 'client.responded') return formatResponse(call, event)
   if (action.kind !== 'etcdctl') return undefined
-  const call = describeEtcdctlCall(action)
-  if (event.kind === 'etcdctl.output') {
-    return { kind: 'pending', text: formatEtcdctlOutput(call, event.text) }
-  }
-  if (event.kind !== 'etcdctl.exited') return undefined
-  return toResult(call, formatEtcdctlExit(call, event), isUnsuccessfulExit(call, event))
+  const command = describeEtcdctlCall(action)
+  if (event.kind === 'etcdctl.output') return formatEtcdctlOutput(command, event)
+  return event.kind === 'etcdctl.exited' ? formatEtcdctlAnswer(command, event) : undefined
 }
 
-const toResult = (call: ClientCall, text: string, isFailure: boolean) =>
-  ({ kind: isFailure ? 'failed' : 'succeeded', text: extractResult(call, text) }) as const
+function toStateKind(outcome: RequestOutcome): OperationState['kind'] {
+  const conclusion = concludeRequest(outcome)
+  if (conclusion === null) return 'pending'
+  if (isInDoubt(conclusion)) return 'unknown'
+  return conclusion.kind === 'succeeded' && conclusion.unmet === undefined ? 'succeeded' : 'failed'
+}

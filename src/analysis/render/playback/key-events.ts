@@ -5,6 +5,7 @@ import { formatElapsed } from '../../../base/text/format-time.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
+import type { Conclusion } from '../../../etcd/client/conclusion.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 import {
@@ -18,20 +19,28 @@ import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
 import { Learners } from '../../health/learners.ts'
+import { concludeExit, concludeRequest, isInDoubt } from '../../requests/conclusion.ts'
 import {
   collectOutcomes,
   createRepetitionFilter,
-  hasFailed,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
-import { describeEtcdctlCall, describeMemberRequest, formatEtcdctlExit } from '../format-etcdctl.ts'
+import {
+  describeEtcdctlCall,
+  describeMemberRequest,
+  formatEtcdctlAnswer,
+  formatEtcdctlExit,
+} from '../format-etcdctl.ts'
 import { formatConnectionFailure, formatDiscoveryFailure, formatEvent } from '../format-event.ts'
 import {
   type ClientCall,
   describeClientCall,
+  formatCall,
   formatCompletedCall,
-  formatFailedCall,
+  formatResponse,
+  formatReturned,
+  nameAccess,
   revealsEtcd04,
 } from '../format-http.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
@@ -74,6 +83,8 @@ interface ScanState {
   faults: readonly Fault[]
   /** Whether a machine is powered on. A machine that has never booted has no entry. */
   readonly isOn: Map<string, boolean>
+  /** When each machine last lost its power. */
+  readonly offSince: Map<string, SimTime>
   isV04: boolean
 }
 
@@ -100,6 +111,7 @@ export function findKeyEvents(
     sent: new Map(),
     faults: [],
     isOn: new Map(DISCOVERY_HOSTS.map((host) => [host, true])),
+    offSince: new Map(),
     isV04: false,
   }
   const tracker = new RegistryTracker()
@@ -252,6 +264,7 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
     case 'machine.powered-off':
     case 'machine.paused':
       state.isOn.set(machine, event.kind === 'machine.paused')
+      if (event.kind !== 'machine.paused') state.offSince.set(machine, recorded.t)
       state.campaigns.delete(machine)
       return undefined
     default:
@@ -304,12 +317,13 @@ function describeMemberEvent(
       const request = state.outcomes.get(event.id)?.http?.event
       if (request === undefined) return undefined
       const call = describeClientCall(request, state.isV04)
-      const result =
-        event.kind === 'client.responded'
-          ? formatCompletedCall(call, event)
-          : formatFailedCall(call, formatConnectionFailure(event.failure))
+      const isResponse = event.kind === 'client.responded'
+      const answer = isResponse
+        ? formatResponse(call, event)
+        : formatConnectionFailure(event.failure)
+      const result = isResponse ? formatCompletedCall(call, event) : formatCall(call, answer)
       return (
-        describeLateResult(state, event.id, call, result) ??
+        describeLateResult(state, event.id, call, answer) ??
         `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}.`
       )
     }
@@ -319,12 +333,9 @@ function describeMemberEvent(
       const call = describeEtcdctlCall(action)
       const result = formatEtcdctlExit(call, event)
       const change = describeMemberRequest(action)
-      if (change !== undefined) {
-        const failure = /timeout|timed out/.test(result) ? 'times out' : 'is refused'
-        return `${capitalize(change)} ${event.code === 0 ? 'succeeds' : failure}.`
-      }
+      if (change !== undefined) return `${capitalize(change)} ${formatEnding(concludeExit(event))}.`
       return (
-        describeLateResult(state, event.id, call, result) ??
+        describeLateResult(state, event.id, call, formatEtcdctlAnswer(call, event)) ??
         `A client ${call.isQuoted ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
       )
     }
@@ -336,28 +347,37 @@ function describeMemberEvent(
 /**
  * Describes the end of a read, write or delete that was sent a while ago, so that it does not read
  * as a new request. Also covers one that fails on a machine without power: the simulator runs a
- * scenario's clients even there.
+ * scenario's clients even there. A write with an unknown outcome is always described in this way.
  */
 function describeLateResult(
-  { outcomes, isOn }: ScanState,
+  { outcomes, isOn, offSince }: ScanState,
   id: string,
   call: ClientCall,
-  result: string,
+  answer: string,
 ): string | undefined {
   const outcome = outcomes.get(id)
-  const [, verb, target] = /^(write|read|delete)s (.*)/.exec(call.description) ?? []
-  if (outcome === undefined || verb === undefined) return undefined
-  const request = `${verb} of ${target}${call.value === '' ? '' : `: ${call.value}`}`
+  const conclusion = outcome && concludeRequest(outcome)
+  const request = nameAccess(call)
+  if (!outcome || !conclusion || request === undefined) return undefined
   const { from } = outcome.action
-  if (hasFailed(outcome) && isOn.get(from) === false)
-    return `${from} is powered off, so its ${request} fails.`
-  if (isPrompt(outcome)) return undefined
-  const prefix = formatFailedCall(call, '')
-  const answer = result.startsWith(prefix) ? result.slice(prefix.length) : ''
-  if (!hasFailed(outcome))
-    return `The ${request} ${answer === '' ? 'succeeds' : `returns "${answer}"`}.`
-  if (/timeout|timed out/.test(answer)) return `The ${request} times out.`
-  return `The ${request} fails${answer === '' ? '' : ` (${answer})`}.`
+  const isRead = call.access?.operation === 'read'
+  const isOpen = isInDoubt(conclusion) && !isRead
+  const hadPower = outcome.sentAt < (offSince.get(from) ?? 0)
+  if (conclusion.kind !== 'succeeded' && isOn.get(from) === false)
+    return `${from} is powered off, so its ${request} ${isOpen && hadPower ? 'has an unknown outcome' : 'fails'}.`
+  if (isPrompt(outcome) && !isOpen) return undefined
+  if (conclusion.kind === 'succeeded' && answer !== '')
+    return `The ${request} returns ${formatReturned(call, conclusion, answer)}.`
+  return `The ${request} ${formatEnding(conclusion, answer, isOpen)}.`
+}
+
+function formatEnding(conclusion: Conclusion, error = '', isOpen = isInDoubt(conclusion)): string {
+  const detail = error && ` (${error})`
+  if (conclusion.kind === 'succeeded') return 'succeeds'
+  if (conclusion.kind === 'refused') return `is refused${detail}`
+  if (conclusion.timeout !== null)
+    return isOpen ? 'times out, so its outcome is unknown' : 'times out'
+  return `${isOpen ? 'has an unknown outcome' : 'fails'}${detail}`
 }
 
 /**

@@ -1,9 +1,10 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
-import type { ClientEvent, ClientResponded } from '../../../etcd/client/event.ts'
+import type { ClientEvent } from '../../../etcd/client/event.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import { describeEtcdctlCall, type EtcdctlCall, formatEtcdctlExit } from '../format-etcdctl.ts'
+import { concludeExit } from '../../requests/conclusion.ts'
+import { describeEtcdctlCall, type EtcdctlCall, formatEtcdctlAnswer } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
   type ClientCall,
@@ -11,7 +12,7 @@ import {
   createRequestLabel,
   createResponseLabel,
   describeClientCall,
-  formatCompletedCall,
+  formatResponse,
   revealsEtcd04,
 } from '../format-http.ts'
 import { describeRpc } from '../format-rpc.ts'
@@ -139,10 +140,12 @@ export class MessageTracker {
     if (call === undefined) return undefined
     const request: Label = [call.description, call.name.split(' ')[0] ?? '']
     if (event.kind !== 'etcdctl.exited') return createMessage(CLIENT, machine, request)
-    const result = extractResult(call, formatEtcdctlExit(call, event))
+    const result = formatEtcdctlAnswer(call, event) || 'OK'
+    const conclusion = concludeExit(event)
     const label: Label = [result, event.code === 0 ? 'OK' : 'failed']
     // A timeout is not a response, so it is drawn as a request that fails.
-    if (result === 'timeout') return createMessage(CLIENT, machine, label, { isLost: true })
+    if (conclusion.kind === 'unknown' && conclusion.timeout === 'client')
+      return createMessage(CLIENT, machine, label, { isLost: true })
     return createMessage(machine, CLIENT, label, { request })
   }
 
@@ -167,7 +170,9 @@ export class MessageTracker {
       })
     }
     if (event.kind !== 'client.responded') return undefined
-    return createMessage(machine, CLIENT, [formatResult(call, event)], { request })
+    return createMessage(machine, CLIENT, [formatResponse(call, event) || call.value || 'OK'], {
+      request,
+    })
   }
 }
 
@@ -187,18 +192,4 @@ function createMessage(
   return from === to
     ? undefined
     : { from, to, label, request: null, isLost: false, isInferred: false, ...more }
-}
-
-/** Formats only the result of a request: the value or the error. */
-const formatResult = (call: ClientCall, response: ClientResponded): string =>
-  formatCompletedCall(call, response).replace(`${call.description}: `, '')
-
-/**
- * Extracts the result from the text of a finished call, by removing the part that describes the
- * request.
- */
-export function extractResult({ description, value }: ClientCall, text: string): string {
-  const rest = text.replace(description, '').replace(/^: /, '')
-  const result = rest === value ? '' : rest.replace(value && `${value}, `, '')
-  return result || 'OK'
 }

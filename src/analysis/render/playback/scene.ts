@@ -61,6 +61,10 @@ const IS_OFF_AFTER: Partial<Record<TraceRecord['event']['kind'], boolean>> = {
   'machine.powered-on': false,
 }
 
+/** Unlike the state `off`, this excludes a machine that is paused or whose etcd has exited. */
+export const isPoweredOff = (actor: Participant | undefined): boolean =>
+  actor?.status === OFF.status
+
 /** Returns true from the time that a machine is powered on until its etcd has a role or exits. */
 export const isStarting = ({ state, status }: Participant): boolean =>
   state === 'running' ? !['proxy', 'standby', CLIENT].includes(status) : status === 'booting'

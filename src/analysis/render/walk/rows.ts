@@ -29,8 +29,8 @@ import {
   createRequestLabel,
   createResponseLabel,
   describeClientCall,
+  formatCall,
   formatCompletedCall,
-  formatFailedCall,
   formatPendingCall,
   isErrorResponse,
   revealsEtcd04,
@@ -401,7 +401,7 @@ function commandRow(
     if (renewing.has(event.id)) return undefined
     if (command.name === 'lease keep-alive') renewing.add(event.id)
     return clientMarker(recorded, {
-      text: formatEtcdctlOutput(command, event.text),
+      text: formatEtcdctlOutput(command, event),
       isFault: false,
     })
   }
@@ -422,7 +422,7 @@ function clientRow(state: RowState, recorded: TraceRecord): MarkerRow | undefine
     return clientMarker(recorded, { text: formatCompletedCall(call, event, 'full'), isFault })
   }
   const [reason] = failureLabel(event.failure)
-  return clientMarker(recorded, { text: formatFailedCall(call, reason), isFault: true })
+  return clientMarker(recorded, { text: formatCall(call, reason), isFault: true })
 }
 
 /** Returns true if a request that started at `startedAt` got its first result late or never. */
@@ -489,7 +489,7 @@ function cancelledRow(state: RowState, t: number, id: string): MarkerRow | undef
   if (outcome?.action.kind !== 'raw-request') return undefined
   if (outcome.http === null || !outcome.isDisconnected) return undefined
   const actor = outcome.action.from
-  const label: Label = [formatFailedCall(describeHttpRequest(state, id), 'cancelled')]
+  const label: Label = [formatCall(describeHttpRequest(state, id), 'cancelled')]
   return { kind: 'marker', t, actor, sign: '✗', label, style: 'fault', isClient: true }
 }
 

@@ -1,3 +1,4 @@
+import { RECONFIGURATION_REFUSALS } from '../../api/errors.ts'
 import { MEMBER_CHANGE_ERRORS } from '../apply/membership.ts'
 
 /**
@@ -8,10 +9,7 @@ import { MEMBER_CHANGE_ERRORS } from '../apply/membership.ts'
  */
 export const MEMBERSHIP_ERRORS = {
   ...MEMBER_CHANGE_ERRORS,
-  'not-enough-started': 'etcdserver: re-configuration failed due to not enough started members',
-  unhealthy: 'etcdserver: unhealthy cluster',
-  'not-leader': 'etcdserver: not leader',
-  'learner-not-ready': 'etcdserver: can only promote a learner member which is in sync with leader',
+  ...RECONFIGURATION_REFUSALS,
 } as const
 
 export type MembershipError = keyof typeof MEMBERSHIP_ERRORS

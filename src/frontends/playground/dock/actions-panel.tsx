@@ -1,3 +1,4 @@
+import { isPoweredOff } from '../../../analysis/render/playback/scene.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { formatStep, type UntimedStep } from '../added-step.ts'
 import { injectFault } from '../player/player.ts'
@@ -7,7 +8,7 @@ import { currentFrame, currentRun, isBusy } from '../state.ts'
 export function MachineActions() {
   const { machines, etcdVersion } = currentRun.value
   const fitting = ({ name }: { name: string }): readonly UntimedStep[] =>
-    currentFrame.value.actors[name]?.status === 'off'
+    isPoweredOff(currentFrame.value.actors[name])
       ? [{ boot: name }, { wipe: name }]
       : [{ crash: name }]
   const faults: readonly UntimedStep[] = [

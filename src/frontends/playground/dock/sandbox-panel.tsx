@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { isPoweredOff } from '../../../analysis/render/playback/scene.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import { ETCD_VERSIONS, parseEtcdVersion } from '../../../base/version.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
@@ -90,7 +91,7 @@ function healNetwork(): Promise<void> {
   return act({ heal: others.length === 0 ? (name ?? true) : true })
 }
 
-const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status === 'off'
+const isOff = (name: string): boolean => isPoweredOff(currentFrame.value.actors[name])
 
 /** Whether any running member lists this machine as a voter. */
 const isListed = (name: string): boolean =>

@@ -1,6 +1,7 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../../analysis/render/playback/playback.ts'
 import type { ParticipantState } from '../../../analysis/render/playback/scene.ts'
+import { isPoweredOff } from '../../../analysis/render/playback/scene.ts'
 import { hours, type SimTime } from '../../../base/time.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { UntimedStep } from '../added-step.ts'
@@ -25,7 +26,7 @@ export function suggestFaults(
   const leader = findLeader(
     free.map((name) => ({ name, view: { role: stateOf(name), term: actors[name]?.term ?? 0 } })),
   )?.name
-  const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
+  const off = names.find((name) => isPoweredOff(actors[name]) && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const victim = leader ?? running[0]
   const hasRun = off !== undefined && hasBooted(playback, off, frame.t)
@@ -61,7 +62,7 @@ export function suggestFaults(
  * mixture of the two would stop at the event limit, and so can a restart loop before a scheduled boot.
  */
 export function canSkipWeek({ boots }: Playback, { t, actors, partitions }: Frame): boolean {
-  const on = Object.values(actors).filter(({ status }) => status !== 'off')
+  const on = Object.values(actors).filter((actor) => !isPoweredOff(actor))
   const count = (...states: ParticipantState[]) =>
     on.filter(({ state }) => states.includes(state)).length
   const members = count('leader', 'follower')
