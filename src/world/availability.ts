@@ -56,6 +56,11 @@ export class Availability {
     else this.mayHaveChanged = isChangeKind(kind)
   }
 
+  /** A process can outlive its Raft for long, if it hangs in its shutdown. */
+  observeTransient(kind: string): void {
+    if (kind === 'raft.stopped') this.mayHaveChanged = true
+  }
+
   /** Call it after each event, once `membership` is up to date. */
   update(core: Core, membership: Membership): void {
     if (!this.mayHaveChanged || membership.current.clusterId === null) return
@@ -94,7 +99,7 @@ function findLack(
     .filter(
       ({ view }) => voters.includes(view) && [null, current.clusterId].includes(view.clusterId),
     )
-    .filter(({ machine }) => !core.machineByName(machine).paused)
+    .filter(({ machine, view }) => !view.isRaftStopped && !core.machineByName(machine).paused)
   const connectivity = new Connectivity(core)
   const hearsMajority = ({ machine }: RunningMember) =>
     formMajority(

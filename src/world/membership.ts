@@ -31,6 +31,10 @@ export interface Configuration {
   readonly removed: Readonly<Record<string, string | null>>
 }
 
+/** Returns the configuration of a history that was current at a time. */
+export const configurationAt = (history: readonly Configuration[], time: SimTime) =>
+  history.findLast(({ since }) => since <= time)
+
 /** Returns the machines that boot by themselves and then start etcd. */
 export const listInitialMachines = (machines: readonly MachineConfig[]): readonly string[] =>
   machines.flatMap((one) => (one.bootAt !== null && isSetUpForEtcd(one) ? one.name : []))
@@ -141,7 +145,7 @@ export class Membership {
 
   /** Returns the configuration that was current at an earlier time. */
   at(time: SimTime): Configuration | undefined {
-    return this.history.findLast(({ since }) => since <= time)
+    return configurationAt(this.history, time)
   }
 
   /** Returns the time at which a machine was last added to the members, or 0 if it never was. */

@@ -362,16 +362,16 @@ test('partitions and heals links by keyboard, including one-way partitions', asy
   expect([await isolatedGroups.count(), await page.locator('.blocked-link').count()]).toEqual([
     0, 1,
   ])
-  expect(await votes.innerText()).toBe('m1, m2, m3: quorum (3 of 3)')
+  expect(await votes.innerText()).toBe('m1, m2, m3: has quorum 2 of 3')
 
   expect(await act('ArrowRight', 'Shift+Space')).toBe('✕✕ ✕● ●●')
   expect(await isolatedGroups.count()).toBe(1)
-  expect(await votes.innerText()).toBe('m2, m3: quorum (2 of 3)\nm1: no quorum (1 of 3)')
+  expect(await votes.innerText()).toBe('m2, m3: has quorum 2 of 3\nm1: lacks quorum 2 of 3')
 
   expect(await act('Space')).toBe('✕● ✕● ●●')
   expect(await act('ArrowLeft', 'Space')).toBe('●● ●● ●●')
   expect([await isolatedGroups.count(), await page.locator('.blocked-link').count()]).toEqual([
     0, 0,
   ])
-  expect(await votes.innerText()).toBe('m1, m2, m3: quorum (3 of 3)')
+  expect(await votes.innerText()).toBe('m1, m2, m3: has quorum 2 of 3')
 })

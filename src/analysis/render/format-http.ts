@@ -180,6 +180,8 @@ export function describeClientCall(
   const route = routeOf(request, isV04)
   const rpc = describeRpc(route.path, request)
   if (rpc !== undefined) return rpc
+  if (route.kind === 'members' && route.member && request.method === 'DELETE')
+    return { description: `asks to remove ${route.member}`, value: '' }
   if (route.kind !== 'keys') {
     const location = request.url
       .replace(/^[a-z]+:\/\//, '')

@@ -34,3 +34,6 @@ export const isRoutineLogLine = (text: string): boolean =>
  * Source: etcd v3.4.23, etcdserver/api/rafthttp/http.go, errMemberRemoved.
  */
 export const REMOVED_ERROR = 'the member has been permanently removed from the cluster'
+
+/** Begins the error of a joining etcd whose initial cluster is not the cluster's member list. */
+export const MEMBER_MISMATCH_ERROR = 'error validating peerURLs'

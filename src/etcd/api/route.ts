@@ -34,7 +34,7 @@ export type Route = { readonly path: string } & (
   /** A call of the v3 API, over gRPC or through the JSON gateway. */
   | { readonly kind: 'rpc'; readonly rpc: MethodName }
   /** The member list of the v2 API or of etcd 0.4, or one of its members. */
-  | { readonly kind: 'members' }
+  | { readonly kind: 'members'; readonly member?: string }
   /** The cluster settings of etcd 0.4. */
   | { readonly kind: 'cluster-config' }
   | { readonly kind: 'other' }
@@ -58,8 +58,8 @@ export function routeOf(request: RoutableRequest, isV04 = false): Route {
   const gatewayPath = /^\/v3(?:beta)?(\/.*)/.exec(path)?.[1] ?? ''
   const rpc = grpcMethodOf({ path }) ?? METHOD_BY_GATEWAY_PATH.get(gatewayPath)
   if (rpc !== undefined) return { kind: 'rpc', path, rpc }
-  if (/^\/(v2\/members|v2\/admin\/machines|remove)(\/|$)/.test(path))
-    return { kind: 'members', path }
+  const members = /^\/(?:v2\/members|v2\/admin\/machines|remove)(?:\/(.*)|$)/s.exec(path)
+  if (members) return { kind: 'members', path, ...(members[1] && { member: members[1] }) }
   return { kind: path === '/v2/admin/config' ? 'cluster-config' : 'other', path }
 }
 

@@ -16,7 +16,7 @@ import { categoryOf, type Message, type MessageKind, NONE } from '../raft/messag
 import { decodeEntry } from './apply/entry.ts'
 import { toMemberId } from './apply/membership.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
-import { TICK_TIMER } from './raft/raft-node.ts'
+import { isRaftStopped, TICK_TIMER } from './raft/raft-node.ts'
 import type { EtcdServer, Server } from './state.ts'
 
 /**
@@ -26,6 +26,7 @@ import type { EtcdServer, Server } from './state.ts'
 export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
   if (phase.kind !== 'member' || phase.server.leaving?.kind === 'closing') return undefined
   const { server } = phase
+  if (isRaftStopped(server)) return undefined
   const { log } = server.raft
   const has = (index: number): boolean => index >= firstIndex(log) && index <= lastIndex(log)
   return {

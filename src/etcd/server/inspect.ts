@@ -15,6 +15,7 @@ import { type Member, sortedMembers } from './member.ts'
 import { maxMessageBytes } from './options/v3-config.ts'
 import { profileOf } from './profile.ts'
 import { digestState } from './raft/apply-entry.ts'
+import { isRaftStopped } from './raft/raft-node.ts'
 import type { EtcdServer, Server } from './state.ts'
 
 /** Returns a read-only view of an etcd 3.x process for checkers and reports. */
@@ -80,6 +81,7 @@ function inspectServer(server: Server): MemberView {
         : server.leaving
           ? 'started'
           : undefined,
+    isRaftStopped: isRaftStopped(server),
     nextExpiry: store.expiries.entries[0],
     // The dial timeout of a peer is longer than the election timeout.
     timeouts: { dialUs: NEVER, electionUs: config.tickUs * config.electionTicks },

@@ -4,12 +4,11 @@
 import { isTaught } from '../../analysis/render/playback/arrows.ts'
 import { type Frame, frameIndexOf } from '../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
-import { listClusters } from '../../analysis/render/playback/raft-logs.ts'
 import { membersAt } from '../../analysis/render/playback/raft-state.ts'
 import { ETCD_EXITED, isStarting } from '../../analysis/render/playback/scene.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
-import { describeQuorum } from './quorum.ts'
+import { clustersAt, describeQuorum } from './quorum.ts'
 
 /** Returns a sentence about some machines, or none if there are no machines. */
 const formatSentence = (
@@ -23,11 +22,10 @@ const formatSentence = (
     : [`${formatNameList(names)} ${names.length === 1 ? singular : plural} ${rest}.`]
 
 /** Returns the running members of each cluster. */
-function listRunningMembers({ raft }: Playback, frame: Frame) {
-  const members = membersAt(raft, frame)
-  const changes = raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
-  return listClusters(Object.keys(frame.actors), members, changes).map((cluster) =>
-    cluster.flatMap((name) => {
+function listRunningMembers(playback: Playback, frame: Frame) {
+  const members = membersAt(playback.raft, frame)
+  return clustersAt(playback, frame).map((cluster) =>
+    cluster.members.flatMap((name) => {
       const view = members.get(name)
       return view?.isRunning && frame.actors[name]?.term !== null ? { name, view } : []
     }),
@@ -54,7 +52,7 @@ function describeSide(playback: Playback, frame: Frame, side: Members): readonly
   const quorum = describeQuorum(playback, frame, names)
   if (quorum === undefined) return []
   if (!quorum.hasQuorum)
-    return formatSentence(names, 'waits', 'wait', `for a quorum (${quorum.count})`)
+    return formatSentence(names, 'waits', 'wait', `for a quorum (${quorum.size})`)
   if (findLeader(side) === undefined)
     return formatSentence(names, 'has', 'have', 'yet to elect a leader')
   return formatSentence(listBehind(side), 'has', 'have', 'yet to catch up')

@@ -1,4 +1,5 @@
 import { firstDivergence } from '../../analysis/render/divergence.ts'
+import { readClusterHistory } from '../../analysis/render/playback/cluster-events.ts'
 import { unlessInvalid } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
@@ -75,7 +76,13 @@ function planScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
   const { run, simulation } = simulate(scenario, spec, true)
   const { trace, violations } = run
   const playback = createRunPlayback(
-    { scenario, trace, violations, raft: simulation?.raftHistory },
+    {
+      scenario,
+      trace,
+      violations,
+      raft: simulation?.raftHistory,
+      history: readClusterHistory(simulation?.world),
+    },
     { changedAt: null, pauses: [], frameStarts: [] },
   )
   const settledAt = findSettledTime(run, playback, timeOf(last))

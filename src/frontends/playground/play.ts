@@ -1,5 +1,6 @@
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import { bindWhatIf } from '../../analysis/render/narration.ts'
+import { readClusterHistory } from '../../analysis/render/playback/cluster-events.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
@@ -249,7 +250,12 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
   const lastStepAt = findLastStepTime(simulation, steps)
   const reason = findReason(source, steps)
   const playback = createRunPlayback(
-    { ...source, violations: run.violations, raft: simulation?.raftHistory },
+    {
+      ...source,
+      violations: run.violations,
+      raft: simulation?.raftHistory,
+      history: readClusterHistory(simulation?.world),
+    },
     {
       frameStarts: responseSeqs,
       checkTimes: [...checkTimes, ...(isSandbox ? [...listRestTimes(steps), run.end.at] : [])],

@@ -1,21 +1,73 @@
+// Who is in each cluster of a frame, and what its quorum is. The outlines, the captions and the menus
+// all read it here.
+
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
-import { memberAt, quorumOf } from '../../analysis/render/playback/raft-state.ts'
+import { listClusters } from '../../analysis/render/playback/raft-logs.ts'
+import { membersAt } from '../../analysis/render/playback/raft-state.ts'
+import { formatQuorumSize, isMajority } from '../../base/majority.ts'
+import { configurationAt } from '../../world/membership.ts'
+
+export interface FrameCluster {
+  /** The machines that have the cluster's log, which a removed member keeps. */
+  readonly withLog: readonly string[]
+  /** The machines on its member list, even if they are down, but not those now in another cluster. */
+  readonly members: readonly string[]
+  readonly voters: readonly string[]
+  /** Includes the voters that have no machine. */
+  readonly voterCount: number
+}
+
+/**
+ * Returns the clusters of a frame, in the order in which they formed. The world follows the committed
+ * configuration of one of them. Any other has the list of its most up-to-date member.
+ */
+export function clustersAt({ raft, history }: Playback, frame: Frame): readonly FrameCluster[] {
+  const states = membersAt(raft, frame)
+  const changes = raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
+  const ids = new Map(changes.map(({ machine, clusterId }) => [machine, clusterId]))
+  const committed = configurationAt(history.configurations, frame.t)
+  const machines = Object.keys(frame.actors)
+  const groups = listClusters(machines, states, changes)
+  return groups.map((withLog) => {
+    const followed = withLog.some((name) => ids.get(name) === committed?.clusterId)
+      ? committed
+      : undefined
+    const [newest] = withLog
+      .flatMap((name) => states.get(name) ?? [])
+      .sort((a, b) => b.commitIndex - a.commitIndex)
+    const { voters = [] } = followed ?? newest ?? {}
+    const listed = followed?.members ?? [...voters, ...(newest?.learners ?? [])]
+    const elsewhere = groups.filter((other) => other !== withLog).flat()
+    const members = machines.filter((name) => listed.includes(name) && !elsewhere.includes(name))
+    return {
+      withLog,
+      members,
+      voters: members.filter((name) => voters.includes(name)),
+      voterCount: (followed?.voterIds ?? voters).length,
+    }
+  })
+}
 
 /**
  * Returns the voters in a connected group of machines, and whether they have a quorum, as in
- * `quorum (2 of 3)`. The voter list is that of the group's most up-to-date member. Returns undefined
- * if the group has no voters, or if the playback has no voter lists.
+ * `lacks quorum 2 of 3`. Of several clusters, it describes the one with the most running voters in the
+ * group. Returns undefined if the group has no voters.
  */
-export function describeQuorum({ raft }: Playback, frame: Frame, group: readonly string[]) {
-  const [newest] = group
-    .flatMap((name) => (raft && memberAt(raft, name, frame)) ?? [])
-    // A joining member does not know the others until it has committed entries.
-    .filter(({ commitIndex }) => commitIndex > 0)
-    .sort((a, b) => Number(b.isRunning) - Number(a.isRunning) || b.commitIndex - a.commitIndex)
-  const voters = group.filter((name) => newest?.voters.includes(name))
-  if (newest === undefined || voters.length === 0) return undefined
-  const running = voters.filter((name) => frame.actors[name]?.term !== null).length
-  const [hasQuorum, count] = [running >= quorumOf(newest), `${running} of ${newest.voters.length}`]
-  return { voters, hasQuorum, count, text: `${hasQuorum ? 'quorum' : 'no quorum'} (${count})` }
+export function describeQuorum(playback: Playback, frame: Frame, group: readonly string[]) {
+  const states = membersAt(playback.raft, frame)
+  const isRunning = (name: string) =>
+    states.get(name)?.isRunning && frame.actors[name]?.term !== null
+  const [side] = clustersAt(playback, frame)
+    .map((cluster) => ({
+      ...cluster,
+      voters: group.filter((name) => cluster.voters.includes(name)),
+    }))
+    .filter(({ voters }) => voters.length > 0)
+    .sort((a, b) => b.voters.filter(isRunning).length - a.voters.filter(isRunning).length)
+  if (side === undefined) return undefined
+  const { voters, voterCount } = side
+  const hasQuorum = isMajority(voters.filter(isRunning).length, voterCount)
+  const size = formatQuorumSize(voterCount)
+  return { voters, hasQuorum, size, text: `${hasQuorum ? 'has' : 'lacks'} quorum ${size}` }
 }

@@ -5,6 +5,7 @@ import { PLAIN_CAPTION } from '../../analysis/render/playback/captions.ts'
 import { type Frame, frameIndexAt } from '../../analysis/render/playback/frames.ts'
 import {
   findKeyEvents,
+  isEssential,
   joinKeyEvents,
   type KeyEvent,
 } from '../../analysis/render/playback/key-events.ts'
@@ -12,6 +13,7 @@ import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Run } from '../../harness/run/run.ts'
+import { configurationAt } from '../../world/membership.ts'
 import { type AddedStep, formatStep, isWait, timeOf } from './added-step.ts'
 import { describeAwaited, describeProgress } from './awaited.ts'
 
@@ -31,9 +33,9 @@ export const listRestTimes = (steps: readonly AddedStep[]): readonly SimTime[] =
  * Returns the key events that are captions, each with the time at which it ends. For a machine in a
  * restart loop, each distinct failure is reported once, and the exits that follow are left out.
  */
-function listKeyEvents({ trace, scenario }: Run): readonly KeyEvent[] {
+function listKeyEvents({ trace, scenario }: Run, { history }: Playback): readonly KeyEvent[] {
   const events = [...trace.unrepeated()]
-  const all = findKeyEvents(events, new Set(scenario.machines.map(({ name }) => name)))
+  const all = findKeyEvents(events, new Set(scenario.machines.map(({ name }) => name)), history)
   const failures = new Map<string | null, string[]>()
   return events.flatMap(({ seq, t, machine, event: { kind } }) => {
     if (kind === 'machine.powered-on' || kind === 'raft.became-follower') failures.set(machine, [])
@@ -62,8 +64,15 @@ export function findSettledTime(run: Run, playback: Playback, actionAt: SimTime)
     awaited === ''
       ? states[position - 1]?.awaited !== ''
       : states.findIndex((one) => one.awaited === awaited) === position
-  const times = [...states.filter(isNew), ...listKeyEvents(run)].map(({ t }) => t)
+  const times = [...states.filter(isNew), ...listKeyEvents(run, playback)].map(({ t }) => t)
   return seconds(Math.ceil(Math.max(actionAt, ...times) / seconds(1)) + 1)
+}
+
+/** Whether a step shuts down the member that the previous one has removed. The two are one action. */
+function completesRemoval({ history }: Playback, step: AddedStep, previous: AddedStep | undefined) {
+  const isMemberAt = (one: AddedStep) =>
+    configurationAt(history.configurations, timeOf(one))?.members.some((name) => name === step.stop)
+  return previous !== undefined && isMemberAt(previous) && !isMemberAt(step)
 }
 
 /** Replaces the stops by one for the bootstrap and one for each action, all with the same picture. */
@@ -73,18 +82,19 @@ export function withSandboxStops(
   steps: readonly AddedStep[],
 ): Playback {
   const { frames, raft, violations } = playback
-  const keyEvents = listKeyEvents(run)
+  const keyEvents = listKeyEvents(run, playback)
   const hasRegistry = run.scenario.token !== null
   const show: PlaybackStep['show'] = [
     ...(hasRegistry ? (['registry', 'ttls', 'peers', 'clusters'] as const) : (['terms'] as const)),
     ...(['requests', 'votes', 'logs', 'appends'] as const),
     ...violations.map(({ invariant }) => ({ violation: invariant })),
   ]
-  const rests = [...listRestTimes(steps).filter((t) => t < run.end.at), run.end.at]
+  const actions = steps.filter((step, at) => !completesRemoval(playback, step, steps[at - 1]))
+  const rests = [...listRestTimes(actions).filter((t) => t < run.end.at), run.end.at]
   const stops = rests.map((until, position): PlaybackStep => {
     const from = rests[position - 1] ?? -1
     const [previous, last] = [frameIndexAt(frames, from), frameIndexAt(frames, until)]
-    const step = steps.findLast((one) => timeOf(one) <= until)
+    const step = actions.findLast((one) => timeOf(one) <= until)
     const [before, rest] = [frames[previous], frames[last] as Frame]
     const state = [
       ...(before ? describeProgress(playback, before, rest) : []),
@@ -111,8 +121,19 @@ const OPENING = 'The machines boot, and bootstrap a cluster. Click one to act on
 /** The number of characters, about 30 words, above which a caption drops an action's earlier effects. */
 const MAX_CAPTION_LENGTH = 180
 
+/** Leaves out all but the last of equal sentences, and the end of a leader that another one replaces. */
+function withoutRedundant(effects: readonly KeyEvent[]): readonly KeyEvent[] {
+  const leader = effects.findLast(({ role }) => role === 'leader')
+  return effects
+    .filter((one) => one === effects.findLast(({ text }) => text === one.text))
+    .filter(
+      ({ role, machine }) => role !== 'former-leader' || !leader || leader.machine === machine,
+    )
+}
+
 /**
- * Returns a sentence for an action, followed by as many of its latest effects as fit into a caption.
+ * Returns a sentence for an action, followed by its essential effects, its last one, and as many of
+ * the latest others as fit into a caption.
  *
  * @param state - The sentences about the resulting state, which the caption must also hold.
  */
@@ -121,17 +142,20 @@ function describeAction(
   events: readonly KeyEvent[],
   state: readonly string[],
 ): readonly string[] {
-  const [first, ...others] = events
+  const first = events.find(({ isOfCluster }) => !isOfCluster)
   const hasOwn = first !== undefined && !isWait(step)
-  const sentences = [hasOwn ? first.text : `${formatStep(step)}.`]
-  const effects = hasOwn ? others : events
+  const opening = hasOwn ? first.text : `${formatStep(step)}.`
+  const effects = withoutRedundant(events.filter((one) => !hasOwn || one !== first))
   const followers = effects.filter(({ role }) => role === 'follower')
   const otherEffects = effects.filter(({ role }) => role !== 'follower')
   // A new leader implies its followers.
   const isImplied = followers.length === 0 || otherEffects.some(({ role }) => role === 'leader')
-  sentences.push(...otherEffects.map(({ text }) => text))
-  if (!isImplied) sentences.push(joinKeyEvents(followers).text)
-  while (sentences.length > 2 && [...sentences, ...state].join(' ').length > MAX_CAPTION_LENGTH)
-    sentences.splice(1, 1)
-  return sentences
+  const kept = otherEffects.map((one) => ({ text: one.text, isOptional: !isEssential(one) }))
+  if (!isImplied) kept.push({ text: joinKeyEvents(followers).text, isOptional: true })
+  const listSentences = () => [opening, ...kept.map(({ text }) => text)]
+  for (const effect of kept.slice(0, -1).filter(({ isOptional }) => isOptional)) {
+    if ([...listSentences(), ...state].join(' ').length <= MAX_CAPTION_LENGTH) break
+    kept.splice(kept.indexOf(effect), 1)
+  }
+  return listSentences()
 }

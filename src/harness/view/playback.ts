@@ -3,7 +3,6 @@ import {
   type Playback,
   type PlaybackSource,
 } from '../../analysis/render/playback/playback.ts'
-import type { RaftHistory } from '../../world/raft-history.ts'
 import type { Run } from '../run/run.ts'
 
 /** User interactions that the scenario's narration does not cover. */
@@ -14,10 +13,10 @@ export type UserChanges = Pick<
 
 /** Creates the playback of a run. With `raft`, it includes the Raft view. */
 export function createRunPlayback(
-  run: Pick<Run, 'scenario' | 'trace' | 'violations'> & { readonly raft?: RaftHistory | undefined },
+  run: Pick<Run, 'scenario' | 'trace' | 'violations'> & Pick<PlaybackSource, 'raft' | 'history'>,
   changes: UserChanges,
 ): Playback {
-  const { scenario, trace, violations, raft } = run
+  const { scenario, trace, violations, raft, history } = run
   return createPlayback({
     events: trace.unrepeated(),
     machines: scenario.machines.map(({ name, privateIpv4, publicIpv4 }) => ({
@@ -27,6 +26,7 @@ export function createRunPlayback(
     narration: scenario.narration,
     violations,
     raft,
+    history,
     ...changes,
   })
 }

@@ -4,6 +4,7 @@
 // the simulation to probe connectivity.
 
 import type { Narration } from '../../analysis/render/narration.ts'
+import { readClusterHistory } from '../../analysis/render/playback/cluster-events.ts'
 import type { WalkMachine, WalkOptions, WalkRegistry } from '../../analysis/render/walk/options.ts'
 import { clampWalkWidth } from '../../analysis/render/walk/title.ts'
 import {
@@ -71,6 +72,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
     ],
     discovery: scenario.discovery !== null,
     differences: options.differences ?? [],
+    history: readClusterHistory(run.endState()?.world),
     raftMessages: run.narratedMessages(),
     applicationLog: 'applicationLog' in run ? run.applicationLog : [],
     etcdVersion: scenario.etcdVersion,

@@ -125,6 +125,12 @@ export interface MemberView {
    */
   readonly shutdown?: 'started' | 'awaits-version' | undefined
   /**
+   * 3.x only: true once a shutdown has stopped Raft. The member then neither votes nor leads.
+   *
+   * @internal
+   */
+  readonly isRaftStopped?: boolean
+  /**
    * The v2 key that expires first, with its deadline in microseconds since the Unix epoch.
    *
    * @internal

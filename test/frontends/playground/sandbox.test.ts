@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
+import { listChangedOperations } from '../../../src/analysis/render/playback/client-operations.ts'
 import { seconds } from '../../../src/base/time.ts'
 import {
   type AddedStep,
   appendStep,
   type UntimedStep,
 } from '../../../src/frontends/playground/added-step.ts'
+import { clustersAt } from '../../../src/frontends/playground/quorum.ts'
 import {
   createRemovalStep,
   findSandboxFor,
@@ -125,7 +127,59 @@ longTest('a restart loop neither prolongs the next action nor fills its caption'
 longTest('the caption at rest says that a quorum is awaited', () => {
   const runs = playActions('sandbox', { crash: 'm2' }, { crash: 'm3' })
 
-  expect(runs.at(-1)?.captions.at(-1)).toBe('m3 loses power. m1 waits for a quorum (1 of 3).')
+  expect(runs.at(-1)?.captions.at(-1)).toBe(
+    'm3 loses power. The cluster has no quorum. m1 waits for a quorum (2 of 3).',
+  )
+})
+
+/** Returns the caption and the picture on which a session rests. */
+function restOf(scenarioName: string, steps: readonly AddedStep[]) {
+  const run = playValid({ scenarioName, steps })
+  const stop = run.playback.stops.at(-1) ?? expect.fail()
+  const frame = run.playback.frames[stop.last] ?? expect.fail()
+  const requests = listChangedOperations(run.playback.raft?.operations ?? [], 0, frame.seq)
+  return { text: stop.text, clusters: clustersAt(run.playback, frame), requests }
+}
+
+longTest('a removed member is outside its cluster, and the caption gives the new quorum', () => {
+  for (const version of ['0.4', '3.6'] as const) {
+    const { text, clusters } = restOf(`sandbox:${version}:3:discovery`, [
+      { at: '15s', ...createRemovalStep('m3', { name: 'm1', ip: '10.10.10.1' }, version) },
+      { at: '17s', stop: 'm3' },
+    ])
+
+    expect(text).toContain('m3 is removed. The quorum is now 2 of 2.')
+    expect(clusters).toMatchObject([{ members: ['m1', 'm2'], voterCount: 2 }])
+  }
+})
+
+longTest('a full caption keeps the change of leader', () => {
+  const { text } = restOf('sandbox:3.6:3', [
+    { at: '15s', isolate: 'm2' },
+    { at: '15.001s', put: { key: 'color', value: 'blue', from: 'm2' } },
+  ])
+
+  expect(text).toMatch(/m[13] requests votes, wins a quorum and becomes leader/)
+})
+
+longTest('a heal names every fault that it ends, and the return of the quorum', () => {
+  const steps = session({ isolate: 'm1', as: 'n' }, { isolate: 'm3', as: 'n' }, { heal: 'n' })
+
+  expect(restOf('sandbox:3.6:3', steps).text).toMatch(/m1 heals.*m3 heals.*now has a quorum/)
+})
+
+longTest('says in words why a machine that was not added exits', () => {
+  expect(restOf('sandbox:3.6:3', session({ boot: 'm4' })).text).toContain(
+    'm4 exits, because it is not on the member list.',
+  )
+})
+
+longTest('shows a refusal once, although several members give it', () => {
+  const steps = session({ stop: 'm3' }, { join: 'm4' })
+  const { requests, text } = restOf('sandbox:3.5:3', steps)
+
+  expect(requests).toHaveLength(1)
+  expect(text.match(/is refused/g)).toHaveLength(1)
 })
 
 test.each([

@@ -80,7 +80,7 @@ function quorumAt({ playback, machines }: PlaygroundRun, t: number): string | un
 test('counts a voter that has not started, and captions a join', () => {
   const run = whatIf('add-a-member', { at: '13s', crash: 'm1' })
 
-  expect(quorumAt(run, 13_500_000)).toBe('no quorum (2 of 4)')
+  expect(quorumAt(run, 13_500_000)).toBe('lacks quorum 3 of 4')
   expect(captionsOf(run).join(' ')).toContain('m4 is told to join the cluster.')
 })
 
@@ -88,7 +88,7 @@ test('does not show a machine without power as a client or as a running voter', 
   const run = whatIf('new-cluster-v3-discovery', { at: '7s', crash: 'm1' })
   const captions = captionsOf(run).join(' ')
 
-  expect(quorumAt(run, run.endedAt)).toBe('quorum (2 of 3)')
+  expect(quorumAt(run, run.endedAt)).toBe('has quorum 2 of 3')
   expect(captions).toContain('m1 is powered off, so its write of "message": hello fails.')
   expect(captions).not.toMatch(/hello on m1|etcd on m1 exits/)
   expect(run.playback.frames.at(-1)?.actors).toMatchObject({ m1: { status: 'off' } })
@@ -453,8 +453,8 @@ test('keeps the kind of picture that its lesson has', () => {
 test('does not say that a follower becomes one', () => {
   const captions = captionsOf(whatIf('lost-write', { at: '12.1s', boot: 'm1' }))
 
-  expect(captions).toContain('m1 becomes a follower.')
-  expect(captions).not.toContain('m2 becomes a follower.')
+  expect(captions).toContain('m1 becomes a follower. The cluster now has a quorum.')
+  expect(captions.join(' ')).not.toContain('m2 becomes a follower.')
 })
 
 test('knows that a write was discarded, although another one changed its key', () => {
@@ -502,4 +502,10 @@ test('does not blame a campaign for the refusal of a delayed request from an ear
   expect(captions.find((text) => text.startsWith('m2 requests pre-votes'))).not.toContain(
     'm1 refuses',
   )
+})
+
+test('concludes an offered what-if on the frame of its last clause', () => {
+  const { frames } = whatIf('new-cluster', { at: '3s', crash: 'm1' }).playback
+
+  expect(frames.at(-1)?.actors.m2?.status).toBe('etcd exited')
 })

@@ -10,7 +10,7 @@ import {
   type WhatIf,
 } from '../narration.ts'
 import { hasPart, listParts, type PicturePart } from '../picture-parts.ts'
-import { joinKeyEvents, type KeyEvent } from './key-events.ts'
+import { isEssential, joinKeyEvents, type KeyEvent, MAX_CAPTION_LENGTH } from './key-events.ts'
 import { listPartsFor, listSubjects, type Subject } from './subjects.ts'
 
 /** A playback caption. `seq` is the event at which it appears. */
@@ -109,7 +109,10 @@ function captionWhatIf(
   events: readonly TraceRecord[],
   states: Caption['show'],
 ) {
-  const change = keyEvents.filter(({ t, endSeq }) => t === whatIf.at && endSeq < whatIf.seq)
+  // The what-if's own text gives the consequences, in the terms that its lesson has introduced.
+  const change = keyEvents.filter(
+    ({ t, endSeq, isOfCluster }) => !isOfCluster && t === whatIf.at && endSeq < whatIf.seq,
+  )
   const clauses = toCaptionClauses(whatIf, events).map((clause) => {
     const { seq } = clause
     const show = states && [
@@ -180,10 +183,15 @@ export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_
   const keyEvents = all
     .filter(({ shownAs }) => shownAs !== 'cause')
     .sort((a, b) => a.endSeq - b.endSeq)
-  let groups = keyEvents.map((keyEvent) => [keyEvent])
+  // A change of the cluster shares the caption of its cause.
+  let groups = groupWhile(
+    keyEvents,
+    (open, next) => next.isOfCluster === true && next.t === open.at(-1)?.t,
+  )
   for (let within = 200_000; groups.length > maxCaptions && within < 1e13; within *= 4) {
-    groups = groupsWithin(keyEvents, within)
+    groups = groupWhile(keyEvents, (open, next) => next.t - (open.at(-1)?.t ?? 0) <= within)
   }
+  groups = groups.flatMap((group) => groupWhile(group, canShareCaption))
   return groups.map((group, position) => {
     const { text, endSeq } = joinKeyEvents(group)
     const free = (groups[position - 1]?.at(-1)?.endSeq ?? 0) + 1
@@ -191,11 +199,18 @@ export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_
   })
 }
 
-function groupsWithin(keyEvents: readonly KeyEvent[], within: number): KeyEvent[][] {
+/** An essential event for which a caption has no room begins the next one. */
+const canShareCaption = (open: readonly KeyEvent[], next: KeyEvent): boolean =>
+  !isEssential(next) || joinKeyEvents([...open, next]).text.length <= MAX_CAPTION_LENGTH
+
+function groupWhile(
+  keyEvents: readonly KeyEvent[],
+  belongs: (open: readonly KeyEvent[], next: KeyEvent) => boolean,
+): KeyEvent[][] {
   const groups: KeyEvent[][] = []
   for (const keyEvent of keyEvents) {
     const open = groups.at(-1)
-    if (open !== undefined && keyEvent.t - (open.at(-1)?.t ?? 0) <= within) open.push(keyEvent)
+    if (open !== undefined && belongs(open, keyEvent)) open.push(keyEvent)
     else groups.push([keyEvent])
   }
   return groups

@@ -83,7 +83,10 @@ export function findClientOperations(
   return [...operations.values()]
 }
 
-/** Returns, for each machine, the operation that has last begun or ended between two events. */
+/**
+ * Returns, for each machine, the operation that has last begun or ended between two events. Of the
+ * attempts that fail alike on several machines, only the last remains.
+ */
 export function listChangedOperations(
   operations: readonly ClientOperation[],
   afterSeq: number,
@@ -93,7 +96,11 @@ export function listChangedOperations(
     const state = states.findLast(({ seq }) => seq <= untilSeq)
     return state !== undefined && state.seq > afterSeq ? { id, request, via, state } : []
   })
-  return changed.filter((a) => !changed.some((b) => b.via === a.via && b.state.seq > a.state.seq))
+  return changed.filter(({ via, request, state }) => {
+    const later = changed.filter((one) => one.state.seq > state.seq)
+    const isRepeated = later.some((one) => one.request === request && one.state.text === state.text)
+    return !(isRepeated && state.kind === 'failed') && later.every((one) => one.via !== via)
+  })
 }
 
 /** Returns the machine that a request is sent to, or an empty string if there are several. */

@@ -2,6 +2,7 @@ import { hostOf } from '../../../base/address.ts'
 import { isSameJson } from '../../../base/json.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
+import { MEMBER_MISMATCH_ERROR } from '../../../base/text/log-line.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
@@ -15,6 +16,7 @@ import {
   isRequestAction,
 } from '../../../world/actions/action-properties.ts'
 import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
+import { configurationAt } from '../../../world/membership.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
@@ -44,6 +46,7 @@ import {
   revealsEtcd04,
 } from '../format-http.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
+import { type ClusterHistory, findClusterEvents, readClusterHistory } from './cluster-events.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -55,14 +58,21 @@ export interface KeyEvent {
   readonly machine: string | null
   readonly text: string
   /** The Raft role that `machine` assumes, if this is a role change. */
-  readonly role?: 'leader' | 'follower'
+  readonly role?: 'leader' | 'follower' | 'former-leader'
+  /** True for a change of the cluster's members or quorum. */
+  readonly isOfCluster?: boolean
   /**
    * Where the event is shown: as a caption (`step`), in a violation's timeline (`cause`), or both.
    */
   readonly shownAs: 'step' | 'cause' | 'both'
 }
 
+/** Returns true for a change of leader, members or quorum, which no caption may leave out. */
+export const isEssential = ({ role, isOfCluster = false }: KeyEvent): boolean =>
+  role === 'leader' || role === 'former-leader' || isOfCluster
+
 interface ScanState {
+  readonly history: ClusterHistory
   readonly machines: ReadonlySet<string>
   readonly learners: Learners
   readonly campaigns: Map<string, Campaign>
@@ -91,14 +101,17 @@ interface ScanState {
 /**
  * Finds the key events of a run, in order. They serve as captions where there is no narration.
  * Requests are described by their results, and actions that have no effect are left out.
- * Repeated sentences are suppressed until the next action other than a client request.
+ * Repeated sentences are suppressed until the next action other than a client request, unless
+ * the leader changes.
  */
 export function findKeyEvents(
   events: Iterable<TraceRecord>,
   machines: ReadonlySet<string>,
+  history = readClusterHistory(),
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
   const state: ScanState = {
+    history,
     machines,
     learners: new Learners(),
     campaigns: new Map(),
@@ -142,18 +155,21 @@ export function findKeyEvents(
     const since = campaign?.first
     const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
+    const change = roleIn(recorded, state)
     const text = describeKeyEvent(state, recorded)
     if (since && campaign !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
       keyEvents.push(toKeyEvent(campaign, t - since.t))
-    if (text === undefined || state.emitted.has(text)) continue
+    const isLeaderChange = change.role === 'leader' || change.role === 'former-leader'
+    if (text === undefined || (state.emitted.has(text) && !isLeaderChange)) continue
     state.emitted.add(text)
     const id = isResult && 'id' in event ? String(event.id) : ''
     const sent = isPrompt(state.outcomes.get(id)) ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
     const shownAs = chooseUse(event, state)
-    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...roleIn(event, state) })
+    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...change })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
+  keyEvents.push(...findClusterEvents([...events], history))
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
@@ -172,11 +188,13 @@ function toKeyEvent(campaign: Campaign, durationUs?: number): KeyEvent {
 const isPrompt = (outcome: RequestOutcome | undefined): boolean =>
   outcome !== undefined && outcome.endedAt !== null && outcome.endedAt - outcome.sentAt < seconds(1)
 
-function roleIn(event: TraceRecord['event'], { learners }: ScanState): Pick<KeyEvent, 'role'> {
+function roleIn(
+  { machine, event }: TraceRecord,
+  { learners, leaders }: ScanState,
+): Pick<KeyEvent, 'role'> {
   if (event.kind === 'raft.became-leader') return { role: 'leader' }
-  return event.kind === 'raft.became-follower' && !learners.has(event.memberId)
-    ? { role: 'follower' }
-    : {}
+  if (event.kind !== 'raft.became-follower' || learners.has(event.memberId)) return {}
+  return { role: leaders.get(machine ?? '') === event.term ? 'former-leader' : 'follower' }
 }
 
 /**
@@ -272,6 +290,21 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
   }
 }
 
+/** A mismatch of member lists is put in words, because etcd's error is a dump of Go structures. */
+function describeExit({ latest, history }: ScanState, machine: string, code: number): string {
+  const records = latest.get(machine) ?? []
+  const error = findEtcdError(
+    records.map(({ event }) => event),
+    code,
+  )
+  if (!error.includes(MEMBER_MISMATCH_ERROR))
+    return `etcd on ${machine} exits (${truncate(error, MAX_ERROR_LENGTH)}).`
+  const { members } = configurationAt(history.configurations, records[0]?.t ?? 0) ?? {}
+  return members?.includes(machine) === false
+    ? `etcd on ${machine} exits, because it is not on the member list.`
+    : `etcd on ${machine} exits, because its initial cluster differs from the member list.`
+}
+
 function describeMemberEvent(
   state: ScanState,
   machine: string,
@@ -282,8 +315,7 @@ function describeMemberEvent(
       if (!isEtcd(event.program)) return undefined
       state.campaigns.delete(machine)
       if (!event.code) return undefined
-      const events = state.latest.get(machine)?.map((one) => one.event) ?? []
-      return `etcd on ${machine} exits (${truncate(findEtcdError(events, event.code), MAX_ERROR_LENGTH)}).`
+      return describeExit(state, machine, event.code)
     }
     case 'config.rejected':
       return `The user-data of ${machine} is rejected${formatErrorLocation(event)}.`
@@ -401,8 +433,10 @@ function endFaults(state: ScanState, matches: (fault: Fault) => boolean): readon
 
 function handleAction(state: ScanState, action: AppliedAction): string | undefined {
   if (action.kind === 'heal') {
-    const [fault] = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
-    return fault && (action.id === undefined ? 'All faults are healed.' : describeHealing(fault))
+    const ended = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
+    if (ended.length === 0) return undefined
+    if (action.id === undefined) return 'All faults are healed.'
+    return [...new Set(ended.map(describeHealing))].join(' ')
   }
   const isShown = hasEffect(state, action)
   if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
@@ -515,7 +549,7 @@ const toSentence = (phrase: string): string => `${capitalize(phrase)}.`
 
 /**
  * Joins the sentences that fit into one caption, and returns the last event that they describe.
- * Machines that become followers share one sentence.
+ * An essential one always stays. Machines that become followers share one sentence.
  */
 export function joinKeyEvents(keyEvents: readonly KeyEvent[]): Pick<KeyEvent, 'text' | 'endSeq'> {
   const leader = keyEvents.findLast(({ role }) => role === 'leader')?.machine
@@ -529,11 +563,11 @@ export function joinKeyEvents(keyEvents: readonly KeyEvent[]): Pick<KeyEvent, 't
       return keyEvent === followers.at(-1) ? { ...keyEvent, text } : []
     })
     .reduce((joined, next) =>
-      joined.text.length + next.text.length > MAX_CAPTION_LENGTH
+      joined.text.length + next.text.length > MAX_CAPTION_LENGTH && !isEssential(next)
         ? joined
         : { ...next, text: `${joined.text} ${next.text}` },
     )
 }
 
 /** About 25 words. */
-const MAX_CAPTION_LENGTH = 130
+export const MAX_CAPTION_LENGTH = 130

@@ -22,6 +22,7 @@ import { collectJournalUnits, type JournalUnits, unitOfSystemdLine } from '../jo
 import type { Narration } from '../narration.ts'
 import { type BoundWhatIf, createCaptions } from './captions.ts'
 import { type ClientOperation, findClientOperations } from './client-operations.ts'
+import { type ClusterHistory, readClusterHistory } from './cluster-events.ts'
 import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
 import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
@@ -37,6 +38,7 @@ import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
  */
 export interface Playback {
   readonly frames: readonly Frame[]
+  readonly history: ClusterHistory
   readonly stops: readonly PlaybackStep[]
   /** Timeline lanes by machine name, in scenario order. */
   readonly lanes: Readonly<Record<string, readonly LaneSegment[]>>
@@ -88,6 +90,8 @@ export interface PlaybackSource {
   readonly events: Iterable<TraceRecord>
   readonly machines: readonly PlaybackMachine[]
   readonly narration: Narration
+  /** Without it, no caption describes the members or the quorum. */
+  readonly history?: ClusterHistory | undefined
   readonly violations: readonly Violation[]
   /**
    * The time at which a user action made the run depart from its narration, or null. From then on,
@@ -115,11 +119,12 @@ export interface PlaybackSource {
 
 export function createPlayback(source: PlaybackSource): Playback {
   const { events, machines, narration, violations, pauses, frameStarts, whatIf } = source
+  const { history = readClusterHistory() } = source
   const all = [...events]
   const names = new Set(machines.map(({ name }) => name))
   const keyEvents = [
     ...pauses.map((t) => createSkipEvent(all, t)),
-    ...findKeyEvents(all, names),
+    ...findKeyEvents(all, names, history),
     ...(source.skipped ?? []).flatMap(({ seq: at, text }) =>
       all
         .filter(({ seq }) => seq === at)
@@ -148,6 +153,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     narrationEndSeq,
     hasRaftView: raft !== undefined,
     hasConclusion: narration.steps.length > 0,
+    endsAtLastStep: whatIf !== undefined,
   })
   const lanes = Object.fromEntries(machines.map(({ name }) => [name, buildLane(name, frames)]))
   const leading = Object.values(lanes).flatMap((lane) =>
@@ -155,6 +161,7 @@ export function createPlayback(source: PlaybackSource): Playback {
   )
   return {
     frames,
+    history,
     stops,
     lanes,
     boots: collectBootTimes(all, machines),

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../../base/majority.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMember, ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { Frame } from './frames.ts'
@@ -85,7 +86,7 @@ export function findCauses({ messages }: RaftHistory, machine: string, t: SimTim
 
 /** Returns the number of votes that form a majority. */
 export const quorumOf = ({ voters }: Pick<ObservedMember, 'voters'>): number =>
-  Math.floor(voters.length / 2) + 1
+  majorityOf(voters.length)
 
 /** Returns the voters that a leader had when it was elected, or the current ones of any other member. */
 export function findElectorate(states: readonly ObservedMember[], now: ObservedMember) {

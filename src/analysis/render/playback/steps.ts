@@ -36,6 +36,8 @@ export interface StepSource {
   readonly hasRaftView: boolean
   /** True if a takeaway or the result of a what-if follows the last step. */
   readonly hasConclusion: boolean
+  /** True if the conclusion repeats the text of the last step, and so must keep its frame. */
+  readonly endsAtLastStep: boolean
 }
 
 /** Raft frames that follow each other more closely than this belong to one exchange. */
@@ -80,7 +82,8 @@ export function createSteps(source: StepSource) {
       frames[last] = { ...shown, message: null }
     return { ...caption, first, last, view }
   })
-  return addPauses(stops, frames, source.hasConclusion)
+  const played = source.endsAtLastStep ? frames.slice(0, last + 1) : frames
+  return addPauses(stops, played, source.hasConclusion)
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { Violation } from '../../invariants/invariant.ts'
+import type { ClusterHistory } from '../playback/cluster-events.ts'
 import type { ApplicationLogRow } from './application-rows.ts'
 
 /** Rendering options. The CLI detects the terminal's capabilities; the renderer does no I/O. */
@@ -26,6 +27,8 @@ export interface WalkOptions {
   readonly differences?: readonly string[]
   /** Drawn in the steps that show them. Default: none. */
   readonly raftMessages?: readonly ObservedMessage[]
+  /** The changes of members and quorum, for generated captions. Default: none. */
+  readonly history?: ClusterHistory
   /** The log of a test's applications, from a saved trace. Default: none. */
   readonly applicationLog?: readonly ApplicationLogRow[]
   /** Shown at the right of the title line. */

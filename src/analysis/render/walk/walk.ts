@@ -184,11 +184,14 @@ function renderRow(
 }
 
 /** Returns a step for the bootstrap, and then the captions that the playground generates for a changed run. */
-function captionKeyEvents(events: readonly TraceRecord[], { machines }: WalkOptions): BoundStep[] {
+function captionKeyEvents(
+  events: readonly TraceRecord[],
+  { machines, history }: WalkOptions,
+): BoundStep[] {
   const firstAction = events.find(
     ({ t, event }) => t > 0 && event.kind === 'action.applied' && event.action.kind !== 'select',
   )
-  const keyEvents = findKeyEvents(events, new Set(machines.map(({ name }) => name)))
+  const keyEvents = findKeyEvents(events, new Set(machines.map(({ name }) => name)), history)
   const later = keyEvents.filter(({ seq }) => seq >= (firstAction?.seq ?? 0))
   const boot = { seq: events[0]?.seq ?? 0, text: 'The machines boot.', endSeq: [] }
   return [boot, ...mergeKeyEvents(later)].map(({ seq, endSeq, text }, index) => ({

@@ -1,5 +1,6 @@
 import { joinHostPort } from '../../../base/address.ts'
 import { compareStrings } from '../../../base/sorted.ts'
+import { MEMBER_MISMATCH_ERROR } from '../../../base/text/log-line.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { formatGoLookupError } from '../../../sim/network/go-errors.ts'
 import { MEMBER_CHANGE_ERRORS } from '../apply/membership.ts'
@@ -221,7 +222,7 @@ export function matchExistingCluster(
   existing: { readonly clusterId: HexId; readonly members: readonly Member[] },
   dns: Resolver,
 ): ClusterMatch {
-  const prefix = `error validating peerURLs ${formatCluster(existing)}: `
+  const prefix = `${MEMBER_MISMATCH_ERROR} ${formatCluster(existing)}: `
   if (existing.members.length !== listed.length) {
     return { kind: 'mismatch', reason: `${prefix}member count is unequal` }
   }

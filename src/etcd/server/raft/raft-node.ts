@@ -86,7 +86,7 @@ function catchUpTicks(server: RaftMember, system: System): void {
 }
 
 /** Returns true if Raft gets no more input, because the process has exited or is shutting down. */
-const isRaftStopped = ({ driver, leaving }: RaftMember): boolean =>
+export const isRaftStopped = ({ driver, leaving }: RaftMember): boolean =>
   driver.isStopped || leaving?.kind === 'lingering'
 
 function deliverTicks(server: RaftMember, count: number, system: System): void {

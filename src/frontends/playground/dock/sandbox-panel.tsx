@@ -12,6 +12,7 @@ import {
 } from '../added-step.ts'
 import { canSkipWeek, hasBooted } from '../player/fault-menu.ts'
 import { injectFault, load, playAction, saveRun } from '../player/player.ts'
+import { clustersAt } from '../quorum.ts'
 import { lastFrameOf } from '../report/failures.ts'
 import {
   createRemovalStep,
@@ -93,9 +94,9 @@ function healNetwork(): Promise<void> {
 
 const isOff = (name: string): boolean => isPoweredOff(currentFrame.value.actors[name])
 
-/** Whether any running member lists this machine as a voter. */
+/** Whether a cluster has this machine on its member list. */
 const isListed = (name: string): boolean =>
-  [...members.value.values()].some(({ isRunning, voters }) => isRunning && voters.includes(name))
+  clustersAt(playback.value, currentFrame.value).some((cluster) => cluster.members.includes(name))
 
 const isWaiting = (name: string): boolean => !hasBooted(playback.value, name, currentFrame.value.t)
 

@@ -14,7 +14,16 @@ import { ElectionTimer } from '../raft/member.tsx'
 import { membersBeforeStep } from '../raft/state.ts'
 import { findAbsence, MachineBox, MachineButton, participantWithPreview } from '../stage-parts.tsx'
 import { findLastEntry, readValue } from './content.ts'
-import { Arrow, Backing, CHAR, Lines, type PartProps, Pill, wrapLabel } from './exhibits.tsx'
+import {
+  Arrow,
+  Backing,
+  CHAR,
+  Lines,
+  type PartProps,
+  Pill,
+  squeeze,
+  wrapLabel,
+} from './exhibits.tsx'
 import { BOX, ENTRY, listAdjacent } from './layout.ts'
 import { named } from './mark.ts'
 
@@ -78,12 +87,17 @@ export function Column(props: ColumnProps) {
  * A candidate and a leader have one dot for each voter. A leader won as soon as it had a quorum. The
  * votes of a term are left out once a member asks for pre-votes for the next. Term 0 has no election.
  */
-function Votes({ layout: { top }, content, name, member }: MemberProps) {
+function Votes({ layout: { top, cell }, content, name, member }: MemberProps) {
   const { state, status } = content.frame.actors[name] ?? {}
   const isOver = Object.values(content.frame.actors).some(
     (other) => other.status === 'pre-candidate' && (other.term ?? 0) >= member.term,
   )
   if (state !== 'candidate' && (isOver || member.term === 0)) return null
+  const label = (text: string) => (
+    <text y={top.votes + 18} {...squeeze(text, cell - 10)}>
+      {text}
+    </text>
+  )
   if (state !== 'leader' && state !== 'candidate')
     return member.votedFor === '' ? null : (
       <g {...named(`vote:${name}`)}>
@@ -93,7 +107,7 @@ function Votes({ layout: { top }, content, name, member }: MemberProps) {
           width={(12 + member.votedFor.length) * CHAR}
           height={28}
         />
-        <text y={top.votes + 18}>voted for {member.votedFor}</text>
+        {label(`voted for ${member.votedFor}`)}
       </g>
     )
   const voters = findElectorate(playback.value.raft?.members[name] ?? [], member)
@@ -101,7 +115,7 @@ function Votes({ layout: { top }, content, name, member }: MemberProps) {
   const text = formatCount(count, status === 'pre-candidate' ? 'pre-vote' : 'vote')
   return (
     <>
-      <text y={top.votes + 18}>{state === 'leader' ? `won with ${text}` : text}</text>
+      {label(state === 'leader' ? `won with ${text}` : text)}
       {voters.map((voter, position) => (
         <circle
           key={voter}

@@ -12,15 +12,13 @@ import { isTaught, listArrows } from '../../../../analysis/render/playback/arrow
 import { listChangedOperations } from '../../../../analysis/render/playback/client-operations.ts'
 import type { Frame } from '../../../../analysis/render/playback/frames.ts'
 import { findIsolatedGroups } from '../../../../analysis/render/playback/partitions.ts'
-import {
-  chooseColumns,
-  entryAt,
-  listClusters,
-} from '../../../../analysis/render/playback/raft-logs.ts'
-import { membersAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { chooseColumns, entryAt } from '../../../../analysis/render/playback/raft-logs.ts'
+import { membersAt } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
+import { formatQuorumSize } from '../../../../base/majority.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { PlaygroundRun } from '../../play.ts'
+import { clustersAt, type FrameCluster } from '../../quorum.ts'
 import { findBlockedLinks } from '../stage-parts.tsx'
 import { stackArrows } from './layout.ts'
 
@@ -33,12 +31,12 @@ export const MAX_ENTRIES = 3
 /** @param cursor The index of `frame`. */
 export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: number, frame: Frame) {
   const { playback, documents } = run
-  const show = step.show ?? []
   const machines = run.machines.map(({ name }) => name)
   const members = membersAt(playback.raft, frame)
   const before = playback.frames[step.first - 1]
-  const changes = playback.raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
-  const clusters = listClusters(machines, members, changes)
+  const memberLists = clustersAt(playback, frame)
+  const clusters = memberLists.map(({ withLog }) => withLog)
+  const show = withTermsOfRivals(step.show ?? [], clusters, playback.frames[step.last] ?? frame)
   const twoWay = frame.partitions.filter(({ isOneWay }) => !isOneWay)
   const cut = { ...frame, isolatedGroups: findIsolatedGroups(twoWay, frame.actors) }
   const blocked = findBlockedLinks(cut, machines).map(({ from, to }) => ({
@@ -78,8 +76,18 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
       ...refusal,
       text: voter && candidate && describeStaleLog(candidate, voter),
     },
-    outlines: listOutlines(show, clusters, members),
+    outlines: listOutlines(show, memberLists),
   }
+}
+
+/** Adds the terms if a cluster has several leaders, because only they tell which one is outdated. */
+function withTermsOfRivals(
+  show: Parts,
+  clusters: readonly (readonly string[])[],
+  { actors }: Frame,
+): Parts {
+  const isLeader = (name: string) => actors[name]?.state === 'leader'
+  return clusters.some((cluster) => cluster.filter(isLeader).length > 1) ? [...show, 'terms'] : show
 }
 
 export function findLastEntry(member: ObservedMember | undefined): LastEntry | undefined {
@@ -116,22 +124,18 @@ interface Outline {
   readonly look: 'cluster' | 'split' | 'majority'
 }
 
-function listOutlines(
-  show: Parts,
-  clusters: readonly (readonly string[])[],
-  members: ReadonlyMap<string, ObservedMember>,
-): readonly Outline[] {
+function listOutlines(show: Parts, clusters: readonly FrameCluster[]): readonly Outline[] {
   const look = clusters.length > 1 ? 'split' : 'cluster'
-  const ofClusters = clusters.flatMap((machines, position): Outline | [] => {
-    const name = clusters.length > 1 ? `cluster ${position + 1}` : 'cluster'
-    const [newest] = machines
-      .flatMap((machine) => members.get(machine) ?? [])
-      .sort((a, b) => b.commitIndex - a.commitIndex)
-    if (!hasPart(show, 'members') || newest === undefined)
-      return hasPart(show, 'clusters') ? { machines, label: name, name, layer: 0, look } : []
-    const label = `${name}: quorum ${quorumOf(newest)} of ${newest.voters.length}`
-    return { machines: [...newest.voters, ...newest.learners], label, name, layer: 0, look }
-  })
+  const ofClusters = clusters.flatMap(
+    ({ members: machines, voterCount }, position): Outline | [] => {
+      const name = clusters.length > 1 ? `cluster ${position + 1}` : 'cluster'
+      if (!hasPart(show, 'members', 'clusters')) return []
+      const label = hasPart(show, 'members')
+        ? `${name}: quorum ${formatQuorumSize(voterCount)}`
+        : name
+      return { machines, label, name, layer: 0, look }
+    },
+  )
   const majorities = listParts(show, 'majority').map(
     ({ majority: machines, label }, layer): Outline => ({
       machines,

@@ -196,16 +196,21 @@ function RegistryRequest({ layout, content: { frame, before, arrows, requests } 
 /** Draws each request of a client above the machine that it asks. */
 export function Requests({ layout, content: { requests } }: PartProps) {
   const { top, xOf, width: room } = layout
+  const targetOf = (via: string) => (via === '' ? room / 2 : xOf(via))
+  const ordered = requests.toSorted((a, b) => targetOf(a.via) - targetOf(b.via))
+  // Each request stays in its own share of the width.
+  const share = room / requests.length
   return (
     <>
-      {requests.map(({ id, request, via, state }) => {
+      {ordered.map(({ id, request, via, state }, place) => {
         const lines = [
           `a client ${request.replace(/^((?:etcdctl|curl) .*?)(?: --.*)?$/, 'runs $1')}`,
           `${OPERATION_MARKS[state.kind]} ${state.text}`,
         ]
         const longest = Math.max(...lines.map(({ length }) => length))
-        const width = Math.min(room / requests.length - 16, longest * CHAR + 32)
-        const x = clamp(layout, via === '' ? room / 2 : xOf(via), width)
+        const width = Math.min(share - 16, longest * CHAR + 32)
+        const x = place * share + clamp({ width: share }, targetOf(via) - place * share, width)
+        const tail = Math.max(x - width / 2 + 12, Math.min(x + width / 2 - 12, targetOf(via)))
         return (
           <g key={via} class={`operation ${state.kind}`} {...named(`request:${id}`)}>
             <rect x={x - width / 2} y={top.requests + 8} width={width} height="68" rx="12" />
@@ -215,6 +220,7 @@ export function Requests({ layout, content: { requests } }: PartProps) {
                 class={position === 0 ? '' : 'role'}
                 x={x}
                 y={top.requests + 36 + 27 * position}
+                {...(position > 0 && squeeze(line, width - 16, CHAR + 1))}
               >
                 {truncate(
                   line.length * CHAR > width ? line.replace('a client ', '') : line,
@@ -223,7 +229,13 @@ export function Requests({ layout, content: { requests } }: PartProps) {
                 )}
               </text>
             ))}
-            {via !== '' && <Arrow points={drop(xOf(via), top.requests + 74, top.machines)} />}
+            {via !== '' && (
+              <Arrow
+                points={drop(xOf(via), top.requests + 74, top.machines).map((point, at) =>
+                  at === 0 ? { ...point, x: tail } : point,
+                )}
+              />
+            )}
           </g>
         )
       })}
@@ -260,7 +272,11 @@ export function Arrows({ layout, content: { arrows } }: PartProps) {
   )
 }
 
-const clamp = ({ width: room }: PictureLayout, x: number, width: number): number =>
+/** Returns the attributes that condense a text which would be wider than `width`. */
+export const squeeze = (text: string, width: number, charWidth = CHAR) =>
+  text.length * charWidth > width && { textLength: width, lengthAdjust: 'spacingAndGlyphs' }
+
+const clamp = ({ width: room }: Pick<PictureLayout, 'width'>, x: number, width: number): number =>
   Math.max(width / 2 + 6, Math.min(room - width / 2 - 6, x))
 
 interface PillProps extends Point {

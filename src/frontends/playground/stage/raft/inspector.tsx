@@ -1,5 +1,5 @@
 import { findCommitState, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
-import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { formatQuorumSize } from '../../../../base/majority.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
 import { injectFault, seek } from '../../player/player.ts'
 import {
@@ -112,7 +112,7 @@ function MemberRows({ name, member }: { name: string; member: ObservedMember }) 
   return (
     <tbody>
       <Row name="term" value={term} note={votedFor && `voted for ${votedFor}`} />
-      <Row name="quorum" value={`${quorumOf(member)} of ${voters.length}`} note={list.join(', ')} />
+      <Row name="quorum" value={formatQuorumSize(voters.length)} note={list.join(', ')} />
       {timer && <Row name="timeout" value={formatTime(timer.to)} note="of its election timer" />}
       <Row name="commit" value={commitIndex} note="the last entry that it knows to be committed" />
       <Row name="match" value={match} note="the last entry that the leader knows it to have" />

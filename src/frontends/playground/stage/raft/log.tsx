@@ -1,5 +1,5 @@
 import { entryAt, hasLog, type LogColumn } from '../../../../analysis/render/playback/raft-logs.ts'
-import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { formatQuorumSize } from '../../../../base/majority.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { RaftLayout } from './layout.ts'
 import { LogEntry } from './log-entry.tsx'
@@ -99,7 +99,7 @@ function MemberList({ layout, member }: { layout: RaftLayout; member: ObservedMe
   const { cell, columns, isCompact, charWidth } = layout
   const { isRunning, voters, learners } = member
   if (!isRunning || voters.length === 0) return null
-  const quorum = `quorum ${quorumOf(member)} of ${voters.length}`
+  const quorum = `quorum ${formatQuorumSize(voters.length)}`
   const list = [...voters.toSorted(), ...learners.map((learner) => `(${learner})`)].join(' ')
   const full = `members ${list} · ${quorum}`
   return (

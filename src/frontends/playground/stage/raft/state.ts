@@ -1,7 +1,8 @@
 import { computed, signal } from '@preact/signals'
 import { groupByCluster } from '../../../../analysis/render/playback/raft-logs.ts'
-import { isInFlight, membersAt, quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import { isInFlight, membersAt } from '../../../../analysis/render/playback/raft-state.ts'
 import type { StageView } from '../../../../analysis/render/playback/steps.ts'
+import { formatQuorumSize } from '../../../../base/majority.ts'
 import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
 import { currentFrame, currentRun, cursor, playback, sandbox, stepIndex } from '../../state.ts'
 import { PHONE_WIDTH } from '../layout.ts'
@@ -97,7 +98,7 @@ export function findCommonQuorum(machines: readonly string[]) {
   if (running.some(({ member }) => formatMemberList(member) !== list)) return undefined
   const before = membersBeforeStep.value.get(first.name)
   return {
-    text: `quorum ${quorumOf(first.member)} of ${first.member.voters.length}`,
+    text: `quorum ${formatQuorumSize(first.member.voters.length)}`,
     isNew: before !== undefined && formatMemberList(before) !== list,
   }
 }

@@ -1,0 +1,75 @@
+// The key events about a cluster as a whole: changes of its members, and of whether it has a quorum.
+// They come from the world's own record, which the diagnoses and the report read too.
+
+import { formatQuorumSize } from '../../../base/majority.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import type { SimTime } from '../../../base/time.ts'
+import type { Outage } from '../../../world/availability.ts'
+import { type Configuration, configurationAt } from '../../../world/membership.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { SimulatedWorld } from '../../../world/world.ts'
+
+/** What the world has recorded about the cluster that it follows, oldest first. */
+export interface ClusterHistory {
+  readonly configurations: readonly Configuration[]
+  readonly outages: readonly Outage[]
+}
+
+/** The history is empty without a world, as for a saved trace that cannot be run again. */
+export const readClusterHistory = (
+  world?: Pick<SimulatedWorld, 'membership' | 'availability'>,
+): ClusterHistory => ({
+  configurations: world?.membership.history ?? [],
+  outages: world?.availability.outages ?? [],
+})
+
+interface Change {
+  readonly t: SimTime
+  readonly text: string
+}
+
+/** Returns a key event for each change, at the last event of its instant. */
+export function findClusterEvents(events: readonly TraceRecord[], history: ClusterHistory) {
+  return [...listMemberChanges(history), ...listQuorumChanges(history)].map(({ t, text }) => {
+    const seq = events.findLast((one) => one.t <= t)?.seq ?? 0
+    return { seq, endSeq: seq, t, machine: null, text, shownAs: 'step', isOfCluster: true } as const
+  })
+}
+
+function listMemberChanges({ configurations }: ClusterHistory): readonly Change[] {
+  return configurations.flatMap((now, position) => {
+    const before = configurations
+      .slice(0, position)
+      .findLast((one) => one.clusterId === now.clusterId)
+    if (before === undefined) return []
+    const changes = [
+      ...describeExtraMembers(before, now, 'removed'),
+      ...describeExtraMembers(now, before, 'added'),
+    ]
+    const isSameSize = now.voterIds.length === before.voterIds.length
+    if (isSameSize && changes.length === 0) return []
+    const quorum = `The quorum is ${isSameSize ? 'still' : 'now'} ${formatQuorumSize(now.voterIds.length)}.`
+    return { t: now.since, text: [...changes, quorum].join(' ') }
+  })
+}
+
+/** Returns a sentence about the members that only the first configuration has, if there are any. */
+function describeExtraMembers(first: Configuration, second: Configuration, verb: string) {
+  if (Object.keys(first.peerUrls).every((id) => id in second.peerUrls)) return []
+  const names = first.members.filter((name) => !second.members.includes(name))
+  return [`${formatNameList(names) || 'A member'} ${names.length > 1 ? 'are' : 'is'} ${verb}.`]
+}
+
+function listQuorumChanges({ configurations, outages }: ClusterHistory): readonly Change[] {
+  return outages.flatMap(({ lacks, from, until }) => {
+    if (lacks !== 'quorum') return []
+    const { clusterId, members = [] } = configurationAt(configurations, from) ?? {}
+    const isOnly = configurations.every((one) => [null, clusterId].includes(one.clusterId))
+    const cluster = isOnly ? 'The cluster' : `The cluster of ${formatNameList(members)}`
+    const loss = { t: from, text: `${cluster} has no quorum.` }
+    // An outage also ends when the world turns to another cluster.
+    if (until === null || configurationAt(configurations, until)?.clusterId !== clusterId)
+      return loss
+    return [loss, { t: until, text: `${cluster} now has a quorum.` }]
+  })
+}
