@@ -43,13 +43,6 @@ narration:
     show: [logs, appends]
     clauses:
       - { text: replicates the entry }
-    what-ifs:
-      - label: $head loses power before it commits the entry
-        do: { at: 12s, when: { kind: raft.appended, machine: others }, crash: head }
-        text: A follower has the entry, so the next leader commits it, although the client times out. The quorum is now three, so that leader steps down.
-        clauses:
-          - { text: the next leader commits it, when: { kind: member.added, machine: others } }
-          - { text: steps down, when: { kind: journal.line, text: { contains: quorum is not active } } }
   - step: 4
     ask: m4 is not running yet. How many members will a quorum need once this entry is applied?
     choices:
@@ -65,6 +58,13 @@ narration:
     show: [members]
     clauses:
       - { text: each member applies it, when: { kind: member.added, machine: others } }
+    what-ifs:
+      - label: $head loses power before it commits the entry
+        do: { at: 12s, when: { kind: raft.appended, machine: others }, crash: head }
+        text: A follower has the entry, so the next leader commits it, although the client times out. The quorum is now three, so that leader steps down.
+        clauses:
+          - { text: the next leader commits it, when: { kind: member.added, machine: others } }
+          - { text: steps down, when: { kind: journal.line, text: { contains: quorum is not active } } }
   - step: 5
     text: m4 boots, with the setting to join instead of bootstrapping. It starts as a follower with an empty log.
     when: { kind: machine.powered-on, machine: m4 }

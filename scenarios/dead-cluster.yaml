@@ -39,7 +39,7 @@ narration:
     what-ifs:
       - label: m1 boots after the week
         do: { at: 7d2m, boot: m1 }
-        text: m1 has its data, and is a quorum by itself, so it leads again. It registers again, and m2 joins through that address.
+        text: m1 has its data, and is a quorum by itself, so it leads again. It registers again, and the new machine m2 joins through that address.
         clauses:
           - { text: it leads again, when: { kind: raft.became-leader, machine: m1 } }
           - { text: m2 joins, when: { kind: cluster.join-accepted, machine: m2 } }

@@ -20,18 +20,6 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
     show: [timers]
-    what-ifs:
-      - label: m1 loses power before its timeout
-        do: { at: 1.5s, crash: m1 }
-        text: The timeout of another member ends, later. It is elected instead, because two of three are still a quorum.
-        clauses:
-          - { text: It is elected instead, when: { kind: raft.became-leader, machine: { matches: "^m[23]$" } } }
-      - label: m2 and m3 lose power
-        do: { at: 1.5s, crash: [m2, m3] }
-        text: m1 becomes a candidate, but one vote of three is no quorum. So it tries again in the next term, and never leads.
-        clauses:
-          - { text: becomes a candidate, when: { kind: raft.became-candidate, machine: m1 } }
-          - { text: tries again in the next term, when: { kind: raft.became-candidate, machine: m1, term: 10 } }
   - step: 2
     text: m1 times out first, and becomes a candidate. It starts the next term, a numbered period, and votes for itself.
     when: { kind: raft.became-candidate, machine: m1 }
@@ -59,6 +47,18 @@ narration:
     show: [terms, votes]
     clauses:
       - { text: m1 becomes the leader }
+    what-ifs:
+      - label: m1 loses power before its timeout
+        do: { at: 1.5s, crash: m1 }
+        text: The timeout of another member ends, later. It is elected instead, because two of three are still a quorum.
+        clauses:
+          - { text: It is elected instead, when: { kind: raft.became-leader, machine: { matches: "^m[23]$" } } }
+      - label: m2 and m3 lose power before they vote
+        do: { at: 1.5s, crash: [m2, m3] }
+        text: m1 becomes a candidate, but one vote of three is no quorum. So it tries again in the next term, and never leads.
+        clauses:
+          - { text: becomes a candidate, when: { kind: raft.became-candidate, machine: m1 } }
+          - { text: tries again in the next term, when: { kind: raft.became-candidate, machine: m1, term: 10 } }
   - step: 5
     text: The followers hear from their leader. Ten times a second, it now sends them a message (a heartbeat) that restarts their timeouts.
     when: { kind: raft.leader-changed, machine: others, peerMachine: m1 }

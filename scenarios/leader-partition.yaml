@@ -74,14 +74,6 @@ narration:
     show: [logs, requests]
     clauses:
       - { text: it is committed, when: { kind: etcdctl.exited, id: carol, code: 0 } }
-    what-ifs:
-      - label: $new loses power
-        do: { at: 21s, crash: new }
-        text: Once the partition heals, the other two elect a leader. $old cannot win, because it lacks carol. So it discards bob, and the read returns carol.
-        clauses:
-          - { text: elect a leader, when: { kind: raft.became-leader, machine: others } }
-          - { text: it discards bob, when: { kind: raft.truncated, machine: old } }
-          - { text: the read returns carol, when: { kind: etcdctl.exited, id: read, output: { contains: carol } } }
   - step: 6
     text: The write of bob times out. Its entry is still in $old's log, so the client cannot know whether it will be committed.
     when: { kind: http.responded, machine: operator }
@@ -111,6 +103,14 @@ narration:
       - { text: follows the new leader }
       - { text: discards bob, when: { kind: raft.truncated, machine: old } }
       - { text: copy the leader's entries, when: { kind: raft.appended, machine: old } }
+    what-ifs:
+      - label: $new loses power during the partition
+        do: { at: 21s, crash: new }
+        text: Once the partition heals, the other two elect a leader. $old cannot win, because it lacks carol. So it discards bob, and a read returns carol.
+        clauses:
+          - { text: elect a leader, when: { kind: raft.became-leader, machine: others } }
+          - { text: it discards bob, when: { kind: raft.truncated, machine: old } }
+          - { text: a read returns carol, when: { kind: etcdctl.exited, id: read, output: { contains: carol } } }
   - step: 9
     text: All three logs match again. A read through $old returns carol.
     when: { kind: action.applied, action.id: read }

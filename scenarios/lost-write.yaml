@@ -52,10 +52,10 @@ narration:
     what-ifs:
       - label: m1 boots
         do: { at: 12s, boot: m1 }
-        text: m1 and m2 elect a leader before m3 can ask. Both have alice, so the read finds it. The bug needs a candidate without it.
+        text: m1 and m2 elect a leader before m3 can ask. Both have alice, so a later read finds it. The bug needs a candidate without it.
         clauses:
           - { text: m1 and m2 elect a leader, when: { kind: raft.became-leader, machine: { matches: "^m[12]$" } } }
-          - { text: the read finds it, when: { kind: etcdctl.exited, id: read, output: { contains: alice } } }
+          - { text: a later read finds it, when: { kind: etcdctl.exited, id: read, output: { contains: alice } } }
   - step: 5
     text: m3 boots without alice, and asks for votes. This time m2 votes for it, and m3 becomes the leader.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }

@@ -54,10 +54,10 @@ narration:
     what-ifs:
       - label: m2 loses power while it waits
         do: { at: 7s, crash: m2 }
-        text: The address of m2 stays registered, so m3 completes the list. m1 and m3 are a quorum, elect a leader and accept the write.
+        text: The address of m2 stays registered, so m3 completes the list. m1 and m3 are a quorum, elect a leader and accept a write.
         clauses:
           - { text: elect a leader, when: { kind: raft.became-leader } }
-          - { text: accept the write, when: { kind: etcdctl.exited, id: write, code: 0 } }
+          - { text: accept a write, when: { kind: etcdctl.exited, id: write, code: 0 } }
   - step: 5
     text: m3 registers last. Each machine takes the first three addresses in the registry as its member list.
     when: { kind: machine.powered-on, machine: m3 }

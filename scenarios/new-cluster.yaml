@@ -40,14 +40,14 @@ expect:
   - { always: one-cluster-per-token }
 narration:
   - step: 1
-    text: Three machines boot in turn with the same settings file (cloud-config). It lists no members, only a discovery URL with a unique token.
+    text: Three machines boot with the same settings file (cloud-config). It lists no members, only a discovery URL, whose ending (the token) names the cluster.
     when: { kind: machine.powered-on, machine: m1 }
     show: [{ config: ["discovery:", peer-addr] }]
     claims: [coreos/sample-config]
     clauses:
       - { text: the same settings file }
   - step: 2
-    text: m1 starts first, and registers its peer address at that URL. Other members (its peers) can reach it there.
+    text: m1 starts first, and registers its peer address at that URL. Other members (its peers) will connect to that address.
     when: { kind: process.started, machine: m1, program: etcd }
     show: [registry]
     claims: [coreos/reads-before-registering]

@@ -32,18 +32,6 @@ narration:
     show: [logs, requests]
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: head } }
-    what-ifs:
-      - label: $other loses power before the write
-        do: { at: 9.5s, crash: other }
-        text: The write still succeeds, because the leader and one follower are a quorum.
-        clauses:
-          - { text: The write still succeeds, when: { kind: etcdctl.exited, id: write, code: 0 } }
-      - label: Both followers lose power before the write
-        do: { at: 9.5s, crash: others }
-        text: $head appends the entry, but one copy of three is no quorum. The entry stays uncommitted, and the client times out.
-        clauses:
-          - { text: appends the entry, when: { kind: raft.appended, machine: head } }
-          - { text: the client times out, when: { kind: etcdctl.exited, id: write, code: 1 } }
   - step: 3
     text: $head copies (replicates) the entry to the followers. Each writes it to disk before it acknowledges it (ack).
     when: { kind: raft.appended, machine: others }
@@ -65,6 +53,18 @@ narration:
     show: [logs, appends]
     clauses:
       - { text: It is now final (committed) }
+    what-ifs:
+      - label: $other loses power before the write
+        do: { at: 9.5s, crash: other }
+        text: The write still succeeds, because the leader and one follower are a quorum.
+        clauses:
+          - { text: The write still succeeds, when: { kind: etcdctl.exited, id: write, code: 0 } }
+      - label: Both followers lose power before the write
+        do: { at: 9.5s, crash: others }
+        text: $head appends the entry, but one copy of three is no quorum. The entry stays uncommitted, and the client times out.
+        clauses:
+          - { text: appends the entry, when: { kind: raft.appended, machine: head } }
+          - { text: the client times out, when: { kind: etcdctl.exited, id: write, code: 1 } }
   - step: 4
     text: Only now the client gets its response. The followers apply the entry when they learn of the commit.
     when: { kind: http.responded, machine: operator }

@@ -37,12 +37,6 @@ narration:
     clauses:
       - { text: loses its disk, when: { kind: machine.crashed, machine: discovery } }
       - { text: restarts empty, when: { kind: machine.powered-on, machine: discovery } }
-    what-ifs:
-      - label: m1 restarts before m3 boots
-        do: { at: 15s, reboot: m1 }
-        text: m1 has its data, so it keeps its cluster. It also registers again and restores the _state key, so m3 joins.
-        clauses:
-          - { text: so m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
   - step: 3
     text: m3 boots with the same discovery URL, and registers its peer address.
     when: { kind: machine.powered-on, machine: m3 }
@@ -66,6 +60,12 @@ narration:
     clauses:
       - { text: creates the _state key again, when: { kind: discovery.state-created, machine: m3 } }
       - { text: bootstraps a second cluster, when: { kind: raft.became-leader, machine: m3 } }
+    what-ifs:
+      - label: m1 restarts before m3 boots
+        do: { at: 15s, reboot: m1 }
+        text: m1 has its data, so it keeps its cluster. It also registers again and restores the _state key, so m3 joins.
+        clauses:
+          - { text: so m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
   - step: 5
     text: m4 finds m3's peer address, but not those of m1 and m2, and joins the second cluster.
     when: { kind: machine.powered-on, machine: m4 }

@@ -45,9 +45,9 @@ narration:
     what-ifs:
       - label: The partition heals early
         do: { at: 50s, heal: split }
-        text: m4 reaches a member and joins the first cluster, and so does m5. The bug needs peers that do not answer.
+        text: m4 reaches a member and joins the cluster, and so does m5. The members were running all along.
         clauses:
-          - { text: joins the first cluster, when: { kind: cluster.join-accepted, machine: m4 } }
+          - { text: joins the cluster, when: { kind: cluster.join-accepted, machine: m4 } }
           - { text: so does m5, when: { kind: raft.became-follower, machine: m5 } }
   - step: 3
     text: etcd on m4 exits, which is correct, because the members are running.

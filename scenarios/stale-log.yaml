@@ -47,10 +47,10 @@ narration:
     what-ifs:
       - label: m2 loses power as m3 boots
         do: { at: 13.5s, when: { kind: machine.powered-on, machine: m3 }, crash: m2 }
-        text: Both members that have alice are down, so m3 asks for votes and gets none. The read fails instead of missing alice.
+        text: Both members that have alice are down, so m3 asks for votes and gets none. A later read fails instead of missing alice.
         clauses:
           - { text: m3 asks for votes, when: { kind: raft.became-pre-candidate, machine: m3 } }
-          - { text: The read fails, when: { kind: etcdctl.exited, id: read, code: 1 } }
+          - { text: A later read fails, when: { kind: etcdctl.exited, id: read, code: 1 } }
   - step: 5
     text: Alone, m2 has failed to win an election. Now m3 boots with a stale log, which lacks alice, and asks m2 for a pre-vote.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }

@@ -28,18 +28,6 @@ narration:
     show: [registry]
     clauses:
       - { text: All three lose power, when: { kind: machine.crashed, machine: m3 } }
-    what-ifs:
-      - label: m1 boots
-        do: { at: 25s, boot: m1 }
-        text: "m4 still cannot join: m1 is one of three, and a join needs a quorum."
-        clauses:
-          - { text: m4 still cannot join, when: { kind: discovery.failed, machine: m4 } }
-      - label: m1 and m2 boot
-        do: { at: 22s, boot: [m1, m2] }
-        text: Two of three are a quorum, so they elect a leader. m4 joins the old cluster, although it was meant to start a new one.
-        clauses:
-          - { text: they elect a leader, when: { kind: raft.became-leader } }
-          - { text: m4 joins the old cluster, when: { kind: cluster.join-accepted, machine: m4 } }
   - step: 3
     text: m4 is meant to bootstrap a new cluster, but registers at the old cluster's discovery URL. This is a stale token.
     when: { kind: machine.powered-on, machine: m4 }
@@ -75,11 +63,23 @@ narration:
     claims: [coreos/stale-token, coreos/journal-has-clues]
     clauses:
       - { text: etcd exits, when: { kind: process.exited, machine: m4 } }
+    what-ifs:
+      - label: m1 boots before m4
+        do: { at: 25s, boot: m1 }
+        text: "m4 still cannot join: m1 is one of three, and a join needs a quorum."
+        clauses:
+          - { text: m4 still cannot join, when: { kind: discovery.failed, machine: m4 } }
+      - label: m1 and m2 boot before m4
+        do: { at: 22s, boot: [m1, m2] }
+        text: Two of three are a quorum, so they elect a leader. m4 joins the old cluster, although it was meant to start a new one.
+        clauses:
+          - { text: they elect a leader, when: { kind: raft.became-leader } }
+          - { text: m4 joins the old cluster, when: { kind: cluster.join-accepted, machine: m4 } }
   - step: 7
     text: systemd, the machine's service manager, restarts etcd ten seconds after each exit, with the same result.
     when: { kind: process.started, machine: m4, program: etcd }
     show: [exits]
     clauses:
       - { text: the same result, when: { kind: process.exited, machine: m4 } }
-takeaway: A machine cannot tell a dead cluster from a partition, so etcd 0.4 never bootstraps twice with one token. Use a fresh token for each cluster.
+takeaway: A machine cannot tell a dead cluster from a partition, so etcd 0.4 never bootstraps while _state exists. Use a fresh token for each cluster.
 duration: 83s

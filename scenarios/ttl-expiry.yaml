@@ -25,13 +25,6 @@ narration:
     show: [registry, members]
     clauses:
       - { text: m3 loses power, when: { kind: machine.crashed, machine: m3 } }
-    what-ifs:
-      - label: m3 boots after ten minutes
-        do: { at: 11m, boot: m3 }
-        text: m3 is still a member, and follows again. It refreshes its address every 21 hours, so that does not expire.
-        clauses:
-          - { text: follows again, when: { kind: raft.became-follower, machine: m3 } }
-          - { text: refreshes its address, when: { kind: http.responded, machine: m3, from: discovery } }
   - step: 3
     ask: The leader will remove m3 from the member list. Will it delete m3's address from the registry?
     choices:
@@ -52,6 +45,13 @@ narration:
     clauses:
       - { text: each running member registers again, when: { kind: discovery.heartbeat-sent, machine: m2 } }
       - { text: resets its TTL, when: { kind: store.changed, machine: discovery } }
+    what-ifs:
+      - label: m3 boots after ten minutes
+        do: { at: 11m, boot: m3 }
+        text: m3 is still a member, and follows again. It refreshes its address every 21 hours, so that does not expire.
+        clauses:
+          - { text: follows again, when: { kind: raft.became-follower, machine: m3 } }
+          - { text: refreshes its address, when: { kind: http.responded, machine: m3, from: discovery } }
   - step: 5
     text: After seven days, the address of m3 expires. The _state key has no TTL, so it remains.
     when: { kind: store.expired, machine: discovery }

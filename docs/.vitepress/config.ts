@@ -29,7 +29,7 @@ function readSidebar(): DefaultTheme.SidebarItem[] {
     { items: [itemOf('install.md')] },
     ...sections.map((section) => ({
       text: section.slice(0, section.indexOf('\n')),
-      items: [...section.matchAll(/[(`]([\w/-]+\.md)[)`]/g)].map(([, page = '']) => itemOf(page)),
+      items: [...new Set(section.match(/(?<=[(`])[\w/-]+\.md(?=[)`])/g))].map(itemOf),
     })),
   ]
 }
@@ -44,7 +44,7 @@ const publishedPathOf = (file: string): string =>
 const FIRST_LESSON_TITLE = 'The documentation site opens it in your browser'
 
 const BUTTON_STYLE = `.vp-doc a.first-lesson { display: inline-block; padding: 8px 24px; border-radius: 20px;
-  background: var(--vp-button-brand-bg); color: var(--vp-button-brand-text); text-decoration: none }`
+  background: var(--vp-c-brand-1); color: var(--vp-c-bg); text-decoration: none }`
 
 /** Adapts the relative links, which are written for browsing the repository. */
 function adaptLinks(markdown: MarkdownRenderer): void {

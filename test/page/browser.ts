@@ -121,10 +121,10 @@ export const shownRun = (page: Page): Promise<{ fingerprint: string; cursor: num
     '({ fingerprint: etcdsim.currentRun.value.fingerprint, cursor: etcdsim.cursor.value })',
   )
 
-/** Page script that returns the focused element's name, or `nothing` if focus was lost. */
+/** Page script that returns the focused element's name or description, or `nothing` if focus was lost. */
 export const FOCUSED = `(() => {
   const { activeElement, body } = document
-  return activeElement === body ? 'nothing' : (activeElement.ariaLabel ?? activeElement.textContent)
+  return activeElement === body ? 'nothing' : (activeElement.ariaLabel ?? activeElement.ariaDescription ?? activeElement.textContent)
 })()`
 
 /** Presses Tab until the named element has focus, then presses Enter. */

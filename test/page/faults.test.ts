@@ -18,7 +18,7 @@ test('previews, injects, compares and undoes a fault', async () => {
   await page.keyboard.press('b')
   await page.getByRole('button', { name: 'Other faults' }).click()
   await page.getByRole('button', { name: 'm1 loses power' }).hover()
-  expect(await m1.getAttribute('aria-label')).toContain('no power')
+  expect(await m1.getAttribute('aria-description')).toContain('no power')
 
   await page.getByRole('button', { name: 'm1 loses power' }).click()
   await settled(page)
@@ -63,9 +63,9 @@ test('removes a crashed machine from the discovery registry after its 7-day TTL'
 
 test("ends a lesson's what-if with the reason that its author gives", async () => {
   const { page, errors } = await openPage(browser, '#s=stale-token')
-  await goToStep(page, 2)
+  await goToStep(page, 6)
   await page.getByRole('button', { name: 'Inject a fault' }).click()
-  await page.getByRole('button', { name: 'm1 boots', exact: true }).click()
+  await page.getByRole('button', { name: 'm1 boots before m4', exact: true }).click()
   await settled(page)
   await goToEnd(page)
 

@@ -33,7 +33,7 @@ test('shows the narration of new-cluster step by step, with the same fingerprint
   expect(captions).toEqual(scenario.narration.steps.map(({ text }) => text))
   expect((await shownRun(page)).fingerprint).toBe(runScenario(scenario).fingerprint)
   for (const [name, role] of Object.entries({ m1: 'leader', m2: 'follower', m3: 'follower' })) {
-    expect(await page.getByTestId(name).getAttribute('aria-label')).toContain(role)
+    expect(await page.getByTestId(name).getAttribute('aria-description')).toContain(role)
   }
 })
 
@@ -79,9 +79,9 @@ test('hides partitions and unreachable peers when viewing as one machine', async
   await page.keyboard.press('4')
   await page.keyboard.press('l')
   await settled(page)
-  expect(await m1.getAttribute('aria-label')).toContain('no contact')
+  expect(await m1.getAttribute('aria-description')).toContain('no contact')
   expect(await page.locator('.partition').count()).toBe(0)
 
   await page.keyboard.press('l')
-  expect(await m1.getAttribute('aria-label')).toContain('leader')
+  expect(await m1.getAttribute('aria-description')).toContain('leader')
 })

@@ -89,7 +89,7 @@ test('counts the votes of an election among the voters of that time', async () =
 const captionOf = (page: Page) => page.getByTestId('caption').textContent()
 
 const statusOf = async (page: Page, name: string) =>
-  (await page.getByTestId(name).getAttribute('aria-label'))?.split(', ').at(-1)
+  (await page.getByTestId(name).getAttribute('aria-description'))?.split(', ').at(-1)
 
 /** Opens the sandbox as a student does, from the lesson with which the page opens or from another. */
 async function openFromLesson(address = '', options = {}): Promise<Page> {

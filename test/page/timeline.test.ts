@@ -94,7 +94,7 @@ test.each([
     const run = runScenario(scenario)
     const simulation = Simulation.start(scenario)
     const hasTerms = await page.evaluate<boolean>('etcdsim.currentRun.value.playback.hasTerms')
-    expect(await page.getByTestId('m1').getAttribute('aria-label')).toBe(opening)
+    expect(await page.getByTestId('m1').getAttribute('aria-description')).toBe(opening)
     expect((await page.locator('.journal li').count()) > 0).toBe(hasJournal)
 
     for (const { step, ask } of scenario.narration.steps) {
@@ -324,14 +324,14 @@ test('keeps the step and the selected machine when switching the etcd version', 
   const step = page.locator('.steps [aria-current=step]')
   await press(page, 'ArrowRight', 3)
   await press(page, '4')
-  expect(await m4.getAttribute('aria-label')).toContain('proxy')
+  expect(await m4.getAttribute('aria-description')).toContain('proxy')
 
   await page.getByRole('button', { name: 'Open 0.4 variant' }).click()
   await settled(page)
   expect(await step.textContent()).toBe('3')
   expect(await m4.getAttribute('aria-pressed')).toBe('true')
   await goToEnd(page)
-  expect(await m4.getAttribute('aria-label')).toContain('follower')
+  expect(await m4.getAttribute('aria-description')).toContain('follower')
 
   await page.getByRole('button', { name: 'Open 3.5 variant' }).click()
   await settled(page)

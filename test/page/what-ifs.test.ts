@@ -1,7 +1,15 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Browser } from '../../scripts/tools/playwright.ts'
+import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import { COURSE, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
-import { goToEnd, goToStep, openPage, settled, startBrowser } from './browser.ts'
+import {
+  goToEnd,
+  goToStep,
+  type OpenedPage,
+  openPage,
+  settled,
+  shownRun,
+  startBrowser,
+} from './browser.ts'
 
 let browser: Browser
 
@@ -36,7 +44,7 @@ test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
       const stop = `${STOPS}.find(({ last }) => last === etcdsim.cursor.value)`
       expect(await page.evaluate(`${stop}?.text`), label).toBe(caption)
       for (const [, machine = '', verb] of caption.matchAll(/(m\d) (loses power|is powered on)/g)) {
-        const status = await page.getByTestId(machine).getAttribute('aria-label')
+        const status = await page.getByTestId(machine).getAttribute('aria-description')
         expect(status?.includes('no power'), caption).toBe(verb === 'loses power')
       }
       const clauses = await page.evaluate<[number, string][]>(
@@ -52,6 +60,96 @@ test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
     await page.context().close()
   },
 )
+
+/**
+ * Page script that takes each what-if once, and otherwise presses the main button until that would
+ * leave the lesson. Returns the captions at which each what-if began and ended.
+ */
+const TAKE_EVERY_WHAT_IF = `(async () => {
+  const find = (selector) => document.querySelector(selector)
+  const [taken, left, returned] = [[], [], []]
+  const isChanged = () => etcdsim.runSpec.value.steps.length > 0
+  for (let presses = 0; presses < 100 && !/Next lesson/.test(find('.next').textContent); presses += 1) {
+    const wasChanged = isChanged()
+    const offer = [...document.querySelectorAll('.what-ifs button')].find((one) => !taken.includes(one.textContent))
+    if (offer) {
+      taken.push(offer.textContent)
+      left.push(find('.caption').textContent)
+    }
+    const button = offer ?? find('.next')
+    button.click()
+    do await new Promise((resolve) => setTimeout(resolve, 10))
+    while (etcdsim.isBusy.value)
+    if (wasChanged && !isChanged()) returned.push(find('.caption').textContent)
+  }
+  return { taken, left, returned }
+})()`
+
+/** The lessons share a page, because starting the engine takes longer than a lesson. */
+let course: OpenedPage | undefined
+
+test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
+  'a student who takes every what-if of %s reaches its takeaway',
+  async (name) => {
+    course ??= await openPage(browser, '', { viewport: { width: 1280, height: 720 } })
+    const { page, errors } = course
+    await page.evaluate(`etcdsim.load({ scenarioName: '${name}', steps: [], edits: {} })`)
+    const offered = await page.evaluate(
+      `${STOPS}.flatMap(({ whatIfs }) => whatIfs.map(({ label }) => label))`,
+    )
+
+    const { taken, left, returned } =
+      await page.evaluate<Record<string, string[]>>(TAKE_EVERY_WHAT_IF)
+
+    expect(await page.getByTestId('callout').textContent()).toMatch(/^Takeaway/)
+    expect(taken).toEqual(offered)
+    expect(returned).toEqual(left)
+    expect(errors).toEqual([])
+  },
+)
+
+async function press(page: Page, ...names: readonly (string | RegExp)[]): Promise<void> {
+  for (const name of names) {
+    await page.locator('.caption-bar').getByRole('button', { name }).first().click()
+    await settled(page)
+  }
+}
+
+test('a fault on top of a what-if leads back to the step that the student left, after a reload too', async () => {
+  const { page } = await openPage(browser, '#s=split-brain')
+  await goToStep(page, 4)
+  const left = await shownRun(page)
+  await press(page, 'Inject a fault', 'The partition heals early')
+  await press(page, 'Inject a fault', 'Other faults', /loses power/)
+  await page.waitForURL(/crash/)
+  await page.reload()
+  await settled(page)
+  await goToEnd(page)
+  await press(page, 'Back to lesson')
+
+  expect(await shownRun(page)).toEqual(left)
+  await page.context().close()
+})
+
+test.each([
+  ['[{"at":"50s","heal":"split"}]', /^m4 boots/],
+  ['[{"at":"55s","crash":"m4"}]', /we inject that bug/],
+])('a link with only the steps %s has a way back', async (steps, caption) => {
+  const { page } = await openPage(browser, `#s=split-brain&steps=${steps}`)
+  await goToEnd(page)
+  await press(page, 'Back to lesson')
+
+  expect(await page.getByTestId('caption').textContent()).toMatch(caption)
+  await page.context().close()
+})
+
+test('Page Down and Page Up move by one step', async () => {
+  const { page } = await openPage(browser)
+  for (const key of ['PageDown', 'PageDown', 'PageDown', 'PageUp']) await page.keyboard.press(key)
+
+  expect(await page.getByTestId('caption').textContent()).toMatch(/^m1 starts first/)
+  await page.context().close()
+})
 
 test('names each box of a cluster whose machines do not stand side by side', async () => {
   const steps = encodeURIComponent('[{"at":"100s","heal":"split"}]')

@@ -106,7 +106,7 @@ export function Header() {
         <button
           type="button"
           class="collapse"
-          aria-label="Side panel"
+          aria-label={isDockCollapsed.value ? undefined : 'Side panel'}
           title="Show or hide the side panel"
           aria-expanded={!isDockCollapsed.value}
           onClick={toggleDock}
@@ -145,16 +145,17 @@ interface ChipProps {
 
 /** Shows one change to the run or the view. Clicking the chip undoes the change. */
 function Chip({ label, at, isShort, onUndo }: ChipProps) {
+  const text = at === undefined ? label : `${label} at ${formatTime(at)}`
   return (
     <button
       type="button"
       class={isShort ? 'chip short' : 'chip'}
       title={label}
-      aria-label={`Undo: ${label}`}
+      aria-label={`Undo: ${text}`}
       onClick={onUndo}
     >
-      <span>{at === undefined ? label : `${label} at ${formatTime(at)}`}</span>
-      <span aria-hidden="true">×</span>
+      <span>{text}</span>
+      <span aria-hidden="true">✕</span>
     </button>
   )
 }
@@ -242,7 +243,7 @@ export function Dialogs() {
 }
 
 const KEYS: readonly (readonly [string, string])[] = [
-  ['→  ←', 'next step, previous step'],
+  ['→  ←', 'next step, previous step (also Page Down, Page Up)'],
   ['.  ,', 'next frame, previous frame'],
   ['Space', 'play, pause'],
   ['Home  End', 'first frame, last frame'],

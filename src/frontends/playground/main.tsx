@@ -40,6 +40,7 @@ import {
   baselineRun,
   currentRun,
   cursor,
+  departureStep,
   embedded,
   focusedMachine,
   formatTimestamp,
@@ -153,6 +154,7 @@ function open(hash: string): boolean {
 async function restoreSelection(urlState: UrlState): Promise<void> {
   if (urlState.seq === 0) showInitialView()
   chosenView.value = urlState.view
+  departureStep.value = urlState.departureStep
   const shown = visibleTabs().find((name) => name === urlState.tab)
   if (shown !== undefined) activeTab.value = shown
   const known = (name: string | null): string | null =>

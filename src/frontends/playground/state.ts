@@ -67,6 +67,8 @@ export const runSpec = signal<RunSpec>(PAGE_DATA.runSpec)
 export const currentRun = signal<PlaygroundRun>(PAGE_DATA.currentRun)
 /** The run that the Compare tab compares with, or null if the current run is unmodified. */
 export const baselineRun = signal<PlaygroundRun | null>(null)
+/** Index of the step at which the user left the original run. Null if that is unknown, or not the case. */
+export const departureStep = signal<number | null>(null)
 /** Index of the current frame. */
 export const cursor = signal(0)
 /** Errors from the last attempt to load a run. Empty if it succeeded. */

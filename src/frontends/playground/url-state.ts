@@ -10,6 +10,7 @@ import {
   currentFrame,
   cursor,
   defaultRunSpec,
+  departureStep,
   findScenario,
   frameIndexOf,
   playback,
@@ -24,6 +25,8 @@ export interface UrlState {
   readonly seq: number
   /** The number of frames to advance from that event's first frame. */
   readonly offset: number
+  /** Index of the step to which a changed run leads back, or null. */
+  readonly departureStep: number | null
   /** The view that the user chose for the stage, or null. */
   readonly view: StageView | null
   readonly tab: string
@@ -35,7 +38,7 @@ export interface UrlState {
 /** Version of the fragment format. */
 const VERSION = '1'
 
-const PARAMETERS = ['p', 's', 'seed', 'b', 'steps', 'c', 'f', 'w', 'v', 'm', 'l']
+const PARAMETERS = ['p', 's', 'seed', 'b', 'steps', 'c', 'f', 'w', 'v', 'm', 'l', 'r']
 
 /** Serializes the scenario name, seed, bugs, steps, cursor and view. Edited files are not included. */
 function currentHash(): string {
@@ -51,6 +54,7 @@ function currentHash(): string {
   if (activeTab.value !== 'journal') parts.set('v', activeTab.value)
   if (selectedMachine.value !== null) parts.set('m', selectedMachine.value)
   if (viewpoint.value !== null) parts.set('l', viewpoint.value.name)
+  if (departureStep.value !== null) parts.set('r', String(departureStep.value))
   // Encode spaces as `%20`, because not every tool that decodes URLs reads a plus as a space.
   return parts.toString().replaceAll('+', '%20')
 }
@@ -99,6 +103,7 @@ export function parseUrlState(hash: string): UrlState | undefined {
     },
     seq: Number(parts.get('c') ?? 0) || 0,
     offset: Number.parseInt(parts.get('f') ?? '', 10) || 0,
+    departureStep: parts.has('r') ? Number(parts.get('r')) : null,
     view: (['cluster', 'raft'] as const).find((view) => view === parts.get('w')) ?? null,
     tab: parts.get('v') ?? '',
     selectedMachine: parts.get('m'),

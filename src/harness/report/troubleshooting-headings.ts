@@ -89,6 +89,8 @@ export const TROUBLESHOOTING_HEADINGS: Readonly<Record<string, string>> = {
   "member has been registered with discovery service": "has-previously-registered-with-discovery-service-or-member-has-been-registered-with-discovery-service",
   "member with duplicated name": "member-with-duplicated-name",
   "size key not found": "size-key-not-found",
+  "bad discovery endpoint": "bad-discovery-endpoint-or-failed-to-join-discovery-cluster-100-key-not-found",
+  "failed to join discovery cluster (100: Key not found": "bad-discovery-endpoint-or-failed-to-join-discovery-cluster-100-key-not-found",
   "retry connecting to discovery service": "retry-connecting-to-discovery-service-or-cluster-status-check-error-connecting-to-or-failed-to-join-discovery-cluster-context-deadline-exceeded",
   "cluster status check: error connecting to": "retry-connecting-to-discovery-service-or-cluster-status-check-error-connecting-to-or-failed-to-join-discovery-cluster-context-deadline-exceeded",
   "failed to join discovery cluster (context deadline exceeded)": "retry-connecting-to-discovery-service-or-cluster-status-check-error-connecting-to-or-failed-to-join-discovery-cluster-context-deadline-exceeded",

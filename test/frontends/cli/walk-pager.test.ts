@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Keyboard } from '../../../src/frontends/cli/terminal.ts'
-import { splitKeys } from '../../../src/frontends/cli/walk/pager-cursor.ts'
+import { actionForKey, splitKeys } from '../../../src/frontends/cli/walk/pager-cursor.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, type Outcome, runCli, writeTempFile } from './run-cli.ts'
 
@@ -45,7 +45,7 @@ test('Enter shows the next step and q quits', async () => {
     "Three machines bootstrap a cluster through a discovery URL
     etcd 0.4 · seed 1 · 9 steps
              discovery         m1 .1           m2 .2           m3 .3
-        (its peers) can reach it there.
+        (its peers) will connect to that address.
        1.032s    │               ● up            ┊               ┊
        1.033s    │◀─── PUT .1 ───│               ┊               ┊
        1.036s    │─ registered ─▶│               ┊               ┊
@@ -86,9 +86,14 @@ longTest('--without gives a lesson captions and an answer, and no verdict', asyn
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out).toMatch(/\d {2}The write of \/owner: alice times out, so its outcome/)
+  expect(out).toMatch(/try next .* walk add-a-member\n/)
   expect(out.replace(/\s+/g, ' ')).toMatch(
     /what changed .*The write .* when only 2 of the 4 members/,
   )
+})
+
+test('Page Down and Page Up are single keys that move by one step', () => {
+  expect(splitKeys('\u001b[6~\u001b[5~q').map(actionForKey)).toEqual(['step', 'step-back', 'quit'])
 })
 
 test('b goes back one step and k goes back one line', async () => {

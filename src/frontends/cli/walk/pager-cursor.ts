@@ -19,8 +19,10 @@ const KEYS: ReadonlyMap<string, PagerAction> = new Map<string, PagerAction>([
   ['\n', 'step'],
   [' ', 'step'],
   ['\u001b[C', 'step'],
+  ['\u001b[6~', 'step'],
   ['b', 'step-back'],
   ['\u001b[D', 'step-back'],
+  ['\u001b[5~', 'step-back'],
   ['j', 'row'],
   ['\u001b[B', 'row'],
   ['k', 'row-back'],
@@ -33,10 +35,13 @@ const KEYS: ReadonlyMap<string, PagerAction> = new Map<string, PagerAction>([
   ['\u0004', 'quit'],
 ])
 
-/** Splits a chunk of input into keys. An arrow key is a three-character escape sequence. */
+/** Splits a chunk of input into keys. An escape sequence is one key, with its parameters. */
 export function splitKeys(text: string): readonly string[] {
   const [plain = '', ...sequences] = text.split(CSI)
-  const others = sequences.flatMap((rest) => [`${CSI}${rest.slice(0, 1)}`, ...rest.slice(1)])
+  const others = sequences.flatMap((rest) => {
+    const end = rest.search(/[^\d;]|$/) + 1
+    return [`${CSI}${rest.slice(0, end)}`, ...rest.slice(end)]
+  })
   return [...plain, ...others]
 }
 

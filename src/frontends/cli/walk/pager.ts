@@ -13,6 +13,7 @@ import {
 import { renderPagerFrame } from './pager-frame.ts'
 import {
   finishWalk,
+  isChanged,
   listExperimentCommand,
   simulateWalk,
   suggestNextCommands,
@@ -38,7 +39,12 @@ export async function runPager(
   const style = withDifferences(options, run)
   const replay = new Replay(scenario, toSimulationOptions(options))
   let opener = style.expandHint === null ? null : 'o'
-  const next = suggestNextCommands(run, terminal.name, listExperimentCommand(run, style, terminal))
+  const next = suggestNextCommands(
+    run,
+    terminal.name,
+    listExperimentCommand(run, style, terminal),
+    isChanged(options),
+  )
   const renderAtWidth = (width: number) =>
     renderWalkthroughSections(run, { ...style, width, expandHint: opener, next })
   let renderedWidth = resolveOutputWidth(terminal, options.width)

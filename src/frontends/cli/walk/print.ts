@@ -28,6 +28,10 @@ export interface WalkedRun {
   readonly written: Scenario
 }
 
+/** Whether the options leave out a step or inject a bug. */
+export const isChanged = ({ without, bugs }: WalkedRun): boolean =>
+  without !== undefined || bugs.length > 0
+
 export const toSimulationOptions = ({ seed, bugs, module }: WalkedRun) =>
   module === undefined ? { seed, bugs } : { seed, ...loadExtensions({ module }, bugs) }
 
@@ -70,7 +74,12 @@ export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Ter
   const { printedLines } = options
   const run = options.saved ?? simulateWalk(options)
   const style = withDifferences(options, run)
-  const next = suggestNextCommands(run, terminal.name, listExperimentCommand(run, style, terminal))
+  const next = suggestNextCommands(
+    run,
+    terminal.name,
+    listExperimentCommand(run, style, terminal),
+    isChanged(options),
+  )
   terminal.outStyled(
     `${renderWalkthrough(run, { ...style, next })
       .slice(printedLines)
@@ -111,13 +120,17 @@ export function listExperimentCommand(
  * Returns the commands to suggest after a walkthrough: the next scenario in the lessons (or this
  * run again, if there is none), the same situation in another etcd version, and the command that
  * opens this run in the playground. A lesson of the course is preceded by its number.
+ *
+ * @param isWhatIf - Whether the user has changed the run. A lesson then leads back to itself.
  */
 export function suggestNextCommands(
   run: Run,
   program: string,
   first: readonly string[] = [],
+  isWhatIf = false,
 ): readonly string[] {
-  const next = findNextScenario(run.scenario.name)
+  const following = findNextScenario(run.scenario.name)
+  const next = isWhatIf && following !== undefined ? run.scenario.name : following
   // `etcdsim playground` accepts neither `--bug` nor `--module`.
   const isCommand =
     run.reproCommand.startsWith('etcdsim run ') && !/ --(bug|module) /.test(run.reproCommand)

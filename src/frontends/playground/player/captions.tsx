@@ -31,7 +31,15 @@ import {
   stepIndex,
 } from '../state.ts'
 import { suggestFaults } from './fault-menu.ts'
-import { injectFault, load, nextStep, previousStep, runWhatIf } from './player.ts'
+import {
+  injectFault,
+  load,
+  nextStep,
+  previousStep,
+  returnToOriginal,
+  runWhatIf,
+  wayBack,
+} from './player.ts'
 import { Transport } from './transport.tsx'
 
 /** Shows the current caption and the playback controls, or the fault menu while it is open. */
@@ -93,6 +101,10 @@ function PlaybackControls() {
       {isOver && sandbox.value ? (
         <button type="button" class="next" onClick={() => void act({ wait: true })}>
           Wait 30 s
+        </button>
+      ) : isOver && wayBack.value ? (
+        <button type="button" class="next" onClick={() => void returnToOriginal()}>
+          {currentRun.value.isLesson ? 'Back to lesson' : 'Undo changes'}
         </button>
       ) : isOver ? (
         <button type="button" class="next" onClick={openNextScenario}>

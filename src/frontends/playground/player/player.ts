@@ -1,3 +1,4 @@
+import { computed } from '@preact/signals'
 import type { WhatIf } from '../../../analysis/render/narration.ts'
 import { hasPart } from '../../../analysis/render/picture-parts.ts'
 import type { PlaybackStep } from '../../../analysis/render/playback/steps.ts'
@@ -25,6 +26,7 @@ import {
   currentRun,
   cursor,
   defaultRunSpec,
+  departureStep,
   faultPreview,
   findScenario,
   frameIndexAt,
@@ -34,6 +36,7 @@ import {
   injectionTime,
   isBusy,
   isDockOpen,
+  isInCourse,
   isPlaying,
   issues,
   knownUntil,
@@ -158,6 +161,14 @@ export function previousStep(): void {
     ...questions.value.map(({ at }) => at),
   ]
   seek(Math.max(0, ...pauses.filter((at) => at < cursor.value)))
+}
+
+/** The keys that move by one step. Presentation remotes send Page Down and Page Up. */
+export const STEP_KEYS: Readonly<Record<string, () => void>> = {
+  ArrowRight: nextStep,
+  ArrowLeft: previousStep,
+  PageDown: nextStep,
+  PageUp: previousStep,
 }
 
 let worker: Promise<Worker> | undefined
@@ -290,8 +301,11 @@ export async function load(
     baselineRun.value = isSameJson(baselineSpec, before) ? currentRun.value : null
   issues.value = []
   faultPreview.value = undefined
+  // A change to a run that is already changed keeps the way back of the first one.
+  const departure = wayBack.value === undefined ? stepIndex.value : departureStep.value
   runSpec.value = spec
   currentRun.value = response.run
+  departureStep.value = isOther || wayBack.value === undefined ? null : departure
   if (isOther) chosenView.value = null
   seek(selectFrame(response.run))
   for (let step = 0; step < steps; step += 1) advance(false, () => seek(cursor.value))
@@ -318,6 +332,30 @@ function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
   }
   if (spec.steps.length === 0) return spec
   return { ...spec, steps: [], ...(seed === undefined ? {} : { seed }) }
+}
+
+/** The run to which the end of this one leads, if the user's changes have left it without a takeaway. */
+export const wayBack = computed(() =>
+  currentRun.value.takeaway === '' && (isInCourse.value || runSpec.value.steps.length > 0)
+    ? baselineSpecOf(runSpec.value)
+    : undefined,
+)
+
+/**
+ * Undoes the user's changes, and seeks to the step at which they began. A link may not name that
+ * step: it is then the one that offers the first change, or else the last one before that change.
+ */
+export async function returnToOriginal(): Promise<void> {
+  if (wayBack.value === undefined) return
+  const [change] = runSpec.value.steps
+  const departure = departureStep.value
+  await load(wayBack.value, ({ playback: { stops, frames } }) => {
+    const stop =
+      stops[departure ?? -1] ??
+      stops.find(({ whatIfs }) => whatIfs.some((one) => isSameJson(one.do, change))) ??
+      stops.findLast(({ last }) => change && (frames[last]?.t ?? 0) < timeOf(change))
+    return stop?.last ?? 0
+  })
 }
 
 async function loadBaseline(baselineSpec: RunSpec, loadId: number): Promise<void> {

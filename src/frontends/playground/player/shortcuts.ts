@@ -13,18 +13,10 @@ import {
   selectedMachine,
 } from '../state.ts'
 import { closeFaultMenu, openFaultMenu } from './captions.tsx'
-import {
-  nextStep,
-  previousStep,
-  seek,
-  seekUpToQuestion,
-  togglePlayback,
-  toggleViewpoint,
-} from './player.ts'
+import { STEP_KEYS, seek, seekUpToQuestion, togglePlayback, toggleViewpoint } from './player.ts'
 
 const KEYS: Readonly<Record<string, () => void>> = {
-  ArrowRight: nextStep,
-  ArrowLeft: previousStep,
+  ...STEP_KEYS,
   ' ': togglePlayback,
   '.': () => seek(cursor.value + 1),
   ',': () => seek(cursor.value - 1),
@@ -74,6 +66,9 @@ export function installShortcuts(): void {
     if (key === 'Tab' && !event.shiftKey) tabToChoices(event)
     const isField = target instanceof Element && target.matches('textarea, select, input')
     if (isField && key !== 'Escape') return
+    const isInPanel = target instanceof Element && target.closest('[role=tabpanel]') !== null
+    // A panel needs these keys to scroll.
+    if (isInPanel && (key === 'PageDown' || key === 'PageUp')) return
     if (
       key === ' ' &&
       target instanceof Element &&

@@ -5,6 +5,7 @@ import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import { findPartitionBetween } from '../../../analysis/render/playback/partitions.ts'
 import { ETCD_EXITED, type Participant } from '../../../analysis/render/playback/scene.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
+import { hasBooted } from '../player/fault-menu.ts'
 import { nextStep } from '../player/player.ts'
 import {
   activeTab,
@@ -81,7 +82,7 @@ export function MachineButton({
       data-testid={name}
       role="button"
       tabindex={!isCrowded || focusedMachine.value === name ? 0 : -1}
-      aria-label={`${name}, ${actor.status}, ${note}`}
+      aria-description={`${name}, ${actor.status}, ${note}`}
       aria-pressed={focusedMachine.value === name}
       aria-haspopup={hasMenu && 'dialog'}
       onClick={choose}
@@ -130,12 +131,12 @@ export function ArrowLine({ points, isLost }: { points: readonly Point[]; isLost
   )
 }
 
-/** Says why a machine runs no etcd, unless it is booting or paused. */
-export function findAbsence(name: string, { status }: Participant) {
+/** Says why a machine runs no etcd at time `t`, unless it is booting or paused. */
+export function findAbsence(name: string, { status }: Participant, t = currentFrame.value.t) {
   if (status === ETCD_EXITED) return 'exited'
   if (status !== 'off' && status !== 'no power') return undefined
-  const hasBooted = playback.value.boots[name]?.some((t) => t < currentFrame.value.t)
-  return hasBooted ? 'dead' : 'not-booted'
+  // A boot in this very instant belongs to a later frame, since the machine is still off.
+  return hasBooted(playback.value, name, t - 1) ? 'dead' : 'not-booted'
 }
 
 /** Defines the fill of a partition. */

@@ -1,6 +1,5 @@
 import { computed } from '@preact/signals'
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
-import type { Participant } from '../../../analysis/render/playback/scene.ts'
 import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
 import { RegistryCard } from '../dock/registry-card.tsx'
 import type { PlaygroundRun } from '../play.ts'
@@ -32,6 +31,7 @@ import { pictureStep, stageView } from './raft/state.ts'
 import {
   type BlockedLink,
   describeFrame,
+  findAbsence,
   findBlockedLinks,
   formatMachineNote,
   HatchPattern,
@@ -145,7 +145,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
           name={name}
           ip={ip}
           violation={violation}
-          still={isStill ? shown.actors[name] : undefined}
+          still={isStill ? shown : undefined}
         />
       ))}
       {shown.message !== null && (
@@ -243,12 +243,12 @@ interface MachineProps {
   readonly name: string
   readonly ip: string
   readonly violation: PlaybackViolation | undefined
-  /** The state to draw in a still picture. */
-  readonly still: Participant | undefined
+  /** The frame of a still picture. */
+  readonly still: Frame | undefined
 }
 
 function Machine({ layout, name, ip, violation, still }: MachineProps) {
-  const actor = still ?? participantWithPreview(name)
+  const actor = still ? still.actors[name] : participantWithPreview(name)
   const centre = layout.at.get(name)
   if (actor === undefined || centre === undefined) return null
   const { box, hasLabels } = layout
@@ -258,9 +258,8 @@ function Machine({ layout, name, ip, violation, still }: MachineProps) {
     actor.state === 'leader' &&
     violation?.machines.includes(name) === true
   const note = still === undefined ? formatMachineNote(name, ip, actor) : ip
-  const Group = still === undefined ? MachineButton : MachineFigure
-  return (
-    <Group name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
+  const drawing = (
+    <>
       {layout.cell >= MIN_TOUCH_SIZE && layout.width < PHONE_WIDTH && (
         <rect x={-reach} y={-reach} width={2 * reach} height={2 * reach} fill="transparent" />
       )}
@@ -271,7 +270,19 @@ function Machine({ layout, name, ip, violation, still }: MachineProps) {
           {note}
         </text>
       )}
-    </Group>
+    </>
+  )
+  return still === undefined ? (
+    <MachineButton name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
+      {drawing}
+    </MachineButton>
+  ) : (
+    <g
+      class={`machine ${actor.state} ${findAbsence(name, actor, still.t) ?? ''}`}
+      transform={`translate(${centre.x} ${centre.y})`}
+    >
+      {drawing}
+    </g>
   )
 }
 
@@ -303,12 +314,6 @@ function Status({ layout: { box, cell }, status }: { layout: StageLayout; status
     </text>
   )
 }
-
-const MachineFigure: typeof MachineButton = ({ actor, centre, children }) => (
-  <g class={`machine ${actor.state}`} transform={`translate(${centre.x} ${centre.y})`}>
-    {children}
-  </g>
-)
 
 /** Drops trailing words until the text fits in `room` pixels. */
 function truncateWords(text: string, room: number, charWidth: number): string {

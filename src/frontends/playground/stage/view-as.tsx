@@ -1,5 +1,5 @@
 import { TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
-import { nextStep, previousStep, toggleViewpoint } from '../player/player.ts'
+import { STEP_KEYS, toggleViewpoint } from '../player/player.ts'
 import { currentRun, playback, runSpec, stepIndex } from '../state.ts'
 import { shownMachines, viewpoint } from './machine-view.ts'
 
@@ -9,7 +9,7 @@ export function ViewAsSelect() {
   if (current === '' && !currentRun.value.canRerun) return null
   // The select keeps the focus after a choice, and would take these keys from the playback.
   const step = (event: KeyboardEvent): void => {
-    const move = { ArrowRight: nextStep, ArrowLeft: previousStep }[event.key]
+    const move = STEP_KEYS[event.key]
     if (move !== undefined) event.preventDefault()
     move?.()
   }
