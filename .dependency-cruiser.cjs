@@ -97,6 +97,9 @@ module.exports = {
           '^src/etcd/etcdctl/(command-line|id-variables|txn)\\.ts$',
           // The parser of HTTP requests, for the same reason.
           '^src/etcd/api/route\\.ts$',
+          // The parser of recorded responses, and the rules by which a client classifies them.
+          '^src/etcd/(api/methods|client/(read-call|conclusion))\\.ts$',
+          '^src/sim/network/http\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],
       },

@@ -17,3 +17,9 @@ export function partitionPoint<T>(items: readonly T[], isBefore: (item: T) => bo
   }
   return low
 }
+
+/** Returns the entry of a history, oldest first, that was current at a time. */
+export const findCurrentAt = <T extends { readonly since: number }>(
+  history: readonly T[],
+  time: number,
+) => history.findLast(({ since }) => since <= time)

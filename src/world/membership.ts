@@ -4,6 +4,7 @@
 
 import { hostOf } from '../base/address.ts'
 import { isSameJson } from '../base/json.ts'
+import { findCurrentAt } from '../base/sorted.ts'
 import type { SimTime } from '../base/time.ts'
 import { clusterStatus, findNewestMember, findNewestOfLeader } from '../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
@@ -30,10 +31,6 @@ export interface Configuration {
   /** The machines that were removed and not added again, each with the cluster that it has left. */
   readonly removed: Readonly<Record<string, string | null>>
 }
-
-/** Returns the configuration of a history that was current at a time. */
-export const configurationAt = (history: readonly Configuration[], time: SimTime) =>
-  history.findLast(({ since }) => since <= time)
 
 /** Returns the machines that boot by themselves and then start etcd. */
 export const listInitialMachines = (machines: readonly MachineConfig[]): readonly string[] =>
@@ -145,7 +142,7 @@ export class Membership {
 
   /** Returns the configuration that was current at an earlier time. */
   at(time: SimTime): Configuration | undefined {
-    return configurationAt(this.history, time)
+    return findCurrentAt(this.history, time)
   }
 
   /** Returns the time at which a machine was last added to the members, or 0 if it never was. */

@@ -54,7 +54,13 @@ test("a test's endpoints and default hosts follow the members, with or without a
 describe('generated faults', () => {
   const listCrashes = (text: string, options: FaultOptions) =>
     listSeeds(6).flatMap((seed) => {
-      const faults = { kinds: ['crash'], max: 1, maxDuration: '1s', ...options } as const
+      const faults = {
+        kinds: ['crash'],
+        exclude: ['workload'],
+        max: 1,
+        maxDuration: '1s',
+        ...options,
+      } as const
       return createSubject(text, { faults }, seed).run().faults
     })
 

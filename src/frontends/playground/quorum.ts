@@ -6,7 +6,7 @@ import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { listClusters } from '../../analysis/render/playback/raft-logs.ts'
 import { membersAt } from '../../analysis/render/playback/raft-state.ts'
 import { formatQuorumSize, isMajority } from '../../base/majority.ts'
-import { configurationAt } from '../../world/membership.ts'
+import { findCurrentAt } from '../../base/sorted.ts'
 
 export interface FrameCluster {
   /** The machines that have the cluster's log, which a removed member keeps. */
@@ -26,7 +26,7 @@ export function clustersAt({ raft, history }: Playback, frame: Frame): readonly 
   const states = membersAt(raft, frame)
   const changes = raft?.clusterChanges.filter(({ seq }) => seq <= frame.seq) ?? []
   const ids = new Map(changes.map(({ machine, clusterId }) => [machine, clusterId]))
-  const committed = configurationAt(history.configurations, frame.t)
+  const committed = findCurrentAt(history.configurations, frame.t)
   const machines = Object.keys(frame.actors)
   const groups = listClusters(machines, states, changes)
   return groups.map((withLog) => {

@@ -11,9 +11,9 @@ import {
 } from '../../analysis/render/playback/key-events.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
+import { findCurrentAt } from '../../base/sorted.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Run } from '../../harness/run/run.ts'
-import { configurationAt } from '../../world/membership.ts'
 import { type AddedStep, formatStep, isWait, timeOf } from './added-step.ts'
 import { describeAwaited, describeProgress } from './awaited.ts'
 
@@ -71,7 +71,7 @@ export function findSettledTime(run: Run, playback: Playback, actionAt: SimTime)
 /** Whether a step shuts down the member that the previous one has removed. The two are one action. */
 function completesRemoval({ history }: Playback, step: AddedStep, previous: AddedStep | undefined) {
   const isMemberAt = (one: AddedStep) =>
-    configurationAt(history.configurations, timeOf(one))?.members.some((name) => name === step.stop)
+    findCurrentAt(history.configurations, timeOf(one))?.members.some((name) => name === step.stop)
   return previous !== undefined && isMemberAt(previous) && !isMemberAt(step)
 }
 

@@ -327,7 +327,8 @@ describe('with `faults: false`', () => {
 
     const result = await check(1, { ...options, onRun: ({ seed }) => void seeds.add(seed) })
 
-    expect([seeds.size, result.faults.applied, printed]).toEqual([3, 0, [SUMMARY]])
+    expect([seeds.size, result.faults.applied]).toEqual([3, 0])
+    expect(printed).toEqual([expect.stringContaining(`${SUMMARY}\n  No run had clients`)])
   })
 
   longTest('shrinks the input of a failure', async () => {

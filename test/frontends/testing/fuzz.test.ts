@@ -291,7 +291,11 @@ describe('the command', () => {
     writeFileSync('late.yaml', 'cluster: { size: 1, bootstrap: discovery }\nduration: 22s\n')
     const module = writeModule('unused.mjs', 'member.removed')
     const searchPart = (args: string) =>
-      etcdsim(...`fuzz late.yaml --kind delay --after 20s --module ${module} ${args}`.split(' '))
+      etcdsim(
+        ...`fuzz late.yaml --kind delay --exclude workload --after 20s --module ${module} ${args}`.split(
+          ' ',
+        ),
+      )
 
     expect(await searchPart('--seed 1')).toMatchObject({ code: 0 })
     for (const shard of [1, 2]) {

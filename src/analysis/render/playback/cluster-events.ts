@@ -2,10 +2,11 @@
 // They come from the world's own record, which the diagnoses and the report read too.
 
 import { formatQuorumSize } from '../../../base/majority.ts'
+import { findCurrentAt } from '../../../base/sorted.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { Outage } from '../../../world/availability.ts'
-import { type Configuration, configurationAt } from '../../../world/membership.ts'
+import type { Configuration } from '../../../world/membership.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
 
@@ -63,13 +64,12 @@ function describeExtraMembers(first: Configuration, second: Configuration, verb:
 function listQuorumChanges({ configurations, outages }: ClusterHistory): readonly Change[] {
   return outages.flatMap(({ lacks, from, until }) => {
     if (lacks !== 'quorum') return []
-    const { clusterId, members = [] } = configurationAt(configurations, from) ?? {}
+    const { clusterId, members = [] } = findCurrentAt(configurations, from) ?? {}
     const isOnly = configurations.every((one) => [null, clusterId].includes(one.clusterId))
     const cluster = isOnly ? 'The cluster' : `The cluster of ${formatNameList(members)}`
     const loss = { t: from, text: `${cluster} has no quorum.` }
     // An outage also ends when the world turns to another cluster.
-    if (until === null || configurationAt(configurations, until)?.clusterId !== clusterId)
-      return loss
+    if (until === null || findCurrentAt(configurations, until)?.clusterId !== clusterId) return loss
     return [loss, { t: until, text: `${cluster} now has a quorum.` }]
   })
 }

@@ -1,5 +1,6 @@
 import { hostOf } from '../../../base/address.ts'
 import { isSameJson } from '../../../base/json.ts'
+import { findCurrentAt } from '../../../base/sorted.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import { MEMBER_MISMATCH_ERROR } from '../../../base/text/log-line.ts'
@@ -16,7 +17,6 @@ import {
   isRequestAction,
 } from '../../../world/actions/action-properties.ts'
 import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
-import { configurationAt } from '../../../world/membership.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
@@ -299,7 +299,7 @@ function describeExit({ latest, history }: ScanState, machine: string, code: num
   )
   if (!error.includes(MEMBER_MISMATCH_ERROR))
     return `etcd on ${machine} exits (${truncate(error, MAX_ERROR_LENGTH)}).`
-  const { members } = configurationAt(history.configurations, records[0]?.t ?? 0) ?? {}
+  const { members } = findCurrentAt(history.configurations, records[0]?.t ?? 0) ?? {}
   return members?.includes(machine) === false
     ? `etcd on ${machine} exits, because it is not on the member list.`
     : `etcd on ${machine} exits, because its initial cluster differs from the member list.`

@@ -5,7 +5,7 @@ import { isRoutineLogLine, REMOVED_ERROR } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { STOPPED_BEFORE_READY } from '../../../etcd/server/boot/exit.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { bindAlias } from '../../engine/assertions/bind-machines.ts'
 import { matchesEvent } from '../../engine/assertions/history.ts'
@@ -15,8 +15,6 @@ import type { Assertion } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
 import type { EvidenceInput } from './finding.ts'
 
-/** Go exits with this code after a panic or an unknown flag. */
-export const PANIC_CODE = 2
 /** The errors of Go's flag package. */
 const FLAG_ERROR = /^(flag (provided|needs)|bad flag syntax|invalid (boolean )?value)/
 

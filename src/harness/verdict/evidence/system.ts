@@ -6,7 +6,7 @@ import type { SimTime } from '../../../base/time.ts'
 import { changesServiceDisk, isHarmful } from '../../../world/actions/action-properties.ts'
 import { isEffective } from '../../../world/actions/effects.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
 import type { MachineView } from '../../../world/view.ts'
 import { formatTimeMs } from '../../engine/assertions/actual.ts'
 import { describeHealth, isHealthy } from '../../engine/assertions/state.ts'
@@ -24,7 +24,6 @@ import {
   listExecutedExits,
   listExits,
   listUnintendedExits,
-  PANIC_CODE,
 } from './error-exits.ts'
 import type { EvidenceInput } from './finding.ts'
 import { listLastingExits } from './lasting-exits.ts'

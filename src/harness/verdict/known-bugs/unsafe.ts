@@ -3,14 +3,13 @@
 
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { bindAlias } from '../../engine/assertions/bind-machines.ts'
 import { matchesEvent } from '../../engine/assertions/history.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import { listForcedStarts, type RecordOf, type RunView, recordsOf } from '../../engine/run-view.ts'
 import { deadlineOf, isHistoryAssertion, isNegative } from '../../scenario/timing.ts'
-import { PANIC_CODE } from '../evidence/error-exits.ts'
 import {
   between,
   comparesMembers,
