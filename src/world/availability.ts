@@ -11,7 +11,7 @@ import type { Configuration, Membership } from './membership.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceEvent } from './trace-record.ts'
 import { listMembersOf, listRunningMembers, type RunningMember } from './view.ts'
-import { clusterVoters, formMajority, type Voters } from './voters.ts'
+import { clusterVoters, formMajority, takesPartInRaft, type Voters } from './voters.ts'
 
 /** A period in which the cluster could not commit a write. */
 export interface Outage {
@@ -99,7 +99,7 @@ function findLack(
     .filter(
       ({ view }) => voters.includes(view) && [null, current.clusterId].includes(view.clusterId),
     )
-    .filter(({ machine, view }) => !view.isRaftStopped && !core.machineByName(machine).paused)
+    .filter(({ machine, view }) => takesPartInRaft(view, core.machineByName(machine)))
   const connectivity = new Connectivity(core)
   const hearsMajority = ({ machine }: RunningMember) =>
     formMajority(

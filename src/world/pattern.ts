@@ -83,12 +83,17 @@ export function renameMachines(
 
 /** Formats a pattern for messages: `discovery.registered on m1 with url "http://..."`. */
 export function formatPattern(pattern: EventPattern): string {
-  const { kind, machine, ...others } = pattern
+  const { kind, machine } = pattern
   const location = machine === undefined ? '' : ` on ${formatValue(machine)}`
+  return `${kind}${location}${formatPatternFields(pattern)}`
+}
+
+/** Formats the fields other than the kind and the machine as ` with term 2`. Empty if there are none. */
+export function formatPatternFields({ kind, machine, ...others }: EventPattern): string {
   const rest = Object.entries(others).map(
     ([field, expected]) => `${field} ${formatValue(expected)}`,
   )
-  return `${kind}${location}${rest.length === 0 ? '' : ` with ${rest.join(', ')}`}`
+  return rest.length === 0 ? '' : ` with ${rest.join(', ')}`
 }
 
 /** Returns the value that a field of a pattern refers to. */

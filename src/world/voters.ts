@@ -71,6 +71,12 @@ export function raftVoters(view: MemberView, membership: Membership): Voters {
   }
 }
 
+/** Returns false for a member that is paused, or whose process has outlived its Raft. */
+export const takesPartInRaft = (
+  view: MemberView,
+  machine: { readonly paused?: boolean } | undefined,
+): boolean => !view.isRaftStopped && !machine?.paused
+
 /** Returns true if these running members include a majority of the voters. */
 export function formMajority(members: readonly RunningMember[], voters: Voters): boolean {
   const present = members.filter(({ view }) => voters.includes(view))

@@ -5,7 +5,7 @@ import { isTaught } from '../../analysis/render/playback/arrows.ts'
 import { type Frame, frameIndexOf } from '../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { membersAt } from '../../analysis/render/playback/raft-state.ts'
-import { ETCD_EXITED, isStarting } from '../../analysis/render/playback/scene.ts'
+import { isStarting } from '../../analysis/render/playback/scene.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
 import { clustersAt, describeQuorum } from './quorum.ts'
@@ -84,7 +84,7 @@ export function describeAwaited(playback: Playback, frame: Frame): readonly stri
 function isInRestartLoop({ frames }: Playback, { seq }: Frame, name: string): boolean {
   for (let at = frameIndexOf(frames, seq); at >= 0; at -= 1) {
     const actor = frames[at]?.actors[name]
-    if (actor === undefined || !isStarting(actor)) return actor?.status === ETCD_EXITED
+    if (actor === undefined || !isStarting(actor)) return actor?.phase === 'exited'
   }
   return false
 }

@@ -5,10 +5,12 @@ import {
   collectOutcomes,
   hasFailed,
   REQUEST_EVENT_KINDS,
+  type RequestOutcome,
   readOutput,
 } from '../../analysis/requests/outcome.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { SimTime } from '../../base/time.ts'
+import { routeOf } from '../../etcd/api/route.ts'
 import type { Run } from '../../harness/run/run.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -48,6 +50,9 @@ export function collectResults(
     const output = failure === null ? readOutput(outcome).trimEnd() : formatNoResponse(failure)
     const isOk = !hasFailed(outcome)
     const conclusion = concludeRequest(outcome)
+    // etcd 0.4 answers a removal with a log index in binary.
+    if (conclusion?.kind === 'succeeded' && !conclusion.unmet && isHttpRemoval(outcome))
+      return { isOk, endedAt, output: 'Removed.' }
     // A value may contain an empty line.
     const isRead = conclusion?.kind === 'succeeded' && conclusion.pairs !== undefined
     if (isOk) return { isOk, endedAt, output: isRead ? output : (output.split('\n\n')[0] ?? '') }
@@ -55,6 +60,9 @@ export function collectResults(
     return { isOk, endedAt, output: `${output.split('\n').at(-1)}${note}` }
   })
 }
+
+const isHttpRemoval = ({ action }: RequestOutcome): boolean =>
+  action.kind !== 'etcdctl' && action.method === 'DELETE' && routeOf(action).kind === 'members'
 
 function findJoinResult({ trace }: EventSource, joiner: string, since: SimTime): CommandResult {
   for (const { t, machine, event } of trace.of(

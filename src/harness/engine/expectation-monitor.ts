@@ -60,6 +60,10 @@ export interface ExpectationResult {
   readonly idleReason?: string
   /** The machines, keys and requests involved in the failure. Absent if the expectation holds. */
   readonly data?: ViolationData
+  /** @internal Present if `actual` describes an `event` assertion. */
+  readonly eventMismatch?: Observation['eventMismatch']
+  /** @internal The text of a failed `journal` assertion, if it is written as a plain string. */
+  readonly journalText?: string
   /** The number of client operations in a history that was found to be linearizable. */
   readonly operations?: number
 }
@@ -552,6 +556,8 @@ function createFailure(
     expected: formatFields(timing.kind === 'never' ? { never: fields } : fields, 'all'),
     received: [...new Set(received)].join(', '),
     observed,
+    ...(observations[0]?.eventMismatch && { eventMismatch: observations[0].eventMismatch }),
+    ...(typeof fields.journal === 'string' && { journalText: fields.journal }),
   }
 }
 

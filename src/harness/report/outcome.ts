@@ -27,7 +27,7 @@ import type { Outage } from '../../world/availability.ts'
 import { addressOf } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { RunningMember } from '../../world/view.ts'
-import { formMajority, raftVoters } from '../../world/voters.ts'
+import { formMajority, raftVoters, takesPartInRaft } from '../../world/voters.ts'
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { listActiveMembers, type RunView } from '../engine/run-view.ts'
@@ -126,7 +126,10 @@ function listQuorums(run: Simulation) {
   const names = run.scenario.machines.map(({ name }) => name).filter((name) => ids.get(name))
   return [...new Set(names.map((name) => ids.get(name)))].map((id) => {
     const machines = names.filter((name) => ids.get(name) === id)
-    const running = listActiveMembers(run).filter(({ machine }) => machines.includes(machine))
+    const running = listActiveMembers(run).filter(
+      ({ machine, view }) =>
+        machines.includes(machine) && takesPartInRaft(view, run.machine(machine)),
+    )
     const hasQuorum = running.some(({ machine, view }) => {
       const heard = running.filter((other) => connectivity.canHear(machine, other.machine))
       return formMajority(heard, raftVoters(view, membership))

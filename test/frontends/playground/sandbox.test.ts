@@ -153,6 +153,13 @@ longTest('a removed member is outside its cluster, and the caption gives the new
   }
 })
 
+longTest('the history shows the outcome of a removal on 0.4, and not its binary response', () => {
+  const steps = session(createRemovalStep('m3', { name: 'm1', ip: '10.10.10.1' }, '0.4'))
+  const run = playValid({ scenarioName: 'sandbox:0.4:3:discovery', steps })
+
+  expect(run.commandResults).toMatchObject([{ isOk: true, output: 'Removed.' }])
+})
+
 longTest('a full caption keeps the change of leader', () => {
   const { text } = restOf('sandbox:3.6:3', [
     { at: '15s', isolate: 'm2' },

@@ -113,7 +113,7 @@ function listRaftExchanges(
     const part = findPartOf(message)
     // A pre-candidate asks at once, but its request may have to wait for a connection.
     const isAsking =
-      type === 'pre-vote' && !response && frame.actors[from]?.status === 'pre-candidate'
+      type === 'pre-vote' && !response && frame.actors[from]?.phase === 'pre-candidate'
     // An acceptance that is still on its way would look as if it had been counted.
     const shownAt = response === 'accepted' ? arrivesAt : sentAt - (isAsking ? RECENT_US : 0)
     const isNamed =

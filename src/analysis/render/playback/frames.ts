@@ -2,7 +2,7 @@ import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { findIsolatedGroups } from './partitions.ts'
-import { type Scene, SceneBuilder } from './scene.ts'
+import { isPoweredOff, type Participant, type Scene, SceneBuilder } from './scene.ts'
 
 /** One playback frame: all changes that happen at the same instant or during one message. */
 export interface Frame extends Scene {
@@ -147,10 +147,7 @@ export const frameIndexOfPoint = (frames: readonly Frame[], { at, seq }: RunPoin
   seq === null ? frameIndexAt(frames, at) : frameIndexOf(frames, seq)
 
 /** A range of frames in which a machine's state does not change. */
-export interface LaneSegment {
-  readonly state: Scene['actors'][string]['state']
-  readonly status: string
-  readonly term: number | null
+export interface LaneSegment extends Participant {
   /** Frame indexes; `to` is exclusive. */
   readonly from: number
   readonly to: number
@@ -167,7 +164,7 @@ export function buildLane(name: string, frames: readonly Frame[]): readonly Lane
       open !== undefined &&
       open.state === actor.state &&
       (open.term === actor.term || actor.state !== 'leader') &&
-      (open.status === 'off') === (actor.status === 'off')
+      isPoweredOff(open) === isPoweredOff(actor)
     if (continues) segments[segments.length - 1] = { ...open, to: at + 1 }
     else segments.push({ ...actor, from: at, to: at + 1 })
   }

@@ -22,13 +22,43 @@ export type ParticipantState =
   | 'follower'
   | 'leader'
 
+/** Subdivides the states, for decisions that need more than the line style. */
+type ParticipantPhase =
+  | 'powered-off'
+  | 'booting'
+  | 'paused'
+  | 'config-rejected'
+  | 'exited'
+  | 'starting'
+  | 'discovering'
+  | 'discovery-failed'
+  | 'joining'
+  | 'proxy'
+  | 'standby'
+  /** The machine runs only clients. */
+  | 'client'
+  /** A client waits for or holds a lock or an election. */
+  | 'locking'
+  | 'learner'
+  | 'follower'
+  | 'pre-candidate'
+  | 'candidate'
+  | 'leader'
+  /** The machine whose view is shown hears nothing from this one. */
+  | 'unheard'
+  /** The fault that is being previewed would cut the power. */
+  | 'crash-previewed'
+
 /** The visible state of a machine in one frame. */
 export interface Participant {
   readonly state: ParticipantState
-  /** A short status text. */
+  readonly phase: ParticipantPhase
+  /** A short status text, for display only. */
   readonly status: string
   /** Null for non-members. */
   readonly term: number | null
+  /** Present while the member's backend is blocked: the status to show afterwards. */
+  readonly unblockedStatus?: string
 }
 
 /** The visible state after an event. Unchanged fields keep their object identity. */
@@ -45,13 +75,9 @@ export interface Scene {
 }
 
 export const ETCD_EXITED = 'etcd exited'
-/** The status of a machine that runs only clients. */
-const CLIENT = 'client'
-const DISCOVERING = 'discovering peers'
-const LEARNER = 'learner'
 /** Follows the status of a member whose backend is blocked. */
 const BLOCKED = ', blocked'
-const OFF: Participant = { state: 'off', status: 'off', term: null }
+const OFF: Participant = { state: 'off', phase: 'powered-off', status: 'off', term: null }
 /** A message is hidden once the scene changes more than this long after it. */
 const STALE_US = 100_000
 
@@ -63,11 +89,11 @@ const IS_OFF_AFTER: Partial<Record<TraceRecord['event']['kind'], boolean>> = {
 
 /** Unlike the state `off`, this excludes a machine that is paused or whose etcd has exited. */
 export const isPoweredOff = (actor: Participant | undefined): boolean =>
-  actor?.status === OFF.status
+  actor?.phase === 'powered-off'
 
 /** Returns true from the time that a machine is powered on until its etcd has a role or exits. */
-export const isStarting = ({ state, status }: Participant): boolean =>
-  state === 'running' ? !['proxy', 'standby', CLIENT].includes(status) : status === 'booting'
+export const isStarting = ({ state, phase }: Participant): boolean =>
+  state === 'running' ? !['proxy', 'standby', 'client'].includes(phase) : phase === 'booting'
 
 /** Folds trace events into scenes. */
 export class SceneBuilder {
@@ -128,8 +154,9 @@ export class SceneBuilder {
   /** Updates a participant, and keeps the mark of a blocked backend on a member whose role changes. */
   private updateWithBlockage(machine: string, current: Participant, record: TraceRecord) {
     const { kind } = record.event
-    const wasBlocked = current.status.endsWith(BLOCKED)
-    const plain = wasBlocked ? { ...current, status: current.status.replace(BLOCKED, '') } : current
+    const { unblockedStatus, ...unmarked } = current
+    const wasBlocked = unblockedStatus !== undefined
+    const plain = wasBlocked ? { ...unmarked, status: unblockedStatus } : current
     const next = this.updateParticipant(
       machine,
       kind === 'machine.paused' ? current : plain,
@@ -137,7 +164,10 @@ export class SceneBuilder {
     )
     const isBlocked = kind === 'backend.blocked' || (wasBlocked && kind !== 'backend.unblocked')
     const isMarked = isBlocked && next.term !== null
-    return reuseIfEqual(current, isMarked ? { ...next, status: next.status + BLOCKED } : next)
+    return reuseIfEqual(
+      current,
+      isMarked ? { ...next, status: next.status + BLOCKED, unblockedStatus: next.status } : next,
+    )
   }
 
   private updateParticipant(
@@ -148,12 +178,12 @@ export class SceneBuilder {
     switch (event.kind) {
       case 'machine.paused':
         this.paused.set(machine, current)
-        return reuseIfEqual(current, { state: 'off', status: 'paused', term: null })
+        return reuseIfEqual(current, off('paused'))
       case 'machine.resumed':
         return this.paused.get(machine) ?? current
       case 'raft.became-follower': {
-        const status = this.learners.has(event.memberId) ? LEARNER : 'follower'
-        return reuseIfEqual(current, { state: 'follower', status, term: event.term })
+        const phase = this.learners.has(event.memberId) ? 'learner' : 'follower'
+        return reuseIfEqual(current, { state: 'follower', phase, status: phase, term: event.term })
       }
       case 'process.started':
         if (isEtcd(event.program)) this.servers.add(machine)
@@ -178,8 +208,8 @@ export class SceneBuilder {
     const statuses = this.lockStatuses.get(event.id)
     if (statuses === undefined || current.state !== 'running') return current
     const [wants, has] = statuses
-    if (event.kind === 'etcdctl.exited') return { ...current, status: CLIENT }
-    return { ...current, status: begun === undefined ? has : wants }
+    if (event.kind === 'etcdctl.exited') return runs('client')
+    return runs('locking', begun === undefined ? has : wants)
   }
 }
 
@@ -193,13 +223,19 @@ const LOCK_STATUSES: ReadonlyMap<string, readonly [string, string]> = new Map([
 
 function reuseIfEqual(current: Participant, next: Participant): Participant {
   const isSame =
-    current.state === next.state && current.status === next.status && current.term === next.term
+    current.phase === next.phase && current.status === next.status && current.term === next.term
   return isSame ? current : next
 }
 
+function runs(phase: ParticipantPhase, status: string = phase): Participant {
+  return { state: 'running', phase, status, term: null }
+}
+
+function off(phase: ParticipantPhase, status: string = phase): Participant {
+  return { state: 'off', phase, status, term: null }
+}
+
 function applyEvent(current: Participant, event: TraceRecord['event']): Participant {
-  const runs = (status: string): Participant => ({ state: 'running', status, term: null })
-  const off = (status: string): Participant => ({ state: 'off', status, term: null })
   switch (event.kind) {
     case 'machine.powered-on':
       return off('booting')
@@ -207,34 +243,40 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
     case 'machine.crashed':
       return OFF
     case 'config.rejected':
-      return off('config rejected')
+      return off('config-rejected', 'config rejected')
     case 'process.started':
       if (isEtcd(event.program)) return runs('starting')
       // A client-only machine.
-      return event.program === 'etcdctl' &&
-        (current.status === 'off' || current.status === 'booting')
-        ? runs(CLIENT)
+      return event.program === 'etcdctl' && (isPoweredOff(current) || current.phase === 'booting')
+        ? runs('client')
         : current
     case 'process.exited':
-      return isEtcd(event.program) ? off(ETCD_EXITED) : current
+      return isEtcd(event.program) ? off('exited', ETCD_EXITED) : current
     case 'discovery.failed':
-      return runs(formatDiscoveryFailure(event.reason))
+      return runs('discovery-failed', formatDiscoveryFailure(event.reason))
     case 'http.requested':
-      if (current.status !== 'starting' && current.status !== DISCOVERING) return current
+      if (current.phase !== 'starting' && current.phase !== 'discovering') return current
       if (classifyExchange(event) === 'join') return runs('joining')
-      return isDiscoveryHost(event.to) ? runs(DISCOVERING) : current
+      return isDiscoveryHost(event.to) ? runs('discovering', 'discovering peers') : current
     case 'proxy.started':
       return runs('proxy')
     case 'standby.started':
       return runs('standby')
     case 'member.promoted':
-      return current.status === LEARNER ? { ...current, status: 'follower' } : current
+      return current.phase === 'learner'
+        ? { ...current, phase: 'follower', status: 'follower' }
+        : current
     case 'raft.became-pre-candidate':
-      return { state: 'candidate', status: 'pre-candidate', term: event.term }
+      return {
+        state: 'candidate',
+        phase: 'pre-candidate',
+        status: 'pre-candidate',
+        term: event.term,
+      }
     case 'raft.became-candidate':
-      return { state: 'candidate', status: 'candidate', term: event.term }
+      return { state: 'candidate', phase: 'candidate', status: 'candidate', term: event.term }
     case 'raft.became-leader':
-      return { state: 'leader', status: 'leader', term: event.term }
+      return { state: 'leader', phase: 'leader', status: 'leader', term: event.term }
     case 'raft.term-started':
       return current.term === null ? current : { ...current, term: event.term }
     default:

@@ -226,7 +226,7 @@ function Bar({ segment, ends: [a, b], place: { y, height }, now }: BarProps) {
   // Hide the future while the fault menu is open, and in the view of one machine.
   const isLater = faultPreview.value === undefined && now < b && !isUnknownYet(segment.to)
   if (isUnknownYet(segment.from)) return null
-  if (b <= a || (segment.status === 'off' && segment.state === 'off')) return null
+  if (b <= a || segment.phase === 'powered-off') return null
   if (segment.state === 'leader')
     return <LeaderBar {...{ segment, a, b, y, height, now, isLater }} />
   const kind = segment.state === 'off' ? 'booting' : segment.state

@@ -23,7 +23,7 @@ interface Observer {
 
 /** A peer is shown as silent after this long without a packet. Matches `contact-intervals.ts`. */
 const CONTACT_TIMEOUT_US = 1_000_000
-const NO_CONTACT: Participant = { state: 'off', status: 'no contact', term: null }
+const NO_CONTACT: Participant = { state: 'off', phase: 'unheard', status: 'no contact', term: null }
 const SILENT: Participant = { ...NO_CONTACT, status: 'silent' }
 /** Later changes of the machine's state all belong to the last step. */
 const MAX_STEPS = 20
@@ -151,9 +151,9 @@ export function observeFrames(
 }
 
 function describeOwnState(name: string, { actors }: Frame): string {
-  const { state, status } = actors[name] ?? NO_CONTACT
+  const { state, phase, status } = actors[name] ?? NO_CONTACT
   if (state === 'off')
-    return /^(off|booting|paused)$/.test(status)
+    return phase === 'powered-off' || phase === 'booting' || phase === 'paused'
       ? `${name} is ${status}.`
       : `${name} is not running etcd.`
   const role = {

@@ -3,7 +3,7 @@
 import type { ComponentChildren } from 'preact'
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import { findPartitionBetween } from '../../../analysis/render/playback/partitions.ts'
-import { ETCD_EXITED, type Participant } from '../../../analysis/render/playback/scene.ts'
+import type { Participant } from '../../../analysis/render/playback/scene.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import { hasBooted } from '../player/fault-menu.ts'
 import { nextStep } from '../player/player.ts'
@@ -132,9 +132,9 @@ export function ArrowLine({ points, isLost }: { points: readonly Point[]; isLost
 }
 
 /** Says why a machine runs no etcd at time `t`, unless it is booting or paused. */
-export function findAbsence(name: string, { status }: Participant, t = currentFrame.value.t) {
-  if (status === ETCD_EXITED) return 'exited'
-  if (status !== 'off' && status !== 'no power') return undefined
+export function findAbsence(name: string, { phase }: Participant, t = currentFrame.value.t) {
+  if (phase === 'exited') return 'exited'
+  if (phase !== 'powered-off' && phase !== 'crash-previewed') return undefined
   // A boot in this very instant belongs to a later frame, since the machine is still off.
   return hasBooted(playback.value, name, t - 1) ? 'dead' : 'not-booted'
 }
@@ -212,13 +212,13 @@ export function findBlockedLinks({ partitions, isolatedGroups }: Frame, names: r
 export function participantWithPreview(name: string): Participant | undefined {
   const actor = currentFrame.value.actors[name]
   if (faultPreview.value?.crash !== name) return actor
-  return { state: 'off', status: 'no power', term: null }
+  return { state: 'off', phase: 'crash-previewed', status: 'no power', term: null }
 }
 
-export function formatMachineNote(name: string, ip: string, { status, term }: Participant): string {
+export function formatMachineNote(name: string, ip: string, { phase, term }: Participant): string {
   const { t } = currentFrame.value
   const boot = playback.value.boots[name]?.find((at) => at >= t)
-  if (status === 'off' && boot !== undefined) return `boots at ${formatRoundedTime(boot)}`
+  if (phase === 'powered-off' && boot !== undefined) return `boots at ${formatRoundedTime(boot)}`
   return playback.value.hasTerms && term !== null ? `term ${term}` : ip
 }
 

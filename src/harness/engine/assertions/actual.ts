@@ -22,6 +22,12 @@ import { matchesOutput, matchesText, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
 
+/** A failed `event` assertion, and the number of events that matched it. */
+export interface EventMismatch {
+  readonly assertion: Of<'event'>
+  readonly count: number
+}
+
 /** The actual outcome of a failed assertion, for its failure message. */
 export interface Observation {
   /** A clause that says what happened, which becomes the first line of the failure. */
@@ -30,6 +36,7 @@ export interface Observation {
   readonly received?: string
   /** See `ExpectationResult.observed`. */
   readonly values?: Readonly<Record<string, unknown>>
+  readonly eventMismatch?: EventMismatch
 }
 
 /** Describes the events in the window of a history assertion, whether or not they match it. */
@@ -60,9 +67,10 @@ export function observeHistory(
       const pattern = formatPattern(assertion.pattern)
       const received = `count: ${count}`
       const values = { tooFew: count < (assertion.count ?? 1) }
-      if (count === 0) return { actual: `there was no ${pattern}`, received, values }
-      if (assertion.count === null) return { actual: `there was ${pattern}${at}`, received, values }
-      return { actual: `the count of ${assertion.pattern.kind} was ${count}`, received, values }
+      const facts = { received, values, eventMismatch: { assertion, count } }
+      if (count === 0) return { actual: `there was no ${pattern}`, ...facts }
+      if (assertion.count === null) return { actual: `there was ${pattern}${at}`, ...facts }
+      return { actual: `the count of ${assertion.pattern.kind} was ${count}`, ...facts }
     }
   }
 }

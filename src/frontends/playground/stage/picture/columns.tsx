@@ -88,9 +88,9 @@ export function Column(props: ColumnProps) {
  * votes of a term are left out once a member asks for pre-votes for the next. Term 0 has no election.
  */
 function Votes({ layout: { top, cell }, content, name, member }: MemberProps) {
-  const { state, status } = content.frame.actors[name] ?? {}
+  const { state, phase } = content.frame.actors[name] ?? {}
   const isOver = Object.values(content.frame.actors).some(
-    (other) => other.status === 'pre-candidate' && (other.term ?? 0) >= member.term,
+    (other) => other.phase === 'pre-candidate' && (other.term ?? 0) >= member.term,
   )
   if (state !== 'candidate' && (isOver || member.term === 0)) return null
   const label = (text: string) => (
@@ -112,7 +112,7 @@ function Votes({ layout: { top, cell }, content, name, member }: MemberProps) {
     )
   const voters = findElectorate(playback.value.raft?.members[name] ?? [], member)
   const count = state === 'leader' ? quorumOf({ voters }) : Math.max(1, member.votes)
-  const text = formatCount(count, status === 'pre-candidate' ? 'pre-vote' : 'vote')
+  const text = formatCount(count, phase === 'pre-candidate' ? 'pre-vote' : 'vote')
   return (
     <>
       {label(state === 'leader' ? `won with ${text}` : text)}
@@ -134,7 +134,7 @@ function Exits({ layout, name }: ColumnProps) {
   const { top, xOf } = layout
   const hasExited = playback.value.frames
     .slice(0, cursor.value + 1)
-    .map(({ actors }) => actors[name]?.status === ABSENCES.exited)
+    .map(({ actors }) => actors[name]?.phase === 'exited')
   const count = hasExited.filter((isDown, at) => isDown && !hasExited[at - 1]).length
   if (count === 0) return null
   const isRestarted = count > 1 || !hasExited.at(-1)
