@@ -27,9 +27,12 @@ export type Conclusion =
       readonly wasHeld?: boolean
     }
 
+/** A key and its value, decoded as UTF-8. */
 export type KeyValue = readonly [key: string, value: string]
 
+/** The conclusion of a request that etcd has carried out, with what it returned. */
 export interface Success {
+  /** The client has received the result. */
   readonly kind: 'succeeded'
   /** What a read returned, in order. */
   readonly pairs?: readonly KeyValue[]
