@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { mergeKeyEvents } from '../../../../src/analysis/render/playback/captions.ts'
 import { readClusterHistory } from '../../../../src/analysis/render/playback/cluster-events.ts'
 import { findKeyEvents } from '../../../../src/analysis/render/playback/key-events.ts'
+import { readOutcome } from '../../../../src/harness/report/outcome.ts'
 import { runScenario } from '../../../../src/index.ts'
 import { parseText } from '../../../search/subjects.ts'
 
@@ -28,6 +29,8 @@ duration: 30s`)
 
     expect(JSON.stringify(run.report())).toContain('the cluster has had no quorum since 12')
     expect(text).toMatch(/The cluster has no quorum.* steps down/)
+    const ended = run.endState()
+    expect(ended && readOutcome(ended).quorums).toMatchObject([{ hasQuorum: false }])
   },
 )
 
