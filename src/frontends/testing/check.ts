@@ -44,7 +44,7 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from '../../search/strategies/every-step.ts'
-import { runNeighbours } from '../../search/strategies/neighbours.ts'
+import { listNeighbours } from '../../search/strategies/neighbours.ts'
 import { MIN_RUNS_TO_GIVE_UP, type SearchTally, watchBugs } from '../../search/tally.ts'
 import { findGaps } from '../../search/untested.ts'
 import type { Failure } from './failure.ts'
@@ -443,14 +443,14 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     const exemptions: Exemption[] = []
     const space = this.findExampleSpace(first)
     if (space === undefined) return exemptions
-    await runNeighbours(space, example.faults.flat(), async (steps) => {
+    for (const { steps, reportUnstarted } of listNeighbours(space, example.faults.flat())) {
       const moved = { ...example, faults: [steps], isExample: false }
       const outcome = await this.runner.run(moved, first)
-      if (outcome.isSkipped) return []
+      if (outcome.isSkipped) continue
       requirePass(outcome, `Failed in ${name}, with its faults moved to neighbouring requests.`)
       exemptions.push(...outcome.exemptions)
-      return outcome.listUnstartedFaults()
-    })
+      reportUnstarted(outcome.listUnstartedFaults())
+    }
     return exemptions
   }
 

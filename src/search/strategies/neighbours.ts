@@ -27,16 +27,17 @@ interface Series {
   readonly countsUp?: boolean
 }
 
+interface Neighbour {
+  readonly steps: readonly Step[]
+  /** Takes those of the steps that never started, so that no later neighbour waits for even more events. */
+  readonly reportUnstarted: (unstarted: readonly Step[]) => void
+}
+
 /**
- * Runs an example with its faults moved, nearest first, wherever the options allow them.
+ * Lists an example with its faults moved, nearest first, wherever the options allow them.
  * @param space That of the example's own run without faults.
- * @param run Returns those of the steps that never started.
  */
-export async function runNeighbours(
-  space: FaultSpace,
-  example: readonly Step[],
-  run: (steps: readonly Step[]) => Promise<readonly Step[]>,
-): Promise<void> {
+export function* listNeighbours(space: FaultSpace, example: readonly Step[]): Iterable<Neighbour> {
   if (!example.every(isIndependent)) return
   const open = new Set<Series>([
     { steps: example, moves: [(step) => step] },
@@ -58,9 +59,15 @@ export async function runNeighbours(
       if (tried.has(key) || !allowsFaults(space, steps)) continue
       if (tried.size > MAX_RUNS) return
       tried.add(key)
-      const unstarted = await run(steps)
-      const isPastEnd = steps.every((step, index) => !isMoved[index] || unstarted.includes(step))
-      if (series.countsUp && isPastEnd) open.delete(series)
+      yield {
+        steps,
+        reportUnstarted(unstarted) {
+          const isPastEnd = steps.every(
+            (step, index) => !isMoved[index] || unstarted.includes(step),
+          )
+          if (series.countsUp && isPastEnd) open.delete(series)
+        },
+      }
     }
   }
 }

@@ -22,7 +22,7 @@ import {
   scenario,
 } from '../../../src/index.ts'
 import type { WorldHooks } from '../../../src/world/bug-hooks.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { describeLong, longTest } from '../../support/long-suite.ts'
 
 const home = process.cwd()
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'))
@@ -196,7 +196,7 @@ describe('a bug', () => {
   )
 })
 
-describe('the clients of a check without a body', () => {
+describeLong('the clients of a check without a body', () => {
   const isEmpty = always('only the audit writes', ({ members }) =>
     members.every(({ keys }) => [...keys.keys()].every((key) => key === 'k/audit')),
   )
@@ -208,11 +208,10 @@ describe('the clients of a check without a body', () => {
     return log.mock.calls.join('\n')
   }
 
-  longTest('are counted in the summary', async () =>
-    expect(await summarize(() => check(1, options))).toMatch(/[1-5] of 5 runs had clients/),
-  )
+  test('are counted in the summary', async () =>
+    expect(await summarize(() => check(1, options))).toMatch(/[1-5] of 5 runs had clients/))
 
-  longTest('are marked in a failure that needs them, which says how to turn them off', async () => {
+  test('are marked in a failure that needs them, which says how to turn them off', async () => {
     const properties = [isEmpty]
     const faults = { ...options.faults, exclude: ['workload'] } as const
 
