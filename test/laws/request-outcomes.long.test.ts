@@ -135,7 +135,7 @@ test('a read is shown with the value that it returned', () => {
           request.startsWith('reads') &&
           hasSucceeded(assertDefined(outcomes.get(id), 'it was sent')),
       )
-      .map(({ states }) => states.at(-1)?.text)
+      .map(({ states }) => states.at(-1)?.text.replace(/^\/k = /, ''))
     expect(shown).not.toEqual([])
     for (const text of shown) expect([value, JSON.stringify(value)]).toContain(text)
   })

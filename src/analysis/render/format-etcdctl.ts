@@ -15,7 +15,14 @@ import {
   formatPairs,
   shortenAnswer,
 } from './format-http.ts'
-import { formatValue, quoteName, truncateValue } from './format-rpc.ts'
+import {
+  formatFailedCompare,
+  formatOnlyPair,
+  formatValue,
+  quoteName,
+  SAME_VALUE,
+  truncateValue,
+} from './format-rpc.ts'
 
 type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind: K }>
 
@@ -77,11 +84,16 @@ const MEMBER_CHANGES: Readonly<Record<string, string>> = {
 export function describeEtcdctlCall(written: WrittenCommand & { input: string }): EtcdctlCall {
   const { name = '', positionals, flags } = readCommand(written)
   const [target = '', value = written.input] = positionals
-  const put = name === 'txn' && listTxnBranches(written.input)[0]?.find((one) => one.name === 'put')
+  const [success = [], failure = []] = name === 'txn' ? listTxnBranches(written.input) : []
+  const otherwise = failure.flatMap(({ name: command, positionals: [key = '', text = ''] }) => {
+    if (command === 'put') return `writes ${quoteName(key)}: ${formatValue(text)}`
+    return command === 'del' ? `deletes ${quoteName(key)}` : []
+  })
+  const put = success.find((one) => one.name === 'put')
   if (put) {
     const [key = '', text = ''] = put.positionals
     const description = `conditionally writes ${quoteName(key)}`
-    return { name, target: key, description, value: formatValue(text) }
+    return { name, target: key, description, value: formatValue(text), otherwise }
   }
   if (name === 'snapshot save' || name === 'snapshot restore') {
     const verb = name === 'snapshot save' ? 'saves' : 'restores'
@@ -91,23 +103,26 @@ export function describeEtcdctlCall(written: WrittenCommand & { input: string })
   if (verb === undefined) {
     // Drop the `$` of an ID variable, so that the member ID `$m4` is shown as the machine name.
     const words = spellCommand(written).map((arg) => arg.replace(/^\$/, ''))
-    return { name, target, description: words.join(' '), value: '', isQuoted: true }
+    return { name, target, description: words.join(' '), value: '', isQuoted: true, otherwise }
   }
   const isSerializable = flags.get('consistency') === 's'
-  const shown = `${quoteName(target)}${isSerializable ? ' (serializable)' : ''}`
+  const isKeysOnly = flags.get('keys-only') === 'true'
+  const shown = `${quoteName(target)}${isSerializable ? ' (serializable)' : ''}${isKeysOnly ? ' (keys only)' : ''}`
+  const stored = flags.get('ignore-value') === 'true' ? SAME_VALUE : describeValue(value)
   const operation = OPERATIONS[name]
   return {
     name,
     target,
     description: `${verb} ${shown}`,
-    value: name === 'put' ? describeValue(value) : '',
-    isKeysOnly: flags.get('keys-only') === 'true',
+    value: name === 'put' ? stored : '',
+    key: target,
+    isKeysOnly,
     ...(operation && { access: { operation, target: shown } }),
   }
 }
 
 const describeValue = (value: string): string =>
-  value.length > MAX_VALUE_LENGTH ? `${value.length} characters` : value && formatValue(value)
+  value.length > MAX_VALUE_LENGTH ? `${value.length} characters` : formatValue(value)
 
 /** Describes output from a long-running command: lock, elect, lease keep-alive or watch. */
 export function formatEtcdctlOutput(
@@ -145,7 +160,7 @@ function formatEndOfHold({ name, target }: EtcdctlCall, exit: EtcdctlExited): st
   return `${verb} ${name === 'lock' ? 'lock' : 'leadership of'} ${quoteName(target)}`
 }
 
-const UNMET = { key: 'key not found', compare: 'compare failed', lease: 'loses its lease' } as const
+const UNMET = { key: 'key not found', lease: 'loses its lease' } as const
 
 /** Formats the value read or the error. Empty if the answer only confirms the request. */
 export function formatEtcdctlAnswer(
@@ -159,6 +174,7 @@ export function formatEtcdctlAnswer(
   const conclusion = concludeExit(exit)
   const lines = exit.output.trimEnd().split('\n')
   if (conclusion.kind !== 'succeeded') return extractError(lines)
+  if (conclusion.unmet === 'compare') return formatFailedCompare(command)
   if (conclusion.unmet !== undefined) return UNMET[conclusion.unmet]
   if (conclusion.pairs !== undefined) return formatRead(command, conclusion.pairs, detail)
   // A trace of 1.0 has only the output, which is quoted and not interpreted.
@@ -169,15 +185,17 @@ export function formatEtcdctlAnswer(
 }
 
 function formatRead(
-  { isKeysOnly }: EtcdctlCall,
+  command: EtcdctlCall,
   pairs: readonly KeyValue[],
   detail: AnswerDetail,
 ): string {
   const [first, second] = pairs
   if (first === undefined) return UNMET.key
-  if (second === undefined) return formatValue(first[isKeysOnly ? 0 : 1])
+  if (second === undefined) return formatOnlyPair(command, first)
   if (detail === 'brief') return `${pairs.length} keys`
-  return isKeysOnly ? shortenAnswer(pairs.map(([key]) => key)) : formatPairs(pairs)
+  return command.isKeysOnly
+    ? shortenAnswer(pairs.map(([key]) => formatValue(key, Infinity)))
+    : formatPairs(pairs)
 }
 
 /** Returns the lines of a command's output that its description does not already imply. */

@@ -12,7 +12,13 @@ import type { HttpRequested, HttpResponded } from '../../sim/network/event.ts'
 import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { describeRpc, formatValue, summarizeRpcResponse } from './format-rpc.ts'
+import {
+  type AnswerContext,
+  describeRpc,
+  formatValue,
+  isOtherKey,
+  summarizeRpcResponse,
+} from './format-rpc.ts'
 import type { Label } from './label.ts'
 
 /** The purpose of an HTTP exchange, which determines its label in diagrams. */
@@ -153,7 +159,7 @@ function createErrorLabel(status: number, body: string): Label {
 }
 
 /** The description of a client request. Formatters append its outcome. */
-export interface ClientCall {
+export interface ClientCall extends AnswerContext {
   /** For example `writes /colour` or `curl 10.10.10.1:4001`. */
   readonly description: string
   /** The value written, with its TTL; empty if the request writes nothing. */
@@ -164,8 +170,6 @@ export interface ClientCall {
   readonly access?: { readonly operation: 'read' | 'write' | 'delete'; readonly target: string }
   /** True if the description is the command line, for want of a verb. */
   readonly isQuoted?: boolean
-  /** True for a `get` that asks for no values. */
-  readonly isKeysOnly?: boolean
 }
 
 /** Names a request for a key, such as `write of /colour: red`. */
@@ -194,11 +198,11 @@ export function describeClientCall(
     }
   }
   const { operation, key, form } = route
-  const target = `${decodeUtf8(key)}${operation === 'quorum-read' ? ' (quorum)' : ''}`
+  const target = `${formatValue(decodeUtf8(key), Infinity)}${operation === 'quorum-read' ? ' (quorum)' : ''}`
   const description = `${VERBS[operation]} ${target}`
   if (operation === 'watch') return { description, value: '' }
   const access = { operation: operation === 'quorum-read' ? 'read' : operation, target } as const
-  if (operation !== 'write') return { description, value: '', access }
+  if (operation !== 'write') return { description, value: '', access, key: decodeUtf8(key) }
   const ttl = Number.parseInt(formValue(form, 'ttl'), 10)
   const written = decodeUtf8(formValue(form, 'value'))
   const value = written && formatValue(written, Infinity)
@@ -238,15 +242,12 @@ export const formatPairs = (pairs: readonly KeyValue[]): string =>
   joinFirstLines(pairs.map((pair) => pair.map((text) => formatValue(text, Infinity)).join(' = ')))
 
 /** Formats what a request returned, for a sentence: the values of a read, or else its `answer`. */
-export function formatReturned(
-  { isKeysOnly }: ClientCall,
-  { pairs = [] }: Success,
-  answer: string,
-): string {
+export function formatReturned(call: ClientCall, { pairs = [] }: Success, answer: string): string {
   const [first, second] = pairs
-  if (first === undefined || isKeysOnly) return `"${answer}"`
-  if (second === undefined) return JSON.stringify(truncate(first[1], MAX_ANSWER_LINE_LENGTH))
-  return `${pairs.length} keys (${formatPairs(pairs)})`
+  if (first === undefined || call.isKeysOnly) return `"${answer}"`
+  if (second === undefined && !isOtherKey(call, first[0]))
+    return JSON.stringify(truncate(first[1], MAX_ANSWER_LINE_LENGTH))
+  return `${formatCount(pairs.length, 'key')} (${formatPairs(pairs)})`
 }
 
 function joinFirstLines(all: readonly string[]): string {
@@ -269,7 +270,7 @@ export function formatResponse(
   detail: AnswerDetail = 'brief',
 ): string {
   const { status, headers, body } = response
-  if (call.rpc !== undefined) return summarizeRpcResponse(call.rpc, response).text
+  if (call.rpc !== undefined) return summarizeRpcResponse(call.rpc, response, call).text
   if (status >= 400) {
     const isMissing = status === 404 && getField(tryParseJson(body), 'errorCode') === 100
     return isMissing ? 'key not found' : `error ${status}`
@@ -282,8 +283,14 @@ export function formatResponse(
   return (
     extractValue(body) ||
     (detail === 'full' ? shortenAnswer(listAnswerLines(body)) : '') ||
-    (call.isQuoted ? shortText(body) : '')
+    (call.isQuoted ? shortText(body) : summarizeDirectory(body))
   )
+}
+
+/** Returns the only entry of the directory in a v2 response, or the number of its entries. */
+function summarizeDirectory(body: string): string {
+  const entries = listEntries(getField(tryParseJson(body), 'node'))
+  return entries.length > 1 ? `${entries.length} entries` : joinFirstLines(entries)
 }
 
 /** Returns the members or directory entries in a v2 response, or the lines of any other text. */
@@ -294,14 +301,21 @@ function listAnswerLines(body: string): readonly string[] {
     return [members.map((one) => getField(one, 'name') || getField(one, 'peerURLs')).join(', ')]
   if (node === undefined)
     return /^[\s -~]*$/.test(body) && /[a-z]/i.test(body) ? body.split('\n') : []
+  return listEntries(node)
+}
+
+/** Lists a v2 directory. A subdirectory is replaced by its entries, if the response has them. */
+function listEntries(node: unknown): readonly string[] {
   const children = getField(node, 'nodes')
-  return (Array.isArray(children) ? children : []).map((child) => {
+  return (Array.isArray(children) ? children : []).flatMap((child) => {
+    const entries = listEntries(child)
+    if (entries.length > 0) return entries
     const [key, value] = [String(getField(child, 'key')), getField(child, 'value')]
-    if (typeof value !== 'string') return key
+    if (typeof value !== 'string') return `${formatValue(key, Infinity)} (directory)`
     // The key of a discovery registration is only an ID.
     return key.startsWith('/_etcd/registry/')
       ? value.replace(/^[\da-f]{32}=/, '')
-      : `${key} = ${formatValue(value, Infinity)}`
+      : formatPairs([[key, value]])
   })
 }
 

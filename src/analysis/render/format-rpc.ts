@@ -1,9 +1,13 @@
 import { formatCount } from '../../base/text/format-count.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
+import type { KeyValue } from '../../etcd/client/conclusion.ts'
 import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
 
 const MAX_VALUE_LENGTH = 30
+
+/** Stands for the value of a put that keeps the current one. */
+export const SAME_VALUE = '(same value)'
 
 export const truncateValue = (text: string): string => truncate(text, MAX_VALUE_LENGTH)
 
@@ -14,10 +18,34 @@ export function formatValue(value: string, maxLength = MAX_VALUE_LENGTH): string
 }
 
 /**
- * Quotes a key or lock name, unless it starts with a slash and so cannot be mistaken for a word.
+ * Quotes a key or lock name. One that starts with a slash cannot be mistaken for a word, so it is
+ * quoted only where a value would be.
  */
 export const quoteName = (name: string): string =>
-  name === '' || name.startsWith('/') ? name : `"${name}"`
+  name && (name.startsWith('/') ? formatValue(name, Infinity) : JSON.stringify(name))
+
+/** What the answer to a request cannot be worded without. */
+export interface AnswerContext {
+  /** The key that a read names, which may be a prefix, a directory or the start of a range. */
+  readonly key?: string
+  /** True for a read that asks for no values. */
+  readonly isKeysOnly?: boolean
+  /** The changes that a transaction makes if its compare fails, such as `writes "a": 1`. */
+  readonly otherwise?: readonly string[]
+}
+
+/** Whether a read has returned a key other than the one that it names. */
+export const isOtherKey = ({ key }: AnswerContext, returned: string): boolean =>
+  key !== undefined && key !== returned
+
+/** Formats the only result of a read. Its key is left out if the request has named it. */
+export function formatOnlyPair(context: AnswerContext, [key, value]: KeyValue): string {
+  if (context.isKeysOnly) return formatValue(key)
+  return `${isOtherKey(context, key) ? `${formatValue(key)} = ` : ''}${formatValue(value)}`
+}
+
+export const formatFailedCompare = ({ otherwise = [] }: AnswerContext): string =>
+  `compare failed${otherwise.length === 0 ? '' : `, so it ${otherwise.join(' and ')}`}`
 
 /**
  * The fields of v3 requests and responses that are used to describe a call. A field that has its
@@ -32,12 +60,17 @@ interface RpcFields {
   readonly count?: number
   readonly deleted?: number
   readonly succeeded?: boolean
-  readonly success?: readonly { readonly requestPut?: RpcFields }[]
+  readonly ignoreValue?: boolean
+  readonly keysOnly?: boolean
+  readonly success?: readonly RpcFields[]
+  readonly failure?: readonly RpcFields[]
+  readonly requestPut?: RpcFields
+  readonly requestDeleteRange?: RpcFields
   readonly createRequest?: RpcFields
 }
 
 /** The description of a v3 API request. */
-interface RpcCall {
+interface RpcCall extends AnswerContext {
   readonly description: string
   /** The description without key names, for narrow diagrams. */
   readonly short: string
@@ -72,12 +105,12 @@ type DescriptionAndValue = readonly [description: string, value?: string]
 const DETAILED_DESCRIPTIONS: Readonly<
   Record<string, (message: RpcFields) => DescriptionAndValue | undefined>
 > = {
-  Put: ({ key, value }) => [`writes ${decodeName(key)}`, decodeValue(value)],
-  Range: ({ key }) => [`reads ${decodeName(key)}`],
+  Put: (put) => [`writes ${decodeName(put.key)}`, decodeValue(put)],
+  Range: ({ key, keysOnly }) => [`reads ${decodeName(key)}${keysOnly ? ' (keys only)' : ''}`],
   DeleteRange: ({ key }) => [`deletes ${decodeName(key)}`],
   Txn({ success = [] }) {
     const put = success.find((op) => op.requestPut !== undefined)?.requestPut
-    return put && [`conditionally writes ${decodeName(put.key)}`, decodeValue(put.value)]
+    return put && [`conditionally writes ${decodeName(put.key)}`, decodeValue(put)]
   },
   Watch: ({ createRequest: request }) =>
     request?.key === undefined ? undefined : [`watches ${decodeName(request.key)}`],
@@ -93,7 +126,14 @@ export function describeRpc(path: string, { grpcPreview }: GrpcPreview): RpcCall
   const message: RpcFields = grpcPreview?.messages[0] ?? {}
   const short = DESCRIPTIONS[rpc] ?? `calls ${rpc}`
   const [description, value = ''] = DETAILED_DESCRIPTIONS[rpc]?.(message) ?? [short]
-  return { description, short, value, rpc }
+  const { key, keysOnly: isKeysOnly = false, failure = [] } = message
+  const otherwise = failure.flatMap(describeChange)
+  return { description, short, value, rpc, key: decodeBytes(key), isKeysOnly, otherwise }
+}
+
+function describeChange({ requestPut: put, requestDeleteRange: range }: RpcFields): string[] {
+  if (put !== undefined) return [`writes ${decodeName(put.key)}: ${decodeValue(put)}`]
+  return range === undefined ? [] : [`deletes ${decodeName(range.key)}`]
 }
 
 /**
@@ -103,6 +143,7 @@ export function describeRpc(path: string, { grpcPreview }: GrpcPreview): RpcCall
 export function summarizeRpcResponse(
   rpc: string,
   { grpcPreview }: GrpcPreview,
+  context: AnswerContext = {},
 ): { readonly isFailure: boolean; readonly text: string } {
   const result: RpcFields = grpcPreview?.messages[0] ?? {}
   const error = grpcPreview?.error
@@ -112,17 +153,23 @@ export function summarizeRpcResponse(
   const { kvs = [], count = 0, deleted, succeeded } = result
   if (rpc === 'Range' && (kvs.length > 0 || count > 0)) {
     const text =
-      kvs.length === 1 ? formatValue(decodeBytes(kvs[0]?.value)) : formatCount(count, 'key')
+      kvs.length === 1
+        ? formatOnlyPair(context, [decodeBytes(kvs[0]?.key), decodeBytes(kvs[0]?.value)])
+        : formatCount(count, 'key')
     return { isFailure: false, text }
   }
   const isMissing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
   if (isMissing) return { isFailure: false, text: 'key not found' }
-  return { isFailure: false, text: rpc === 'Txn' && succeeded !== true ? 'compare failed' : '' }
+  return {
+    isFailure: false,
+    text: rpc === 'Txn' && succeeded !== true ? formatFailedCompare(context) : '',
+  }
 }
 
 const decodeBytes = (bytes = ''): string =>
   decodeUtf8Lossless(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
 
-const decodeValue = (bytes = ''): string => bytes && formatValue(decodeBytes(bytes))
+const decodeValue = ({ value, ignoreValue }: RpcFields): string =>
+  ignoreValue ? SAME_VALUE : formatValue(decodeBytes(value))
 
 const decodeName = (bytes = ''): string => quoteName(truncateValue(decodeBytes(bytes)))

@@ -46,32 +46,39 @@ function listBehind(members: Members): readonly string[] {
     .map(({ name }) => name)
 }
 
-/** Describes what the members of a cluster on one side of the partitions wait for. */
-function describeSide(playback: Playback, frame: Frame, side: Members): readonly string[] {
-  const names = side.map(({ name }) => name)
-  const quorum = describeQuorum(playback, frame, names)
-  if (quorum === undefined) return []
-  if (!quorum.hasQuorum)
-    return formatSentence(names, 'waits', 'wait', `for a quorum (${quorum.size})`)
+const namesOf = (members: Members) => members.map(({ name }) => name)
+
+/** Describes what a cluster's members wait for. The sides that lack a quorum share a sentence. */
+function describeCluster(playback: Playback, frame: Frame, cluster: Members): readonly string[] {
+  const sideOf = (name: string) => frame.isolatedGroups.findIndex((group) => group.includes(name))
+  const sides = [...new Set(namesOf(cluster).map(sideOf))].flatMap((position) => {
+    const members = cluster.filter(({ name }) => sideOf(name) === position)
+    const quorum = describeQuorum(playback, frame, namesOf(members))
+    return quorum === undefined ? [] : { members, ...quorum }
+  })
+  const blocked = sides.filter(({ hasQuorum }) => !hasQuorum)
+  const waiting = cluster.filter((one) => blocked.some(({ members }) => members.includes(one)))
+  return sides.flatMap((side) => {
+    if (side.hasQuorum) return describeMajority(side.members)
+    if (side !== blocked[0]) return []
+    return formatSentence(namesOf(waiting), 'waits', 'wait', `for a quorum (${side.size})`)
+  })
+}
+
+function describeMajority(side: Members): readonly string[] {
   if (findLeader(side) === undefined)
-    return formatSentence(names, 'has', 'have', 'yet to elect a leader')
+    return formatSentence(namesOf(side), 'has', 'have', 'yet to elect a leader')
   return formatSentence(listBehind(side), 'has', 'have', 'yet to catch up')
 }
 
 /** Returns a sentence for each thing that is under way or blocked in a frame. */
 export function describeAwaited(playback: Playback, frame: Frame): readonly string[] {
-  const { actors, isolatedGroups } = frame
-  const sideOf = (name: string) => isolatedGroups.findIndex((group) => group.includes(name))
-  const sides = listRunningMembers(playback, frame).flatMap((cluster) =>
-    [...new Set(cluster.map(({ name }) => sideOf(name)))].map((side) =>
-      cluster.filter(({ name }) => sideOf(name) === side),
-    ),
-  )
+  const { actors } = frame
   const starting = Object.entries(actors).flatMap(([name, one]) => (isStarting(one) ? name : []))
   const looping = Object.keys(actors).filter((name) => isInRestartLoop(playback, frame, name))
   const fresh = starting.filter((name) => !looping.includes(name))
   return [
-    ...sides.flatMap((side) => describeSide(playback, frame, side)),
+    ...listRunningMembers(playback, frame).flatMap((one) => describeCluster(playback, frame, one)),
     ...formatSentence(fresh, 'is', 'are', 'still starting'),
     ...formatSentence(looping, 'keeps', 'keep', 'trying to start'),
   ]

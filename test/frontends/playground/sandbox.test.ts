@@ -132,6 +132,15 @@ longTest('the caption at rest says that a quorum is awaited', () => {
   )
 })
 
+longTest('the sides that lack a quorum share a sentence', () => {
+  const { text } = restOf('sandbox', [
+    { at: '15s', isolate: 'm1' },
+    { at: '17s', isolate: 'm3' },
+  ])
+
+  expect(text.match(/waits? for a quorum/g)).toEqual(['wait for a quorum'])
+})
+
 /** Returns the caption and the picture on which a session rests. */
 function restOf(scenarioName: string, steps: readonly AddedStep[]) {
   const run = playValid({ scenarioName, steps })

@@ -7,6 +7,7 @@ import { MEMBER_MISMATCH_ERROR } from '../../../base/text/log-line.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
+import { routeOf } from '../../../etcd/api/route.ts'
 import type { Conclusion } from '../../../etcd/client/conclusion.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
@@ -61,6 +62,8 @@ export interface KeyEvent {
   readonly role?: 'leader' | 'follower' | 'former-leader'
   /** True for a change of the cluster's members or quorum. */
   readonly isOfCluster?: boolean
+  /** True for the end of a request that may or may not have changed the members. */
+  readonly mayChangeMembers?: boolean
   /**
    * Where the event is shown: as a caption (`step`), in a violation's timeline (`cause`), or both.
    */
@@ -68,8 +71,12 @@ export interface KeyEvent {
 }
 
 /** Returns true for a change of leader, members or quorum, which no caption may leave out. */
-export const isEssential = ({ role, isOfCluster = false }: KeyEvent): boolean =>
-  role === 'leader' || role === 'former-leader' || isOfCluster
+export const isEssential = ({
+  role,
+  isOfCluster = false,
+  mayChangeMembers = false,
+}: KeyEvent): boolean =>
+  role === 'leader' || role === 'former-leader' || isOfCluster || mayChangeMembers
 
 interface ScanState {
   readonly history: ClusterHistory
@@ -84,6 +91,8 @@ interface ScanState {
   readonly leaders: Map<string, number>
   /** The event kind with which the running etcd of a machine took on its role. */
   readonly roles: Map<string, string>
+  /** The machines that have had a Raft role at any time. */
+  readonly everMembers: Set<string>
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
@@ -119,6 +128,7 @@ export function findKeyEvents(
     latest: new Map(),
     leaders: new Map(),
     roles: new Map(),
+    everMembers: new Set(),
     emitted: new Set(),
     outcomes: collectOutcomes(events),
     sent: new Map(),
@@ -163,10 +173,12 @@ export function findKeyEvents(
     if (text === undefined || (state.emitted.has(text) && !isLeaderChange)) continue
     state.emitted.add(text)
     const id = isResult && 'id' in event ? String(event.id) : ''
-    const sent = isPrompt(state.outcomes.get(id)) ? state.sent.get(id) : undefined
+    const outcome = state.outcomes.get(id)
+    const doubt = outcome && isMemberChangeInDoubt(outcome) && { mayChangeMembers: true }
+    const sent = isPrompt(outcome) ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
     const shownAs = chooseUse(event, state)
-    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...change })
+    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...change, ...doubt })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
   keyEvents.push(...findClusterEvents([...events], history))
@@ -187,6 +199,16 @@ function toKeyEvent(campaign: Campaign, durationUs?: number): KeyEvent {
 /** Whether a request ends so soon that one caption covers it from its start to its result. */
 const isPrompt = (outcome: RequestOutcome | undefined): boolean =>
   outcome !== undefined && outcome.endedAt !== null && outcome.endedAt - outcome.sentAt < seconds(1)
+
+function isMemberChangeInDoubt(outcome: RequestOutcome): boolean {
+  const { action } = outcome
+  if (!isInDoubt(concludeRequest(outcome))) return false
+  if (action.kind === 'etcdctl') return describeMemberRequest(action) !== undefined
+  const route = routeOf(action)
+  return route.kind === 'rpc'
+    ? route.rpc.startsWith('etcdserverpb.Cluster/')
+    : route.kind === 'members'
+}
 
 function roleIn(
   { machine, event }: TraceRecord,
@@ -231,7 +253,10 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
   if (machine === null) return undefined
   const campaign = state.campaigns.get(machine)
   const role = state.roles.get(machine)
-  if (event.kind.startsWith('raft.became-')) state.roles.set(machine, event.kind)
+  if (event.kind.startsWith('raft.became-')) {
+    state.roles.set(machine, event.kind)
+    state.everMembers.add(machine)
+  }
   switch (event.kind) {
     case 'raft.became-pre-candidate':
     case 'raft.became-candidate':
@@ -274,6 +299,13 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       state.roles.delete(machine)
       state.leaders.delete(machine)
       return undefined
+    case 'standby.started':
+      state.roles.delete(machine)
+      state.leaders.delete(machine)
+      state.campaigns.delete(machine)
+      if (role !== undefined) return `${machine} becomes a standby because it was removed.`
+      // After a restart, a former member may be a standby for either reason.
+      return `${machine} becomes a standby${state.everMembers.has(machine) ? '' : ' because the cluster is full'}.`
     case 'machine.powered-on':
       state.isOn.set(machine, true)
       endFaults(state, (fault) => isPowerCut(fault) && fault.machine === machine)
@@ -342,8 +374,6 @@ function describeMemberEvent(
       return `${machine} ${formatEvent(event)}.`
     case 'proxy.started':
       return `${machine} becomes a proxy.`
-    case 'standby.started':
-      return `${machine} becomes a standby because the cluster is full.`
     case 'client.responded':
     case 'client.failed': {
       const request = state.outcomes.get(event.id)?.http?.event
@@ -356,7 +386,7 @@ function describeMemberEvent(
       const result = isResponse ? formatCompletedCall(call, event) : formatCall(call, answer)
       return (
         describeLateResult(state, event.id, call, answer) ??
-        `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}.`
+        `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}${formatDoubt(state, event.id, call)}.`
       )
     }
     case 'etcdctl.exited': {
@@ -368,12 +398,19 @@ function describeMemberEvent(
       if (change !== undefined) return `${capitalize(change)} ${formatEnding(concludeExit(event))}.`
       return (
         describeLateResult(state, event.id, call, formatEtcdctlAnswer(call, event)) ??
-        `A client ${call.isQuoted ? 'runs ' : ''}${result.replace(/\.$/, '')}.`
+        `A client ${call.isQuoted ? 'runs ' : ''}${result.replace(/\.$/, '')}${formatDoubt(state, event.id, call)}.`
       )
     }
     default:
       return undefined
   }
+}
+
+/** Returns a clause for a request that may have taken effect although it has not succeeded. */
+function formatDoubt({ outcomes }: ScanState, id: string, { access }: ClientCall): string {
+  const outcome = outcomes.get(id)
+  const isOpen = outcome && isInDoubt(concludeRequest(outcome)) && access?.operation !== 'read'
+  return isOpen ? ', so the outcome is unknown' : ''
 }
 
 /**
@@ -494,7 +531,7 @@ function describeAction(action: AppliedAction): string {
         ? 'Injected bug: if no peer responds, etcd now bootstraps a new cluster.'
         : toSentence(formatAction(action))
     case 'stop':
-      return `${action.machine} is powered off${formatDurationSuffix(action.durationUs)}.`
+      return `${action.machine} is told to shut down${formatDurationSuffix(action.durationUs)}.`
     case 'pause':
       return `${action.machine} is paused${formatDurationSuffix(action.durationUs)}.`
     case 'kill':

@@ -13,6 +13,7 @@ function caption(text: string) {
   const keyEvents = findKeyEvents(run.trace, names, readClusterHistory(run.endState()?.world))
   return {
     run,
+    sentences: keyEvents.map((one) => one.text).join('\n'),
     text: mergeKeyEvents(keyEvents, 1)
       .map((one) => one.text)
       .join(' '),
@@ -48,4 +49,40 @@ duration: 60s`)
   expect(text).toMatch(
     /m4 is added.*now 3 of 4.*no quorum.*now has a quorum.*m4 is removed.*now 2 of 3/,
   )
+})
+
+test('captions of 0.4 give the entries of a directory, and the course of a removal', () => {
+  const { sentences } = caption(`etcd-version: "0.4"
+cluster: 3
+steps:
+  - { at: 5s, put: { key: /d/s/e, value: v } }
+  - { at: 6s, get: { key: /d, recursive: true } }
+  - { at: 7s, drop-response: { from: operator, method: DELETE } }
+  - { at: 8s, curl: { url: "http://10.10.10.1:7001/v2/admin/machines/m1", method: DELETE } }
+duration: 15s`)
+
+  expect(sentences).toContain('reads /d: /d/s/e = v.')
+  expect(sentences).toContain('asks to remove m1: reset, so the outcome is unknown.')
+  expect(sentences).toMatch(/m1 becomes a standby because it was removed.*m1 becomes a follower/s)
+  expect(sentences).not.toContain('steps down')
+})
+
+test('captions say what a command has done, or may have done', () => {
+  const { sentences, text } = caption(String.raw`cluster: 3
+steps:
+  - { at: 6s, put: { key: "/a\nb", value: "" } }
+  - { at: 7s, etcdctl: get / --prefix }
+  - { at: 8s, etcdctl: { run: txn, input: "value(\"a\") = \"z\"\n\nput t yes\n\nput t no\n\n" } }
+  - { at: 9s, etcdctl: get t --keys-only }
+  - { at: 10s, slow-disk: { machine: [m1, m2, m3], by: 400ms }, duration: 2s }
+  - { at: 10.1s, etcdctl: { run: "member add m9 --peer-urls=http://10.10.10.9:2380", timeout: 200ms } }
+  - { at: 13s, stop: m2 }
+duration: 14s`)
+
+  expect(sentences).toContain('writes "/a\\nb": "".')
+  expect(sentences).toContain('reads /: "/a\\nb" = "".')
+  expect(sentences).toContain('compare failed, so it writes "t": no.')
+  expect(sentences).toContain('reads "t" (keys only): t.')
+  expect(sentences).toContain('m2 is told to shut down.')
+  expect(text).toContain('The request to add m9 times out, so its outcome is unknown.')
 })

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { describeChangedExpectations } from '../../../src/frontends/playground/report/changed-expectations.ts'
+import { runScenario } from '../../../src/index.ts'
+import { parseText } from '../../search/subjects.ts'
+
+test.each([
+  ['never: { journal: { contains: etcd } }', expect.stringMatching(/^A journal line matched/)],
+  ['at: 2s, journal: unicorn', 'The line "unicorn" did not appear in the journal.'],
+])('describes the failure of { %s }', (expectation, text) => {
+  const run = runScenario(parseText(`cluster: 1\nexpect: [{ ${expectation} }]\nduration: 3s`))
+
+  expect(describeChangedExpectations(run, run.failures)).toMatchObject([{ text }])
+})
