@@ -52,11 +52,8 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
  * Collects the built-in and custom bugs and the custom programs that a world can use.
  * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, BUG_INVALID.
  */
-export function createWorldExtensions({
-  bugs = [],
-  programs = [],
-  watchBug = (bug) => bug,
-}: CompileOptions): WorldExtensions {
+export function createWorldExtensions(options: CompileOptions): WorldExtensions {
+  const { bugs = [], programs = [], watchBug = (bug) => bug } = options
   findBugs(bugs.filter((bug) => typeof bug === 'string'))
   const custom = bugs.filter((bug) => typeof bug !== 'string')
   for (const [position, { name }] of custom.entries()) {
