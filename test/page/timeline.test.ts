@@ -68,7 +68,7 @@ const STATUS_ALIASES: Readonly<Record<string, string>> = {
 async function rolesShown(page: Page): Promise<readonly string[]> {
   const labels = await page
     .locator('.stage [role=button]')
-    .evaluateAll((marks) => marks.map((state) => state.getAttribute('aria-label') ?? ''))
+    .evaluateAll((marks) => marks.map((state) => state.getAttribute('aria-description') ?? ''))
   return labels.map((label) => {
     const [name, status = '', note = ''] = label.split(', ')
     return `${name} ${STATUS_ALIASES[status] ?? status}${note.startsWith('term') ? `, ${note}` : ''}`

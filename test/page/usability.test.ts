@@ -90,6 +90,8 @@ const HANDLED_KEYS = `(async () => {
 })()`
 
 const KEY_NAMES: Readonly<Record<string, readonly string[]>> = {
+  PgDn: ['PageDown'],
+  PgUp: ['PageUp'],
   '→': ['ArrowRight'],
   '←': ['ArrowLeft'],
   Space: [' '],

@@ -243,7 +243,8 @@ export function Dialogs() {
 }
 
 const KEYS: readonly (readonly [string, string])[] = [
-  ['→  ←', 'next step, previous step (also Page Down, Page Up)'],
+  ['→  ←', 'next step, previous step'],
+  ['PgDn  PgUp', 'the same, for a presentation remote'],
   ['.  ,', 'next frame, previous frame'],
   ['Space', 'play, pause'],
   ['Home  End', 'first frame, last frame'],

@@ -254,6 +254,8 @@ export function resolveStepActions(
 /** Faults and requests have the name of their step as their `id` instead. */
 function withStepName(action: Action, stepName: string | undefined): Action {
   if (isFault(action) || isRequestAction(action)) return action
+  // A serialized workload keeps its default name in `as`, because that name seeds its requests.
+  if (action.kind === 'workload' && isDefaultName(action.id)) return action
   return stepName === undefined ? action : { ...action, stepName }
 }
 
