@@ -24,7 +24,7 @@ export function formatValue(value: string, maxLength = MAX_VALUE_LENGTH): string
 export const quoteName = (name: string): string =>
   name && (name.startsWith('/') ? formatValue(name, Infinity) : JSON.stringify(name))
 
-/** What the answer to a request cannot be worded without. */
+/** The parts of a request that are needed to describe its response. */
 export interface AnswerContext {
   /** The key that a read names, which may be a prefix, a directory or the start of a range. */
   readonly key?: string

@@ -19,7 +19,7 @@ export interface CompileOptions {
   /** Custom programs that `start` steps can refer to by name. Default: none. */
   readonly programs?: readonly AnyProgram[]
   /**
-   * Returns the bug to use in place of a built-in or custom one. A search observes their hooks so.
+   * Returns the bug to use in place of a built-in or custom one. A search uses this to see whether a bug ever acts.
    *
    * @internal
    */

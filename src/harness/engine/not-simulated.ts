@@ -20,7 +20,7 @@ const FILES: readonly (readonly [path: RegExp, warning: string])[] = [
 
 export interface NotSimulatedWarning {
   readonly message: string
-  /** The user-data that it concerns. The line is 1-based, or 0 if unknown. */
+  /** The user-data that the warning concerns. The line is 1-based, or 0 if unknown. */
   readonly source?: { readonly file: string; readonly line: number }
 }
 

@@ -68,7 +68,7 @@ interface RequestSummary {
   readonly call: ClientCall
   /** Null while the client waits. */
   readonly conclusion: Conclusion | null
-  /** A summary of the response or the error. Empty if there is none, or if it only confirms. */
+  /** A summary of the response or the error. Empty if there is none, or if the response is a plain acknowledgement. */
   readonly result: string
   /** Why an HTTP request got no response. */
   readonly failure: ConnectionFailure | null

@@ -16,7 +16,7 @@ import {
 } from '../faults/space.ts'
 import { type DrawnFault, keepQuorum } from './keep-quorum.ts'
 
-/** Returns the type of a step that selects a response by itself. Its `duration` is how long it waits for that. */
+/** Returns the type of a `drop-response` or `delay-response` step without `when`. Such a step waits up to its `duration` for a matching response. */
 export const findResponseType = (step: Step) =>
   (['drop-response', 'delay-response'] as const).find((type) => !step.when && step[type])
 
