@@ -30,7 +30,7 @@ export type Conclusion =
 /** A key and its value, decoded as UTF-8. */
 export type KeyValue = readonly [key: string, value: string]
 
-/** The conclusion of a request that etcd has carried out, with what it returned. */
+/** The conclusion of a request that has succeeded, with what it returned. */
 export interface Success {
   /** The client has received the result. */
   readonly kind: 'succeeded'
