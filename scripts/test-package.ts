@@ -1,7 +1,8 @@
 // Tests the packed tarball as a user would install it: in an empty project, by following the README,
 // the tutorials and the guides, and in each Node example.
 // `npm run test:package -- TARBALL` tests that tarball instead of building one. With `--readme`, it
-// stops after the installation page and the README.
+// stops after the installation page and the README. Without it, it needs Node 24 or newer, because on
+// an older Node, npm installs older versions of Vitest and fast-check than users get.
 // Needs access to the npm registry. After a failure the temporary projects are kept for inspection.
 
 import assert from 'node:assert/strict'
@@ -26,6 +27,8 @@ import { findDeadLinks } from './docs/links.ts'
 import { runPage, writeTypeScriptFiles } from './docs/run-page.ts'
 
 const EXAMPLES = join(PACKAGE_FOLDER, 'docs/examples')
+const MANIFEST = JSON.parse(readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8'))
+const CURRENT_NODE = 24
 
 const STACK_TRACE_PROGRAM = `
 import { scenario } from 'etcdsim'
@@ -37,7 +40,7 @@ try {
 `
 
 const TYPESCRIPT_CONSUMER = `
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Run, runScenario, type Simulation } from 'etcdsim'
 import { loadScenario } from 'etcdsim/node'
 import { faults, simulate, type World } from 'etcdsim/testing'
@@ -176,9 +179,7 @@ function checkStackTrace(project: string): void {
 }
 
 function checkTypes(project: string): void {
-  const { devDependencies } = JSON.parse(readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8'))
-  const tools = ['typescript', '@types/node', 'fast-check']
-  install(project, ...tools.map((name) => `${name}@${devDependencies[name]}`))
+  install(project, 'typescript', `@types/node@${MANIFEST.devDependencies['@types/node']}`)
   const compilerOptions = { module: 'nodenext', strict: true, noEmit: true, types: ['node'] }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
   writeFileSync(join(project, 'consumer.ts'), TYPESCRIPT_CONSUMER)
@@ -222,8 +223,7 @@ function checkOptionalEsbuild(project: string): void {
   assert.equal(run(`/*\n${decorated} */ export const text = '; namespace a {'`), 'same\n')
   for (const source of [decorated, 'export namespace a { export const b = 1 }'])
     assert.match(run(source), /entry\.ts:2: .* needs esbuild.*npm install --save-dev esbuild/)
-  const manifest = JSON.parse(readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8'))
-  const oldest = manifest.peerDependencies.esbuild.replace('>=', '')
+  const oldest = MANIFEST.peerDependencies.esbuild.replace('>=', '')
   install(project, `esbuild@${oldest}`)
   assert.equal(run(decorated), 'same\n')
 }
@@ -259,24 +259,59 @@ function checkTypesOfPages(project: string): void {
   rmSync(folder, { recursive: true })
 }
 
+/** Follows a page in the reader's project. */
+function follow(page: string): Promise<void> {
+  const markdown = readFileSync(join(PACKAGE_FOLDER, page), 'utf8')
+  return step(`follow ${page}`, () =>
+    runPage(markdown.replaceAll('/path/to/', `${workspace}/`), page, readerProject),
+  )
+}
+
+/** Runs an action in the reader's project, and then removes the files that it has added. */
+async function leavingNoFiles(action: () => Promise<void>): Promise<void> {
+  const before = readdirSync(readerProject)
+  await action()
+  for (const name of readdirSync(readerProject)) {
+    if (!before.includes(name)) rmSync(join(readerProject, name), { recursive: true })
+  }
+}
+
 /** Follows the installation page in a new project, and then each of the other pages from there. */
 async function followDocumentation(pages: readonly string[]): Promise<void> {
-  const project = join(workspace, 'reader')
-  const follow = (page: string): Promise<void> =>
-    step(`follow ${page}`, () => {
-      const markdown = readFileSync(join(PACKAGE_FOLDER, page), 'utf8')
-      return runPage(markdown.replaceAll('/path/to/', `${workspace}/`), page, project)
-    })
-  mkdirSync(project)
+  mkdirSync(readerProject)
   await follow('docs/install.md')
-  await step('the TypeScript of every page compiles', () => checkTypesOfPages(project))
-  const installed = readdirSync(project)
-  for (const page of pages) {
-    await follow(page)
-    for (const name of readdirSync(project)) {
-      if (!installed.includes(name)) rmSync(join(project, name), { recursive: true })
-    }
+  await step('the TypeScript of every page compiles', () => checkTypesOfPages(readerProject))
+  for (const page of pages) await leavingNoFiles(() => follow(page))
+}
+
+/** npm silently prefers an older version if the newest does not suit Node or a peer dependency. */
+function checkNewestTools(project: string): void {
+  for (const name of ['vitest', 'fast-check', 'typescript']) {
+    const manifest = readFileSync(join(project, 'node_modules', name, 'package.json'), 'utf8')
+    const newest = exec(project, 'npm', 'view', name, 'version').trim()
+    assert.equal(`${name} ${JSON.parse(manifest).version}`, `${name} ${newest}`)
   }
+}
+
+function checkFastCheck(project: string): void {
+  const copy = join(project, 'fast-check.test.ts')
+  cpSync(join(PACKAGE_FOLDER, 'test/frontends/testing/fast-check.long.test.ts'), copy)
+  exec(project, 'npx', '--no', 'tsc')
+  exec(project, 'npx', '--no', '--', 'vitest', 'run', '--testTimeout=0', '--silent=passed-only')
+}
+
+/** Tries the installed fast-check, and then the oldest release of each supported major version. */
+async function checkVersionsOfFastCheck(): Promise<void> {
+  const tryInstalled = (version: string) =>
+    leavingNoFiles(() => step(`fast-check ${version} works`, () => checkFastCheck(readerProject)))
+  await tryInstalled('at its newest')
+  const versions: string[] = MANIFEST.peerDependencies['fast-check'].match(/[\d.]+/g)
+  for (const version of versions.reverse()) {
+    install(readerProject, '--save-dev', `fast-check@${version}`)
+    await tryInstalled(version)
+  }
+  // The oldest of all is now installed.
+  await follow('README.md')
 }
 
 async function checkEveryUse(): Promise<void> {
@@ -294,6 +329,8 @@ async function checkEveryUse(): Promise<void> {
   )
   await step('Jest runs applications', () => checkJest(emptyProject))
   await followDocumentation(PAGES_FOR_NODE)
+  await step('the pages ran with the newest tools', () => checkNewestTools(readerProject))
+  await checkVersionsOfFastCheck()
   for (const name of readdirSync(EXAMPLES)) {
     if (existsSync(join(EXAMPLES, name, 'package.json'))) {
       await step(`example ${name}`, () => checkExample(name))
@@ -301,15 +338,23 @@ async function checkEveryUse(): Promise<void> {
   }
 }
 
-const workspace = mkdtempSync(join(tmpdir(), 'etcdsim-package-'))
-const tarball = join(workspace, `etcdsim-${packageVersion()}.tgz`)
-const emptyProject = join(workspace, 'empty')
-console.log(`Testing the package in ${workspace}`)
-
 const {
   positionals: [givenTarball],
   values: { readme: isReadmeOnly },
 } = parseArgs({ options: { readme: { type: 'boolean' } }, allowPositionals: true })
+if (!isReadmeOnly && Number.parseInt(process.versions.node, 10) < CURRENT_NODE) {
+  console.error(
+    `This test needs Node ${CURRENT_NODE} or newer. Run \`.ci/run package\`, which installs it, or add --readme.`,
+  )
+  process.exit(2)
+}
+
+const workspace = mkdtempSync(join(tmpdir(), 'etcdsim-package-'))
+const tarball = join(workspace, `etcdsim-${packageVersion()}.tgz`)
+const emptyProject = join(workspace, 'empty')
+const readerProject = join(workspace, 'reader')
+console.log(`Testing the package in ${workspace}`)
+
 if (givenTarball === undefined) {
   await step('pack', () =>
     exec(PACKAGE_FOLDER, 'npm', 'pack', '--silent', '--pack-destination', workspace),
@@ -320,6 +365,7 @@ if (givenTarball === undefined) {
 await step('install into an empty project', () => {
   mkdirSync(emptyProject)
   writeFileSync(join(emptyProject, 'package.json'), '{ "private": true, "type": "module" }')
+  install(emptyProject, '--save-dev', 'vitest', 'fast-check')
   install(emptyProject, tarball)
 })
 await step('no page has a dead link', () => checkLinks(emptyProject))

@@ -1,7 +1,7 @@
 // How machines that share a token become one cluster, and what they need afterwards.
 
 import { always, check, eventually, passes, simulate, sometimes } from 'etcdsim/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   clusters,

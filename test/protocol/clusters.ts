@@ -19,7 +19,7 @@
 
 import { createHash } from 'node:crypto'
 import { simulate, type World } from 'etcdsim/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect } from 'vitest'
 
 export const PROTOCOLS = ['0.4', 'v2', 'v3'] as const
@@ -60,10 +60,10 @@ export function forAll(
   body: (world: World) => Promise<void>,
 ) {
   const { runs, seed } = search()
-  const property = fc.asyncProperty(scenarios, fc.noShrink(fc.nat()), (scenario, seed) =>
-    simulate(scenario, { seed }, body),
-  )
-  return fc.assert(property, { numRuns: runs, seed, unbiased: true, includeErrorInReport: true })
+  // fast-check prefers small values in its first runs, and there are only a few runs.
+  const cases = fc.noBias(fc.tuple(scenarios, fc.noShrink(fc.nat())))
+  const property = fc.asyncProperty(cases, ([scenario, seed]) => simulate(scenario, { seed }, body))
+  return fc.assert(property, { numRuns: runs, seed })
 }
 
 interface ClusterOptions {

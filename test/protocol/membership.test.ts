@@ -1,7 +1,7 @@
 // After the bootstrap, Raft alone decides who the members are.
 
 import { check } from 'etcdsim/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { clusters, forAll, NO_TIMEOUT, PROTOCOLS, search } from './clusters.ts'
 

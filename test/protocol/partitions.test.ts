@@ -1,7 +1,7 @@
 // What a partition can and cannot do, to a cluster and to a machine that wants to join it.
 
 import { check, simulate } from 'etcdsim/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assert, describe, expect, test } from 'vitest'
 import { clusters, forAll, NO_TIMEOUT, PROTOCOLS, search, withExits } from './clusters.ts'
 

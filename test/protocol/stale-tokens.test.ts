@@ -1,7 +1,7 @@
 // What a machine does with the token of a cluster that no longer runs.
 
 import { check, simulate, sometimes } from 'etcdsim/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, test } from 'vitest'
 import { clusters, forAll, NO_TIMEOUT, SERVICES, search, withExits } from './clusters.ts'
 

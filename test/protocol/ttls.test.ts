@@ -2,7 +2,7 @@
 
 import type { ClusterView } from 'etcdsim'
 import { check, simulate } from 'etcdsim/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, test } from 'vitest'
 import { clusters, forAll, NO_TIMEOUT, search } from './clusters.ts'
 

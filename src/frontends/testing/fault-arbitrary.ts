@@ -1,6 +1,9 @@
-// The adapters between the search and fast-check, in both directions.
+// The adapters between the search and fast-check, in both directions. They work with fast-check 3.20,
+// 4 and 5, which `npm run test:package` installs in turn. Version 5 has no default export.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
+import { xorshift128plus } from 'pure-rand/generator/xorshift128plus'
+import type { JumpableRandomGenerator } from 'pure-rand/types/JumpableRandomGenerator'
 import {
   either,
   FUNCTION,
@@ -10,7 +13,6 @@ import {
   requireArgument,
   STRING,
 } from '../../base/arguments.ts'
-import { assertDefined } from '../../base/assert.ts'
 import { SimError } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
@@ -26,11 +28,19 @@ const MAX_CANDIDATES = 500
 /** The invariant that the last run with a list of faults violated, for its counterexample. */
 export const violatedInvariants = new WeakMap<readonly Step[], string>()
 
+type Shrinks<T> = ReturnType<fc.Arbitrary<T>['shrink']>
+
+/** Up to version 4, `shrink` returns a `Stream` of fast-check, and from version 5 a plain iterator. */
+function toShrinks<T>(values: readonly T[]): Shrinks<T> {
+  const iterator = values.map((value) => new fc.Value(value, undefined)).values()
+  return 'stream' in fc ? fc.stream(iterator) : (iterator as unknown as Shrinks<T>)
+}
+
 class FunctionArbitrary<T> extends fc.Arbitrary<T> {
   private readonly draw: (random: fc.Random) => T
   private readonly listSimpler: (value: T) => readonly T[]
 
-  constructor(draw: (random: fc.Random) => T, listSimpler = (_: T): readonly T[] => []) {
+  constructor(draw: (random: fc.Random) => T, listSimpler: (value: T) => readonly T[]) {
     super()
     this.draw = draw
     this.listSimpler = listSimpler
@@ -44,8 +54,8 @@ class FunctionArbitrary<T> extends fc.Arbitrary<T> {
     return false
   }
 
-  override shrink(value: T): fc.Stream<fc.Value<T>> {
-    return fc.stream(this.listSimpler(value).values()).map((one) => new fc.Value(one, undefined))
+  override shrink(value: T): Shrinks<T> {
+    return toShrinks(this.listSimpler(value))
   }
 }
 
@@ -64,7 +74,7 @@ class FunctionArbitrary<T> extends fc.Arbitrary<T> {
  * @throws {SimError} TESTING_NO_APPLICABLE_FAULT if none of the kinds applies to any of the hosts.
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { faults, simulate } from 'etcdsim/testing'
  *
  * await fc.assert(
@@ -133,6 +143,25 @@ export function draw<T>(source: T | fc.Arbitrary<T>, seed: number, bias?: number
     value,
     listSimpler: () => [...arbitrary.shrink(value, context).take(MAX_CANDIDATES)].map(toDrawn),
   })
-  const drawn = new FunctionArbitrary((random) => toDrawn(arbitrary.generate(random, bias)))
-  return assertDefined(fc.sample(drawn, { seed, numRuns: 1 })[0], 'there is one sample')
+  return toDrawn(arbitrary.generate(createRandom(seed), bias))
+}
+
+/** Returns the source of the first value of `fc.sample`, which itself is asynchronous from version 5. */
+function createRandom(seed: number): fc.Random {
+  const generator = xorshift128plus(seed | 0)
+  generator.jump()
+  return new fc.Random(withUnsafeNext(generator))
+}
+
+/** fast-check 3 and early releases of 4 draw a number with `unsafeNext`, the former name of `next`. */
+function withUnsafeNext(
+  generator: JumpableRandomGenerator,
+): JumpableRandomGenerator & { unsafeNext(): number } {
+  return {
+    next: () => generator.next(),
+    unsafeNext: () => generator.next(),
+    jump: () => generator.jump(),
+    getState: () => generator.getState(),
+    clone: () => withUnsafeNext(generator.clone()),
+  }
 }

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import type fc from 'fast-check'
+import type * as fc from 'fast-check'
 import {
   BOOLEAN,
   FUNCTION,

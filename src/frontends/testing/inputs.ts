@@ -1,7 +1,7 @@
 // The values that `check` passes to a body. One value serves several runs, a replay and a printed
 // example, so no run may change it, and it has to be restored without JSON.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'

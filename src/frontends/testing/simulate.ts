@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { Property } from '../../analysis/invariants/property.ts'
 import {
