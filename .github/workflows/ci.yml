@@ -17,16 +17,21 @@ env:
 
 jobs:
   ci:
+    strategy:
+      fail-fast: false
+      # The parts of `.ci/run`.
+      matrix:
+        part: [check, test, readme, long-tests, fuzz, some-clients, some-pages]
     runs-on: ubuntu-latest
     # .ci/run installs packages of Debian 12.
     container: { image: "node:24-bookworm", options: --init }
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with: { path: etcdsim }
       - uses: actions/checkout@v5
         with: { repository: etcd-io/raft, ref: "${{ env.RAFT_COMMIT }}", path: raft }
-      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run
+      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run ${{ matrix.part }}
 
   test:
     strategy:
@@ -52,6 +57,22 @@ jobs:
 
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      # The parts of `.ci/run full`.
+      matrix:
+        part:
+          - check
+          - test
+          - package
+          - site
+          - full-tests
+          - fuzz
+          - searches
+          - node-versions
+          - clients
+          - pages
+          - differential
     runs-on: ubuntu-latest
     # The full tier installs packages of Debian 12, and runs real etcd in network namespaces.
     container: { image: "node:24-bookworm", options: --privileged --init }
@@ -66,4 +87,4 @@ jobs:
         with: { repository: etcd-io/raft, ref: "${{ env.RAFT_COMMIT }}", path: raft }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
-      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run full
+      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run ${{ matrix.part }}
