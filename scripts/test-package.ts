@@ -179,7 +179,7 @@ function checkStackTrace(project: string): void {
 }
 
 function checkTypes(project: string): void {
-  install(project, 'typescript', `@types/node@${MANIFEST.devDependencies['@types/node']}`)
+  install(project, 'typescript', '@types/node')
   const compilerOptions = { module: 'nodenext', strict: true, noEmit: true, types: ['node'] }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
   writeFileSync(join(project, 'consumer.ts'), TYPESCRIPT_CONSUMER)
@@ -198,9 +198,12 @@ function checkDeclarationsAreReached(project: string): void {
   )
 }
 
-/** With `--module commonjs`, TypeScript 5 ignores `exports`. Runs after `checkTypes`. */
+/**
+ * With `--module commonjs`, TypeScript 5 ignores `exports`, without which it cannot find fast-check 5.
+ * Runs after `checkTypes`.
+ */
 function checkCommonJsTypes(project: string): void {
-  install(project, 'typescript@5')
+  install(project, 'typescript@5', 'fast-check@4')
   const flags = [
     '--module',
     'commonjs',
@@ -365,7 +368,6 @@ if (givenTarball === undefined) {
 await step('install into an empty project', () => {
   mkdirSync(emptyProject)
   writeFileSync(join(emptyProject, 'package.json'), '{ "private": true, "type": "module" }')
-  install(emptyProject, '--save-dev', 'vitest', 'fast-check')
   install(emptyProject, tarball)
 })
 await step('no page has a dead link', () => checkLinks(emptyProject))

@@ -76,7 +76,8 @@ export class AppProcess implements TaskOwner {
   readonly isTest: boolean = false
   readonly handles = new Set<Handle>()
   /** The listeners of `process.on`. */
-  readonly events = new EventEmitter()
+  // The inferred type has an argument that later versions of @types/node reject.
+  readonly events: EventEmitter = new EventEmitter()
   /** The monotonic clock when the process started. */
   readonly startedAt: SimTime
   isAlive = true
