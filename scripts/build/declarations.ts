@@ -23,7 +23,7 @@ export function buildDeclarations(): void {
 }
 
 /** Runs the compiler and returns its output. Throws, with that output, if it fails. */
-function tsc(...args: string[]): string {
+export function tsc(...args: string[]): string {
   const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'))
   return execFileSync(process.execPath, [join(typescript, 'bin', 'tsc'), ...args], {
     cwd: PACKAGE_FOLDER,
